@@ -132,7 +132,7 @@ impl Kind {
     }
 
     /// [`base`](Self::base) as a function of the node. It looks for the conditions of the task only once.
-    fn bases<'a>(
+    pub fn bases<'a>(
         &'a self,
         container: &'a Container,
         task: RequestId,

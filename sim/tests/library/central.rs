@@ -63,6 +63,17 @@ fn a_snapshot_that_loses_nodes_ends_as_a_whole_run_in_which_they_crash() -> std:
 }
 
 #[test]
+fn kinds_that_differ_in_one_detail_of_a_condition_may_run_on_different_nodes() {
+    let kinds =
+        [("gt", 4.5, ""), ("lt", 4.5, ""), ("gt", 5.5, ""), ("gt", 4.5, "held: not yet"), ("gt", 4.5, "")];
+    let jobs = Vec::from_iter(kinds.iter().enumerate().map(|(number, (test, value, more))| {
+        format!("k{number}: {{demand: {{cpu: 1}}, where: [{{{test}: {{attribute: cpu, value: {value}}}}}], {more}}}")
+    }));
+    let (_, places) = run(&scenario([4, 5], "wait, overtaking: true", &jobs.join(", "), ""));
+    assert_eq!(places, ["b at 0 s", "a at 1 s", "waiting", "waiting", "b at 4 s"]);
+}
+
+#[test]
 fn a_fault_at_time_0_hits_jobs_that_run_from_the_start() {
     for fault in ["crash", "drain"] {
         let jobs = "web: {demand: {cpu: 1}, running: [a], lifetime: 1s, where: [{diff: {}}]}";

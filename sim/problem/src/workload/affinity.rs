@@ -16,6 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Workload;
 use super::relation::Relation;
+use super::rule::Sharing;
 use crate::model::{Composition, Container, ContainerId, Credits, Enforce};
 use crate::random::combine;
 use points::Wish;
@@ -32,7 +33,7 @@ pub struct Affinities {
     /// For each kind, the conditions that count its jobs: the kind that has them, and their positions there.
     watching: Vec<Vec<(u32, u32)>>,
     /// For each kind, what it wishes for on each node. Only where credits are points.
-    wishes: Vec<Option<Box<[Wish]>>>,
+    wishes: Vec<Option<Arc<[Wish]>>>,
     has_points: bool,
 }
 
@@ -53,7 +54,7 @@ struct Affinity {
     enforce: Enforce,
     places: Arc<Places>,
     /// The nodes that count, for `spread`; `None` for all.
-    counted: Option<Box<[bool]>>,
+    counted: Option<Arc<[bool]>>,
     /// Whether they also count while they are down.
     while_down: bool,
     /// With fewer places than this, the fewest jobs in a place are 0.
@@ -80,8 +81,6 @@ pub struct View<'a> {
     counts: Vec<Vec<u32>>,
     /// What each condition allows: the most jobs that a place may have before, or the fewest.
     gates: Vec<u32>,
-    /// Whether no condition is hard, as for most pods.
-    is_soft: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -106,11 +105,12 @@ impl Sort {
 }
 
 impl Affinities {
-    /// Prepares the conditions. `may_run` says which nodes a kind may run on, however full they are.
+    /// Prepares the conditions. `may_run` says which nodes a kind may run on, however full they are; `None` for all.
     pub(super) fn new(
         workload: &Workload,
         container: &Container,
-        may_run: impl Fn(usize, ContainerId) -> bool,
+        sharing: &Sharing,
+        may_run: impl Fn(usize) -> Option<Arc<[bool]>>,
     ) -> Self {
         let has_points = workload.rule.is_of_kubernetes();
         let mut known: FxHashMap<Option<&str>, Arc<Places>> = FxHashMap::default();
@@ -141,13 +141,16 @@ impl Affinities {
                 if let Composition::Spread { values, among, .. } = composition {
                     let value =
                         |node| composition.attribute().and_then(|name| container.attribute(node, name));
-                    let counts = |node: ContainerId| match (among.nodes.is_empty(), values.is_empty()) {
-                        (false, _) => among.nodes.binary_search(&node).is_ok(),
-                        (_, false) => value(node).is_some_and(|value| values.contains(value)),
-                        _ => may_run(number, node),
+                    let has_value = |node| value(node).is_some_and(|value| values.contains(value));
+                    affinity.counted = match (among.nodes.is_empty(), values.is_empty()) {
+                        (false, _) => {
+                            let mut counted = vec![false; container.len()];
+                            among.nodes.iter().for_each(|node| counted[node.index()] = true);
+                            Some(counted.into())
+                        }
+                        (_, false) => Some(container.nodes().map(has_value).collect()),
+                        _ => may_run(number),
                     };
-                    let counted: Box<[bool]> = container.nodes().map(counts).collect();
-                    affinity.counted = counted.contains(&false).then_some(counted);
                     affinity.places_min = among.count.max(values.len());
                     affinity.while_down = among.while_down;
                     affinity.needs_place = !among.anywhere;
@@ -167,11 +170,11 @@ impl Affinities {
                 }
             }
         }
-        let wishes = workload.kinds.iter().map(|kind| match has_points && kind.demands.len() == 1 {
+        let wishes = sharing.map(|kind| match has_points && kind.demands.len() == 1 {
             true => points::wishes(kind, container),
             false => None,
         });
-        Self { kinds, watching, wishes: wishes.collect(), has_points }
+        Self { kinds, watching, wishes, has_points }
     }
 
     /// Whether the best node for a kind is simply the one that bids most.
@@ -301,8 +304,7 @@ impl Affinities {
             }
         };
         let gates = affinities.iter().zip(&counts).map(gate).collect();
-        let is_soft = affinities.iter().all(|affinity| affinity.enforce != Enforce::Hard);
-        View { affinities, counts, gates, is_soft }
+        View { affinities, counts, gates }
     }
 }
 
@@ -310,10 +312,11 @@ impl View<'_> {
     /// Whether no condition keeps a job off a node.
     #[inline]
     pub fn is_open(&self, node: ContainerId) -> bool {
-        self.is_soft || self.closed_by(node).is_none()
+        self.closed_by(node).is_none()
     }
 
     /// The position of the first condition that keeps a job off a node.
+    #[inline]
     pub fn closed_by(&self, node: ContainerId) -> Option<usize> {
         (0..self.affinities.len()).find(|position| self.closes(*position, node))
     }
@@ -324,6 +327,7 @@ impl View<'_> {
         all.all(|(position, affinity)| affinity.sort == Sort::Near || !self.closes(position, node))
     }
 
+    #[inline]
     fn closes(&self, position: usize, node: ContainerId) -> bool {
         let (affinity, gate) = (&self.affinities[position], self.gates[position]);
         let is_nowhere = || affinity.places.of(node) == NOWHERE;

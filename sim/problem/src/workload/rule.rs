@@ -18,6 +18,7 @@ use std::sync::Arc;
 use allocated::Allocated;
 use fragments::Fragments;
 use indexmap::IndexSet;
+use itertools::Itertools;
 use learned::Valuer;
 pub use learned::{Learned, Loss, Row};
 
@@ -92,9 +93,9 @@ pub struct Scorer {
     instance: Arc<Instance>,
     seed: u64,
     /// For each kind and task, which nodes it may run on; `None` for all.
-    may_run: Vec<Vec<Option<Box<[bool]>>>>,
+    may_run: Vec<Vec<Option<Arc<[bool]>>>>,
     /// For each kind and task, what each node is worth by soft conditions; `None` if there are none.
-    worth: Vec<Vec<Option<Box<[f64]>>>>,
+    worth: Vec<Vec<Option<Arc<[f64]>>>>,
     /// For each kind, the first kind to whose single task all nodes bid the same, wherever they bid for both.
     alike: Vec<usize>,
     /// The largest amount of each resource on any node.
@@ -119,18 +120,16 @@ impl Scorer {
             .collect();
         let largest = (0..workload.resources.len())
             .map(|resource| amounts.iter().map(|amount| amount[resource]).max().unwrap_or(0).max(1) as f64);
-        let may_run: Vec<Vec<_>> = workload.kinds.iter().map(|kind| may_run(kind, container)).collect();
+        let sharing = Sharing::new(&workload.kinds);
+        let may_run = sharing.map(|kind| may_run(kind, container));
         let allocated = Allocated::new(workload);
         // Points are compared with those of all nodes, which one alone does not know.
-        let has_worth = |kind: &&super::Kind| allocated.is_none() || kind.demands.len() > 1;
-        let worth = workload.kinds.iter().map(|kind| match has_worth(&kind) {
+        let has_worth = |kind: &super::Kind| allocated.is_none() || kind.demands.len() > 1;
+        let worth = sharing.map(|kind| match has_worth(kind) {
             true => worth(kind, container),
             false => vec![None],
         });
-        let worth: Vec<Vec<_>> = worth.collect();
-        let affinities = Affinities::new(workload, container, |kind, node| {
-            may_run[kind][0].as_ref().is_none_or(|nodes| nodes[node.index()])
-        });
+        let affinities = Affinities::new(workload, container, &sharing, |kind| may_run[kind][0].clone());
         let fragments = matches!(workload.rule, Rule::Fragmentation)
             .then(|| Fragments::new(workload, &may_run, &amounts))
             .flatten();
@@ -161,11 +160,6 @@ impl Scorer {
         self.may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node.index()])
     }
 
-    /// [`may_run`](Self::may_run) for the first task of a kind on each node; `None` if it may run on all.
-    pub fn allowed(&self, kind: usize) -> Option<&[bool]> {
-        self.may_run[kind][0].as_deref()
-    }
-
     /// A kind, with the places that its conditions count on these nodes.
     pub(super) fn kind(&self, kind: usize) -> &super::Kind {
         &self.workload.kinds[kind]
@@ -183,11 +177,12 @@ impl Scorer {
 
     /// For each node, the number of its class. Nodes of one class bid the same if they have the same room.
     pub fn classes(&self) -> Vec<u32> {
-        // Thousands of kinds share a few sets of nodes.
-        let sets = IndexSet::<_>::from_iter(self.may_run.iter().flatten().flatten());
+        // Kinds of one group have the same lists: see `Sharing`.
+        let sets = Vec::from_iter(self.may_run.iter().flatten().flatten().unique_by(|set| set.as_ptr()));
+        let worth = Vec::from_iter(self.worth.iter().flatten().flatten().unique_by(|worth| worth.as_ptr()));
         let key = |node: usize| -> Vec<u64> {
             let runs = sets.iter().map(|nodes| u64::from(nodes[node]));
-            let worth = self.worth.iter().flatten().flatten().map(|nodes| nodes[node].to_bits());
+            let worth = worth.iter().map(|nodes| nodes[node].to_bits());
             let others = match &self.workload.rule {
                 Rule::Random => vec![node as u64],
                 Rule::Formula(formula) => self.inputs(formula, ContainerId::at(node)),
@@ -273,10 +268,7 @@ impl Scorer {
             return with_wishes(fragments.credits(node, room, after));
         }
         let mut after = room.clone();
-        match tasks {
-            [task] => _ = self.take(kind, *task, node, &mut after),
-            _ => _ = self.take_all(kind, tasks, node, &mut after)?,
-        }
+        self.take_all(kind, tasks, node, &mut after)?;
         let credits = match &self.workload.rule {
             Rule::Random => random(),
             Rule::BestFit => {
@@ -333,6 +325,10 @@ impl Scorer {
         room: &mut Room,
     ) -> Option<Vec<Held>> {
         let demand = |task: &u16| &self.workload.kinds[kind].demands[usize::from(*task)];
+        // A single task needs no copy of the room.
+        if let [task] = tasks {
+            return room.fits(demand(task)).then(|| vec![self.take(kind, *task, node, room)]);
+        }
         let mut rest = room.clone();
         let take = |task| rest.fits(demand(task)).then(|| self.take(kind, *task, node, &mut rest));
         let held: Option<Vec<Held>> = tasks.iter().map(take).collect();
@@ -382,8 +378,41 @@ impl Scorer {
     }
 }
 
+/// Groups the kinds that ask the same of the types and attributes of nodes.
+///
+/// Thousands of kinds fall into a few groups. Looking at all nodes once for each group saves about half the work of `ask pending` on 5,000 nodes.
+pub(super) struct Sharing<'k> {
+    /// The first kind of each group.
+    firsts: Vec<&'k super::Kind>,
+    /// The group of each kind.
+    groups: Vec<usize>,
+}
+
+impl<'k> Sharing<'k> {
+    fn new(kinds: &'k [super::Kind]) -> Self {
+        let (mut keys, mut firsts) = (IndexSet::new(), Vec::new());
+        let group = |kind: &'k super::Kind| {
+            // Patterns and thresholds cannot be hashed, but their text can.
+            let tests =
+                kind.conditions.iter().filter_map(Condition::as_attribute).map(|it| format!("{it:?}"));
+            let types = kind.request.nodes.iter().map(|task| &task.fits);
+            let (group, is_new) =
+                keys.insert_full((kind.held.is_some(), types.collect_vec(), tests.collect_vec()));
+            firsts.extend(is_new.then_some(kind));
+            group
+        };
+        Self { groups: kinds.iter().map(group).collect(), firsts }
+    }
+
+    /// For each kind, what `compute` gives for the first one of its group.
+    pub fn map<T: Clone>(&self, compute: impl Fn(&super::Kind) -> T) -> Vec<T> {
+        let computed = self.firsts.iter().copied().map(compute).collect_vec();
+        self.groups.iter().map(|group| computed[*group].clone()).collect()
+    }
+}
+
 /// For each task of a kind, which nodes it may run on; `None` for all.
-fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[bool]>>> {
+fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[bool]>>> {
     let has_tests = kind.conditions.iter().any(|condition| matches!(condition, Condition::Attribute(_)));
     let of_task = |task: RequestId| {
         if kind.held.is_some() {
@@ -397,7 +426,7 @@ fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[bool]>>
 }
 
 /// For each task of a kind, the weights of the soft conditions that each node meets; `None` if there are none.
-fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[f64]>>> {
+fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[f64]>>> {
     let of_task = |task: RequestId| {
         let own = kind.conditions.iter().filter_map(Condition::as_attribute).filter(|it| it.node == task);
         let soft = own.filter_map(|condition| match condition.enforce {
@@ -417,7 +446,7 @@ fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Box<[f64]>>> {
     kind.request.ids().map(of_task).collect()
 }
 
-fn alike(workload: &Workload, worth: &[Vec<Option<Box<[f64]>>>]) -> Vec<usize> {
+fn alike(workload: &Workload, worth: &[Vec<Option<Arc<[f64]>>>]) -> Vec<usize> {
     let depends_on_kind = match &workload.rule {
         Rule::Learned(table) => table.price.is_some(),
         rule => matches!(rule, Rule::Formula(_)),

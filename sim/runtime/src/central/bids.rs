@@ -104,14 +104,13 @@ impl Bids {
     ) -> Vec<(ContainerId, Credits)> {
         self.prepare(scorer, kind, rooms);
         let Self { states, shared, known, next, .. } = self;
-        let (known, states, allowed) =
-            (&mut known[scorer.alike(kind)][..], &states[..], scorer.allowed(kind));
+        let (known, states) = (&mut known[scorer.alike(kind)][..], &states[..]);
         let mut bids = Vec::with_capacity(most);
         for node in (*next..states.len()).chain(0..*next) {
             let (id, state) = (ContainerId::at(node), states[node] as usize);
             let ask = || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &rooms[node]);
             if is_up[node]
-                && allowed.is_none_or(|nodes| nodes[node])
+                && scorer.may_run(kind, 0, id)
                 && let Some(bid) = *known[state].get_or_insert_with(ask)
                 && view.is_open(id)
             {

@@ -13,6 +13,8 @@
 //!
 //! All is rounded as it is there (kubernetes/pkg/scheduler/framework/plugins, version 1.34).
 
+use std::sync::Arc;
+
 use super::{NOWHERE, Sort, View};
 use crate::model::{Condition, Container, ContainerId, Credits, Enforce, Test};
 use crate::workload::{Kind, Relation};
@@ -33,7 +35,7 @@ pub(super) struct Wish {
 }
 
 /// The wishes of a kind on each node; `None` if it has none.
-pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Box<[Wish]>> {
+pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Arc<[Wish]>> {
     let soft: Vec<_> = kind
         .conditions
         .iter()
@@ -88,18 +90,18 @@ pub(super) fn most_compared(nodes: usize) -> usize {
 pub(super) fn points(view: &View, wishes: Option<&[Wish]>, open: &[(ContainerId, Credits)]) -> Vec<i64> {
     let mut points: Vec<i64> =
         open.iter().map(|(_, credits)| credits.micros() / Credits::ONE.micros()).collect();
+    if let Some(wishes) = wishes {
+        let wishes = open.iter().map(|(node, _)| wishes[node.index()]);
+        let (avoided, met) =
+            wishes.clone().fold((0, 0), |(avoided, met), it| (it.avoided.max(avoided), it.met.max(met)));
+        let share = |own: u32, most: u32| if own == 0 { 0 } else { MOST * i64::from(own) / i64::from(most) };
+        for (points, wish) in points.iter_mut().zip(wishes) {
+            *points += TAINTS * (MOST - share(wish.avoided, avoided)) + NODES * share(wish.met, met);
+        }
+    }
     let mut add = |factor: i64, more: Vec<i64>| {
         points.iter_mut().zip(more).for_each(|(points, more)| *points += factor * more);
     };
-    if let Some(wishes) = wishes {
-        let share = |what: fn(&Wish) -> u32| -> Vec<i64> {
-            let values: Vec<u32> = open.iter().map(|(node, _)| what(&wishes[node.index()])).collect();
-            let most = values.iter().copied().max().unwrap_or(0).max(1);
-            values.into_iter().map(|value| MOST * i64::from(value) / i64::from(most)).collect()
-        };
-        add(TAINTS, share(|wish| wish.avoided).into_iter().map(|avoided| MOST - avoided).collect());
-        add(NODES, share(|wish| wish.met));
-    }
     let soft = |is: fn(Sort) -> bool| -> Vec<usize> {
         let all = view.affinities.iter().enumerate();
         let soft = all.filter(|(_, affinity)| affinity.enforce != Enforce::Hard && is(affinity.sort));

@@ -8,6 +8,8 @@
 //! The credits for a job are F before − F after taking it. Many nodes then tie. To fill some nodes before others are begun, a small
 //! share of what the node has free is subtracted, measured in units.
 
+use std::sync::Arc;
+
 use indexmap::IndexSet;
 use smallvec::SmallVec;
 
@@ -45,7 +47,7 @@ impl Fragments {
     /// `None` if no resource comes in units.
     pub fn new(
         workload: &Workload,
-        may_run: &[Vec<Option<Box<[bool]>>>],
+        may_run: &[Vec<Option<Arc<[bool]>>>],
         amounts: &[Demand],
     ) -> Option<Self> {
         let resource = workload.resources.iter().position(|resource| resource.in_units)?;

@@ -9,6 +9,7 @@
 //! that loses least. If the table has a `price`, a node refuses a job that would cost more than the job is worth.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use indexmap::IndexSet;
 use smallvec::SmallVec;
@@ -120,7 +121,7 @@ impl Valuer {
     pub fn new(
         table: &Learned,
         workload: &Workload,
-        may_run: &[Vec<Option<Box<[bool]>>>],
+        may_run: &[Vec<Option<Arc<[bool]>>>],
         largest: &[f64],
         nodes: usize,
     ) -> Self {
