@@ -114,6 +114,7 @@ pub struct Variant {
 }
 
 /// The part of a run before nodes are lost.
+#[derive(Clone)]
 struct Start {
     /// See [`Cluster::awaited`].
     awaited: Vec<ContainerId>,
@@ -268,14 +269,14 @@ impl<'a> Cluster<'a> {
             return Ok(None);
         }
         let (key, awaited) = ((variant.order, variant.keeps_nodes), self.awaited(variant));
-        let last = self.starts.lock().remove(&key).filter(|start| start.awaited == awaited);
+        let last = self.starts.lock().get(&key).filter(|start| start.awaited == awaited).cloned();
         let snapshot = match last {
             None => None,
             Some(Start { snapshot: None, .. }) => {
                 let plan = Plan { faults: Faults::default(), ..self.plan(variant) };
                 Some(Arc::new(Snapshot::new(&plan, variant.order, self.control)?))
             }
-            Some(known) => known.snapshot,
+            Some(known) => return Ok(known.snapshot),
         };
         self.starts.lock().insert(key, Start { awaited, snapshot: snapshot.clone() });
         Ok(snapshot)
@@ -295,24 +296,8 @@ impl<'a> Cluster<'a> {
         variant: impl Fn(u64) -> Variant + Sync,
         see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
     ) -> io::Result<Vec<T>> {
-        let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        let orders = Vec::from_iter(orders);
-        // Otherwise a thread begins its next run before its result is taken, and all wait for that run. This saves a quarter of `shrink`.
-        let is_over = AtomicBool::new(false);
-        let work = |number| {
-            let order = orders[number as usize];
-            let seen = self.run(&Variant { order, ..variant(order) }).map(|outcome| see(&outcome));
-            is_over.fetch_or(!matches!(seen, Ok(Some(_))), Ordering::Relaxed);
-            seen
-        };
-        let mut all = Vec::new();
-        let take = |seen: io::Result<Option<T>>| {
-            let goes_on = matches!(seen, Ok(Some(_)));
-            all.extend(seen.transpose());
-            if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        };
-        in_order(orders.len() as u64, threads, || is_over.load(Ordering::Relaxed), work, take);
-        all.into_iter().collect()
+        let run = |&order: &u64| Ok(see(&self.run(&Variant { order, ..variant(order) })?));
+        map_while(&Vec::from_iter(orders), run)
     }
 
     /// The answer in words with its cases. `alike` tells for each order whether it ends as the answer says.
@@ -446,6 +431,29 @@ impl<'a> Cluster<'a> {
         groups.values_mut().for_each(|group| group.names.sort());
         groups.into_values().sorted_by_key(|group| (Reverse(group.count), group.of.clone())).collect()
     }
+}
+
+/// Works on items on all cores, and returns the results before the first `None`, in order.
+fn map_while<I: Sync, T: Send>(
+    items: &[I],
+    work: impl Fn(&I) -> io::Result<Option<T>> + Sync,
+) -> io::Result<Vec<T>> {
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    // Otherwise a thread begins its next run before its result is taken, and all wait for that run. This saves a quarter of `shrink`.
+    let is_over = AtomicBool::new(false);
+    let work = |number| {
+        let seen = work(&items[number as usize]);
+        is_over.fetch_or(!matches!(seen, Ok(Some(_))), Ordering::Relaxed);
+        seen
+    };
+    let mut all = Vec::new();
+    let take = |seen: io::Result<Option<T>>| {
+        let goes_on = matches!(seen, Ok(Some(_)));
+        all.extend(seen.transpose());
+        if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    };
+    in_order(items.len() as u64, threads, || is_over.load(Ordering::Relaxed), work, take);
+    all.into_iter().collect()
 }
 
 /// What became of the jobs, unless the run was interrupted.

@@ -15,10 +15,14 @@ use huddle_scenario::directory::Directory;
 use indexmap::IndexMap;
 use itertools::Itertools;
 
-use super::{Answer, Case, Cluster, Group, ORDERS, Variant};
+use super::{Answer, Case, Cluster, Group, ORDERS, Variant, map_while};
 
 /// In so many more orders the result of the search is tried.
 const FRESH_ORDERS: u64 = 40;
+
+/// Most blocks fail in one of so many orders. In these, each core tries a block of its own. On two cores, that saves up to
+/// a third of the time.
+const FIRST_ORDERS: usize = 2;
 
 /// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible one without a taint. So does the
 /// control plane. If the search is interrupted, the answer has the nodes that were found until then.
@@ -110,7 +114,7 @@ fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> 
 fn confirmed(
     cluster: &Cluster,
     mut gone: Vec<ContainerId>,
-    may_go: impl Fn(&[ContainerId]) -> bool,
+    may_go: impl Fn(&[ContainerId]) -> bool + Sync,
 ) -> io::Result<(Vec<ContainerId>, Vec<bool>)> {
     let (mut orders, mut next) = (Vec::from_iter(0..ORDERS), ORDERS);
     loop {
@@ -139,29 +143,50 @@ fn search(
     cluster: &Cluster,
     nodes: &[ContainerId],
     orders: &[u64],
-    may_go: impl Fn(&[ContainerId]) -> bool,
+    may_go: impl Fn(&[ContainerId]) -> bool + Sync,
 ) -> io::Result<Vec<ContainerId>> {
-    let (mut gone, mut blocks) = (Vec::new(), vec![nodes]);
-    while let Some(block) = blocks.pop() {
-        let tried = [&gone, block].concat();
-        let runs = || Ok(may_go(&tried) && first_failure(cluster, &tried, orders)?.is_none());
-        match runs() {
-            Ok(true) => gone = tried,
-            Ok(false) if block.len() <= 1 => {}
-            Ok(false) => {
-                let (first, second) = block.split_at(block.len().div_ceil(2));
-                blocks.extend([second, first]);
+    let (mut gone, mut blocks) = (Vec::new(), &with_halves(nodes)[..]);
+    let (first_orders, other_orders) = orders.split_at(FIRST_ORDERS);
+    let mut try_all = || loop {
+        let tried = |block| [&gone[..], block].concat();
+        let fails = |block: &_| {
+            let tried = tried(*block);
+            let mut passes = may_go(&tried);
+            for &order in first_orders {
+                passes =
+                    passes && all_run(cluster, &cluster.run(&Variant { order, ..Variant::without(&tried) })?);
             }
-            Err(_) if cluster.control.is_cancelled() && !gone.is_empty() => break,
-            Err(error) => return Err(error),
+            Ok((!passes).then_some(()))
+        };
+        let [block, later @ ..] = &blocks[map_while(blocks, fails)?.len()..] else { return Ok(()) };
+        blocks = later;
+        if first_failure(cluster, &tried(block), other_orders)?.is_none() {
+            gone.extend(*block);
+            blocks = &later[with_halves(block).len() - 1..];
         }
+    };
+    match try_all() {
+        Err(error) if !cluster.control.is_cancelled() || gone.is_empty() => Err(error),
+        _ => Ok(gone),
     }
-    Ok(gone)
+}
+
+/// A block of nodes, followed by its first half and then its second one, each with its own halves.
+fn with_halves(block: &[ContainerId]) -> Vec<&[ContainerId]> {
+    match block.split_at(block.len().div_ceil(2)) {
+        (_, []) => vec![block],
+        (first, second) => [vec![block], with_halves(first), with_halves(second)].concat(),
+    }
+}
+
+/// Whether all pods that lost their node run again.
+fn all_run(cluster: &Cluster, outcome: &JobsOutcome) -> bool {
+    cluster.displaced(outcome).1.is_empty()
 }
 
 /// The first of some orders of pods in which not everything runs without these nodes.
 fn first_failure(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<Option<u64>> {
-    let all_run = |outcome: &JobsOutcome| cluster.displaced(outcome).1.is_empty().then_some(());
+    let all_run = |outcome: &JobsOutcome| all_run(cluster, outcome).then_some(());
     let passed = cluster.in_orders(orders.iter().copied(), |_| Variant::without(gone), all_run)?;
     Ok(orders.get(passed.len()).copied())
 }
@@ -192,10 +217,9 @@ impl Needs {
                     && relation.kinds.contains(&number)
             });
             for (demand, task) in kind.demands.iter().zip(0..) {
+                let base = kind.bases(container, RequestId(task));
                 let mut set = FixedBitSet::with_capacity(container.len());
-                set.extend(
-                    container.nodes().positions(|node| kind.base(container, node, RequestId(task)).is_some()),
-                );
+                set.extend(container.nodes().positions(|node| base(node).is_some()));
                 // Pods stay where they run, also if no new one may start there.
                 set.extend(kind.running.iter().map(|node| node.index()));
                 let (needed, apart) = sets.entry(set).or_insert_with(|| (vec![0; resources.len()], 0));
