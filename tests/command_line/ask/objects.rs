@@ -39,6 +39,26 @@ fn every_list_of_a_file_is_read_or_refused() {
 }
 
 #[test]
+fn workloads_that_fit_the_same_nodes_share_one_attribute() {
+    let on = |node: &str| {
+        let mut spec = cores("1");
+        spec["nodeSelector"] = serde_json::json!({"kubernetes.io/hostname": node});
+        spec
+    };
+    let workloads = [("cart", "a-0"), ("mail", "a-1"), ("web", "a-0")].into_iter();
+    let cluster =
+        workloads.fold(Cluster::with(&["a"], 2), |all, (name, node)| all.deploy(name, on(node), &[node]));
+    let place = cluster.place();
+    let scenario = place.run("import cluster.json").output;
+    assert_eq!(
+        ["fits:cart", "fits:mail", "fits:web"].map(|name| scenario.matches(name).count()),
+        [3, 2, 0],
+        "{scenario}"
+    );
+    assert_eq!(answer(&place, "lose node/a-0").0, "No: if node a-0 is lost, 2 of 2 pods do not run again.");
+}
+
+#[test]
 fn pods_keep_their_priority_if_its_class_is_not_in_the_files() {
     let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("4"), &["a-0"]);
     cluster.items[1]["status"] = serde_json::json!({"updatedReplicas": 1});

@@ -127,8 +127,9 @@ pub(super) struct Cluster<'o> {
     pub resources: BTreeMap<String, String>,
     /// The resources that are counted in bytes.
     pub in_bytes: BTreeSet<String>,
-    /// Attributes that only some nodes have, by name.
-    marks: BTreeMap<String, Vec<bool>>,
+    /// Attributes that only some nodes have, by the prefix of their names and the positions of these nodes.
+    marks: BTreeMap<(String, Vec<usize>), String>,
+    mark_names: BTreeSet<String>,
 }
 
 impl<'o> Cluster<'o> {
@@ -256,15 +257,21 @@ impl<'o> Cluster<'o> {
     }
 
     /// Gives some nodes an attribute, and returns its name: this one, or another if it has a different meaning already.
+    ///
+    /// If just these nodes have `fits:web` already, it also stands for `fits:cart`. Otherwise thousands of workloads with the same affinity
+    /// would make a scenario too large to read.
     pub fn mark(&mut self, name: &str, nodes: &[bool]) -> String {
-        let mut names = [name.to_owned()].into_iter().chain((2..).map(|number| format!("{name}-{number}")));
-        let is_free = |name: &String| self.marks.get(name).is_none_or(|known| known == nodes);
-        let name = names.find(is_free).expect("there are many numbers");
-        if self.marks.insert(name.clone(), nodes.to_vec()).is_none() {
-            for (node, _) in self.nodes.iter_mut().zip(nodes).filter(|(_, holds)| **holds) {
-                node.marks.push((name.clone(), "true".to_owned()));
-            }
+        let prefix = name.split_once(':').map_or(name, |(prefix, _)| prefix);
+        let key = (prefix.to_owned(), nodes.iter().positions(|holds| *holds).collect_vec());
+        if let Some(known) = self.marks.get(&key) {
+            return known.clone();
         }
+        let mut names = [name.to_owned()].into_iter().chain((2..).map(|number| format!("{name}-{number}")));
+        let name = names.find(|name| self.mark_names.insert(name.clone())).expect("there are many numbers");
+        for node in &key.1 {
+            self.nodes[*node].marks.push((name.clone(), "true".to_owned()));
+        }
+        self.marks.insert(key, name.clone());
         name
     }
 }

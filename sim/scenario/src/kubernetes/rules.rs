@@ -36,10 +36,35 @@ pub(super) fn of_all(
     notices: &mut Vec<String>,
 ) -> Vec<Rules> {
     let taints = [true, false].into_iter().flat_map(|is_hard| mark_taints(cluster, is_hard)).collect_vec();
+    // Most kinds select the same nodes and ask for the same labels. Looking at these once saves up to a third of a large import.
+    let mut selections = Vec::new();
+    let is_common = |label: &&String| cluster.nodes.iter().all(|node| node.labels.contains_key(*label));
+    let common = &cluster.nodes[0].labels.keys().filter(is_common).cloned().collect();
     let rules = workload.kinds.iter().enumerate().map(|(own, kind)| {
-        let open = cluster.which(|node| node.is_open_to(kind.spec));
-        let mut writer =
-            Writer { own, kind, workload, objects, open, cluster, notices, rules: Rules::default() };
+        let asks = (&kind.spec.node_selector, &kind.spec.affinity.node_affinity.required);
+        let known = selections.iter().position(|(other, _)| *other == asks).unwrap_or_else(|| {
+            selections.push((asks, cluster.which(|node| node.is_selected_by(kind.spec))));
+            selections.len() - 1
+        });
+        let selected = &selections[known].1;
+        let open = cluster
+            .nodes
+            .iter()
+            .zip(selected)
+            .map(|(node, is_selected)| *is_selected && node.is_tolerated_by(kind.spec))
+            .collect();
+        let mut writer = Writer {
+            own,
+            kind,
+            workload,
+            objects,
+            common,
+            selected,
+            open,
+            cluster,
+            notices,
+            rules: Rules::default(),
+        };
         taints.iter().for_each(|attribute| writer.taints(attribute));
         writer.nodes();
         // Affinity to pods is checked last, but closes nodes that a spread would count.
@@ -99,6 +124,10 @@ struct Writer<'w, 'c> {
     kind: &'w Kind<'w>,
     workload: &'w Workload<'w>,
     objects: &'w Objects,
+    /// The labels that all nodes have.
+    common: &'w BTreeSet<String>,
+    /// Whether the selector and the required affinity of the kind allow each node.
+    selected: &'w [bool],
     /// Whether copies may run on each node, however full it is.
     open: Vec<bool>,
     cluster: &'w mut Cluster<'c>,
@@ -174,7 +203,7 @@ impl Writer<'_, '_> {
             }
         }
         if !reach.nodes.is_empty() {
-            // Each pod of a StatefulSet is a kind, and most have their disks in one of a few zones. So these share an attribute.
+            // Each pod of a StatefulSet is a kind, and most have their disks in one of a few zones. So the attribute is named after that.
             let nodes = self.cluster.nodes.iter().zip(&reach.nodes).filter(|(_, is_reached)| **is_reached);
             let place = match nodes.map(|(node, _)| node).exactly_one() {
                 Ok(only) => Some(only.name),

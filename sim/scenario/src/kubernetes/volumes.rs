@@ -315,10 +315,10 @@ fn suits(Object { metadata, spec: volume, .. }: &Volume, Object { spec, .. }: &C
 /// Older volumes have no `nodeAffinity`, but labels with their zones, as in `a__b`. Nodes without any such label can use them all.
 fn reaches(node: &Node, Object { metadata, spec, .. }: &Volume) -> bool {
     let mut places = metadata.labels.iter().filter(|(label, _)| [ZONE, REGION].contains(&current(label)));
-    let has_none = [ZONE, REGION].iter().all(|label| node.place(label).is_none());
+    let has_none = || [ZONE, REGION].iter().all(|label| node.place(label).is_none());
     let is_in = |(label, values): (&String, &String)| {
         let own = node.labels.get(label).or(node.labels.get(current(label)));
-        own.map_or(has_none, |own| values.split("__").any(|value| value == own))
+        own.map_or_else(has_none, |own| values.split("__").any(|value| value == own))
     };
     places.all(is_in) && node.meets_any(&spec.node_affinity.required)
 }

@@ -55,7 +55,7 @@ impl Writer<'_, '_> {
         }
         let kinds = self.kinds_where(|other| {
             let is_related =
-                other.owner.namespace == owner.namespace && (!is_controlled || other.family == *family);
+                (!is_controlled || other.family == *family) && other.owner.namespace == owner.namespace;
             is_related && has_all(&other.owner.labels, &common)
         });
         let copies: usize = kinds.iter().map(|kind| self.workload.kinds[*kind].replicas).sum();
@@ -71,19 +71,20 @@ impl Writer<'_, '_> {
     }
 
     fn some_node_lacks(&self, label: &str) -> bool {
-        self.cluster.nodes.iter().any(|node| !node.labels.contains_key(label))
+        !self.common.contains(label)
     }
 
     /// A condition on how many copies more than elsewhere a place has. Places are those of the nodes that count: by default, those that
     /// selectors and affinity allow, whatever their taints. They also need all of these `labels`.
     fn spread(&mut self, constraint: &Spread, kinds: &[usize], labels: &[&str], anywhere: bool) {
         let (label, is_soft) = (constraint.topology_key.as_str(), !constraint.is_hard());
-        let counts = |node: &Node| {
-            (constraint.node_affinity_policy == "Ignore" || node.is_selected_by(self.kind.spec))
+        let labels = labels.iter().copied().filter(|label| self.some_node_lacks(label)).collect_vec();
+        let counts = |(node, is_selected): (&Node, &bool)| {
+            (constraint.node_affinity_policy == "Ignore" || *is_selected)
                 && (constraint.counts_tainted_nodes() || node.is_tolerated_by(self.kind.spec))
                 && labels.iter().all(|label| node.labels.contains_key(*label))
         };
-        let counted = self.cluster.which(counts);
+        let counted = self.cluster.nodes.iter().zip(self.selected).map(counts).collect_vec();
         // Without any pod or place to count, nodes still need the label, or are better with it.
         let has_pods = !kinds.is_empty() || (is_soft && self.some_node_lacks(label));
         let has_places =
