@@ -319,6 +319,15 @@ mod tests {
     }
 
     #[test]
+    fn a_list_without_a_kind_or_with_two_is_left_to_the_tree() {
+        let [kind, items] = [r#""kind": "List""#, r#""items": [{"kind": "Node"}, {"kind": "Pod"}]"#];
+        let objects = |keys: &[&str]| {
+            in_json(&format!(r#"{{"apiVersion": "v1", {}}}"#, keys.join(", "))).map(|all| all.len())
+        };
+        assert_eq!([objects(&[items]), objects(&[kind, items, kind])], [None; 2]);
+    }
+
+    #[test]
     fn a_list_in_json_with_a_mistake_is_refused() {
         let mistakes = |items: &str| {
             let items = items.replace("POD", r#"{"kind": "Pod"}"#);
