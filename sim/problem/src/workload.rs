@@ -25,6 +25,7 @@
 //! ```
 
 pub mod affinity;
+mod bids;
 mod drawing;
 pub mod outcome;
 pub mod placement;
@@ -43,6 +44,7 @@ use crate::plan::{Distribution, Nanos};
 
 pub use crate::model::{Demand, Free, Held, Resource, Room, WHOLE};
 pub use affinity::Affinities;
+pub use bids::Bids;
 pub use relation::Relation;
 pub use rule::{FREE, Learned, Loss, Row, Rule, Scorer};
 

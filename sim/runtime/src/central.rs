@@ -28,7 +28,6 @@
 //! ```
 
 mod backfill;
-mod bids;
 mod events;
 mod fit;
 mod preemption;
@@ -55,7 +54,7 @@ use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::placement::{Best, Place, Shape, best_of_all};
 use huddle_problem::workload::refusal::{Nodes, Refusal};
 use huddle_problem::workload::relation::settled;
-use huddle_problem::workload::{Job, Room, Scorer, WhenFull, Workload};
+use huddle_problem::workload::{Bids, Job, Room, Scorer, WhenFull, Workload};
 
 use rustc_hash::FxHashMap;
 
@@ -63,7 +62,6 @@ use crate::faults::{FaultTimeline, NodeStep, Step};
 use crate::frameworks::{FrameworkTracker, Frameworks, Order, Scheduler};
 use crate::job_tracker::{JobTracker, empty_rooms};
 use crate::{Control, Progress, follow};
-use bids::Bids;
 use fit::Fit;
 use queue::Queue;
 use waiting::Line;
@@ -204,7 +202,7 @@ impl Central {
         let schedulers = schedulers.map(|(number, framework)| {
             is_up(framework.entry).then(|| Scheduler::new(&frameworks, number, 0, true))
         });
-        let bids = Bids::new(&scorer, workload.kinds.len(), &rooms);
+        let bids = Bids::new(&scorer, workload.kinds.len(), rooms.iter());
         Ok(Self {
             seed,
             instance: Arc::clone(&plan.instance),
@@ -590,7 +588,7 @@ impl Central {
         if std::mem::replace(&mut self.problem, problem) != problem {
             self.instance = Arc::clone(&self.problems[problem as usize]);
             self.scorer = Scorer::new(&self.workload, &self.instance, self.seed).into();
-            self.bids.forget(&self.scorer, &self.rooms);
+            self.bids.forget(&self.scorer);
             self.tallies = self.scorer.affinities().tallies();
             for (node, tenants) in self.tenants.iter().enumerate() {
                 for job in tenants {
@@ -651,19 +649,9 @@ impl Central {
     /// Finds the best nodes for a job, and takes what it needs from them.
     fn find(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if self.workload.kinds[kind].demands.len() == 1 {
-            let (affinities, nodes) = (self.scorer.affinities(), self.rooms.len());
-            let most = affinities.most_compared(nodes);
-            let ties = self.ties(job);
-            let node = match affinities.is_plain(kind) && most == nodes {
-                true => self.bids.best_node(&self.scorer, (job, kind), &self.rooms, &self.is_up, ties)?,
-                false => {
-                    let is_up = |node: ContainerId| self.is_up[node.index()];
-                    let view = affinities.view(kind, &self.tallies[kind], is_up);
-                    let open =
-                        self.bids.in_turn(&self.scorer, (job, kind), &self.rooms, &self.is_up, &view, most);
-                    affinities.best(kind, &view, is_up, open, ties)?
-                }
-            };
+            let (most, ties) = (self.scorer.affinities().most_compared(self.rooms.len()), self.ties(job));
+            let is_up = |node: ContainerId| self.is_up[node.index()];
+            let node = self.bids.best(&self.scorer, (job, kind), &self.tallies[kind], is_up, most, ties)?;
             return Some(vec![self.take(kind, node)]);
         }
         let Best { places, is_cut_short } = self.search(job, kind, &self.rooms, &self.is_up);

@@ -7,19 +7,22 @@
 //! A server that restarts without memory has lost its disk. If it was the only one, all jobs are forgotten. Otherwise it may have been one of the few
 //! that knew a change. So until a leader has told it all jobs again, its vote counts only if all servers agree.
 
+mod placing;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::{Order, Ordered};
 use huddle_problem::plan::{Nanos, SECOND};
-use huddle_problem::workload::affinity::Ties;
 use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
 
 use super::tracked::Tracked;
 use super::{Alarm, BEACONS, Content, MOST_REPEATS, Message, Orders, REPEAT, Report, Step, What};
 use crate::contract_net::{JobEvent, JobWorld, Route};
+use placing::Cache;
 
 /// The leader looks this often for nodes that are silent (`node-monitor-period` of Kubernetes).
 pub const MONITOR: Nanos = 5 * SECOND;
@@ -37,7 +40,7 @@ const MOST_UNCONFIRMED: u32 = 64;
 const TERMS_PER_ROUND: u32 = 8;
 
 /// The nodes that count as lost, and since when.
-pub type LostNodes = Vec<(ContainerId, Nanos)>;
+pub type LostNodes = Arc<[(ContainerId, Nanos)]>;
 
 /// What a server knows of a job.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -142,6 +145,9 @@ pub struct Server {
     agreed: u32,
     peers: Vec<Peer>,
     views: Tracked<View>,
+    /// It follows from the views, and is made when it is needed.
+    #[serde(skip)]
+    cache: Option<Cache>,
     /// The jobs that wait, as (kind, job).
     waiting: BTreeSet<(u32, u32)>,
     beacon: u64,
@@ -169,13 +175,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             informed_votes: 0,
             trusts_until: 0,
             waits_until: 0,
-            lost: Vec::new(),
+            lost: LostNodes::default(),
             records: settled.collect_one_by_one(),
             changed: Vec::new(),
             last: (u32::from(is_first), u32::from(is_first)),
             agreed: 0,
             peers: vec![Peer::default(); self.net.servers.len()],
             views: Tracked::new(Vec::new()),
+            cache: None,
             waiting: BTreeSet::new(),
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
@@ -201,7 +208,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.trusts_until = self.now + self.net.times.takeover;
         let is_known = |view: &&mut View| view.heard.is_some() || (self.now > 0 && !view.jobs.is_empty());
         server.views.open_all().iter_mut().filter(is_known).for_each(|view| view.heard = Some(self.now));
-        server.watches_at = self.now;
+        (server.cache, server.watches_at) = (None, self.now);
         self.send_beacon();
         self.expect_watch();
     }
@@ -272,15 +279,16 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             carried_out: 0,
             waits: false,
         };
-        (server.leads, server.leads_since) = (true, now);
+        (server.leads, server.leads_since, server.cache) = (true, now, None);
         server.views = Tracked::new(container.nodes().map(view).collect());
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![Peer { heard: now, ..Peer::default() }; net.servers.len()];
-        for (node, since) in std::mem::take(&mut server.lost) {
+        for &(node, since) in server.lost.iter() {
             // It may have been back for long, while nobody led.
             let earliest = (now + net.times.not_ready).saturating_sub(net.times.evict);
             server.views[node.index()].lost = Some(since.max(earliest));
         }
+        server.list_lost();
         server.waiting.clear();
         server.changed.clear();
         for (job, record) in server.records.iter().filter(|(_, record)| !record.is_over) {
@@ -346,7 +354,6 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else { return };
         server.trusts_until = self.now + self.net.times.takeover;
         if std::mem::replace(&mut server.leads, false) {
-            server.lost = server.lost_nodes();
             self.send_beacon();
         }
     }
@@ -371,6 +378,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 _ => {}
             }
         }
+        server.list_lost();
         // A job that must never run twice waits until its node is heard again.
         evicted.retain(|job| !net.kind(*job).at_most_once);
         evicted.into_iter().for_each(|job| self.take_back(job));
@@ -387,10 +395,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let version = server.change(job);
         let view = &mut server.views[node.index()];
-        view.jobs.remove(&job);
         view.stops.push((job, version));
         (view.latest.version, view.latest.needs) = (version, version);
-        server.count_room(net, node);
+        server.remove(net, node, job);
     }
 
     /// Something for a server has arrived. `back` is the way to its sender.
@@ -499,7 +506,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn append(&mut self, resigns: bool) {
         let now = self.now;
         let Some(server) = &mut self.node.server else { return };
-        let (own, term, lost) = (server.own, server.term, server.lost_nodes());
+        let (own, term) = (server.own, server.term);
         let answering = server.peers.iter().filter(|peer| !peer.is_silent(now)).count();
         let spares_silent = !resigns && answering > server.peers.len() / 2;
         let mut letters = Vec::new();
@@ -517,7 +524,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 (server.last.1, peer.version == 0, server.changes_since(peer.version))
             };
             server.peers[usize::from(number)] = Peer { asked: peer.asked.or(Some(now)), sent: now, ..peer };
-            let lost = lost.clone();
+            let lost = Arc::clone(&server.lost);
             letters.push((
                 number,
                 Content::Append { leader: own, term, version, is_complete, changes, lost, resigns },
@@ -537,9 +544,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return;
         }
         let is_first = std::mem::replace(&mut view.reported, number) == 0;
+        let (was_ready, was_lost) = (view.is_ready(), view.lost.is_some());
         // A node that only says that it is still there changes nothing for jobs that wait.
-        let is_change =
-            !news.is_empty() || leaves || problem > view.problem || is_first || view.lost.is_some();
+        let is_change = !news.is_empty() || leaves || problem > view.problem || is_first || was_lost;
         if incarnation > view.incarnation {
             (view.incarnation, view.latest.told, view.agreed, view.next) = (incarnation, 0, None, None);
         }
@@ -550,6 +557,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if problem > view.problem {
             view.problem = problem;
             server.count_room(self.net, node);
+        } else if !was_ready {
+            server.update_cache(self.net, node);
+        }
+        if was_lost {
+            server.list_lost();
         }
         let view = &mut server.views[node.index()];
         view.waits |= !news.is_empty();
@@ -564,6 +576,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let view = &mut server.views[node.index()];
             view.lost = Some(now);
             let jobs: Vec<u32> = view.jobs.keys().copied().collect();
+            server.list_lost();
             jobs.into_iter().for_each(|job| self.take_back(job));
         }
         if is_change {
@@ -587,13 +600,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             (Some(record), What::Ended) if !record.is_over => {
                 record.is_over = true;
                 let (place, version) = (record.place.take_if(|(at, _)| *at == node), server.change(job));
-                let view = &mut server.views[node.index()];
-                view.latest.needs = version;
+                server.views[node.index()].latest.needs = version;
                 match place {
-                    Some(_) => {
-                        view.jobs.remove(&job);
-                        server.count_room(self.net, node);
-                    }
+                    Some(_) => server.remove(self.net, node, job),
                     // It ended beyond a partition. Another copy waits or runs.
                     None => {
                         server.waiting.remove(&(self.net.job(job).kind, job));
@@ -800,10 +809,10 @@ impl Server {
         self.trusts_until.max(self.waits_until) + SECOND * u64::from(self.own)
     }
 
-    /// What the next leader should know, so that it sends no jobs to these nodes.
-    fn lost_nodes(&self) -> LostNodes {
+    /// Call this when a node is lost or found. The next leader should know the list, so that it sends no jobs to these nodes.
+    fn list_lost(&mut self) {
         let views = self.views.iter().enumerate();
-        views.filter_map(|(node, view)| Some((ContainerId::at(node), view.lost?))).collect()
+        self.lost = views.filter_map(|(node, view)| Some((ContainerId::at(node), view.lost?))).collect();
     }
 
     /// Takes over what the leader says about jobs. Returns those that it may have begun or ceased to [hold](Self::holds).
@@ -838,49 +847,5 @@ impl Server {
     /// Whether a node has not carried out its orders yet, or other servers do not know them.
     fn has_open_orders(&self) -> bool {
         self.leads && (self.last.1 > self.agreed || self.views.open().any(View::has_open_orders))
-    }
-
-    /// Counts anew what a node has free. A job that does not fit any more takes nothing; the node will say that it has stopped.
-    fn count_room(&mut self, net: &super::ControlPlane, node: ContainerId) {
-        let view = &mut self.views[node.index()];
-        view.room = net.workload.room(net.container(view.problem), node);
-        let jobs = view.jobs.keys().filter_map(|job| Some((*job, &self.records[job].place.as_ref()?.1)));
-        net.refill(&mut view.room, jobs);
-    }
-
-    /// Finds the best node for a job, and takes what it needs.
-    fn find(&mut self, net: &super::ControlPlane, job: u32) -> Option<(ContainerId, Held)> {
-        let kind = net.job(job).kind as usize;
-        let problem = self.views.iter().map(|view| view.problem).max().unwrap_or(0);
-        let scorer = &net.problems[problem as usize].1;
-        let bid = |node: ContainerId| {
-            let room = &self.views[node.index()].room;
-            Some((node, scorer.bid(job as usize, kind, &[0], node, room)?))
-        };
-        let affinities = scorer.affinities();
-        let tally = match affinities.is_plain(kind) {
-            true => affinities.tally(kind, &[]),
-            false => {
-                let others = self.views.iter().enumerate().flat_map(|(node, view)| {
-                    view.jobs.keys().map(move |job| (net.job(*job).kind, ContainerId::at(node)))
-                });
-                affinities.tally(kind, &others.collect::<Vec<_>>())
-            }
-        };
-        let best = |must_have_reported: bool| {
-            let is_there = |node: ContainerId| {
-                let view = &self.views[node.index()];
-                view.is_ready() && (view.reported > 0 || !must_have_reported)
-            };
-            let nodes = net.container(problem).nodes();
-            let bids = nodes.filter(|node| is_there(*node) && scorer.may_run(kind, 0, *node)).filter_map(bid);
-            let view = affinities.view(kind, &tally, is_there);
-            let open = bids.filter(|(node, _)| view.is_open(*node)).collect();
-            affinities.best(kind, &view, is_there, open, Ties::default())
-        };
-        // A node of which a new leader has not heard may be down, or may never have joined.
-        let has_unheard = || self.views.iter().any(|view| view.is_ready() && view.reported == 0);
-        let node = best(true).or_else(|| if has_unheard() { best(false) } else { None })?;
-        Some((node, scorer.take(kind, 0, node, &mut self.views[node.index()].room)))
     }
 }

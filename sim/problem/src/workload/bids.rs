@@ -4,19 +4,22 @@ use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use huddle_problem::model::{ContainerId, Credits};
-use huddle_problem::random::below;
-use huddle_problem::workload::affinity::{Ties, View};
-use huddle_problem::workload::{Room, Scorer};
-use rustc_hash::FxHashMap;
+use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
 
-/// Bids by kind and state.
+use super::affinity::{Tally, Ties, View};
+use super::{Room, Scorer};
+use crate::model::{ContainerId, Credits};
+use crate::random::below;
+
+/// The bids of all nodes, for a central scheduler. It must report each change of a room, and [`forget`](Self::forget) the bids when it
+/// gets another scorer.
 #[derive(Clone)]
-pub(super) struct Bids {
+pub struct Bids {
     /// For each node, its class: see [`Scorer::classes`].
     classes: Vec<u32>,
-    /// The numbers of all states: a class, and what is free.
-    numbers: FxHashMap<(u32, Room), u32>,
+    /// All states by their numbers: a class, and what is free.
+    numbers: IndexSet<(u32, Room), FxBuildHasher>,
     /// For each node, the number of its state.
     states: Vec<u32>,
     /// By state, the nodes in it.
@@ -39,10 +42,11 @@ const ENTRIES_MAX: usize = 4_000_000;
 const ENTRIES_PER_NODE: usize = 64;
 
 impl Bids {
-    pub fn new(scorer: &Scorer, kinds: usize, rooms: &[Room]) -> Self {
+    /// For so many kinds of jobs. `rooms` is what each node has free, in the order of the nodes.
+    pub fn new<'r>(scorer: &Scorer, kinds: usize, rooms: impl ExactSizeIterator<Item = &'r Room>) -> Self {
         let mut bids = Self {
             classes: scorer.classes(),
-            numbers: FxHashMap::default(),
+            numbers: IndexSet::default(),
             states: vec![0; rooms.len()],
             nodes: BTreeMap::new(),
             shared: Vec::new(),
@@ -50,22 +54,21 @@ impl Bids {
             entries: 0,
             next: 0,
         };
-        for (node, room) in rooms.iter().enumerate() {
+        for (node, room) in rooms.enumerate() {
             bids.changed(ContainerId::at(node), room);
         }
         bids
     }
 
     /// Forgets all bids. Nodes keep their turn.
-    pub fn forget(&mut self, scorer: &Scorer, rooms: &[Room]) {
+    pub fn forget(&mut self, scorer: &Scorer) {
+        let rooms = self.states.iter().map(|state| &self.numbers[*state as usize].1);
         *self = Self { next: self.next, ..Self::new(scorer, self.known.len(), rooms) };
     }
 
     /// Notes what a node has free now.
     pub fn changed(&mut self, node: ContainerId, room: &Room) {
-        let next = self.numbers.len() as u32;
-        let state = (self.classes[node.index()], room.clone());
-        let state = *self.numbers.entry(state).or_insert(next);
+        let state = self.numbers.insert_full((self.classes[node.index()], room.clone())).0 as u32;
         let former = std::mem::replace(&mut self.states[node.index()], state);
         if let Entry::Occupied(mut others) = self.nodes.entry(former) {
             others.get_mut().remove(&node);
@@ -76,12 +79,34 @@ impl Bids {
         self.nodes.entry(state).or_default().insert(node);
     }
 
+    /// The best node that is up for the only task of a job; `None` if none takes it. `tally` is that of its kind. At most `most` bids are
+    /// compared.
+    pub fn best(
+        &mut self,
+        scorer: &Scorer,
+        (job, kind): (usize, usize),
+        tally: &Tally,
+        is_up: impl Fn(ContainerId) -> bool + Copy,
+        most: usize,
+        ties: Ties,
+    ) -> Option<ContainerId> {
+        self.prepare(scorer, kind);
+        let affinities = scorer.affinities();
+        if affinities.is_plain(kind) && most == self.states.len() && !scorer.varies_by_job() {
+            return self.highest(scorer, (job, kind), is_up, ties);
+        }
+        let view = affinities.view(kind, tally, is_up);
+        let open = self.in_turn(scorer, (job, kind), is_up, &view, most);
+        affinities.best(kind, &view, is_up, open, ties)
+    }
+
     /// Makes ready for the bids on a kind.
-    fn prepare(&mut self, scorer: &Scorer, kind: usize, rooms: &[Room]) {
-        if self.numbers.len() > rooms.len() + FORMER_STATES_MAX
-            || self.entries > ENTRIES_MAX + ENTRIES_PER_NODE * rooms.len()
+    fn prepare(&mut self, scorer: &Scorer, kind: usize) {
+        let nodes = self.states.len();
+        if self.numbers.len() > nodes + FORMER_STATES_MAX
+            || self.entries > ENTRIES_MAX + ENTRIES_PER_NODE * nodes
         {
-            self.forget(scorer, rooms);
+            self.forget(scorer);
         }
         let known = &mut self.known[scorer.alike(kind)];
         self.entries += self.numbers.len() - known.len();
@@ -93,23 +118,21 @@ impl Bids {
     }
 
     /// The first `most` bids for the only task of a job, from nodes that are up and open to it. It goes on where the last call stopped.
-    pub fn in_turn(
+    fn in_turn(
         &mut self,
         scorer: &Scorer,
         (job, kind): (usize, usize),
-        rooms: &[Room],
-        is_up: &[bool],
+        is_up: impl Fn(ContainerId) -> bool,
         view: &View,
         most: usize,
     ) -> Vec<(ContainerId, Credits)> {
-        self.prepare(scorer, kind, rooms);
-        let Self { states, shared, known, next, .. } = self;
+        let Self { numbers, states, shared, known, next, .. } = self;
         let (known, states) = (&mut known[scorer.alike(kind)][..], &states[..]);
         let mut bids = Vec::with_capacity(most);
         for node in (*next..states.len()).chain(0..*next) {
             let (id, state) = (ContainerId::at(node), states[node] as usize);
-            let ask = || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &rooms[node]);
-            if is_up[node]
+            let ask = || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &numbers[state].1);
+            if is_up(id)
                 && scorer.may_run(kind, 0, id)
                 && let Some(bid) = *known[state].get_or_insert_with(ask)
                 && view.is_open(id)
@@ -125,32 +148,30 @@ impl Bids {
     }
 
     /// The node that bids most for the only task of a job.
-    pub fn best_node(
+    fn highest(
         &mut self,
         scorer: &Scorer,
         (job, kind): (usize, usize),
-        rooms: &[Room],
-        is_up: &[bool],
+        is_up: impl Fn(ContainerId) -> bool,
         ties: Ties,
     ) -> Option<ContainerId> {
-        self.prepare(scorer, kind, rooms);
         let known = &mut self.known[scorer.alike(kind)];
         let mut best = None;
         // Ranking all nodes of a state would take too long, so the first from here on stands for them.
-        let from = ContainerId::at(ties.0.map_or(0, |bits| below(rooms.len() as u64, bits) as usize));
+        let from = ContainerId::at(ties.0.map_or(0, |bits| below(self.states.len() as u64, bits) as usize));
         for (state, nodes) in &self.nodes {
             let state = *state as usize;
             if known[state].is_some_and(|bid| bid < best.map(|(most, _)| most) || bid.is_none()) {
                 continue;
             }
-            let is_up = |node: &&ContainerId| is_up[node.index()];
+            let is_up = |node: &&ContainerId| is_up(**node);
             let first = nodes.range(from..).find(is_up).or_else(|| nodes.range(..from).find(is_up));
             let Some(&node) = first else { continue };
             if !scorer.may_run(kind, 0, node) {
                 continue;
             }
             let ask =
-                || scorer.bid_again(job, kind, &[0], (node, &mut self.shared[state]), &rooms[node.index()]);
+                || scorer.bid_again(job, kind, &[0], (node, &mut self.shared[state]), &self.numbers[state].1);
             let bid = known[state].get_or_insert_with(ask).map(|credits| (credits, ties.rank(node)));
             best = best.max(bid);
         }
