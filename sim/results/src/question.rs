@@ -97,7 +97,7 @@ pub struct Cluster<'a> {
     /// The kinds whose jobs are only there at other times.
     absent: Vec<usize>,
     /// The last start for each `order` and `keeps_nodes` of a variant.
-    starts: Mutex<BTreeMap<(u64, bool), Start>>,
+    starts: Mutex<BTreeMap<(u64, bool), Arc<Start>>>,
 }
 
 /// What is different from the cluster as it is, and the order in which its pods are placed.
@@ -114,12 +114,11 @@ pub struct Variant {
 }
 
 /// The part of a run before nodes are lost.
-#[derive(Clone)]
 struct Start {
     /// See [`Cluster::awaited`].
     awaited: Vec<ContainerId>,
     /// It is made when the start is needed for the second time: many never are, and a snapshot is large.
-    snapshot: Option<Arc<Snapshot>>,
+    snapshot: Mutex<Option<Arc<Snapshot>>>,
 }
 
 impl Variant {
@@ -270,16 +269,17 @@ impl<'a> Cluster<'a> {
         }
         let (key, awaited) = ((variant.order, variant.keeps_nodes), self.awaited(variant));
         let last = self.starts.lock().get(&key).filter(|start| start.awaited == awaited).cloned();
-        let snapshot = match last {
-            None => None,
-            Some(Start { snapshot: None, .. }) => {
-                let plan = Plan { faults: Faults::default(), ..self.plan(variant) };
-                Some(Arc::new(Snapshot::new(&plan, variant.order, self.control)?))
-            }
-            Some(known) => return Ok(known.snapshot),
+        let Some(start) = last else {
+            self.starts.lock().insert(key, Arc::new(Start { awaited, snapshot: Mutex::default() }));
+            return Ok(None);
         };
-        self.starts.lock().insert(key, Start { awaited, snapshot: snapshot.clone() });
-        Ok(snapshot)
+        // Other threads wait here, so that they do not each make a copy.
+        let mut snapshot = start.snapshot.lock();
+        if snapshot.is_none() {
+            let plan = Plan { faults: Faults::default(), ..self.plan(variant) };
+            *snapshot = Some(Arc::new(Snapshot::new(&plan, variant.order, self.control)?));
+        }
+        Ok(snapshot.clone())
     }
 
     /// In how many orders pods must be placed if no node is lost: if none of those that wait finds a place, their order does not matter.

@@ -151,11 +151,7 @@ fn search(
         let tried = |block| [&gone[..], block].concat();
         let fails = |block: &_| {
             let tried = tried(*block);
-            let mut passes = may_go(&tried);
-            for &order in first_orders {
-                passes =
-                    passes && all_run(cluster, &cluster.run(&Variant { order, ..Variant::without(&tried) })?);
-            }
+            let passes = may_go(&tried) && all_run_in(cluster, &tried, first_orders)?;
             Ok((!passes).then_some(()))
         };
         let [block, later @ ..] = &blocks[map_while(blocks, fails)?.len()..] else { return Ok(()) };
@@ -182,6 +178,12 @@ fn with_halves(block: &[ContainerId]) -> Vec<&[ContainerId]> {
 /// Whether all pods that lost their node run again.
 fn all_run(cluster: &Cluster, outcome: &JobsOutcome) -> bool {
     cluster.displaced(outcome).1.is_empty()
+}
+
+/// Whether everything runs without these nodes in all of these orders. It tries them on one thread.
+fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<bool> {
+    let outcomes = orders.iter().map(|&order| cluster.run(&Variant { order, ..Variant::without(gone) }));
+    outcomes.process_results(|mut outcomes| outcomes.all(|outcome| all_run(cluster, &outcome)))
 }
 
 /// The first of some orders of pods in which not everything runs without these nodes.
@@ -233,7 +235,7 @@ impl Needs {
         Self { amounts: container.nodes().map(amounts).collect(), stay, sets }
     }
 
-    /// How much of the cluster a node gives to pods, in millionths of what it has of the resource of which they take most.
+    /// How much of the cluster a node gives to pods, in billionths of the resource of which they take most.
     fn used(&self, before: &JobsOutcome, node: ContainerId) -> u64 {
         let (amounts, room) = (&self.amounts[node.index()], &before.rooms[node.index()]);
         let used = |(resource, amount): (usize, &u64)| {
