@@ -95,7 +95,7 @@ impl Kind {
     }
 
     /// The conditions that relate the tasks of one job.
-    fn between_tasks(&self) -> impl Iterator<Item = &CompositionCondition> {
+    pub fn between_tasks(&self) -> impl Iterator<Item = &CompositionCondition> {
         self.conditions.iter().filter_map(Condition::as_composition)
     }
 

@@ -37,7 +37,7 @@ mod waiting;
 pub use events::events;
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::io;
 use std::sync::Arc;
 
@@ -159,6 +159,8 @@ struct Central {
     refusals: Vec<Option<Refusal>>,
     /// When running jobs end.
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
+    /// With backfilling: when their users expect it. Jobs that never end are not among these.
+    expected_ends: BTreeSet<(Nanos, usize)>,
     /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are refused, they are in the queue.
     waiting: BTreeMap<Line, VecDeque<u32>>,
     /// The line of each kind.
@@ -226,6 +228,7 @@ impl Central {
             running: vec![0; workload.kinds.len()],
             refusals: vec![None; workload.kinds.len()],
             ends: BinaryHeap::new(),
+            expected_ends: BTreeSet::new(),
             waiting: BTreeMap::new(),
             lines: waiting::lines(&counted),
             aside: Vec::new(),
@@ -641,6 +644,7 @@ impl Central {
             self.tenants[place.node.index()].push(job as u32);
         }
         self.job_tracker.started(job, places);
+        self.expected_ends.extend(self.planned_end(job));
         if let Some(runs) = self.job_tracker.jobs[job].job.runs {
             self.ends.push(Reverse((self.job_tracker.load.at.saturating_add(runs), job as u32)));
         }
@@ -686,6 +690,9 @@ impl Central {
     fn give_back(&mut self, job: usize) {
         let (kind, places) = (self.kind_of(job), self.job_tracker.jobs[job].places.clone());
         self.running[kind] -= 1;
+        if let Some(end) = self.planned_end(job) {
+            self.expected_ends.remove(&end);
+        }
         for place in &places {
             self.tenants[place.node.index()].retain(|tenant| *tenant as usize != job);
         }

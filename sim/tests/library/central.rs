@@ -62,6 +62,43 @@ fn a_snapshot_that_loses_nodes_ends_as_a_whole_run_in_which_they_crash() -> std:
     Ok(())
 }
 
+/// When and where 200 jobs start on six nodes that are too few for them.
+fn crowded(when_full: &str, jobs: &str, more: &str) -> Vec<String> {
+    let text = format!(
+        "version: 1
+name: crowded
+container: {{pools: {{a: {{count: 3, zone: a, cpu: 4}}, b: {{count: 3, zone: b, cpu: 7}}}}, generate: {{topology: ring}}}}
+resources: {{cpu: {{}}}}
+workload: {{arrivals: {{interval: 10s}}, until: {{jobs: 200}}, when_full: {when_full}, jobs: {{{jobs}}}}}
+{more}"
+    );
+    run(&text).1
+}
+
+#[test]
+fn backfilling_that_counts_slots_ends_as_one_that_searches() {
+    let tasks = "request: {nodes: {x: {demand: {cpu: 2}}, y: {demand: {cpu: 2}}, z: {demand: {cpu: 2}}}}";
+    let jobs = format!(
+        "short: {{demand: {{cpu: 1}}, lifetime: 20s}}, long: {{demand: {{cpu: 3}}, lifetime: 150s}}, \
+         any: {{{tasks}, lifetime: 70s}}, apart: {{{tasks}, lifetime: 110s, conditions: [diff: {{nodes: [x, y, z]}}]}}"
+    );
+    // Both rules prefer the same nodes. But a formula may give no bid, so it needs the search.
+    let counted = crowded("backfill", &jobs, "credits: best_fit");
+    assert_eq!(counted, crowded("backfill", &jobs, "credits: 9 - free.cpu"));
+    assert_ne!(counted, crowded("wait", &jobs, "credits: best_fit"));
+}
+
+#[test]
+fn a_scheduler_on_a_node_chooses_as_one_that_sees_everything_if_news_arrives_in_time() {
+    let jobs = "large: {demand: {cpu: 5}, lifetime: 83s}, apart: {demand: {cpu: 1}, lifetime: 175s, where: [diff: {}]}, \
+                even: {demand: {cpu: 2}, lifetime: 127s, where: [spread: {attribute: zone, skew: 1}]}";
+    let events = "events: [{at: 901s, attributes: {node: a-1, values: {cpu: 9, zone: b}}}]";
+    let under = |strategy| crowded("refuse", jobs, &format!("{events}\nbidding: {{strategy: {strategy}}}"));
+    let at_once = under("central");
+    assert!(at_once.iter().any(|job| job == JobState::NoRoom.name()));
+    assert_eq!(under("{central: {at: a-0}}"), at_once);
+}
+
 #[test]
 fn kinds_that_differ_in_one_detail_of_a_condition_may_run_on_different_nodes() {
     let kinds =

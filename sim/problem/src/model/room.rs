@@ -90,6 +90,17 @@ impl Room {
         })
     }
 
+    /// How many tasks with this demand fit together; `u64::MAX` if they need nothing.
+    pub fn slots(&self, demand: &Demand) -> u64 {
+        let slots = self.0.iter().zip(demand).map(|(free, wanted)| match free {
+            _ if *wanted == 0 => u64::MAX,
+            Free::Amount(amount) => amount / wanted,
+            Free::Units(units) if *wanted < WHOLE => units.iter().map(|rest| u64::from(*rest) / wanted).sum(),
+            Free::Units(units) => whole_units(units).count() as u64 * WHOLE / wanted,
+        });
+        slots.min().unwrap_or(u64::MAX)
+    }
+
     /// How much is missing of a resource for one task that wants so much, in millionths. A part of a unit must come from one unit.
     pub fn shortage(&self, resource: usize, wanted: u64) -> u64 {
         wanted.saturating_sub(match &self.0[resource] {
@@ -278,6 +289,16 @@ mod tests {
         assert!(!room.fits(&task), "no cpu is left");
         room.give_back(&task, &held);
         assert_eq!(room, start);
+    }
+
+    #[test]
+    fn a_room_has_as_many_slots_as_tasks_can_take_from_it() {
+        let start = room(12, &[1_000_000, 300_000, 1_000_000, 999_999, 1_000_000]);
+        for (cpu, gpu) in itertools::iproduct!([1, 5, 13], [0, 300_000, 400_000, 500_000, WHOLE, 2 * WHOLE]) {
+            let (mut room, task) = (start.clone(), smallvec![cpu, gpu]);
+            let taken = std::iter::from_fn(|| room.fits(&task).then(|| room.take(&task, None)));
+            assert_eq!(start.slots(&task), taken.count() as u64, "{task:?}");
+        }
     }
 
     #[test]

@@ -92,12 +92,18 @@ impl Bids {
     ) -> Option<ContainerId> {
         self.prepare(scorer, kind);
         let affinities = scorer.affinities();
+        // Random bids differ on all nodes, so going by states would only take longer.
         if affinities.is_plain(kind) && most == self.states.len() && !scorer.varies_by_job() {
             return self.highest(scorer, (job, kind), is_up, ties);
         }
         let view = affinities.view(kind, tally, is_up);
         let open = self.in_turn(scorer, (job, kind), is_up, &view, most);
         affinities.best(kind, &view, is_up, open, ties)
+    }
+
+    /// The position of the node that is asked next, if not all are compared.
+    pub fn turn(&self) -> usize {
+        self.next
     }
 
     /// Makes ready for the bids on a kind.

@@ -9,6 +9,7 @@
 
 use std::cmp::Reverse;
 
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -39,7 +40,7 @@ pub struct Shape {
     /// For each item, the first one that needs the same and is bound by the same conditions.
     pub alike: Vec<usize>,
     /// Whether all items are alike, and no condition relates them but `diff`. The best candidates are then the best placement.
-    is_plain: bool,
+    pub is_plain: bool,
 }
 
 /// A node that can take an item.
@@ -119,6 +120,14 @@ fn is_diff(condition: &CompositionCondition) -> bool {
     condition.composition == Composition::Diff && condition.enforce == Enforce::Hard
 }
 
+/// Whether one job of each of these kinds needs more of some resource than all rooms have together. A search takes much longer than this sum.
+pub fn is_too_much(kinds: &[&Kind], rooms: &[Room]) -> bool {
+    (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
+        let needed = kinds.iter().map(|kind| kind.total(resource)).fold(0, u64::saturating_add);
+        needed > rooms.iter().map(|room| room.amount(resource)).fold(0, u64::saturating_add)
+    })
+}
+
 /// Finds the best placement of a job, given with its kind and its shape, among the bids of all nodes that are up. `rooms` and `is_up` have an entry
 /// for each node.
 pub fn best_of_all(
@@ -128,12 +137,7 @@ pub fn best_of_all(
     rooms: &[Room],
     is_up: &[bool],
 ) -> Best {
-    // A search takes much longer than this sum.
-    let is_too_much = |resource: usize| {
-        let free = rooms.iter().map(|room| room.amount(resource)).fold(0, u64::saturating_add);
-        scorer.kind(kind).total(resource) > free
-    };
-    if (0..scorer.kind(kind).demands[0].len()).any(is_too_much) {
+    if is_too_much(&[scorer.kind(kind)], rooms) {
         return Best::default();
     }
     let mut candidates: Vec<Vec<Candidate>> = Vec::with_capacity(shape.items.len());
@@ -189,7 +193,7 @@ pub fn best<'r>(
             room: &room,
             most,
             chosen: Vec::new(),
-            rooms: Vec::new(),
+            rooms: FxHashMap::default(),
             found: None,
             tries: 0,
         }
@@ -248,7 +252,7 @@ struct PlacementSearch<'a, F> {
     /// For each item placed so far, the position of its candidate and what its tasks hold.
     chosen: Vec<(usize, Vec<Held>)>,
     /// What is left on the nodes in use.
-    rooms: Vec<(ContainerId, Room)>,
+    rooms: FxHashMap<ContainerId, Room>,
     found: Option<(Credits, Vec<Place>)>,
     tries: usize,
 }
@@ -408,20 +412,15 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         let (position, held) = self.chosen.pop().expect("an item was placed");
         let item = self.chosen.len();
         let node = self.candidates[item][position].node;
-        let (_, room) =
-            self.rooms.iter_mut().find(|(used, _)| *used == node).expect("it was taken from there");
+        let room = self.rooms.get_mut(&node).expect("it was taken from there");
         for (task, held) in self.items[item].iter().zip(&held) {
             room.give_back(&self.kind.demands[usize::from(*task)], held);
         }
     }
 
     fn take(&mut self, item: usize, node: ContainerId) -> Option<Vec<Held>> {
-        let position = self.rooms.iter().position(|(used, _)| *used == node).unwrap_or_else(|| {
-            self.rooms.push((node, (self.room)(node).clone()));
-            self.rooms.len() - 1
-        });
         let tasks = self.items[item];
-        let room = &mut self.rooms[position].1;
+        let room = self.rooms.entry(node).or_insert_with(|| (self.room)(node).clone());
         if let Some(held) = self.scorer.take_all(self.kind_number, tasks, node, room) {
             return Some(held);
         }
@@ -440,7 +439,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
             let count = self.items[earlier].len();
             self.chosen[earlier].1 = held.by_ref().take(count).collect();
         }
-        self.rooms[position].1 = whole;
+        *room = whole;
         Some(held.collect())
     }
 

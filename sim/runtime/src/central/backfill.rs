@@ -12,14 +12,13 @@
 //! The reservation only looks at room. So a job that the first one must avoid starts only if it should have ended by then.
 
 use std::cell::LazyCell;
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use huddle_problem::model::{ContainerId, Enforce};
 use huddle_problem::order::Order;
 use huddle_problem::plan::Nanos;
-use huddle_problem::workload::placement::Place;
-use huddle_problem::workload::{Job, Room, WhenFull};
+use huddle_problem::workload::placement::{Place, is_too_much};
+use huddle_problem::workload::{Demand, Job, Room, WhenFull};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Central;
@@ -55,6 +54,10 @@ impl Central {
             && !self.has_room(first, self.kind_of(first), &self.empty, &is_up);
         let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
         let mut without_spare = FxHashSet::default();
+        // The attempts since the last start whose places would have delayed the first job. An equal attempt finds the same places, and can be
+        // left out if it changed nothing. That saves a fifth of the time for the log of KTH-SP2, and more for longer queues.
+        let mut in_the_way = FxHashSet::default();
+        let is_by_chance = self.scorer.varies_by_job() || self.workload.draws_ties;
         let mut starts = |central: &mut Self, job: usize| {
             let kind = central.kind_of(job);
             let ends = expected_end(&central.job_tracker.jobs[job].job, now);
@@ -70,6 +73,10 @@ impl Central {
             {
                 return false;
             }
+            let attempt = (kind, central.bids.turn(), central.searches_cut_short);
+            if can_delay && !is_by_chance && in_the_way.contains(&attempt) {
+                return false;
+            }
             let Some(mut places) = central.find(job, kind) else {
                 without_room.insert(kind);
                 return false;
@@ -82,6 +89,7 @@ impl Central {
                     let spare = is_untried.then(|| central.beside(job, first, &reservation.rooms, &is_up));
                     let Some(spare) = spare.flatten() else {
                         without_spare.insert(kind);
+                        in_the_way.extend((central.bids.turn() == attempt.1).then_some(attempt));
                         return false;
                     };
                     central.take_places(kind, &spare);
@@ -90,6 +98,7 @@ impl Central {
                 reservation.rooms = rest;
             }
             central.run(job, places);
+            in_the_way.clear();
             is_watched |= central.scorer.affinities().watchers(kind).next().is_some();
             true
         };
@@ -155,6 +164,11 @@ impl Central {
     /// tasks none on its nodes.
     fn beside(&self, job: usize, first: usize, rooms: &[Room], will_be_up: &[bool]) -> Option<Vec<Place>> {
         let kind = Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
+        // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change: the job may have lost its room by then.
+        let both = [kind, self.kind_of(first)].map(|kind| &self.workload.kinds[kind]);
+        if self.problems.len() <= 1 && is_too_much(&both, rooms) {
+            return None;
+        }
         let taken = self.search(first, self.kind_of(first), rooms, will_be_up).places?;
         let (mut is_spare, rest) = (self.is_up.clone(), self.without(rooms, self.kind_of(first), &taken));
         for node in taken.iter().map(|place| place.node.index()) {
@@ -170,34 +184,27 @@ impl Central {
     /// The first moment at which a job has room, if running jobs end as expected and these steps happen, and whether there is one.
     fn first_room(&self, job: usize, steps: &[&NodeStep]) -> (Reservation, bool) {
         let now = self.job_tracker.load.at;
-        // Jobs that never end are not among these.
-        let ends =
-            self.ends.iter().filter(|Reverse(end)| self.will_end(*end)).filter_map(|Reverse((_, job))| {
-                let record = &self.job_tracker.jobs[*job as usize];
-                // One that runs longer than expected can end at any time.
-                Some((expected_end(&record.job, record.started?).max(now), *job as usize))
-            });
-        let mut ends: Vec<(Nanos, usize)> = ends.collect();
-        ends.order();
-        // A job that started twice in one moment has two entries.
-        ends.dedup();
         // The jobs that it can preempt are as good as gone.
         let kind = self.kind_of(job);
-        let tenants =
-            self.tenants.iter().filter(|_| self.may_preempt(job)).flatten().map(|job| *job as usize);
+        let tenants = if self.has_victims(job) { &self.tenants[..] } else { &[] };
+        let tenants = tenants.iter().flatten().map(|job| *job as usize);
         let lower: BTreeSet<usize> =
             tenants.filter(|other| self.is_below(self.kind_of(*other), kind)).collect();
-        ends.retain(|(_, job)| !lower.contains(job));
+        // One that runs longer than expected can end at any time.
+        let ends = self.expected_ends.iter().map(|(at, job)| (now.max(*at), *job));
+        let ends = ends.filter(|(_, job)| !lower.contains(job));
+        if steps.is_empty()
+            && let Some(found) = self.first_slots(kind, &lower, ends.clone())
+        {
+            return found;
+        }
+        let ends = Vec::from_iter(ends);
         let state = |at: Nanos| {
             let (mut rooms, mut is_up) = (self.rooms.clone(), self.is_up.clone());
             let ended = &ends[..ends.partition_point(|(end, _)| *end <= at)];
             let gone = || ended.iter().map(|(_, job)| job).chain(&lower);
-            for job in gone() {
-                let record = &self.job_tracker.jobs[*job];
-                let demands = &self.workload.kinds[record.job.kind as usize].demands;
-                for (place, demand) in record.places.iter().zip(demands) {
-                    rooms[place.node.index()].give_back(demand, &place.held);
-                }
+            for (place, demand) in gone().flat_map(|job| self.tasks(*job)) {
+                rooms[place.node.index()].give_back(demand, &place.held);
             }
             let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
             let size =
@@ -228,6 +235,53 @@ impl Central {
         let reservation = state(first.copied().unwrap_or(Nanos::MAX));
         let can_start = first.is_some() || has_room(&reservation);
         (reservation, can_start)
+    }
+
+    /// The same without steps, if it is enough to count [slots](Self::slots). This looks only at the jobs that must end, which makes
+    /// a run on 2,000 nodes more than ten times as fast.
+    fn first_slots(
+        &self,
+        kind: usize,
+        gone: &BTreeSet<usize>,
+        ends: impl Iterator<Item = (Nanos, usize)>,
+    ) -> Option<(Reservation, bool)> {
+        let (slots, needed) = (self.slots(kind, &self.is_up)?, self.workload.kinds[kind].demands.len());
+        let mut rooms = self.rooms.clone();
+        let mut free: usize =
+            self.instance.container.nodes().map(|node| slots(node, &rooms[node.index()])).sum();
+        let mut gain = |job: usize| -> usize {
+            let gains = self.tasks(job).map(|(Place { node, held }, demand)| {
+                let room = &mut rooms[node.index()];
+                let before = slots(*node, room);
+                room.give_back(demand, held);
+                slots(*node, room) - before
+            });
+            gains.sum()
+        };
+        gone.iter().for_each(|job| free += gain(*job));
+        let mut at = Nanos::MAX;
+        for (end, job) in ends {
+            if end > at {
+                break;
+            }
+            free += gain(job);
+            if free >= needed {
+                at = end;
+            }
+        }
+        Some((Reservation { at, rooms, is_up: self.is_up.clone() }, free >= needed))
+    }
+
+    /// Where each task of a running job is, and what it needs.
+    fn tasks(&self, job: usize) -> impl Iterator<Item = (&Place, &Demand)> {
+        self.job_tracker.jobs[job].places.iter().zip(&self.workload.kinds[self.kind_of(job)].demands)
+    }
+
+    /// The entry of a running job in `expected_ends`, if it has one.
+    pub(super) fn planned_end(&self, job: usize) -> Option<(Nanos, usize)> {
+        let record = &self.job_tracker.jobs[job];
+        let is_planned = self.workload.when_full == WhenFull::Backfill && record.job.runs.is_some();
+        record.started.filter(|_| is_planned).map(|started| (expected_end(&record.job, started), job))
     }
 }
 

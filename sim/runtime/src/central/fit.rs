@@ -31,18 +31,37 @@ impl Central {
     }
 
     fn fit(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Fit {
-        if self.workload.kinds[kind].demands.len() == 1 {
-            return if self.nodes_with_room(kind, rooms, is_up).next().is_some() {
-                Fit::Yes
-            } else {
-                Fit::No
-            };
+        if let Some(slots) = self.slots(kind, is_up) {
+            let mut missing = self.workload.kinds[kind].demands.len();
+            let fits = self.instance.container.nodes().any(|node| {
+                missing = missing.saturating_sub(slots(node, &rooms[node.index()]));
+                missing == 0
+            });
+            return if fits { Fit::Yes } else { Fit::No };
         }
         match self.search(job, kind, rooms, is_up) {
             Best { places: Some(_), .. } => Fit::Yes,
             Best { is_cut_short: true, .. } => Fit::Unknown,
             _ => Fit::No,
         }
+    }
+
+    /// How many tasks of one job a node with some room can take. A job fits if there are slots for all its tasks. `None` if only a search can
+    /// tell, for example because the tasks differ. Counting saves more than half of the time of backfilling parallel jobs.
+    pub(super) fn slots(
+        &self,
+        number: usize,
+        is_up: &[bool],
+    ) -> Option<impl Fn(ContainerId, &Room) -> usize> {
+        let kind = &self.workload.kinds[number];
+        let (tasks, demand) = (kind.demands.len(), &kind.demands[0]);
+        // In a plain shape, the only condition is that all tasks run on different nodes.
+        let most = if kind.between_tasks().next().is_some() { 1 } else { tasks };
+        let slots = move |node: ContainerId, room: &Room| {
+            let is_open = is_up[node.index()] && self.scorer.may_run(number, 0, node) && room.fits(demand);
+            if is_open { room.slots(demand).min(most as u64) as usize } else { 0 }
+        };
+        (tasks == 1 || self.shapes[number].is_plain && !self.scorer.may_decline()).then_some(slots)
     }
 
     /// The nodes that may run the first task of a kind, and have room for it.

@@ -17,8 +17,7 @@ const CANDIDATES_MIN: usize = 100;
 impl Central {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority, and lets them. They are placed again later.
     pub(super) fn make_room(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
-        let is_lower = |(other, running): (usize, &u32)| *running > 0 && self.is_below(other, kind);
-        if !self.may_preempt(job) || !self.running.iter().enumerate().any(is_lower) {
+        if !self.has_victims(job) {
             return None;
         }
         let most = CANDIDATES_MIN.max(self.rooms.len() / 10);
@@ -48,6 +47,13 @@ impl Central {
         let kind = &self.workload.kinds[self.kind_of(job)];
         let is_early = |time| self.job_tracker.jobs[job].job.arrives < time;
         kind.preempts && kind.demands.len() == 1 && self.workload.preempts_before.is_none_or(is_early)
+    }
+
+    /// Whether any jobs run that a job may preempt.
+    pub(super) fn has_victims(&self, job: usize) -> bool {
+        let kind = self.kind_of(job);
+        let is_lower = |(other, running): (usize, &u32)| *running > 0 && self.is_below(other, kind);
+        self.may_preempt(job) && self.running.iter().enumerate().any(is_lower)
     }
 
     /// Whether jobs of a kind must leave for those of another one.
