@@ -85,7 +85,7 @@ const RING: Work = Work {
     is_large: false,
 };
 
-const WORK: [Work; 10] = [
+const WORK: [Work; 12] = [
     GPU_CLUSTER,
     Work {
         name: "the same, with a third of it cut off for 30 s",
@@ -101,6 +101,18 @@ const WORK: [Work; 10] = [
         ..MILLION
     },
     CENTRAL,
+    Work {
+        name: "the same with the scheduler on a node",
+        words: r#"benches/jobs.yaml --threads 1 --set bidding.strategy={"central":{"at":"host-0"}}"#,
+        goal: None,
+        ..CENTRAL
+    },
+    Work {
+        name: "backfilling, 20,000 jobs on 2,000 nodes",
+        words: "benches/jobs.yaml --set container.pools.host.count=2000 --set workload.until.jobs=20000 --set workload.when_full=backfill",
+        goal: None,
+        ..CENTRAL
+    },
     Work {
         name: "`huddle ask shrink`, 2,000 pods on 200 nodes",
         words: "benches/ask.yaml shrink",
