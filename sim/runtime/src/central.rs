@@ -654,7 +654,9 @@ impl Central {
     fn find(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if self.workload.kinds[kind].demands.len() == 1 {
             let (most, ties) = (self.scorer.affinities().most_compared(self.rooms.len()), self.ties(job));
-            let is_up = |node: ContainerId| self.is_up[node.index()];
+            // With a slice here and `points` inlined, the trained build takes a tenth less time for `huddle ask shrink`.
+            let is_up = &self.is_up[..];
+            let is_up = move |node: ContainerId| is_up[node.index()];
             let node = self.bids.best(&self.scorer, (job, kind), &self.tallies[kind], is_up, most, ties)?;
             return Some(vec![self.take(kind, node)]);
         }

@@ -87,6 +87,7 @@ pub(super) fn most_compared(nodes: usize) -> usize {
 }
 
 /// The points of nodes that may run a job, in the same order.
+#[inline]
 pub(super) fn points(view: &View, wishes: Option<&[Wish]>, open: &[(ContainerId, Credits)]) -> Vec<i64> {
     let mut points: Vec<i64> =
         open.iter().map(|(_, credits)| credits.micros() / Credits::ONE.micros()).collect();
