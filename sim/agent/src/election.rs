@@ -17,6 +17,7 @@ use huddle_problem::event::EventKind;
 use huddle_problem::mobility::Preference;
 use huddle_problem::model::{Container, ContainerId, Credits, RequestId, Stitching};
 use huddle_problem::plan::Nanos;
+use itertools::{EitherOrBoth, Itertools};
 use serde::{Deserialize, Serialize};
 
 use crate::description::{Description, counter};
@@ -53,7 +54,7 @@ pub struct Election {
     earlier: (Vec<KnownLeaders>, Vec<bool>),
 }
 
-/// Leaders, and how far they are, in the order of nodes.
+/// Leaders, and how far they are, in the order of nodes. All are nearer than `hops`, so they are in reach of the neighbours too.
 type KnownLeaders = Arc<[(ContainerId, u8)]>;
 
 /// What a node tells its neighbours.
@@ -75,8 +76,43 @@ pub struct Elector {
     number: (u16, u32),
     /// The latest news of each neighbour, and when it came.
     heard: Vec<Option<(Announcement, Nanos)>>,
+    mentions: Mentions,
     known: KnownLeaders,
     leader: Option<ContainerId>,
+}
+
+/// What all neighbours say together. Most messages only repeat what some neighbour has said, and then the leaders need no update.
+/// That saves more than half of the time of a first election on 1,000 nodes.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct Mentions {
+    /// For a leader and a distance, how many neighbours name them; never 0.
+    counts: BTreeMap<(ContainerId, u8), u32>,
+    /// Whether the keys are still those of the last update.
+    is_seen: bool,
+}
+
+impl Mentions {
+    /// Notes that a neighbour says something new. `None` says nothing.
+    fn replace(&mut self, old: Option<&Announcement>, new: Option<&Announcement>) {
+        let [old, new] = [old, new].map(|news| news.map_or(&[][..], |news| &news.known));
+        for difference in old.iter().merge_join_by(new, Ord::cmp) {
+            match difference {
+                EitherOrBoth::Both(..) => {}
+                EitherOrBoth::Left(gone) => match self.counts.get_mut(gone) {
+                    Some(count @ 2..) => *count -= 1,
+                    _ => {
+                        self.counts.remove(gone);
+                        self.is_seen = false;
+                    }
+                },
+                EitherOrBoth::Right(added) => {
+                    let count = self.counts.entry(*added).or_default();
+                    self.is_seen &= *count > 0;
+                    *count += 1;
+                }
+            }
+        }
+    }
 }
 
 /// The time to repeat what is known.
@@ -127,24 +163,25 @@ impl Election {
     /// Concludes from what neighbours have said which leaders are in reach, and which one to obey. Tells the neighbours if they
     /// must know.
     fn update(&self, elector: &mut Elector, world: &mut impl World<Announcement>) {
-        let mut known: BTreeMap<ContainerId, u8> = BTreeMap::new();
-        let heard = elector.heard.iter().flatten().flat_map(|(news, _)| news.known.iter());
-        for (leader, hops) in heard.filter(|(leader, hops)| *leader != elector.node && *hops < self.hops) {
-            let least = known.entry(*leader).or_insert(u8::MAX);
-            *least = (*least).min(hops + 1);
+        if std::mem::replace(&mut elector.mentions.is_seen, true) {
+            return;
         }
+        let others = elector.mentions.counts.keys().filter(|(leader, _)| *leader != elector.node);
+        let mut known = Vec::from_iter(others.map(|(leader, hops)| (*leader, hops + 1)));
+        // The least distance of each leader comes first.
+        known.dedup_by_key(|(leader, _)| *leader);
         let rank = |node: ContainerId| self.ranks[node.index()];
-        if known.keys().all(|leader| rank(*leader) > rank(elector.node)) {
-            known.insert(elector.node, 0);
+        if known.iter().all(|(leader, _)| rank(*leader) > rank(elector.node)) {
+            known.insert(known.partition_point(|(leader, _)| *leader < elector.node), (elector.node, 0));
         }
-        let nearest = known.iter().min_by_key(|(leader, hops)| (**hops, rank(**leader)));
+        let nearest = known.iter().min_by_key(|(leader, hops)| (*hops, rank(*leader)));
         let leader = nearest.map(|(leader, _)| *leader);
         if leader != std::mem::replace(&mut elector.leader, leader) {
             world.note(EventKind::Assigned { request: Self::ROLE, holder: leader, credits: Credits::ZERO });
         }
-        let known: KnownLeaders = known.into_iter().filter(|(_, hops)| *hops < self.hops).collect();
-        if known != elector.known {
-            elector.known = known;
+        known.retain(|(_, hops)| *hops < self.hops);
+        if *known != *elector.known {
+            elector.known = known.into();
             elector.tell(false, None, world);
         }
     }
@@ -167,7 +204,11 @@ impl Election {
         let Some(beat) = &self.beat else { return };
         let began = beat.span(now).map_or(0, |(start, _)| start.min(now));
         for heard in &mut elector.heard {
-            heard.take_if(|(_, at)| now - began.max(*at) + beat.interval > beat.lost_after);
+            if let Some((news, _)) =
+                heard.take_if(|(_, at)| now - began.max(*at) + beat.interval > beat.lost_after)
+            {
+                elector.mentions.replace(Some(&news), None);
+            }
         }
     }
 }
@@ -203,12 +244,16 @@ impl Strategy for Election {
             let known = known(self.container.target(link)).filter(|_| is_open[link as usize])?;
             Some((Announcement { known, number: (0, 0), leaves: false }, 0))
         };
+        let heard = Vec::from_iter(self.container.links(node).map(heard));
+        let mut mentions = Mentions::default();
+        heard.iter().flatten().for_each(|(news, _)| mentions.replace(None, Some(news)));
         Elector {
             node,
             has_started: false,
             listens_until: None,
             number: (incarnation, 0),
-            heard: self.container.links(node).map(heard).collect(),
+            heard,
+            mentions,
             known: known(node).unwrap_or_default(),
             leader: None,
         }
@@ -235,7 +280,9 @@ impl Strategy for Election {
         }
         match input {
             Input::Message { neighbour, message } if !elector.is_old(neighbour, &message) => {
-                elector.heard[neighbour] = (!message.leaves).then_some((message, now));
+                let (heard, news) = (&mut elector.heard[neighbour], (!message.leaves).then_some(message));
+                elector.mentions.replace(heard.as_ref().map(|(old, _)| old), news.as_ref());
+                *heard = news.map(|news| (news, now));
             }
             Input::Timer(TELL) => {
                 if elector.listens_until.is_none() {
