@@ -23,7 +23,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use huddle_problem::diagnostic::escaped;
 use huddle_problem::plan::{MILLISECOND, Nanos, SECOND};
-use indexmap::IndexSet;
+use indexmap::IndexMap;
 use serde::Serialize;
 
 /// Rows of a heat map: a second has so many of them.
@@ -40,10 +40,10 @@ pub const CELL: Nanos = 20 * MILLISECOND;
 /// Hash tables are those of the standard library, which no choice of names can slow down.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
-    /// Names of all frames.
-    names: IndexSet<Box<str>>,
+    /// Names of all frames. Each has the positions of the stacks that end in it, by their callers. The messages about one job come close
+    /// together, so its small table stays in the cache. Tables of all stacks took about a fifth of the time for the page of a long run.
+    names: IndexMap<Box<str>, HashMap<Option<u32>, u32>>,
     stacks: Vec<Stack>,
-    known: HashMap<Stack, u32>,
     samples: Vec<Sample>,
     /// The whole second from which columns of the heat map count.
     start: Nanos,
@@ -94,27 +94,39 @@ impl Profile {
         self.samples.push(sample);
     }
 
-    /// The position of the stack with these frames, which begin at its bottom. Characters that control terminals are escaped, and `;`,
-    /// which separates frames in folded stacks, becomes `:`.
+    /// The position of the stack with these frames, which begin at its bottom. See also [`Profile::name`].
     ///
     /// # Panics
     /// When there are no frames, or more than 2³² different ones.
     pub fn stack<'a>(&mut self, frames: impl IntoIterator<Item = &'a str>) -> u32 {
         let stack = frames.into_iter().fold(None, |caller, frame| {
             let stack = Stack { caller, name: self.name(frame) };
-            Some(*self.known.entry(stack).or_insert_with(|| {
-                self.stacks.push(stack);
-                position(self.stacks.len() - 1)
-            }))
+            Some(self.insert(stack))
         });
         stack.expect("a stack has frames")
     }
 
-    fn name(&mut self, frame: &str) -> u32 {
+    /// The position of a stack, which is added if it is new.
+    ///
+    /// # Panics
+    /// When this profile has no such name.
+    pub fn insert(&mut self, stack: Stack) -> u32 {
+        *self.names[stack.name as usize].entry(stack.caller).or_insert_with(|| {
+            self.stacks.push(stack);
+            position(self.stacks.len() - 1)
+        })
+    }
+
+    /// The position of a frame's name, which is added if it is new. Characters that control terminals are escaped, and `;`, which
+    /// separates frames in folded stacks, becomes `:`.
+    pub fn name(&mut self, frame: &str) -> u32 {
         if let Some(known) = self.names.get_index_of(frame) {
             return position(known);
         }
-        position(self.names.insert_full(escaped(frame).replace(';', ":").into()).0)
+        let entry = self.names.entry(escaped(frame).replace(';', ":").into());
+        let name = position(entry.index());
+        entry.or_default();
+        name
     }
 
     /// Lets columns of the heat map count from the whole second of this time.
@@ -134,7 +146,7 @@ impl Profile {
 
     /// Names of frames.
     pub fn names(&self) -> impl ExactSizeIterator<Item = &str> {
-        self.names.iter().map(|name| &**name)
+        self.names.keys().map(|name| &**name)
     }
 
     /// All stacks and their beginnings. A caller stands before those that it calls.
@@ -163,8 +175,9 @@ impl Profile {
     pub fn frames(&self, stack: u32) -> Vec<&str> {
         let above = |stack: &u32| self.stacks[*stack as usize].caller;
         let stacks = std::iter::successors(Some(stack), above);
-        let mut frames: Vec<&str> =
-            stacks.map(|stack| &*self.names[self.stacks[stack as usize].name as usize]).collect();
+        let names =
+            stacks.filter_map(|stack| self.names.get_index(self.stacks[stack as usize].name as usize));
+        let mut frames: Vec<&str> = names.map(|(name, _)| &**name).collect();
         frames.reverse();
         frames
     }

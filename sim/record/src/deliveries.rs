@@ -2,7 +2,7 @@
 //! the node, the kind of the message, and the request node or job that it is about.
 
 use huddle_problem::event::MessageKind;
-use huddle_profile::{Profile, SAMPLES_MAX, Sample};
+use huddle_profile::{Profile, SAMPLES_MAX, Sample, Stack};
 use rustc_hash::FxHashMap;
 
 use crate::events::EventRow;
@@ -13,14 +13,21 @@ pub struct Deliveries<'a> {
     graph: Option<&'a GraphRecord>,
     /// `None` if there are more than [`SAMPLES_MAX`] deliveries.
     pub profile: Option<Profile>,
-    /// Positions of stacks by node, kind of message and what it is about.
-    stacks: FxHashMap<(u32, Option<MessageKind>, Option<u32>), u32>,
+    /// Positions of stacks without their last frame, by node and kind of message.
+    callers: FxHashMap<(u32, Option<MessageKind>), u32>,
+    /// Positions of the names of last frames, by what a message is about and by its kind.
+    topics: FxHashMap<(Option<u32>, Option<MessageKind>), u32>,
 }
 
 impl<'a> Deliveries<'a> {
     /// No deliveries yet. Without the graph, nodes are named by their positions.
     pub fn new(graph: Option<&'a GraphRecord>) -> Self {
-        Self { graph, profile: Some(Profile::default()), stacks: FxHashMap::default() }
+        Self {
+            graph,
+            profile: Some(Profile::default()),
+            callers: FxHashMap::default(),
+            topics: FxHashMap::default(),
+        }
     }
 
     /// Adds the next row; ignores rows of other kinds.
@@ -30,12 +37,15 @@ impl<'a> Deliveries<'a> {
         }
         self.profile.take_if(|profile| profile.samples().len() == SAMPLES_MAX);
         let Some(profile) = &mut self.profile else { return };
-        let stack = *self.stacks.entry((row.node, row.message, row.request)).or_insert_with(|| {
+        let caller = *self.callers.entry((row.node, row.message)).or_insert_with(|| {
             let node = self.graph.and_then(|graph| graph.container.get(row.node as usize));
             let kind = node.map(|node| &*node.kind).filter(|kind| !kind.is_empty()).unwrap_or("untyped");
             let name = node.map_or_else(|| format!("node {}", row.node), |node| node.name.clone());
-            profile.stack([kind, &name, row.message.unwrap_or_default().name(), &topic(row, self.graph)])
+            profile.stack([kind, &name, row.message.unwrap_or_default().name()])
         });
+        let name = self.topics.entry((row.request, row.message));
+        let name = *name.or_insert_with(|| profile.name(&topic(row, self.graph)));
+        let stack = profile.insert(Stack { caller: Some(caller), name });
         profile.push(Sample { at: row.at, stack, weight: 1 });
     }
 }

@@ -4,7 +4,7 @@
 //! If a run repeats itself for ever, a column is one period: all columns look alike then. Very long profiles have longer columns.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use huddle_problem::plan::{MILLISECOND, Nanos, SECOND};
 use huddle_profile::perf::Trace;
@@ -246,12 +246,14 @@ fn heaviest(profile: &Profile) -> Vec<u32> {
 /// Weights of samples by cell and stack, in that order. Samples of stacks that are not kept count for the nearest caller that is.
 /// `None` if there are more than [`ENTRIES_MAX`], and fewer stacks could be kept.
 fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> Option<BTreeMap<(u64, u32), u64>> {
-    let mut shown: Vec<u32> = Vec::with_capacity(profile.stacks().len());
+    let mut shown = vec![0; profile.stacks().len()];
+    kept.iter().for_each(|(stack, position)| shown[*stack as usize] = *position);
     for (position, stack) in profile.stacks().iter().enumerate() {
-        let caller = stack.caller.map_or(0, |caller| shown[caller as usize]);
-        shown.push(kept.get(&(position as u32)).copied().unwrap_or(caller));
+        if let (0, Some(caller)) = (shown[position], stack.caller) {
+            shown[position] = shown[caller as usize];
+        }
     }
-    let mut entries = BTreeMap::new();
+    let mut entries = HashMap::new();
     for sample in profile.samples() {
         let since = u128::from(sample.at.saturating_sub(profile.start()));
         let at = (since * u128::from(ROWS) / u128::from(column)) as u64;
@@ -261,7 +263,7 @@ fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> Optio
             return None;
         }
     }
-    Some(entries)
+    Some(entries.into_iter().collect())
 }
 
 #[cfg(test)]
