@@ -32,13 +32,14 @@ use parquet::basic::Encoding;
 use parquet::file::properties::{EnabledStatistics, WriterProperties};
 use parquet::schema::parser::parse_message_type;
 
+use crate::background::Background;
 use crate::file::{create, located};
 use crate::parquet::ParquetWriter;
 use crate::table::Cell;
 
 pub(crate) use reader::{EventRow, read_events};
 
-/// Rows of one Parquet group, and the most that are held in memory.
+/// Rows of one Parquet group.
 const GROUP_ROWS: usize = 1 << 16;
 
 /// The first line of the CSV file.
@@ -81,10 +82,10 @@ impl EventFormat {
     }
 }
 
-/// Writes every observed event to a file.
+/// Writes every observed event to a file, on a thread of its own. So an error shows a little later than the event that caused it.
 pub struct EventLog {
     path: PathBuf,
-    writer: Writer,
+    writer: Background<Event, Writer>,
 }
 
 enum Writer {
@@ -99,7 +100,9 @@ impl EventLog {
     /// When it cannot be created or written; the error names the file.
     pub fn create(folder: &Path, format: EventFormat) -> io::Result<Self> {
         let path = folder.join(format.file_name());
-        let writer = Writer::new(create(&path)?, format).map_err(|error| located("write", &path, error))?;
+        let writer =
+            Writer::new(create(&path)?, format).and_then(|writer| Background::start(writer, Writer::write));
+        let writer = writer.map_err(|error| located("write", &path, error))?;
         Ok(Self { path, writer })
     }
 
@@ -108,22 +111,17 @@ impl EventLog {
     /// # Errors
     /// When the file cannot be written; the error names it.
     pub fn finish(self) -> io::Result<()> {
-        let finished = match self.writer {
+        let finished = self.writer.finish().and_then(|writer| match writer {
             Writer::Parquet(writer) => writer.finish(true),
             Writer::Csv(mut writer) => writer.flush(),
-        };
+        });
         finished.map_err(|error| located("write", &self.path, error))
     }
 }
 
 impl Observer for EventLog {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        let cells = cells(event);
-        let written = match &mut self.writer {
-            Writer::Parquet(writer) => writer.push(&cells),
-            Writer::Csv(writer) => write_line(writer, &cells),
-        };
-        written.map_err(|error| located("write", &self.path, error))
+        self.writer.push(*event).map_err(|error| located("write", &self.path, error))
     }
 }
 
@@ -147,6 +145,14 @@ impl Writer {
             .set_column_dictionary_enabled("message".into(), true);
         let writer = ParquetWriter::new(file, parse_message_type(SCHEMA)?, options, GROUP_ROWS as u64)?;
         Ok(Self::Parquet(Box::new(writer)))
+    }
+
+    fn write(&mut self, event: &Event) -> io::Result<()> {
+        let cells = cells(event);
+        match self {
+            Self::Parquet(writer) => writer.push(&cells),
+            Self::Csv(writer) => write_line(writer, &cells),
+        }
     }
 }
 

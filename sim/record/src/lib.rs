@@ -12,6 +12,7 @@
 //! the damaged file in a [`ReadError`].
 #![forbid(unsafe_code)]
 
+mod background;
 mod bids;
 mod deliveries;
 mod events;
