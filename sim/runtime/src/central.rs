@@ -605,10 +605,8 @@ impl Central {
     /// [`Room::refill`] with what these jobs hold on a node.
     fn refill(&self, node: ContainerId, room: &mut Room, jobs: impl Iterator<Item = usize>) -> Vec<usize> {
         room.refill(jobs.map(|job| {
-            let (kind, places) =
-                (&self.workload.kinds[self.kind_of(job)], &self.job_tracker.jobs[job].places);
-            let here = places.iter().zip(&kind.demands).filter(move |(place, _)| place.node == node);
-            (job, kind.priority, here.map(|(place, demand)| (demand, &place.held)))
+            let here = self.tasks(job).filter(move |(place, _)| place.node == node);
+            (job, self.priority(job as u32), here.map(|(place, demand)| (demand, &place.held)))
         }))
     }
 

@@ -273,7 +273,7 @@ impl Central {
     }
 
     /// Where each task of a running job is, and what it needs.
-    fn tasks(&self, job: usize) -> impl Iterator<Item = (&Place, &Demand)> {
+    pub(super) fn tasks(&self, job: usize) -> impl Iterator<Item = (&Place, &Demand)> {
         self.job_tracker.jobs[job].places.iter().zip(&self.workload.kinds[self.kind_of(job)].demands)
     }
 
