@@ -35,6 +35,8 @@ enum Unit {
     Seconds,
     /// The seconds of a whole `huddle ask`.
     SecondsToAnswer,
+    /// The seconds of a whole `huddle run` that records all events and makes its page.
+    SecondsToPage,
     /// The speed of two processes, if that of two threads is 1.
     OfTwoThreads,
     ThousandStatesPerSecond,
@@ -85,12 +87,19 @@ const RING: Work = Work {
     is_large: false,
 };
 
-const WORK: [Work; 12] = [
+const WORK: [Work; 14] = [
     GPU_CLUSTER,
     Work {
         name: "the same, with a third of it cut off for 30 s",
         words: r#"scenarios/gpu-cluster.yaml --set expect={} --set events=[{"at":"30s","partition":{"model":"T4"},"lasts":"30s"}]"#,
         goal: None,
+        ..GPU_CLUSTER
+    },
+    Work {
+        name: "the GPU cluster with all events and its page",
+        unit: Unit::SecondsToPage,
+        goal: None,
+        has_floor: false,
         ..GPU_CLUSTER
     },
     MILLION,
@@ -120,6 +129,12 @@ const WORK: [Work; 12] = [
         goal: None,
         ..CENTRAL
     },
+    Work {
+        name: "1,000 nodes elect leaders for 24 taxis",
+        words: "scenarios/taxi-day.yaml --set container.generate.nodes=1000 --set container.generate.radius=0.06",
+        goal: None,
+        ..CENTRAL
+    },
     PROCESSES,
     Work {
         name: "`huddle check` with a loss and a crash, a triangle",
@@ -139,7 +154,7 @@ impl Unit {
         match self {
             Self::MicrosecondsPerMessage => "µs per message",
             Self::Seconds => "s",
-            Self::SecondsToAnswer => "s, whole process",
+            Self::SecondsToAnswer | Self::SecondsToPage => "s, whole process",
             Self::OfTwoThreads => "speed of two threads",
             Self::ThousandStatesPerSecond => "1,000 states/s",
         }
@@ -154,11 +169,16 @@ impl Work {
             Unit::ThousandStatesPerSecond => huddle(program, &format!("check {}", self.words), "states")?.0,
             Unit::OfTwoThreads => run(" --threads 1 --processes 2")?,
             Unit::SecondsToAnswer => ask(program, self.words)?,
+            Unit::SecondsToPage => {
+                let (timed, seconds) =
+                    huddle(program, &format!("run --record events {}", self.words), "messages")?;
+                Timed { seconds, ..timed }
+            }
             _ => run("")?,
         };
         let figure = match self.unit {
             Unit::MicrosecondsPerMessage => 1e6 / timed.rate(),
-            Unit::Seconds | Unit::SecondsToAnswer => timed.seconds,
+            Unit::Seconds | Unit::SecondsToAnswer | Unit::SecondsToPage => timed.seconds,
             Unit::OfTwoThreads => run(" --threads 2")?.seconds / timed.seconds,
             Unit::ThousandStatesPerSecond => timed.rate() / 1e3,
         };
@@ -222,11 +242,14 @@ impl Round {
     fn measure(arguments: &Arguments) -> Result<Self, String> {
         let program = arguments.program.as_deref().unwrap_or(Path::new(env!("CARGO_BIN_EXE_huddle")));
         let measure = |work: &Work| {
-            if work.is_large {
-                work.measure(program)?;
-            }
-            let (own, timed) = work.measure(program)?;
-            let before = arguments.before.as_deref().map(|before| work.measure(before)).transpose()?;
+            let warm = |program: &Path| {
+                if work.is_large {
+                    work.measure(program)?;
+                }
+                work.measure(program)
+            };
+            let (own, timed) = warm(program)?;
+            let before = arguments.before.as_deref().map(warm).transpose()?;
             let floor = work.has_floor.then(|| work.floor(timed.count as u64)).transpose()?;
             Ok(Figures {
                 own,
@@ -318,7 +341,7 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         let own = Spread::of(rounds.iter().map(|round| round.figures[position].own));
         let median = own.map_or(f64::NAN, |spread| spread.median);
         let (sign, is_reached) = match work.unit {
-            Unit::MicrosecondsPerMessage | Unit::Seconds | Unit::SecondsToAnswer => {
+            Unit::MicrosecondsPerMessage | Unit::Seconds | Unit::SecondsToAnswer | Unit::SecondsToPage => {
                 ("≤", work.goal.map(|goal| median <= goal))
             }
             Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => ("≥", work.goal.map(|goal| median >= goal)),
