@@ -82,7 +82,6 @@ fn runs_are_shown_and_compared_for_everybody() {
         assert_eq!(tab.value("document.querySelectorAll('img, main b').length"), 0);
         for width in [400, 1280] {
             tab.resize(width, 800);
-            tab.settle();
             is_accessible(&mut tab);
             let wide = tab.value("document.documentElement.scrollWidth").as_f64();
             assert!(wide <= Some(width.into()), "it is {wide:?} wide in a window of {width}");

@@ -185,6 +185,7 @@ impl Tab {
     pub fn resize(&mut self, width: u32, height: u32) {
         let size = json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.call("Emulation.setDeviceMetricsOverride", size);
+        self.settle();
     }
 
     /// Sets the preferred colours: `light` or `dark`.
