@@ -172,8 +172,8 @@ impl Strategy for Cbba {
     /// 16 bytes for a header of fingerprint, number and acknowledgement; 1 per request node, and 12 more if it has a winner
     /// (winner, bid); 8 per known time stamp (bidder, stamp).
     fn wire_bytes(&self, CbbaMessage { beliefs, stamps, .. }: &CbbaMessage) -> u32 {
-        let heard_of = stamps.iter().filter(|stamp| **stamp > 0).count();
-        (16 + beliefs.all().len() + 12 * beliefs.winners().flatten().count() + 8 * heard_of) as u32
+        let heard_of: u32 = stamps.iter().map(|stamp| u32::from(*stamp > 0)).sum();
+        (16 + beliefs.all().len() + 12 * beliefs.winners().flatten().count()) as u32 + 8 * heard_of
     }
 
     fn footprint(&self, agent: &CbbaAgent) -> Footprint {
