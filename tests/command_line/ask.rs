@@ -902,6 +902,24 @@ fn a_pipe_from_a_kubectl_that_has_failed_is_not_read_as_a_scenario() {
 }
 
 #[test]
+fn an_object_without_an_api_version_is_refused() {
+    let beside_a_node = "{apiVersion: v1, kind: Node, metadata: {name: n}, status: {allocatable: {pods: 9}}}
+---
+{kind: Deployment, metadata: {name: d}}";
+    for (text, position) in [
+        (beside_a_node, "it:3:1"),
+        ("kind: Deployment\nmetadata: {name: d}", "it:1:1"),
+        (r#"{"kind": "List", "items": [{"kind": "Deployment"}]}"#, "it:1:28"),
+    ] {
+        for command in ["ask pending -f it", "import it"] {
+            let ended = Place::with(&[("it", text)]).run(command);
+            assert!(ended.code == Some(2) && ended.error.contains(position), "{ended:?}");
+            assert!(ended.error.contains("this Deployment has no `apiVersion`"), "{ended:?}");
+        }
+    }
+}
+
+#[test]
 fn slips_in_amounts_budgets_and_selectors_are_refused() {
     let cluster = "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {zone: a}}, status: {allocatable: {cpu: 4, pods: 9}}}
 ---

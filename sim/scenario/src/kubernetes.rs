@@ -81,9 +81,11 @@ impl Source {
         Ok(Self { text: source::decode(&file, bytes)?, file })
     }
 
-    /// Whether there are Kubernetes objects in it: each of them says which `apiVersion` it is of.
+    /// Whether there are Kubernetes objects in it: they have an `apiVersion`, or at least a `kind` at the top level.
     pub fn has_objects(&self) -> bool {
         self.text.contains("apiVersion")
+            || self.text.lines().any(|line| line.starts_with("kind:"))
+            || document::in_json(&self.text).is_some_and(|objects| !objects.is_empty())
     }
 }
 

@@ -155,7 +155,7 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
 }
 
 /// The objects in a text that has objects or lists of them in JSON; `None` for any other text.
-fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
+pub(super) fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
     #[derive(Deserialize)]
     struct Outline<'t> {
         #[serde(rename = "apiVersion")]

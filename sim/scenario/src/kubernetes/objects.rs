@@ -164,6 +164,14 @@ impl Objects {
     fn add(&mut self, document: Document, file: &str) -> Result<(), Mismatch> {
         self.count += 1;
         let Head { version, kind } = document.head;
+        // Without its group, a Deployment would be left out as an unknown kind.
+        if version.is_empty() {
+            let message = format!(
+                "this {} has no `apiVersion`; expected one such as `v1` for a Pod or `apps/v1` for a Deployment",
+                escaped(kind)
+            );
+            return Err(Mismatch::new(Some(document.place), message));
+        }
         let new = Incoming {
             document: &document,
             number: self.count,
