@@ -18,6 +18,9 @@ use super::local::InFlight;
 use super::store::{Store, Stored};
 use crate::schedule::Step;
 
+/// This bit tells the [name](Agents::name) of a message from its number on a link.
+const IS_NAME: u32 = 1 << 31;
+
 /// What does not change during a check or a replay.
 pub struct Rules<'a> {
     pub strategy: &'a AnyStrategy,
@@ -93,7 +96,8 @@ impl<'a> Agents<'a> {
 
     /// Agents for a graph. Their steps must not depend on the time.
     pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
-        Self { pruned, remembers: true, in_flight: Store::indexed(), ..Self::of_run(rules) }
+        let (messages, in_flight) = (Store::indexed(), Store::indexed());
+        Self { pruned, remembers: true, messages, in_flight, ..Self::of_run(rules) }
     }
 
     /// The agent of a node before it starts.
@@ -126,6 +130,20 @@ impl<'a> Agents<'a> {
         let is_shared =
             self.remembers && self.rules.strategy.describe_content((from, to), &message, &mut content);
         self.messages.share(is_shared.then(|| content.exact()), message, |_| ())
+    }
+
+    /// What the steps of a graph call a message, in place of its number on the link; `None` if they use that number.
+    ///
+    /// With faults, many runs reach the same state after different numbers of messages. Without these numbers, a triangle with a loss
+    /// and a crash has half as many local states, and takes a quarter less time. Links that keep the order of messages need the numbers.
+    pub fn name(&self, message: &MessageRef) -> Option<u32> {
+        let is_named = self.remembers && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;
+        is_named.then_some(IS_NAME | message.id as u32)
+    }
+
+    /// The message with this [name](Self::name); `None` for a number on a link.
+    pub fn named(&self, name: u32) -> Option<&AnyValue> {
+        (name & IS_NAME != 0).then(|| &self.messages[name & !IS_NAME].value)
     }
 
     /// A message that arrives in this step.

@@ -208,7 +208,7 @@ impl<'a> Convergence<'a> {
         for position in way {
             let nodes = self.bursts(&state);
             let (next, steps) = self.transitions(&state, &nodes).swap_remove(*position);
-            run.take_all(&steps);
+            run.follow(&self.pool.agents, &steps);
             state = self.complete(next.state);
         }
         (run, state)
@@ -221,7 +221,7 @@ impl<'a> Convergence<'a> {
     /// The whole run to an end. `way` leads to its state.
     pub fn run_to(&mut self, way: &[usize], ending: &Ending) -> Run<'a> {
         let (mut run, _) = self.follow(way);
-        run.take_all(&ending.steps);
+        run.follow(&self.pool.agents, &ending.steps);
         // The graph has dropped the messages without effect.
         while let Some(step) = run.choices(self.rules.order).first() {
             run.take_all(&[*step]);
@@ -256,8 +256,10 @@ impl<'a> Convergence<'a> {
                 let mut ways = self.transitions(&state, &nodes);
                 ways.retain(|(next, _)| graph.find(next.key) == Some(*target));
                 // The least steps are those that take the oldest messages.
-                let (next, steps) = ways.into_iter().min_by(|(_, one), (_, other)| one.cmp(other))?;
-                run.take_all(&steps);
+                let numbered = |step: &Step| run.numbered(&self.pool.agents, *step);
+                let (next, steps) =
+                    ways.into_iter().min_by_key(|(_, steps)| Vec::from_iter(steps.iter().map(numbered)))?;
+                run.follow(&self.pool.agents, &steps);
                 state = self.complete(next.state);
             }
             rounds.push(run.steps.len());
@@ -317,7 +319,7 @@ impl Model for Convergence<'_> {
 
     fn refute(&mut self, way: &[usize], (silent, reason): Self::Violation, checked: &mut Checked) {
         let (mut run, _) = self.follow(way);
-        run.take_all(&self.pool.steps(silent, None));
+        run.follow(&self.pool.agents, &self.pool.steps(silent, None));
         checked.explored.local_states = self.pool.locals.len() as u64;
         fail(run, &reason, checked);
     }

@@ -84,6 +84,8 @@ pub struct Faults {
     pub budget: FaultBudget,
     /// Tells the sender of a lost message to send it again; `None` if it does not wait for an acknowledgement.
     pub overdue: fn(&AnyValue) -> Option<AnyValue>,
+    /// Whether two messages on one link are copies of the same packet, or time-outs of the same packet.
+    pub is_copy: fn(&AnyValue, &AnyValue) -> bool,
     /// Tells a neighbour that this incarnation of a node has crashed.
     pub crashed: fn(u16) -> AnyValue,
     /// The incarnation in such a signal; `None` for anything else.

@@ -10,6 +10,7 @@
 //! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. After a
 //!   restart, a probe also takes the place of a lost packet that is out of date. There are no other probes.
 
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use huddle_agent::strategy::{Decision, Footprint, Input, Insight, Strategy, World};
@@ -63,7 +64,7 @@ pub fn with_faults(
     let faulty = Faulty { resilient, instance: Arc::clone(instance), crashes_last: !budget.restarts };
     let crash_in =
         |wire: &AnyValue| if let Wire::Crashed(number) = wire.get() { Some(*number) } else { None };
-    (AnyStrategy::new(faulty), Faults { budget, overdue, crashed, crash_in, suspicion, suspected })
+    (AnyStrategy::new(faulty), Faults { budget, overdue, is_copy, crashed, crash_in, suspicion, suspected })
 }
 
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
@@ -72,6 +73,23 @@ fn overdue(wire: &AnyValue) -> Option<AnyValue> {
         Wire::Packet(packet) if packet.asks => Some(AnyValue::new(Wire::Overdue(packet.clone()))),
         _ => None,
     }
+}
+
+/// Within a run, the head of a packet says what it carries.
+fn is_copy(one: &AnyValue, other: &AnyValue) -> bool {
+    let head = |wire: &Wire| {
+        let (Wire::Packet(packet) | Wire::Overdue(packet) | Wire::Probe(packet)) = wire else { return None };
+        let number = packet.body.as_ref().map(|(number, _)| *number);
+        Some((
+            discriminant(wire),
+            packet.incarnation,
+            packet.heard_incarnation,
+            packet.tag,
+            packet.asks,
+            number,
+        ))
+    };
+    head(one.get()) == head(other.get())
 }
 
 impl Strategy for Faulty {

@@ -69,6 +69,7 @@ impl InFlight {
         let Step { node, kind: StepKind::Delivery { number, .. } } = self.arrival else { return None };
         let signal = (agents.rules.faults.as_ref()?.overdue)(&self.message.value)?;
         let signal = agents.message(node, self.neighbour(), signal);
+        let number = agents.name(&signal).unwrap_or(number);
         let arrival = |neighbour| StepKind::Timeout { neighbour, number };
         Some(Self::towards(agents, (node, self.neighbour()), signal, arrival))
     }
@@ -121,7 +122,7 @@ pub struct Local {
     /// Whether it has yet to start by itself.
     pub start_pending: bool,
     pub timers: SmallVec<[Timer; 2]>,
-    /// Messages sent so far, by neighbour.
+    /// Messages sent so far, by neighbour. Those with a [name](Agents::name) do not count.
     pub sent: SmallVec<[u32; 4]>,
     /// Number of crashes so far.
     pub incarnation: u16,
@@ -232,8 +233,11 @@ impl Local {
                 let kind = StepKind::Detection { neighbour: *to as u32, incarnation: u32::from(ended) + 1 };
                 return agents.in_flight(Rc::clone(message), Step { node, kind });
             }
-            self.sent[*to] += 1;
-            let arrival = |neighbour| StepKind::Delivery { neighbour, number: self.sent[*to] };
+            let number = agents.name(message).unwrap_or_else(|| {
+                self.sent[*to] += 1;
+                self.sent[*to]
+            });
+            let arrival = |neighbour| StepKind::Delivery { neighbour, number };
             InFlight::towards(agents, (node, *to), Rc::clone(message), arrival)
         });
         Some((sent.chain(probe).collect(), outbox.notes.clone()))

@@ -447,7 +447,8 @@ impl<'a> Pool<'a> {
                 action.faults = action.faults.after(loss.kind);
                 action
             });
-            lost.sent.retain(|(_, other)| *other != message);
+            // The action may send an equal message, too.
+            lost.sent.remove(lost.sent.iter().position(|(_, other)| *other == message)?);
             Some((timeout, [lost, unacknowledged].map(|action| self.actions.insert_full(action).0 as u32)))
         })
     }

@@ -68,6 +68,32 @@ impl<'a> Run<'a> {
         steps.iter().for_each(|step| assert!(self.take(*step).is_some(), "{step:?} is not pending"));
     }
 
+    /// Takes the steps of a graph with these agents.
+    pub fn follow(&mut self, graph: &Agents<'_>, steps: &[Step]) {
+        steps.iter().for_each(|step| self.take_all(&[self.numbered(graph, *step)]));
+    }
+
+    /// A step of a graph as this run calls it. If several copies of a [named](Agents::name) message are in flight, the oldest
+    /// arrives. The newest is lost, since a graph loses messages when they are sent.
+    pub fn numbered(&self, graph: &Agents<'_>, mut step: Step) -> Step {
+        use StepKind::{Delivery, Loss, Timeout, Unacknowledged};
+        let is_loss = step.kind.is_fault();
+        let (Delivery { neighbour, number }
+        | Loss { neighbour, number }
+        | Unacknowledged { neighbour, number }
+        | Timeout { neighbour, number }) = &mut step.kind
+        else {
+            return step;
+        };
+        let (Some(named), Some(faults)) = (graph.named(*number), &graph.rules.faults) else { return step };
+        let from_there =
+            self.locals[step.node.index()].inbox().filter(|it| it.neighbour() == *neighbour as usize);
+        let copies = from_there.filter(|in_flight| (faults.is_copy)(&in_flight.message, named));
+        let numbers = copies.map(|in_flight| in_flight.arrival.kind.number());
+        *number = if is_loss { numbers.max() } else { numbers.min() }.expect("the message is in flight");
+        step
+    }
+
     /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
     pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
         let at = |local: &Local| steps_at(local.node, local.events(&local.inbox, self.agents.rules, order));
