@@ -115,14 +115,16 @@ impl<'a> Convergence<'a> {
         state
     }
 
-    /// The state after a burst; `None` if it has too many faults.
+    /// The state after a burst; `None` if the burst cannot happen, or the run would have too many faults.
     #[inline(always)]
     fn after(&self, state: &State, silent: Silent, last: Move) -> Option<Successor> {
         let Action { steps, faults, .. } = self.pool.action(last);
         let (events, faults) =
             (state.events + silent.length + steps.len() as u32, state.faults.plus(*faults));
         let fits = faults.fits(self.rules.budget());
-        fits.then(|| Successor {
+        // A message to a node that is gone is lost anyway. That is no fault of the network, and single runs have no such step.
+        let is_gone = |loss: &Step| self.pool.is_gone(state.locals[loss.node.index()]);
+        (fits && !steps[1..].iter().any(is_gone)).then(|| Successor {
             state: State { locals: Rc::clone(&state.locals), events, faults },
             last: Some(last),
         })
@@ -203,7 +205,7 @@ impl<'a> Convergence<'a> {
     }
 
     /// Follows a way through the graph with real agents.
-    fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
+    pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
         let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
         for position in way {
             let nodes = self.bursts(&state);

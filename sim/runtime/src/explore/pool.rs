@@ -198,6 +198,11 @@ impl<'a> Pool<'a> {
         &self.bare[bare as usize].local
     }
 
+    /// Whether the node in this local state is down for good.
+    pub fn is_gone(&self, id: LocalId) -> bool {
+        self.without_inbox(self.locals[id as usize].0).is_gone(self.agents.rules)
+    }
+
     /// The position of a local state, which is added if it is new.
     pub fn enter(&mut self, local: Local) -> LocalId {
         let mut inbox: Inbox = local.inbox().map(|in_flight| in_flight.id as MessageId).collect();

@@ -8,6 +8,7 @@ use huddle_agent::{AnyStrategy, AnyValue, Strategy};
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, RequestId};
 use huddle_problem::plan::Plan;
 use huddle_samples::instances::{self, Mix};
+use itertools::iproduct;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::agents::Rules;
@@ -15,7 +16,7 @@ use super::convergence::{Convergence, check};
 use super::endings::agree;
 use super::faults::{FaultBudget, Faults};
 use super::faulty::{Wire, with_faults};
-use super::graph::Graph;
+use super::graph::{Graph, StateId};
 use super::key::Key;
 use super::local::Local;
 use super::run::Run;
@@ -209,5 +210,34 @@ fn a_run_replayed_event_by_event_ends_as_it_was_explored() {
     for ((plan, budget), states) in paths.chain(drawn) {
         assert!(replays(coalition(&plan), &plan, budget, states), "{}: {budget:?}", plan.name);
         replays(classic(&plan), &plan, budget, states / 10);
+    }
+}
+
+#[test]
+fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
+    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
+    let budgets = [
+        lasting,
+        FaultBudget { restarts: true, ..lasting },
+        FaultBudget { losses: 2, false_alarms: 1, ..FaultBudget::default() },
+    ];
+    let (plan, makers) = (path(2, 2), [coalition, classic]);
+    for (budget, make, order, pruned) in
+        iproduct!(budgets, makers, [LinkOrder::Any, LinkOrder::Fifo], [true, false])
+    {
+        let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
+        let rules = Rules { strategy: &strategy, plan: &plan, order, faults: Some(faults) };
+        let mut model = Convergence::new(&rules, pruned);
+        let mut graph = Graph::new(model.start());
+        while !graph.explored().whole && graph.explored().states < 1_000 {
+            assert!(graph.expand(&mut model, 16).is_none());
+        }
+        for state in 0..graph.explored().states as StateId {
+            // This panics if a step cannot happen.
+            let (run, _) = model.follow(&graph.way_to(state));
+            // A single run keeps the messages without effect, so only a graph that is not pruned has the same keys.
+            let key = run.faults.key_of(run.key().expect("it can be described"));
+            assert!(pruned || graph.find(key) == Some(state), "{budget:?}, {order:?}: {:?}", run.steps);
+        }
     }
 }
