@@ -124,7 +124,8 @@ impl<'a> Convergence<'a> {
         let fits = faults.fits(self.rules.budget());
         // A message to a node that is gone is lost anyway. That is no fault of the network, and single runs have no such step.
         let is_gone = |loss: &Step| self.pool.is_gone(state.locals[loss.node.index()]);
-        (fits && !steps[1..].iter().any(is_gone)).then(|| Successor {
+        let is_lost_anyway = state.faults.crashes > 0 && steps[1..].iter().any(is_gone);
+        (fits && !is_lost_anyway).then(|| Successor {
             state: State { locals: Rc::clone(&state.locals), events, faults },
             last: Some(last),
         })
