@@ -35,7 +35,9 @@ fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<
 /// What a process gives to another one in a call: between no byte and a few hundred thousand, all different.
 fn bytes(call: usize, from: usize, to: usize) -> Vec<u8> {
     let length = [0, 1, 7, 700, 300_000][(call + from + 2 * to) % 5];
-    (0..length).map(|at| (at * 31 + call * 7 + from * 3 + to) as u8).collect()
+    // The period is a prime, so bytes that are moved by the size of a buffer differ.
+    let period = Vec::from_iter((0..251).map(|at| (at * 31 + call * 7 + from * 3 + to) as u8));
+    period.repeat(length / period.len() + 1)[..length].to_vec()
 }
 
 #[test]

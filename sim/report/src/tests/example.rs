@@ -183,7 +183,8 @@ impl Run {
         self.agreeing += usize::from(after == self.highest);
         for (request, (before, after)) in before.iter().zip(&after).enumerate() {
             if let Some((_, Reverse(holder))) = before {
-                *self.named[request].get_mut(holder).expect("it was counted") -= 1;
+                let count = self.named[request].remove(holder).expect("it was counted");
+                self.named[request].extend((count > 1).then_some((*holder, count - 1)));
             }
             if let Some((_, Reverse(holder))) = after {
                 *self.named[request].entry(*holder).or_default() += 1;
@@ -326,9 +327,7 @@ fn merge(known: &mut Best, news: &Best) -> bool {
 }
 
 fn most_named(named: &BTreeMap<u32, usize>) -> Option<u32> {
-    let most =
-        named.iter().filter(|(_, count)| **count > 0).max_by_key(|(node, count)| (**count, Reverse(**node)));
-    most.map(|(node, _)| *node)
+    named.iter().max_by_key(|(node, count)| (**count, Reverse(**node))).map(|(node, _)| *node)
 }
 
 /// Reads the names of nodes and the edges from GraphML, to look at real networks.
