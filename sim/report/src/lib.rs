@@ -6,8 +6,8 @@
 //!          ──▶ page::html ──▶ `report.html`                                              └──▶ figure ──▶ PDF
 //! ```
 //!
-//! A chart is composed once, as a list of marks, and painted with the SVG and the bitmap backend of plotters. Composing cannot
-//! fail and does not touch the disk. So tests can check the marks (does any text overlap another?), and files are written in one
+//! A chart is composed once, as a list of marks, and [`huddle_paint`] paints it with the SVG and the bitmap backend of plotters. Composing
+//! cannot fail and does not touch the disk. So tests can check the marks (does any text overlap another?), and files are written in one
 //! place.
 //!
 //! All charts are made of the same pieces: a `heading`, then `plot`s with two `axis` each, a `legend`, and notes. A chart of a single
@@ -22,16 +22,13 @@ pub mod study;
 mod adjacency;
 mod axis;
 mod chart;
-mod font;
-mod geometry;
 mod heading;
 mod layout;
 mod legend;
-mod paint;
 mod plot;
-mod scene;
 mod shape;
-mod style;
 #[cfg(test)]
 mod tests;
 mod wording;
+
+use huddle_paint::{font, geometry, paint, scene, style};

@@ -14,6 +14,10 @@ use huddle_problem::plan::{
 };
 use proptest::prelude::*;
 
+/// The allocator of the program, for all tests that use this crate. With that of the system, they spent a tenth of their time in it.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Names that could break tables, pages and paths.
 pub fn hostile_name() -> impl Strategy<Value = String> {
     const FIXED: &[&str] = &[

@@ -34,7 +34,3 @@ mod shipped_scenarios;
 mod support;
 mod unread_messages;
 mod windows;
-
-/// As in the program. With the allocator of the system, these tests spent a tenth of their time in it.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -33,7 +33,9 @@ fn load(bytes: &'static [u8]) -> FontRef<'static> {
 pub struct Face {
     /// Size of an em, in points.
     pub size: f64,
+    /// Whether the letters are bold.
     pub is_bold: bool,
+    /// The colour of the letters.
     pub color: Color,
     /// The share of a text's width that is left of its place: 0, a half, or 1.
     pub anchor: f64,
@@ -45,22 +47,27 @@ impl Face {
         Self { size, is_bold: false, color: style::INK, anchor: 0.0 }
     }
 
+    /// The same in bold.
     pub const fn bold(self) -> Self {
         Self { is_bold: true, ..self }
     }
 
+    /// The same in another colour.
     pub const fn color(self, color: Color) -> Self {
         Self { color, ..self }
     }
 
+    /// The same, with the middle of a text at its place.
     pub const fn centred(self) -> Self {
         Self { anchor: 0.5, ..self }
     }
 
+    /// The same, with the end of a text at its place.
     pub const fn right_aligned(self) -> Self {
         Self { anchor: 1.0, ..self }
     }
 
+    /// The regular or the bold font.
     pub fn font(self) -> &'static FontRef<'static> {
         if self.is_bold { &BOLD } else { &REGULAR }
     }

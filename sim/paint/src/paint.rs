@@ -1,6 +1,6 @@
 //! Paints a scene as SVG text or as a PNG file, with the backends of plotters.
 //!
-//! plotters only knows whole units. A point of the picture is [`SCALE`] units, so marks are placed to half a point. plotters draws
+//! plotters only knows whole units. A point of the picture is `SCALE` units, so marks are placed to half a point. plotters draws
 //! slanted lines and circles with hard edges into a bitmap. So a PNG is painted twice as large and then averaged.
 //! Horizontal and vertical edges are on whole pixels, and stay sharp.
 
@@ -72,7 +72,7 @@ fn halved(large: &[u8], row: usize) -> Vec<u8> {
     for rows in large.chunks_exact(2 * row) {
         let (upper, lower) = rows.split_at(row);
         for (upper, lower) in upper.chunks(BLOCK).zip(lower.chunks(BLOCK)) {
-            // Most of a chart is plain. In the development build, averaging every pixel took over a third of a small run.
+            // Most of a chart is plain, and comparing is much faster than averaging.
             if upper == lower && upper[CHANNELS..] == upper[..upper.len() - CHANNELS] {
                 small.extend_from_slice(&upper[..upper.len() / 2]);
                 continue;

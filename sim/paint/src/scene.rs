@@ -12,16 +12,23 @@ pub struct Text {
     pub text: String,
     /// Where its anchor is, at half the height of capitals.
     pub at: Point,
+    /// How it is written.
     pub face: Face,
 }
 
 /// One mark.
 #[derive(Clone, PartialEq, Debug)]
+#[allow(missing_docs, reason = "the names of the fields say all")]
 pub enum Mark {
+    /// A filled rectangle.
     Filled(Area, Color),
+    /// A line of this width through the points.
     Line { points: Vec<Point>, width: f64, color: Color },
+    /// A filled polygon.
     Polygon(Vec<Point>, Color),
+    /// A filled circle.
     Disc { centre: Point, radius: f64, color: Color },
+    /// A line of text.
     Text(Text),
 }
 
@@ -111,7 +118,6 @@ impl Scene {
     }
 
     /// The texts in painting order.
-    #[cfg(test)]
     pub fn texts(&self) -> impl Iterator<Item = &Text> {
         self.marks.iter().filter_map(|mark| match mark {
             Mark::Text(text) => Some(text),

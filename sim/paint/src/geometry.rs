@@ -5,15 +5,19 @@ use std::ops::{Add, Mul, Sub};
 /// A place, or the way from one place to another.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
+    /// Points to the right.
     pub x: f64,
+    /// Points downwards.
     pub y: f64,
 }
 
+/// The place with these coordinates.
 pub const fn point(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
 impl Point {
+    /// The length of a way.
     pub fn length(self) -> f64 {
         (self.x * self.x + self.y * self.y).sqrt()
     }
@@ -51,13 +55,18 @@ impl Mul<f64> for Point {
 /// An upright rectangle.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Area {
+    /// The least `x`.
     pub left: f64,
+    /// The least `y`.
     pub top: f64,
+    /// The greatest `x`.
     pub right: f64,
+    /// The greatest `y`.
     pub bottom: f64,
 }
 
 impl Area {
+    /// The area with these edges.
     pub const fn new(left: f64, top: f64, right: f64, bottom: f64) -> Self {
         Self { left, top, right, bottom }
     }
@@ -74,14 +83,17 @@ impl Area {
         Self { left, top, right, bottom }
     }
 
+    /// From its left to its right edge.
     pub fn width(&self) -> f64 {
         self.right - self.left
     }
 
+    /// From its top to its bottom edge.
     pub fn height(&self) -> f64 {
         self.bottom - self.top
     }
 
+    /// The place in its middle.
     pub fn centre(&self) -> Point {
         point(self.left + self.right, self.top + self.bottom) * 0.5
     }
