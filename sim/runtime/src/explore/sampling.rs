@@ -64,7 +64,8 @@ pub fn sample(run: &mut Run<'_>, index: u64, mut source: ChaCha8Rng, control: &C
             (2, _) => newest,
             _ => 0,
         };
-        run.take_all(&[choices[position].1]);
+        // A timer that is set again counts as new.
+        run.take_all(&[choices.remove(position).1]);
         if run.steps.len() < WATCHED_STEPS_MAX
             && let Some(key) = run.key()
         {
