@@ -55,6 +55,26 @@ class Forgetful(huddle.Node):
         return {"web": self.holder}
 
 
+class Restless(huddle.Node):
+    """B sets timers without end, and sends nothing, if it hears from C first."""
+
+    def __init__(self, ticks):
+        self.ticks = ticks
+        self.has_heard = False
+
+    def start(self):
+        if self.name != "B":
+            self.send("B", self.ticks if self.name == "C" else 0)
+
+    def receive(self, sender, message):
+        if message > 0 and (sender == self.name or not self.has_heard):
+            self.after(1, message - 1)
+        self.has_heard = True
+
+    def holders(self):
+        return {}
+
+
 class Fragile(Loudest):
     """Cannot stand hearing of C from B."""
 
@@ -157,6 +177,11 @@ def test_a_check_finds_an_outcome_that_depends_on_the_order_of_messages(triangle
     assert check.finding in {"disagreement", "several_outcomes"}
     replayed = [line.run(strategy=Forgetful(), schedule=schedule).stitching for schedule in check.schedules]
     assert check.finding == "disagreement" or replayed[0] != replayed[1]
+
+
+@pytest.mark.parametrize(("ticks", "finding"), [(3, "converges"), (float("inf"), "endless")])
+def test_a_check_finds_a_node_that_sets_timers_for_ever_in_only_some_runs(triangle, ticks, finding):
+    assert huddle.check(Restless(ticks), triangle).finding == finding
 
 
 def test_a_check_finds_an_exception_and_how_to_get_there(triangle):

@@ -1,19 +1,22 @@
-//! The model for requests and elections. They *converge* if the graph was explored completely, has no cycle (every run ends), and all
-//! its ends agree on one view for each component of the network.
+//! The model for requests and elections. They *converge* if the graph was explored completely, has no fair cycle (every run ends),
+//! and all its ends agree on one view for each component of the network.
 //!
 //! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
-//! can repeat for ever although every message arrives.
+//! can repeat for ever although every message arrives. The module `fairness` proves that there is no such cycle.
 
 use std::rc::Rc;
 
 use huddle_agent::{AnyStrategy, Insight};
+use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
 use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
+use rustc_hash::FxHashMap;
 
 use super::agents::{Agents, Rules};
 use super::cycle::{components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
+use super::fairness::{Transition, may_be_fair};
 use super::faults::{FaultCount, Faults};
 use super::graph::{Graph, Reached, StateId};
 use super::key::{Key, Signature};
@@ -136,6 +139,11 @@ impl<'a> Convergence<'a> {
         state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)).collect()
     }
 
+    /// The same with all bursts that end alike, since they may take different messages.
+    fn all_bursts(&mut self, state: &State) -> Vec<Rc<Bursts>> {
+        state.locals.iter().map(|local| Rc::new(self.pool.all_bursts(*local, state.faults))).collect()
+    }
+
     /// Visits each successor of a state whose nodes have these bursts, with a function that tells the steps to it.
     fn successors(
         &mut self,
@@ -241,7 +249,7 @@ impl<'a> Convergence<'a> {
 
     /// Repeats the shortest cycle through a state of a component until everything that was pending there has happened. Returns the run,
     /// and the numbers of steps after which each round begins; `None` if the cycle is not fair.
-    fn go_round(
+    pub fn go_round(
         &mut self,
         graph: &Graph<Successor>,
         component: &[StateId],
@@ -253,9 +261,7 @@ impl<'a> Convergence<'a> {
         let mut rounds = vec![run.steps.len()];
         for round in 1..=ROUNDS_MAX {
             for target in &cycle {
-                // Of bursts that end alike, the first may not take the oldest messages, so all are needed here.
-                let all = |local: &LocalId| Rc::new(self.pool.all_bursts(*local, state.faults));
-                let nodes: Vec<_> = state.locals.iter().map(all).collect();
+                let nodes = self.all_bursts(&state);
                 let mut ways = self.transitions(&state, &nodes);
                 ways.retain(|(next, _)| graph.find(next.key) == Some(*target));
                 // The least steps are those that take the oldest messages.
@@ -271,6 +277,43 @@ impl<'a> Convergence<'a> {
             }
         }
         None
+    }
+
+    /// Whether a fair run may stay in a component of the whole graph for ever.
+    pub fn may_stay_in(&mut self, graph: &Graph<Successor>, component: &[StateId]) -> bool {
+        let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
+        let mut is_reached = vec![false; component.len()];
+        let (mut open, mut within) = (vec![(0, self.follow(&graph.way_to(component[0])).1)], Vec::new());
+        is_reached[0] = true;
+        while let Some((from, state)) = open.pop() {
+            let nodes = self.all_bursts(&state);
+            for (next, steps) in self.transitions(&state, &nodes) {
+                // States with equal keys have the same successors, unless a strategy leaves too much out of its descriptions.
+                let Some(target) = graph.find(next.key) else { return true };
+                let (Some(&to), Some(last)) = (positions.get(&target), next.state.last) else { continue };
+                let next = self.complete(next.state);
+                let mut one = Transition {
+                    states: (from, to),
+                    node: steps[0].node,
+                    waiting: Vec::new(),
+                    stuck: Vec::new(),
+                };
+                for (node, (before, after)) in state.locals.iter().zip(&*next.locals).enumerate() {
+                    let messages = self.pool.waiting([*before, *after], &steps, last);
+                    let is_untouched = node != one.node.index() && messages.iter().all(|(_, waits)| *waits);
+                    one.stuck.extend(
+                        (is_untouched && nodes[node].rests.is_empty()).then_some(ContainerId::at(node)),
+                    );
+                    one.waiting
+                        .extend(messages.into_iter().filter_map(|(alike, waits)| waits.then_some(alike)));
+                }
+                within.push(one);
+                if !std::mem::replace(&mut is_reached[to as usize], true) {
+                    open.push((to, next));
+                }
+            }
+        }
+        is_reached.contains(&false) || may_be_fair(&within)
     }
 
     /// Enters a run that never ends, if the graph so far has one. Returns whether it has.
@@ -359,11 +402,16 @@ impl Model for Convergence<'_> {
             }
             checked.finding = finding;
             ends.iter().for_each(|end| self.show(&graph.way_to(end.state), end, checked));
-        } else if whole && checked.unfair_cycles {
+        } else if whole
+            && checked.unfair_cycles
+            && components(graph).iter().any(|it| self.may_stay_in(graph, it))
+        {
             let notice = "cycles were found, but none in which every message arrives within a few rounds";
             checked.notices.push(notice.to_owned());
         } else if whole && !self.endings.found.is_empty() {
             (checked.finding, checked.outcomes) = (Finding::Converges, self.endings.outcomes());
+            let notice = "some nodes keep each other busy for as long as an earlier message or timer is late, so runs can have any length";
+            checked.notices.extend(checked.unfair_cycles.then(|| notice.to_owned()));
         }
         checked.finding != Finding::Undecided
     }

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use huddle_problem::order::Order;
-use petgraph::algo::tarjan_scc;
+use petgraph::algo::{kosaraju_scc, tarjan_scc};
 use petgraph::graph::DiGraph;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -53,6 +53,28 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>) -> Vec<StateId> {
         }
     }
     states.filter(|state| incoming[*state as usize] > 0 && !graph.successors(*state).is_empty()).collect()
+}
+
+/// The edges that lie on cycles, grouped by their strongly connected component. `ends` tells the numbers of their two states.
+pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
+    // The pool asks for every local state, and nearly always no edge leads back.
+    if edges.iter().map(ends).all(|(from, to)| from < to) {
+        return Vec::new();
+    }
+    let graph = DiGraph::<(), ()>::from_edges(edges.iter().map(ends));
+    let (components, mut component_of) = (kosaraju_scc(&graph), vec![0; graph.node_count()]);
+    for (position, states) in components.iter().enumerate() {
+        states.iter().for_each(|state| component_of[state.index()] = position);
+    }
+    let mut parts = Vec::from_iter(components.iter().map(|_| Vec::new()));
+    for edge in edges {
+        let (from, to) = ends(&edge);
+        if component_of[from as usize] == component_of[to as usize] {
+            parts[component_of[from as usize]].push(edge);
+        }
+    }
+    parts.retain(|part| !part.is_empty());
+    parts
 }
 
 /// The states after `entry` on a shortest way back to it within a component.

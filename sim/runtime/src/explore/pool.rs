@@ -11,7 +11,8 @@
 //! An event that sends nothing is invisible to other nodes, so it commutes with everything that happens elsewhere. Every run can
 //! therefore be reordered into bursts, with what a node receives after its last message at the very end. Each node sees the same
 //! events in both orders, so both runs end alike, or neither ends. It is enough to explore runs made of bursts and, from each
-//! state, to bring every node to rest without a further message where that is possible.
+//! state, to bring every node to rest without a further message where that is possible. A node can also stay busy for ever without
+//! sending anything, so a timer on a cycle of silent events ends a burst, too.
 //!
 //! A check with faults has millions of bursts. So local states, bursts and their steps are all kept as numbers, and of bursts that end
 //! alike only one is followed. For a triangle with a loss and a crash, that saves a quarter of the time and more than half of the memory.
@@ -31,6 +32,8 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::agents::Agents;
+use super::cycle::on_cycles;
+use super::fairness::Alike;
 use super::faults::FaultCount;
 use super::key::{Keys, Signature};
 use super::local::{Awaited, Local, Packed};
@@ -288,6 +291,20 @@ impl<'a> Pool<'a> {
         steps
     }
 
+    /// The messages to one node, and whether a burst leaves them as they are. `before` and `after` are the local states of that node.
+    pub fn waiting(&self, [before, after]: [LocalId; 2], steps: &[Step], last: Move) -> Vec<(Alike, bool)> {
+        let [before, after] = [before, after].map(|local| self.local(local));
+        let is_left = |one: &Awaited| {
+            // A copy of the message must not be taken for the message itself.
+            let is_sent = self.action(last).sent.iter().any(|(_, sent)| u64::from(*sent) == one.in_flight.id);
+            let is_same =
+                |it: &Awaited| it.in_flight.id == one.in_flight.id && it.effect.plain() == one.effect.plain();
+            !is_sent && !steps.contains(&one.in_flight.arrival) && after.inbox.iter().any(is_same)
+        };
+        let alike = before.inbox.chunk_by(|one, other| one.effect.plain() == other.effect.plain());
+        alike.map(|all| ((before.node, all[0].effect.plain()), all.iter().all(is_left))).collect()
+    }
+
     /// Changes the local states of all nodes, and their signature, by a move.
     #[inline(always)]
     pub fn apply(&mut self, next: Move, locals: &mut [LocalId], sum: &mut Signature) {
@@ -376,10 +393,10 @@ impl<'a> Pool<'a> {
     pub fn all_bursts(&mut self, from: LocalId, spent: FaultCount) -> Bursts {
         let rules = self.agents.rules;
         let mut found = Bursts { spent, ..Bursts::default() };
-        let (mut seen, mut views) = (FxHashSet::default(), FxHashSet::default());
+        let (mut seen, mut views, mut ticks) = (FxHashMap::default(), FxHashSet::default(), Vec::new());
         // Breadth first, so that the shortest way to each outcome comes first.
-        let mut open = VecDeque::from([(self.locals[from as usize].clone(), Silent::default())]);
-        while let Some(((bare, inbox), silent)) = open.pop_front() {
+        let mut open = VecDeque::from([(0, self.locals[from as usize].clone(), Silent::default())]);
+        while let Some((position, (bare, inbox), silent)) = open.pop_front() {
             self.is_too_large |= seen.len() > MOST_SILENT;
             if self.is_too_large {
                 break;
@@ -405,12 +422,21 @@ impl<'a> Pool<'a> {
                     continue;
                 }
                 let after = self.settle(after, &mut inbox);
-                if seen.insert((after, Inbox::from_slice(&inbox))) {
+                let new = seen.len() as u32 + 1;
+                let to = *seen.entry((after, Inbox::from_slice(&inbox))).or_insert(new);
+                if matches!(kind, StepKind::Timer(_)) {
+                    ticks.push(((position, to), silent, action, after, Inbox::from_slice(&inbox)));
+                }
+                if to == new {
                     let last = self.trails.len() as u32;
                     self.trails.push((action, silent.last));
-                    open.push_back(((after, inbox), Silent { length: silent.length + 1, last }));
+                    open.push_back((to, (after, inbox), Silent { length: silent.length + 1, last }));
                 }
             }
+        }
+        // Timers can keep a node busy for ever without a message. As bursts, they make a cycle in the graph.
+        for (_, silent, action, after, inbox) in on_cycles(ticks, |tick| tick.0).into_iter().flatten() {
+            found.bursts.push((silent, Move { action, after: self.join(after, inbox) }));
         }
         // A node crashes before any event that would send nothing, because the crash would erase its effect.
         if rules.budget().crashes > spent.crashes {

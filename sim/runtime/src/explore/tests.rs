@@ -13,6 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::agents::Rules;
 use super::convergence::{Convergence, check};
+use super::cycle::components;
 use super::endings::agree;
 use super::faults::{FaultBudget, Faults};
 use super::faulty::{Wire, with_faults};
@@ -240,4 +241,28 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
             assert!(pruned || graph.find(key) == Some(state), "{budget:?}, {order:?}: {:?}", run.steps);
         }
     }
+}
+
+#[test]
+fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
+    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
+    let (mut fair, mut ruled_out) = (0, 0);
+    for (seed, budget, pruned) in iproduct!(0..40, [FaultBudget::default(), lasting], [true, false]) {
+        let plan = tiny(seed);
+        let (strategy, faults) = with_faults(classic(&plan), &plan.instance, budget);
+        let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults: Some(faults) };
+        let mut model = Convergence::new(&rules, pruned);
+        let mut graph = Graph::new(model.start());
+        while !graph.explored().whole && graph.explored().states < 1_000 {
+            assert!(graph.expand(&mut model, 64).is_none());
+        }
+        for component in components(&graph).iter().filter(|_| graph.explored().whole) {
+            let is_fair = component.iter().any(|entry| model.go_round(&graph, component, *entry).is_some());
+            let may_stay = model.may_stay_in(&graph, component);
+            assert!(may_stay || !is_fair, "seed {seed}, {budget:?}, {component:?}");
+            fair += usize::from(is_fair);
+            ruled_out += usize::from(!may_stay);
+        }
+    }
+    assert!(fair >= 3 && ruled_out >= 10, "only {fair} were fair, and {ruled_out} were ruled out");
 }
