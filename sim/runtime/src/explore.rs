@@ -214,7 +214,7 @@ pub struct Checked {
     pub schedules: Vec<Replay>,
     /// A counterexample for jobs, step by step, and then what it breaks. For an agent that cannot go on, why.
     pub story: Vec<String>,
-    /// Whether cycles were found, but no fair one. A proof has shown that none of them is fair.
+    /// Whether cycles were found, but no fair one. If the finding is a proof, it is certain that none is fair.
     pub unfair_cycles: bool,
     /// Whether a decision used up its search budget.
     pub budget_exhausted: bool,
