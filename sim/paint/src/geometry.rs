@@ -5,9 +5,9 @@ use std::ops::{Add, Mul, Sub};
 /// A place, or the way from one place to another.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
-    /// Points to the right.
+    /// The distance from the left edge, in points.
     pub x: f64,
-    /// Points downwards.
+    /// The distance from the top edge, in points.
     pub y: f64,
 }
 

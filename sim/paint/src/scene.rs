@@ -18,7 +18,7 @@ pub struct Text {
 
 /// One mark.
 #[derive(Clone, PartialEq, Debug)]
-#[allow(missing_docs, reason = "the names of the fields say all")]
+#[allow(missing_docs, reason = "the fields need no explanation")]
 pub enum Mark {
     /// A filled rectangle.
     Filled(Area, Color),

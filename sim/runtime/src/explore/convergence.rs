@@ -2,7 +2,7 @@
 //! and all its ends agree on one view for each component of the network.
 //!
 //! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
-//! can repeat for ever although every message arrives. The module `fairness` proves that there is no such cycle.
+//! can repeat for ever although every message arrives. The module `fairness` tries to prove that there is no such cycle.
 
 use std::rc::Rc;
 
