@@ -78,7 +78,7 @@ const RULES: [(Rule, &[Mode], u64); 9] = [
     (Rule::PassOn, &[Mode::Zones], 0),
     (Rule::ConfirmLater, &[Mode::Zones], 2_100),
     (Rule::Fence, &[Mode::Once], 0),
-    (Rule::Time, &[Mode::Late], 2_100),
+    (Rule::Time, &[Mode::Late], 7_300),
     (Rule::Ask, &[Mode::Gone], 200),
     (Rule::Last, &[Mode::Tasks], 0),
 ];
