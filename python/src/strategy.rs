@@ -287,13 +287,8 @@ impl Insight for PythonStrategy {
         Python::attach(|py| describe_sent(message.content.bind(py), state));
     }
 
-    fn describe_content(
-        &self,
-        _way: (ContainerId, ContainerId),
-        message: &Message,
-        state: &mut Description,
-    ) -> bool {
-        Python::attach(|py| describe(message.content.bind(py), state)).is_ok()
+    fn describe_content(&self, _way: (ContainerId, ContainerId), message: &Message, state: &mut Description) {
+        Python::attach(|py| describe_sent(message.content.bind(py), state));
     }
 
     fn notes_assignments(&self) -> bool {

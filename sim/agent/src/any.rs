@@ -224,13 +224,8 @@ impl<S: Insight> Insight for Erased<S> {
         self.0.describe_message((node, receiver.get()), neighbour, message.get(), state);
     }
 
-    fn describe_content(
-        &self,
-        way: (ContainerId, ContainerId),
-        message: &AnyValue,
-        state: &mut Description,
-    ) -> bool {
-        self.0.describe_content(way, message.get(), state)
+    fn describe_content(&self, way: (ContainerId, ContainerId), message: &AnyValue, state: &mut Description) {
+        self.0.describe_content(way, message.get(), state);
     }
 
     fn is_spent(&self, receiver: &AnyValue, neighbour: usize, message: &AnyValue) -> bool {
@@ -358,13 +353,8 @@ impl Insight for AnyStrategy {
         self.0.describe_message(receiver, neighbour, message, state);
     }
 
-    fn describe_content(
-        &self,
-        way: (ContainerId, ContainerId),
-        message: &AnyValue,
-        state: &mut Description,
-    ) -> bool {
-        self.0.describe_content(way, message, state)
+    fn describe_content(&self, way: (ContainerId, ContainerId), message: &AnyValue, state: &mut Description) {
+        self.0.describe_content(way, message, state);
     }
 
     fn is_spent(&self, receiver: &AnyValue, neighbour: usize, message: &AnyValue) -> bool {

@@ -10,7 +10,12 @@
 //! States with equal descriptions must behave alike, whatever happens next. Where a strategy leaves something out, the check can
 //! miss counterexamples.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use huddle_problem::random::mix;
+use serde::Serialize;
+
+use crate::strategy::coalition::sets_once;
 
 /// Part of a state, written word by word in a fixed order.
 #[derive(Clone, Debug)]
@@ -49,6 +54,18 @@ impl Description {
     /// Writes several numbers or flags, each as a word.
     pub fn words(&mut self, words: impl IntoIterator<Item: Into<u64>>) {
         words.into_iter().for_each(|word| self.word(word.into()));
+    }
+
+    /// Writes all of a value. One that cannot be serialized equals no other.
+    pub(crate) fn serialized(&mut self, value: &impl Serialize) {
+        static FAILURES: AtomicU64 = AtomicU64::new(0);
+        match sets_once(|| postcard::to_extend(value, Vec::new())) {
+            Ok(bytes) => {
+                self.word(bytes.len() as u64);
+                self.words(bytes);
+            }
+            Err(_) => self.word(u64::MAX - FAILURES.fetch_add(1, Ordering::Relaxed)),
+        }
     }
 
     /// Writes a reading of a counter. Only its order among all readings of this counter in the state is compared.

@@ -359,9 +359,8 @@ impl Insight for Election {
         way: (ContainerId, ContainerId),
         news: &Announcement,
         state: &mut Description,
-    ) -> bool {
+    ) {
         news.describe(way.0, state);
-        true
     }
 
     fn is_spent(&self, receiver: &Elector, neighbour: usize, news: &Announcement) -> bool {

@@ -249,7 +249,7 @@ pub trait Insight: Strategy {
     }
 
     /// Writes down the effect that a message in flight can still have on its receiver. `neighbour` is the position of the sender
-    /// among the receiver's neighbours.
+    /// among the receiver's neighbours. By default, messages count as equal only if they are serialized alike.
     fn describe_message(
         &self,
         (node, receiver): (ContainerId, &Self::Agent),
@@ -257,19 +257,20 @@ pub trait Insight: Strategy {
         message: &Self::Message,
         state: &mut Description,
     ) {
-        let _ = (node, receiver, neighbour, message, state);
+        let _ = (node, receiver, neighbour);
+        state.serialized(message);
     }
 
-    /// Writes down the whole content of a message that was lost and will be sent again. `way` is its sender and its receiver.
-    /// Returns `false` if the strategy cannot do this.
+    /// Writes down the whole content of a message, whatever its receiver knows. `way` is its sender and its receiver. The default is
+    /// that of [`describe_message`](Self::describe_message).
     fn describe_content(
         &self,
         way: (ContainerId, ContainerId),
         message: &Self::Message,
         state: &mut Description,
-    ) -> bool {
-        let _ = (way, message, state);
-        false
+    ) {
+        let _ = way;
+        state.serialized(message);
     }
 
     /// Whether a message in flight has no effect on its receiver, whenever it arrives.

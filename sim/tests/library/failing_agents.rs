@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use huddle_sim::agent::{Decision, Footprint, Input, Insight, Strategy, World};
+use huddle_sim::agent::{Decision, Description, Footprint, Input, Insight, Strategy, World};
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
 use huddle_sim::parameter::{StrategySpec, Takes};
 use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
@@ -57,19 +57,9 @@ impl Strategy for Counting {
 }
 
 impl Insight for Counting {
-    fn describe(&self, _: ContainerId, node: &Node, state: &mut huddle_sim::agent::Description) -> bool {
+    fn describe(&self, _: ContainerId, node: &Node, state: &mut Description) -> bool {
         state.word(node.highest);
         true
-    }
-
-    fn describe_message(
-        &self,
-        _: (ContainerId, &Node),
-        _: usize,
-        message: &u64,
-        state: &mut huddle_sim::agent::Description,
-    ) {
-        state.word(*message);
     }
 
     fn can_fail(&self) -> bool {
@@ -136,4 +126,17 @@ fn a_check_finds_the_way_to_a_failure_in_the_graph_and_at_random() {
         let replayed = failure(registry.replay(&plan, &checked.schedules[0], None, &Control::default()));
         assert_eq!(replayed.reason, "5 is too much");
     }
+}
+
+#[test]
+fn a_strategy_that_describes_only_its_agents_still_tells_messages_apart() {
+    let (strategy, id) = (Counting(plan().instance), ContainerId(0));
+    let described = |message: u64| {
+        let [mut effect, mut content] = [(); 2].map(|()| Description::default());
+        strategy.describe_message((id, &strategy.agent(id, 0)), 0, &message, &mut effect);
+        strategy.describe_content((ContainerId(1), id), &message, &mut content);
+        [effect.exact(), content.exact()]
+    };
+    let (one, other) = (described(1), described(2));
+    assert!(one == described(1) && one[0] != other[0] && one[1] != other[1]);
 }

@@ -252,14 +252,8 @@ impl Insight for AskAll {
         message.describe(state);
     }
 
-    fn describe_content(
-        &self,
-        _: (ContainerId, ContainerId),
-        message: &Message,
-        state: &mut Description,
-    ) -> bool {
+    fn describe_content(&self, _: (ContainerId, ContainerId), message: &Message, state: &mut Description) {
         message.describe(state);
-        true
     }
 
     fn summarise(&self, message: &Message) -> String {

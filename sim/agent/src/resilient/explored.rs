@@ -228,16 +228,16 @@ impl<S: Insight> ResilientAgent<S> {
         way: (ContainerId, ContainerId),
         packet: &Packet<S::Message>,
         state: &mut Description,
-    ) -> bool {
+    ) {
         describe_head(packet, state);
-        let Some((number, message)) = &packet.body else { return true };
+        let Some((number, message)) = &packet.body else { return };
         let (here, there) = ((way.0, packet.incarnation), (way.1, packet.heard_incarnation));
         state.reading(numbers_on(here, there, packet.tag), u64::from(*number));
         if packet.tag < self.tag || packet.incarnation < self.incarnation {
             // It is out of date and will not be sent again.
-            return true;
+            return;
         }
-        resilient.strategy(packet.tag.problem).describe_content(way, message, state)
+        resilient.strategy(packet.tag.problem).describe_content(way, message, state);
     }
 }
 

@@ -125,11 +125,13 @@ impl<'a> Agents<'a> {
     /// A message from a node to the neighbour at this position.
     pub fn message(&mut self, from: ContainerId, neighbour: usize, message: AnyValue) -> MessageRef {
         let to = self.rules.container().neighbours(from)[neighbour];
-        let mut content = Description::default();
-        content.word(u64::from(from.0) << 32 | neighbour as u64);
-        let is_shared =
-            self.remembers && self.rules.strategy.describe_content((from, to), &message, &mut content);
-        self.messages.share(is_shared.then(|| content.exact()), message, |_| ())
+        let key = self.remembers.then(|| {
+            let mut content = Description::default();
+            content.word(u64::from(from.0) << 32 | neighbour as u64);
+            self.rules.strategy.describe_content((from, to), &message, &mut content);
+            content.exact()
+        });
+        self.messages.share(key, message, |_| ())
     }
 
     /// What the steps of a graph call a message, in place of its number on the link; `None` if they use that number.
@@ -203,7 +205,9 @@ impl<'a> Agents<'a> {
             None => {
                 let mut effect = Description::default();
                 effect.word(in_flight.channel());
-                strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
+                if agent.summary.is_some() {
+                    strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
+                }
                 Effect::Pending(match self.remembers {
                     true => Rc::clone(self.effects.entry(effect.exact()).or_insert_with(|| effect.into())),
                     false => effect.into(),

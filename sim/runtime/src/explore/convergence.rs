@@ -9,6 +9,7 @@ use std::rc::Rc;
 use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
+use huddle_problem::random::{Purpose, stream};
 use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
@@ -35,7 +36,7 @@ const PATIENCE: u64 = 4;
 /// Number of expanded states from which cycles are looked for while the graph still grows.
 const FIRST_LOOK: u64 = 2_000;
 
-/// Most states of a component from which a cycle is sought.
+/// Most states from which a fair cycle is sought: in one component, and of all components together.
 const ENTRIES_MAX: usize = 48;
 
 /// Most rounds in which a cycle must prove to be fair.
@@ -43,6 +44,9 @@ const ROUNDS_MAX: usize = 8;
 
 /// Least rounds, so that a replay shows the repetition.
 const ROUNDS_SHOWN: usize = 3;
+
+/// Why a graph that is complete decides nothing.
+const NO_FAIR_CYCLE: &str = "cycles were found, but none in which every message arrives within a few rounds";
 
 /// Checks a plan. `faults` are the faults to explore, if any.
 pub fn check(
@@ -279,7 +283,7 @@ impl<'a> Convergence<'a> {
         None
     }
 
-    /// Whether a fair run may stay in a component of the whole graph for ever.
+    /// Whether a fair run may stay in a component for ever.
     pub fn may_stay_in(&mut self, graph: &Graph<Successor>, component: &[StateId]) -> bool {
         let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
         let mut is_reached = vec![false; component.len()];
@@ -316,19 +320,34 @@ impl<'a> Convergence<'a> {
         is_reached.contains(&false) || may_be_fair(&within)
     }
 
-    /// Enters a run that never ends, if the graph so far has one. Returns whether it has.
-    fn find_endless(&mut self, graph: &Graph<Successor>, checked: &mut Checked) -> bool {
+    /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has proven that there is none.
+    fn may_be_endless(&mut self, graph: &Graph<Successor>, checked: &mut Checked) -> bool {
+        let (mut possible, whole) = (Vec::new(), checked.explored.whole);
         checked.unfair_cycles = false;
         for component in components(graph) {
+            checked.unfair_cycles = true;
+            // The proof goes through all states of a component. So large ones wait until the graph is complete.
+            if (whole || component.len() <= ENTRIES_MAX) && !self.may_stay_in(graph, &component) {
+                continue;
+            }
             let entries = component.iter().take(ENTRIES_MAX);
             let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
             if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
                 (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)]);
                 return true;
             }
-            checked.unfair_cycles = true;
+            possible.push(component[0]);
         }
-        false
+        // A fair cycle may need several cycles of the graph, or silent events that it leaves out. A run that takes the oldest events has both.
+        for entry in possible.iter().filter(|_| whole).take(ENTRIES_MAX) {
+            let (mut run, _) = self.follow(&graph.way_to(*entry));
+            let source = stream(0, Purpose::Schedule, 0);
+            if let Some(Sampled::Cycle(rounds)) = sample(&mut run, 0, source, &Control::default()) {
+                (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)]);
+                break;
+            }
+        }
+        !possible.is_empty()
     }
 }
 
@@ -340,8 +359,8 @@ fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
 
 impl Model for Convergence<'_> {
     type State = Successor;
-    /// The steps after which an agent cannot go on, and why.
-    type Violation = (Silent, String);
+    /// Why an agent cannot go on.
+    type Violation = String;
 
     fn start(&mut self) -> Reached<Successor> {
         self.reached(self.start.clone())
@@ -363,9 +382,8 @@ impl Model for Convergence<'_> {
         failure
     }
 
-    fn refute(&mut self, way: &[usize], (silent, reason): Self::Violation, checked: &mut Checked) {
-        let (mut run, _) = self.follow(way);
-        run.follow(&self.pool.agents, &self.pool.steps(silent, None));
+    fn refute(&mut self, way: &[usize], reason: Self::Violation, checked: &mut Checked) {
+        let (run, _) = self.follow(way);
         checked.explored.local_states = self.pool.locals.len() as u64;
         fail(run, &reason, checked);
     }
@@ -385,9 +403,11 @@ impl Model for Convergence<'_> {
             checked.explored = Explored::default();
             return true;
         }
+        let mut may_be_endless = true;
         if whole || expanded >= self.next_look {
             self.next_look = expanded * 2;
-            if self.find_endless(graph, checked) {
+            may_be_endless = self.may_be_endless(graph, checked);
+            if checked.finding == Finding::Endless {
                 return true;
             }
         }
@@ -402,12 +422,8 @@ impl Model for Convergence<'_> {
             }
             checked.finding = finding;
             ends.iter().for_each(|end| self.show(&graph.way_to(end.state), end, checked));
-        } else if whole
-            && checked.unfair_cycles
-            && components(graph).iter().any(|it| self.may_stay_in(graph, it))
-        {
-            let notice = "cycles were found, but none in which every message arrives within a few rounds";
-            checked.notices.push(notice.to_owned());
+        } else if whole && may_be_endless {
+            checked.notices.push(NO_FAIR_CYCLE.to_owned());
         } else if whole && !self.endings.found.is_empty() {
             (checked.finding, checked.outcomes) = (Finding::Converges, self.endings.outcomes());
             let notice = "some nodes keep each other busy for as long as an earlier message or timer is late, so runs can have any length";
@@ -426,6 +442,7 @@ impl Model for Convergence<'_> {
         match sampled {
             Sampled::Failed(reason) => fail(run, &reason, checked),
             Sampled::Cycle(rounds) => {
+                checked.notices.retain(|notice| notice != NO_FAIR_CYCLE);
                 (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)])
             }
             Sampled::Silent => {

@@ -209,12 +209,7 @@ impl Insight for Faulty {
         }
     }
 
-    fn describe_content(
-        &self,
-        way: (ContainerId, ContainerId),
-        message: &Wire,
-        state: &mut Description,
-    ) -> bool {
+    fn describe_content(&self, way: (ContainerId, ContainerId), message: &Wire, state: &mut Description) {
         let (kind, packet) = match message {
             Wire::Packet(packet) => (0, Some(packet)),
             Wire::Overdue(packet) => (1, Some(packet)),
@@ -223,18 +218,18 @@ impl Insight for Faulty {
             Wire::Suspected => (4, None),
             Wire::Crashed(incarnation) => (5 + u64::from(*incarnation), None),
             #[cfg(test)]
-            Wire::Answered => return false,
+            Wire::Answered => return,
         };
         state.word(kind);
         let Some(Packet { incarnation, heard_incarnation, tag, asks, body, .. }) = packet else {
-            return true;
+            return;
         };
         state.word(u64::from(*incarnation) << 32 | u64::from(*heard_incarnation) << 1 | u64::from(*asks));
         state.word(u64::from(tag.epoch));
-        body.as_ref().is_none_or(|(number, message)| {
+        if let Some((number, message)) = body {
             state.word(u64::from(*number));
-            self.resilient.strategy(tag.problem).describe_content(way, message, state)
-        })
+            self.resilient.strategy(tag.problem).describe_content(way, message, state);
+        }
     }
 
     fn is_spent(&self, receiver: &Agent, neighbour: usize, message: &Wire) -> bool {

@@ -148,8 +148,8 @@ pub struct Bursts {
     pub bursts: Vec<(Silent, Move)>,
     /// Ways to rest without a further message, and the node at rest: the shortest for each view that the node can end with.
     pub rests: Vec<(Silent, BareId)>,
-    /// The shortest way to a state in which the agent cannot go on, and why.
-    pub failure: Option<(Silent, String)>,
+    /// Why the agent cannot go on.
+    pub failure: Option<String>,
     /// Bursts that a run cannot afford after so many faults are left out.
     spent: FaultCount,
 }
@@ -393,6 +393,9 @@ impl<'a> Pool<'a> {
     pub fn all_bursts(&mut self, from: LocalId, spent: FaultCount) -> Bursts {
         let rules = self.agents.rules;
         let mut found = Bursts { spent, ..Bursts::default() };
+        if let Some(reason) = &self.bare[self.locals[from as usize].0 as usize].failure {
+            return Bursts { failure: Some(reason.to_string()), ..found };
+        }
         let (mut seen, mut views, mut ticks) = (FxHashMap::default(), FxHashSet::default(), Vec::new());
         // Breadth first, so that the shortest way to each outcome comes first.
         let mut open = VecDeque::from([(0, self.locals[from as usize].clone(), Silent::default())]);
@@ -402,9 +405,6 @@ impl<'a> Pool<'a> {
                 break;
             }
             let node @ Bare { local, .. } = &self.bare[bare as usize];
-            if let Some(reason) = &node.failure {
-                return Bursts { failure: Some((silent, reason.to_string())), ..found };
-            }
             if inbox.is_empty()
                 && local.is_at_rest(rules)
                 && views.insert(rules.strategy.fingerprint(&local.agent.value))
@@ -416,7 +416,9 @@ impl<'a> Pool<'a> {
             for kind in &events {
                 let mut inbox = Inbox::from_slice(&inbox);
                 let (action, after) = self.react(bare, &mut inbox, *kind);
-                if !self.agents.pruned || !self.actions[action as usize].sent.is_empty() {
+                // A failure ends a burst, so that the search comes to the nearest one first.
+                let fails = self.bare[after as usize].failure.is_some();
+                if !self.agents.pruned || fails || !self.actions[action as usize].sent.is_empty() {
                     let last = Move { action, after: self.join(after, inbox) };
                     self.add_with_losses(&mut found, silent, last);
                     continue;

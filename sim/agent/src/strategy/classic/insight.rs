@@ -82,11 +82,10 @@ impl Insight for Classic {
         way: (ContainerId, ContainerId),
         message: &ClassicMessage,
         state: &mut Description,
-    ) -> bool {
+    ) {
         describe_bids(message.bids.iter().copied().ordered_by_key(ClassicBid::key), state);
         describe_bids(message.claims.iter().flatten().copied(), state);
         message.stamp.describe(way, state);
-        true
     }
 
     fn topic(&self, message: &ClassicMessage) -> Topic {

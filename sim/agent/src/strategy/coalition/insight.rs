@@ -72,13 +72,12 @@ impl Insight for Coalition {
         way: (ContainerId, ContainerId),
         message: &CoalitionMessage,
         state: &mut Description,
-    ) -> bool {
+    ) {
         describe_set(&message.retained, state);
         message.stamp.set_aside(state);
         if !self.is_join() {
             message.stamp.describe(way, state);
         }
-        true
     }
 
     fn is_spent(&self, receiver: &CoalitionAgent, neighbour: usize, message: &CoalitionMessage) -> bool {
