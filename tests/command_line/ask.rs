@@ -4,6 +4,7 @@ mod controllers;
 mod incidents;
 mod manifests;
 mod objects;
+mod storage;
 
 use std::path::Path;
 

@@ -61,7 +61,7 @@ use huddle_problem::plan::faults::{Fault, FaultEvent, Faults};
 use huddle_problem::plan::{Bidding, Limits, Nanos, Network, Plan, RuntimeKind, SECOND};
 use huddle_problem::random::{Purpose, draw};
 use huddle_problem::wording::counted;
-use huddle_problem::workload::outcome::{JobState, JobsOutcome};
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome};
 use huddle_problem::workload::{Job, WhenFull, Workload};
 use huddle_runtime::Control;
 use huddle_runtime::central::{self, Snapshot};
@@ -397,13 +397,26 @@ impl<'a> Cluster<'a> {
         (copies, numbers)
     }
 
-    /// The jobs that lost their place after the change or ended with their Job, and those of them that do not run again.
+    /// The jobs that lost their place after the change or ended with their Job, and those of them that do not run again. The pods of a
+    /// Deployment can stand in for each other, so one that has waited and now runs makes up for one that is gone.
     fn displaced(&self, outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
         let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
         let failed = outcome.jobs.iter().positions(|record| record.state == JobState::Lost);
         let displaced: BTreeSet<usize> = stays.map(|stay| stay.job as usize).chain(failed).collect();
         let gone = displaced.iter().copied().filter(|job| outcome.jobs[*job].state != JobState::Running);
-        let gone = gone.collect();
+        let has_begun = |(job, record): &(usize, &JobRecord)| {
+            record.state == JobState::Running
+                && record.started >= Some(CHANGE)
+                && !displaced.contains(job)
+                && ["deployment", "replicaset"].contains(&&*self.owner(record.job.kind as usize).kind)
+        };
+        let mut spare =
+            outcome.jobs.iter().enumerate().filter(has_begun).counts_by(|(_, record)| record.job.kind);
+        let mut is_made_up_for = |job: &usize| {
+            let left = spare.get_mut(&outcome.jobs[*job].job.kind).filter(|left| **left > 0);
+            left.map(|left| *left -= 1).is_some()
+        };
+        let gone = gone.filter(|job| !is_made_up_for(job)).collect();
         (displaced, gone)
     }
 

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::objects::{ask_about, object};
-use super::{Cluster, cores};
+use super::{Cluster, answer, cores};
 
 /// A controller whose pods have the label `app: NAME` and one container, with more fields of its own and of its pods.
 pub fn controller(kind: &str, name: &str, requests: &str, [own, of_pods]: [&str; 2]) -> String {
@@ -501,4 +501,43 @@ fn an_earlier_answer_may_spell_the_kind_otherwise_and_the_page_says_what_has_cha
 fn the_kind_that_stands_in_for_pods_cannot_be_asked_about() {
     let ended = Cluster::with(&["a"], 1).place().run("ask fit example -f cluster.json");
     assert_eq!(ended.error, "error: there is no `example`\n");
+}
+
+/// Pods with the label `app: web` must be on different nodes.
+const APART: &str = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+    [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}}]}}";
+
+#[test]
+fn what_is_not_simulated_for_a_daemonset_is_reported() {
+    let agent = controller("DaemonSet", "agent", "cpu: 1", ["", APART])
+        .replace("name: c,", "name: c, ports: [{hostPort: 53, hostIP: 169.254.20.10}],");
+    let (text, _) = ask_about(Cluster::with(&["a"], 1), &agent, "pending");
+    assert!(text.contains("whatever their affinity") && text.contains("ports of one address"), "{text}");
+}
+
+#[test]
+fn a_spread_counts_a_tainted_node_of_another_system() {
+    let fits = |replicas| {
+        let mut cluster = Cluster::with(&["a"], 2);
+        cluster.items[0]["metadata"]["labels"]["kubernetes.io/os"] = "linux".into();
+        cluster.items[1]["metadata"]["labels"]["kubernetes.io/os"] = "windows".into();
+        cluster.items[1]["spec"] =
+            json!({"taints": [{"key": "os", "value": "windows", "effect": "NoSchedule"}]});
+        let spread = "os: {name: linux}, topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, \
+            whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]";
+        all_fit(cluster, &[&controller("Deployment", "web", "cpu: 1", [replicas, spread])])
+    };
+    assert!(fits("replicas: 1") && !fits("replicas: 2"));
+}
+
+#[test]
+fn a_waiting_pod_that_starts_after_a_loss_makes_up_for_a_lost_one_of_its_deployment() {
+    // The one pod in the zone keeps the other one waiting.
+    let apart = json!({"topologyKey": "topology.kubernetes.io/zone", "labelSelector": {"matchLabels": {"app": "web"}}});
+    let mut spec = cores("1");
+    spec["affinity"] =
+        json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [apart]}});
+    let place = Cluster::with(&["a"], 2).deploy("web", spec, &["a-0", ""]).place();
+    let codes = ["pending", "lose a-0", "lose a-0 a-1"].map(|question| answer(&place, question).1);
+    assert_eq!(codes, [Some(1), Some(0), Some(1)]);
 }

@@ -385,3 +385,60 @@ fn a_budget_without_a_namespace_gets_a_notice_if_default_has_no_pods() {
     };
     assert!(says(&budget.replace("namespace: shop", "")) && !says(&budget));
 }
+
+#[test]
+fn a_saved_controller_that_was_edited_is_a_manifest_whichever_file_comes_first() {
+    let web = |requests| controller("Deployment", "web", requests, ["", ""]);
+    let place = Cluster::with(&["a"], 1).place();
+    std::fs::write(place.path("dump.yaml"), rolled_out(&web("cpu: 1")).concat()).unwrap();
+    for (requests, is_changed) in [("cpu: 1", false), ("cpu: 5", true)] {
+        std::fs::write(place.path("web.yaml"), &rolled_out(&web(requests))[0]).unwrap();
+        for files in ["-f dump.yaml -f web.yaml", "-f web.yaml -f dump.yaml"] {
+            let ended = place.run(&format!("ask pending -f cluster.json {files}"));
+            assert_eq!(ended.code, Some(is_changed.into()), "{ended:?}");
+            assert_eq!(ended.output.contains("changes the pods"), is_changed, "{ended:?}");
+        }
+    }
+}
+
+#[test]
+fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_lacks_defaults() {
+    let web = |[metadata, spec, image]: [&str; 3]| {
+        controller("Deployment", "web", "cpu: 1", ["", spec])
+            .replace("metadata: {labels: {", &format!("metadata: {{{metadata}"))
+            .replace("name: c,", &format!("name: c, image: {image},"))
+    };
+    let scratch = |class: &str, more: &str| {
+        format!(
+            "volumes: [{{name: v, ephemeral: {{volumeClaimTemplate: {{spec: {{storageClassName: {class}, {more}}}}}}}}}],"
+        )
+    };
+    let defaults = scratch("fast", "volumeMode: Filesystem") + "schedulerName: default-scheduler";
+    let before = rolled_out(&web(["annotations: {restartedAt: noon}, labels: {", &defaults, "old"])).concat();
+    let replaces = |parts: [&str; 3]| {
+        ask_about(Cluster::with(&["a"], 1), &(before.clone() + &web(parts)), "pending")
+            .0
+            .contains("changes the pods")
+    };
+    let (labels, fast) = ("labels: {", &*scratch("fast", ""));
+    assert!(!replaces([labels, fast, "old"]));
+    assert!(replaces([labels, fast, "new"]));
+    assert!(replaces(["labels: {tier: front, ", fast, "old"]));
+    assert!(replaces(["annotations: {checksum: abc}, labels: {", fast, "old"]));
+    assert!(replaces([labels, &scratch("slow", ""), "old"]));
+    assert!(replaces([labels, &format!("{fast} schedulerName: volcano"), "old"]));
+}
+
+#[test]
+fn the_manifest_of_a_namespace_leaves_it_the_saved_labels() {
+    let namespace =
+        |more| format!("---\n{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, {more}}}}}\n");
+    let (before, manifest) = (saved(&namespace("labels: {team: red}")), namespace(""));
+    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, \
+        labelSelector: {matchLabels: {app: web}}, namespaceSelector: {matchLabels: {team: red}}}]}}";
+    let web = controller("Deployment", "web", "cpu: 1", ["replicas: 2", apart]);
+    let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
+    assert!(
+        fits(&[&manifest, &web]) && !fits(&[&before, &manifest, &web]) && !fits(&[&manifest, &before, &web])
+    );
+}

@@ -509,7 +509,7 @@ fn default_class(zone: &str, year: u32) -> String {
     )
 }
 
-const USES_DATA: &str = "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]";
+pub(super) const USES_DATA: &str = "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]";
 
 #[test]
 fn the_newest_default_class_makes_a_volume_and_the_answer_says_that_it_ties_no_pod() {

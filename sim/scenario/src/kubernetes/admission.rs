@@ -76,10 +76,16 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
 
 /// The scheduler does not look at `os`, but a node with another one rejects the pod.
 fn select_os(Objects { machines, pods, controllers, .. }: &mut Objects) {
-    let systems = machines.values().filter_map(|node| node.metadata.labels.get(OS)).unique().collect_vec();
+    let systems =
+        machines.values().filter_map(|node| Some((node.metadata.labels.get(OS)?, &node.spec.taints)));
+    let systems = systems.dedup().collect_vec();
     let templates = controllers.values_mut().map(|controller| &mut controller.spec.template);
     for Object { spec, .. } in chain(pods.values_mut(), templates) {
-        if !spec.os.name.is_empty() && systems.iter().any(|os| **os != spec.os.name) {
+        // Where taints keep the pod away already, a selector would only change which nodes a spread constraint counts.
+        let is_open = |taints: &[Taint]| taints.iter().all(|taint| !taint.is_hard() || spec.tolerates(taint));
+        if !spec.os.name.is_empty()
+            && systems.iter().any(|(os, taints)| **os != spec.os.name && is_open(taints))
+        {
             spec.node_selector.insert(OS.to_owned(), spec.os.name.clone());
         }
     }
@@ -266,6 +272,11 @@ fn priority_class<'o>(name: &str, objects: &'o Objects) -> Option<&'o Plain<Prio
 fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = spec.priority_class_name.as_str();
     match (priority_class(name, objects), name) {
+        (None, _)
+            if !name.is_empty() && !name.starts_with("system-") && Objects::lists(&objects.priorities) =>
+        {
+            spec.rejected.get_or_insert(format!("is not made: there is no PriorityClass {name}"));
+        }
         _ if spec.priority.is_some() => {}
         (Some(class), _) => {
             spec.priority = Some(class.spec.value);
@@ -289,6 +300,10 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
 fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = Some(&spec.runtime_class_name).filter(|name| !name.is_empty())?;
     let Some(class) = objects.runtimes.values().find(|class| class.metadata.name == *name) else {
+        if Objects::lists(&objects.runtimes) {
+            spec.rejected.get_or_insert(format!("is not made: there is no RuntimeClass {name}"));
+            return None;
+        }
         let consequence =
             "what it adds to requests, and the nodes that it needs, count only if running pods show them";
         return Some(format!("the RuntimeClass {name} is not in these files: {consequence}"));

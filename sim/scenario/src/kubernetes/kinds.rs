@@ -19,7 +19,7 @@ use super::owners::{self, Family, families, is_ordered, misplaced, ordinal, with
 use super::quantity::{Amounts, Quantity, combined};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::{Owner, awaits};
-use differences::{about_manifest, differences, displaced};
+use differences::{about_template, differences, displaced};
 use fixed::{add_missing, is_fixed, keep_running};
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
@@ -146,7 +146,9 @@ pub(super) fn gather<'o>(
         // Without `replicas`, something else may have scaled it.
         let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
         let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
-        notices.extend(about_manifest(&family, name).map(|it| format!("{}: {it}", family.model().place)));
+        if !is_fixed(kind) {
+            notices.extend(about_template(&family, name).map(|it| format!("{}: {it}", family.model().place)));
+        }
         // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
             family.controller.take_if(|it| it.spec.paused == Some(true));
@@ -205,7 +207,7 @@ fn place_fixed<'o>(
     all.sort_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
     let mut waiting = HashMap::new();
     for (owner @ [kind, namespace, name], family, mut placed) in all {
-        let (open, unplaced) = add_missing((owner, family), &others, cluster, notices);
+        let (open, unplaced) = add_missing((owner, family), &others, objects, cluster, notices);
         placed.extend(open.into_iter().map(|node| (family.model(), node)));
         if kind == "DaemonSet" && !placed.is_empty() {
             daemons
@@ -322,7 +324,7 @@ fn replicas<'o>(
     let some_run = pods.iter().any(|pod| pod.spec.is_bound());
     let no_replacement = family.no_replacement(kind);
     let serving: BTreeSet<_> =
-        pods.iter().filter(|pod| pod.spec.is_bound()).filter_map(|pod| other_scheduler(&pod.spec)).collect();
+        pods.iter().filter(|pod| pod.spec.is_bound()).filter_map(|pod| pod.spec.other_scheduler()).collect();
     let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.runs(pod);
         let claimant = Claimant {
@@ -345,7 +347,7 @@ fn replicas<'o>(
         let waits = state == State::Made && !pod.spec.is_bound();
         // A StatefulSet makes each pod again from its template.
         let next = if kind == "StatefulSet" && family.controller.is_some() && !waits { model } else { pod };
-        let scheduler = other_scheduler(&next.spec).filter(|name| waits || !serving.contains(name));
+        let scheduler = next.spec.other_scheduler().filter(|name| waits || !serving.contains(name));
         reach.held = held(&pod.spec, scheduler).or(rejected).or(reach.held);
         let mut requests = demand(pod);
         reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
@@ -435,13 +437,6 @@ fn held(spec: &PodSpec, scheduler: Option<&str>) -> Option<String> {
     let gate = spec.scheduling_gates.first();
     let gate = gate.map(|gate| format!("waits for the scheduling gate {} to be removed", gate.name));
     gate.or(scheduler.map(|other| format!("left to the scheduler {other}")))
-}
-
-/// The scheduler of a pod, unless it is the usual one.
-fn other_scheduler(spec: &PodSpec) -> Option<&str> {
-    // GKE gives pods the last name by itself. It is the usual scheduler with other scores.
-    let usual = ["", "default-scheduler", "gke.io/optimize-utilization-scheduler"];
-    Some(spec.scheduler_name.as_str()).filter(|name| !usual.contains(name))
 }
 
 /// A kind for all replicas that are alike: first those like the next one, or else as in the template, then the most. No selector

@@ -9,7 +9,9 @@ use itertools::{Itertools, chain};
 use serde::de::IgnoredAny;
 
 use super::Source;
-use super::object::{Controller, ControllerSpec, HOOK, Object, PodContainer, PodSpec, named};
+use super::object::{
+    ClaimSpec, Controller, ControllerSpec, HOOK, Object, Pod, PodContainer, PodSpec, has_all, named,
+};
 use super::objects::Objects;
 use super::owners::wanted;
 use super::quantity::{Amounts, combined, exceeds};
@@ -37,15 +39,11 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller, h
         }
     };
     let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
-    let is_changed = new.requests() != old.requests()
-        || !new.has_rules_of(old)
-        || new.claims().sorted().ne(old.claims().sorted())
-        || new.priority_class_name != old.priority_class_name
-        || new.runtime_class_name != old.runtime_class_name;
+    let is_changed = differs(&manifest.spec.template, &saved.spec.template);
     let was_held_up = !rolls(&saved.spec) && saved.status.updated_replicas < wanted(kind, saved);
-    let differs = (is_changed || was_held_up) && ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
-    manifest.status.replaces_pods = differs && rolls(&manifest.spec);
-    manifest.status.is_held_up = differs && !rolls(&manifest.spec);
+    let is_due = (is_changed || was_held_up) && ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
+    manifest.status.replaces_pods = is_due && rolls(&manifest.spec);
+    manifest.status.is_held_up = is_due && !rolls(&manifest.spec);
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
     let refusals =
         saved.status.conditions.iter().filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
@@ -54,6 +52,28 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller, h
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
         manifest.status.clone_from(&saved.status);
     }
+}
+
+/// Whether a new template differs from a saved one, as far as its fields are read. The cluster adds annotations and defaults of its own.
+fn differs(new: &Pod, old: &Pod) -> bool {
+    let fields = |Object { spec, .. }: &Pod| {
+        let images =
+            chain(&spec.containers, &spec.init_containers).map(|it| (it.name.clone(), it.image.clone()));
+        let claims = spec.volumes.iter().flat_map(|volume| &volume.ephemeral).map(|it| {
+            let ClaimSpec { storage_class_name, resources, .. } = &it.volume_claim_template.spec;
+            (storage_class_name.clone(), resources.requests.clone())
+        });
+        let others = [&spec.priority_class_name, &spec.runtime_class_name, &spec.os.name].map(String::clone);
+        (BTreeMap::from_iter(images), claims.sorted().collect_vec(), others)
+    };
+    fields(new) != fields(old)
+        || new.metadata.labels != old.metadata.labels
+        || !has_all(&old.metadata.annotations, &new.metadata.annotations)
+        || new.spec.requests() != old.spec.requests()
+        || !new.spec.has_rules_of(&old.spec)
+        || new.spec.claims().sorted().ne(old.spec.claims().sorted())
+        || new.spec.other_scheduler() != old.spec.other_scheduler()
+        || new.spec.scheduling_gates != old.spec.scheduling_gates
 }
 
 /// Whether a quota that has refused the old pods with this message refuses the new ones, too. A manifest may fix any other refusal.
@@ -160,9 +180,10 @@ fn keep_items<T: Clone + PartialEq>(new: &mut Vec<T>, saved: &[T], last: &Vec<T>
 }
 
 fn keep_containers(new: &mut Vec<PodContainer>, saved: &[PodContainer], last: &[PodContainer]) {
-    for (position, container @ PodContainer { name, resources, .. }) in saved.iter().enumerate() {
+    for (position, container @ PodContainer { name, image, resources, .. }) in saved.iter().enumerate() {
         match (new.iter_mut().find(|own| own.name == *name), named(last, name)) {
             (Some(own), last) => {
+                keep(&mut own.image, image, &String::new());
                 let last = last.map(|it| it.resources.clone()).unwrap_or_default();
                 keep_entries(&mut own.resources.requests, &resources.requests, &last.requests);
                 keep_entries(&mut own.resources.limits, &resources.limits, &last.limits);

@@ -58,6 +58,8 @@ objects! {
         #[serde(skip)] number: usize,
         /// The file and line where it starts.
         #[serde(skip)] place: String,
+        /// The size of that file.
+        #[serde(skip)] file_bytes: usize,
     }
     Metadata {
         name: String,
@@ -107,7 +109,7 @@ objects! {
         /// Why the API server would not accept it.
         #[serde(skip)] rejected: Option<String>,
     }
-    PodContainer { name: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
+    PodContainer { name: String, image: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
     Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
     PodVolume { name: String, persistent_volume_claim: Option<ClaimName>, ephemeral: Option<Ephemeral> }
     ClaimName { claim_name: String }
@@ -184,7 +186,7 @@ objects! {
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
         /// Whether it takes the place of a controller whose pods are up to date, and whose template requests the same.
         #[serde(skip)] keeps_requests: bool,
-        /// Whether it is a manifest that replaces all pods with ones that have other requests or rules.
+        /// Whether it is a manifest that replaces all pods, since it changes their template.
         #[serde(skip)] replaces_pods: bool,
         /// Whether it would do so, but is paused, or has a `partition` or `OnDelete`.
         #[serde(skip)] is_held_up: bool,
@@ -507,6 +509,13 @@ impl PodSpec {
                     _ => *value == taint.value,
                 }
         })
+    }
+
+    /// Its scheduler, unless that is the usual one.
+    pub fn other_scheduler(&self) -> Option<&str> {
+        // GKE gives pods the last name by itself. It is the usual scheduler with other scores.
+        let usual = ["", "default-scheduler", "gke.io/optimize-utilization-scheduler"];
+        Some(self.scheduler_name.as_str()).filter(|name| !usual.contains(name))
     }
 
     /// Whether it has a node.

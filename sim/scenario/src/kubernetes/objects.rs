@@ -1,5 +1,6 @@
 //! All objects of all files, by what they are.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::diagnostic::{Finding, escaped};
@@ -57,6 +58,7 @@ struct Incoming<'t> {
     document: &'t Document<'t>,
     number: usize,
     place: String,
+    file_bytes: usize,
 }
 
 impl Incoming<'_> {
@@ -84,7 +86,10 @@ impl Incoming<'_> {
         {
             return Ok(());
         }
-        kept.insert(identity, Object { number: self.number, place: self.place, ..object });
+        kept.insert(
+            identity,
+            Object { number: self.number, place: self.place, file_bytes: self.file_bytes, ..object },
+        );
         Ok(())
     }
 
@@ -98,7 +103,18 @@ impl Incoming<'_> {
             return Err(Mismatch::new(Some(place), message));
         }
         let id = identity(kind, controller.metadata.namespace(), &controller.metadata.name);
-        if let Some(earlier) = objects.controllers.get(&id) {
+        if let Some(earlier) = objects.controllers.get_mut(&id) {
+            // People also edit what `kubectl get` has printed, and apply that. Of two saved ones, the dump is in the larger file.
+            if !earlier.metadata.is_written()
+                && !controller.metadata.is_written()
+                && earlier.spec != controller.spec
+            {
+                match self.file_bytes.cmp(&earlier.file_bytes) {
+                    Ordering::Less => make_manifest(&mut controller),
+                    Ordering::Greater => make_manifest(earlier),
+                    Ordering::Equal => {}
+                }
+            }
             match (earlier.metadata.is_written(), controller.metadata.is_written()) {
                 (true, false) => {
                     objects.overwritten.insert(id, controller);
@@ -110,6 +126,11 @@ impl Incoming<'_> {
         }
         self.keep(controller, &mut objects.controllers)
     }
+}
+
+/// Removes from a saved controller what `kubectl apply` ignores.
+fn make_manifest(controller: &mut Controller) {
+    (controller.metadata.creation_timestamp, controller.status) = Default::default();
 }
 
 /// Reads a class, which has its fields beside `metadata` and not under `spec`.
@@ -152,7 +173,7 @@ impl Objects {
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
             for Mismatch { place, field, message } in
-                document::visit(text, |document| objects.add(document, &shown))
+                document::visit(text, |document| objects.add(document, &shown, text.len()))
             {
                 let field = field.trim_start_matches('.').to_owned();
                 findings.push(Finding { file: file.clone(), place, field, message, hint: None });
@@ -161,7 +182,7 @@ impl Objects {
         if findings.is_empty() { Ok(objects) } else { Err(findings) }
     }
 
-    fn add(&mut self, document: Document, file: &str) -> Result<(), Mismatch> {
+    fn add(&mut self, document: Document, file: &str, file_bytes: usize) -> Result<(), Mismatch> {
         self.count += 1;
         let Head { version, kind } = document.head;
         // Without its group, a Deployment would be left out as an unknown kind.
@@ -176,6 +197,7 @@ impl Objects {
             document: &document,
             number: self.count,
             place: format!("{file}:{}", document.place.line),
+            file_bytes,
         };
         match (version.split_once('/').map_or("", |(group, _)| group), kind) {
             ("", "Node") => new.keep(document.read()?, &mut self.machines),
@@ -215,8 +237,12 @@ impl Objects {
                 new.keep_controller(Object { metadata, spec, ..Object::default() }, self)
             }
             ("", "Namespace") => document.read().map(|Object { metadata, .. }: Plain<IgnoredAny>| {
-                self.leaving.extend(metadata.deletion_timestamp.map(|since| (metadata.name.clone(), since)));
-                self.namespaces.insert(metadata.name, metadata.labels);
+                // A manifest adds to the saved labels, whichever comes first.
+                let labels = self.namespaces.entry(metadata.name.clone()).or_default();
+                let mut added = metadata.labels.clone();
+                added.retain(|key, _| metadata.is_written() || !labels.contains_key(key));
+                labels.extend(added);
+                self.leaving.extend(metadata.deletion_timestamp.map(|since| (metadata.name, since)));
             }),
             (group, kind) if is_irrelevant(group, kind) => Ok(()),
             _ => {
@@ -224,6 +250,11 @@ impl Objects {
                 Ok(())
             }
         }
+    }
+
+    /// Whether a dump has brought objects of some kind. Then it has all of them, and one that is missing does not exist.
+    pub fn lists<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
+        classes.values().any(|class| !class.metadata.is_written())
     }
 
     /// All pods, and then the templates of all controllers.

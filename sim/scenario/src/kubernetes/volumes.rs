@@ -5,7 +5,7 @@
 //! | has a volume | where the `nodeAffinity` of the volume and its labels allow it |
 //! | waits for the first pod (`WaitForFirstConsumer`) | where its class can make a volume (`allowedTopologies`), or has one that is free |
 //! | is in no file | nowhere, unless pods with it run already, or the files have no claims at all |
-//! | is being deleted, or has lost its volume | nowhere |
+//! | is being deleted, has lost its volume, or names one that another claim has or had | nowhere |
 //! | is for one pod at a time (`ReadWriteOncePod`) | nowhere, if another pod has it |
 
 use std::cmp::Reverse;
@@ -33,6 +33,12 @@ const PROVISIONED: &str = "pv.kubernetes.io/provisioned-by";
 
 /// The annotation of the class of claims that name none.
 const IS_DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
+
+/// The annotation that older claims and volumes have in place of `storageClassName`.
+const OLD_CLASS: &str = "volume.beta.kubernetes.io/storage-class";
+
+/// The annotation that names the node for which the volume of a claim is being made.
+const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 
 /// What claims of volumes mean for a pod.
 #[derive(Clone, PartialEq, Default)]
@@ -172,6 +178,14 @@ impl Volumes {
                     reach.is_untied |= lasts && is_for_one;
                     assumed = assumed.or_else(|| (lasts && !is_planned).then(|| UNTIED.to_owned()));
                 }
+                (Some(claim), Some(volume))
+                    if claim.status.phase != "Bound" && !runs && is_of_another(volume, &key) =>
+                {
+                    let volume = &volume.metadata.name;
+                    reach.held = Some(format!(
+                        "the claim {name} names the volume {volume}, which another claim has or had"
+                    ));
+                }
                 (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
                 _ => {
                     assumed = Some(format!(
@@ -207,7 +221,13 @@ impl Volumes {
         objects: &Objects,
         cluster: &Cluster,
     ) -> Option<String> {
-        let wanted = claim.spec.storage_class_name.as_deref();
+        let annotation = |key: &str| claim.metadata.annotations.get(key);
+        let wanted = annotation(OLD_CLASS).or(claim.spec.storage_class_name.as_ref()).map(String::as_str);
+        if let Some(selected) = annotation(SELECTED_NODE)
+            && cluster.nodes.iter().any(|node| node.name == selected)
+        {
+            reach.restrict(cluster, |node| node.name == selected);
+        }
         let classes = objects.storage.values().filter(|Object { metadata, .. }| match wanted {
             Some(wanted) => metadata.name == wanted,
             None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
@@ -215,7 +235,9 @@ impl Volumes {
         // Of several default classes, the API server takes the newest, and then the first by name.
         let class = classes.max_by_key(|it| (&it.metadata.creation_timestamp, Reverse(&it.metadata.name)));
         let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
-        let mut of_class = objects.volumes.values().filter(|it| it.spec.storage_class_name == class_name);
+        let mut of_class = objects.volumes.values().filter(|it| {
+            it.metadata.annotations.get(OLD_CLASS).unwrap_or(&it.spec.storage_class_name) == class_name
+        });
         // A pod that runs with an ephemeral claim takes the volume that it has.
         let own = objects.claims.get(key).filter(|_| runs).map(|known| &known.spec.volume_name);
         let is_freed = |it: &Volume| self.freed.contains(&it.number);
@@ -225,7 +247,8 @@ impl Volumes {
         let mut free: Vec<_> = of_class.clone().filter(is_free).collect();
         // A claim gets the volume that is reserved for it, or else the smallest.
         let is_reserved = |volume: &&Volume| volume.spec.claim_ref.is_some() && !is_freed(volume);
-        if !runs && free.iter().any(is_reserved) {
+        let has_reserved = !runs && free.iter().any(is_reserved);
+        if has_reserved {
             free.retain(is_reserved);
         }
         free.sort_by_key(|volume| volume.spec.capacity.get("storage"));
@@ -237,13 +260,14 @@ impl Volumes {
         };
         let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
         // Of a class that is in no file, only its volumes tell whether they are made by hand.
-        let is_provisioned =
-            free.is_empty() || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED));
+        let is_missing = class.is_none() && wanted != Some("") && Objects::lists(&objects.storage);
+        let is_provisioned = !is_missing
+            && (free.is_empty() || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED)));
         let can_make = class.map_or(is_provisioned, |class| class.spec.provisioner != NO_PROVISIONER)
             && wanted != Some("");
         let is_made = can_make && (waits || claim.status.phase != "Pending");
         match class {
-            _ if !free.is_empty() && !can_make => {
+            _ if !free.is_empty() && (!can_make || has_reserved) => {
                 reach.restrict(cluster, |node| free.iter().any(|volume| reaches(node, volume)));
                 if let Some(local) = free.iter().map(only_node).collect::<Option<Vec<_>>>() {
                     let resource = format!("{DISK}{}", wanted.unwrap_or_default());
@@ -261,6 +285,12 @@ impl Volumes {
                     reach.held = Some(format!("no volume is left for the PersistentVolumeClaim {name}"));
                 }
             }
+            _ if is_missing => {
+                let class =
+                    wanted.map_or("default StorageClass".to_owned(), |name| format!("StorageClass {name}"));
+                reach.held =
+                    Some(format!("the PersistentVolumeClaim {name} has no volume, and there is no {class}"));
+            }
             _ if !is_made => reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume")),
             None => {
                 let class = wanted
@@ -275,6 +305,7 @@ impl Volumes {
                     let allowed = &spec.allowed_topologies;
                     allowed.is_empty()
                         || allowed.iter().any(|term| term.match_label_expressions.iter().all(holds))
+                        || free.iter().any(|volume| is_available(volume, key) && reaches(node, volume))
                 });
                 let consequence = "here, the pods may run in all of them";
                 return (!waits).then(|| {
@@ -298,9 +329,14 @@ impl Volumes {
 }
 
 /// Whether a volume is not in use, and not reserved for another claim.
-fn is_available(Object { spec, status, .. }: &Volume, [_, namespace, name]: &Identity) -> bool {
-    !["Bound", "Released", "Failed"].contains(&status.phase.as_str())
-        && spec.claim_ref.as_ref().is_none_or(|claim| claim.namespace() == namespace && claim.name == *name)
+fn is_available(volume: &Volume, claim: &Identity) -> bool {
+    volume.status.phase != "Bound" && !is_of_another(volume, claim)
+}
+
+/// Whether a volume belongs to another claim. One that is released still belongs to the deleted claim, even if that had the same name.
+fn is_of_another(Object { spec, status, .. }: &Volume, [_, namespace, name]: &Identity) -> bool {
+    ["Released", "Failed"].contains(&status.phase.as_str())
+        || spec.claim_ref.as_ref().is_some_and(|claim| claim.namespace() != namespace || claim.name != *name)
 }
 
 /// Whether a volume of its class is what a claim asks for.

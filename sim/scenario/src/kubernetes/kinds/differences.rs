@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use huddle_problem::wording::counted;
 use itertools::{Itertools, chain};
 
-use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_stuck, next_requests, other_scheduler};
+use super::{DIFFER, GOES_ON, Kind, is_on_silent_node, is_stuck, next_requests};
 use crate::kubernetes::admission::{HASH, REVISION};
 use crate::kubernetes::cluster::Cluster;
 use crate::kubernetes::object::{Object, Pod, PodSpec, is_not_ready, named};
@@ -30,7 +30,7 @@ pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<I
             )
         });
     let foreign = bound.clone().find_map(|Object { place, metadata, spec, .. }| {
-        let (name, other) = (&metadata.name, other_scheduler(spec)?);
+        let (name, other) = (&metadata.name, spec.other_scheduler()?);
         let consequence = "follow the rules of the default scheduler here, which knows no gangs or queues";
         Some(format!("{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"))
     });
@@ -66,8 +66,10 @@ fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
         .map(|it| &*it.name)
 }
 
-/// What becomes of the pods that a manifest changes.
-pub(super) fn about_manifest(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
+/// What becomes of the pods that a manifest changes, and of needs that are not simulated. This also holds for DaemonSets.
+pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
+    let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
+    let mut ports = specs.clone().flat_map(|spec| &spec.containers).flat_map(|container| &container.ports);
     let notices = [
         family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
             format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
@@ -81,6 +83,11 @@ pub(super) fn about_manifest(family: &Family, name: &str) -> impl Iterator<Item 
         }),
         family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
             format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
+        }),
+        specs.clone().any(|spec| !spec.resource_claims.is_empty())
+            .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
+        ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str())).then(|| {
+            format!("{name} needs ports of one address of its node; here, they are taken for all addresses")
         }),
     ];
     notices.into_iter().flatten()
@@ -96,10 +103,6 @@ pub(super) fn differences(
     cluster: &Cluster,
 ) -> Vec<String> {
     let (is_controlled, pods, wanted) = (family.controller.is_some(), family.pods.len(), family.wanted);
-    let mut ports =
-        kinds.iter().flat_map(|kind| &kind.spec.containers).flat_map(|container| &container.ports);
-    let needs_address = ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()));
-    let claims_devices = kinds.iter().any(|kind| !kind.spec.resource_claims.is_empty());
     let spec = &family.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
     let made = family.pods.iter().filter(|pod| is_controlled && !pod.metadata.is_written());
@@ -203,11 +206,6 @@ pub(super) fn differences(
             .then(|| format!("{name} asks for {} and has {pods}: all are imported", counted(wanted as u64, "pod"))),
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
-        claims_devices
-            .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
-        needs_address.then(|| {
-            format!("{name} needs ports of one address of its node; here, they are taken for all addresses")
-        }),
     ];
     notices.into_iter().flatten().map(|notice| format!("{}: {notice}", family.model().place)).collect()
 }

@@ -8,14 +8,14 @@ use std::collections::{BTreeSet, HashMap};
 use huddle_problem::wording::counted;
 use itertools::Itertools;
 
-use super::differences::about_manifest;
+use super::differences::about_template;
 use super::{Replica, State, demand, held, next_requests};
 use crate::kubernetes::cluster::{Cluster, Node};
-use crate::kubernetes::object::{PORT, Pod, PodSpec, Taint};
-use crate::kubernetes::objects::Identity;
+use crate::kubernetes::object::{Affinity, PORT, Pod, PodSpec, Taint};
+use crate::kubernetes::objects::{Identity, Objects};
 use crate::kubernetes::owners::Family;
 use crate::kubernetes::quantity::{Amounts, combined};
-use crate::kubernetes::volumes::Reach;
+use crate::kubernetes::volumes::{Claimant, Reach, Volumes};
 
 /// Whether the pods of this kind of owner never leave their nodes.
 pub(super) fn is_fixed(kind: &str) -> bool {
@@ -35,6 +35,7 @@ pub(super) fn keep_running<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Ve
 pub(super) fn add_missing<'o>(
     ([kind, _, name], family): (&Identity, &Family<'o>),
     others: &HashMap<usize, Vec<&'o Pod>>,
+    objects: &Objects,
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> (Vec<usize>, Vec<Replica<'o>>) {
@@ -53,12 +54,27 @@ pub(super) fn add_missing<'o>(
     let nodes = cluster.nodes.iter().positions(|node| gets_one(node, &template.spec)).filter(lacks_one);
     let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
-    let rejection = held(&template.spec, None).or(template.spec.rejected.clone());
+    let some_run = family.pods.iter().any(|pod| pod.spec.is_bound());
+    let claimant = Claimant {
+        pod: template,
+        name,
+        place: "",
+        runs: false,
+        lacks_node: false,
+        some_run,
+        is_planned: true,
+    };
+    let reach = Volumes::new(&[], &family.pods, objects).reach(&claimant, &[], objects, cluster);
+    let without_volume = reach.held.map(|why| format!("cannot start: {why}"));
+    let rejection = held(&template.spec, None).or(template.spec.rejected.clone()).or(without_volume);
     let (mut open, mut full, mut preempted) = (Vec::new(), Vec::new(), Vec::new());
     for node in nodes.collect_vec() {
         let here = others.get(&node).into_iter().flatten().copied().filter(|pod| cluster.runs(pod).is_some());
         let room = match &rejection {
             Some(why) => Err(why.clone()),
+            None if reach.nodes.get(node) == Some(&false) => {
+                Err(format!("cannot use its volumes on the node {}", cluster.nodes[node].name))
+            }
             None => victims(&template.spec, &needs, &cluster.nodes[node], here),
         };
         match room {
@@ -76,7 +92,12 @@ pub(super) fn add_missing<'o>(
         _ => why.clone(),
     });
     let is_unseen = family.pods.is_empty() && family.gone.is_empty() && !family.is_written();
+    let Affinity { pod_affinity, pod_anti_affinity, .. } = &template.spec.affinity;
+    let looks_at_pods = !pod_affinity.required.is_empty() || !pod_anti_affinity.required.is_empty();
     let remarks = [
+        (looks_at_pods && !open.is_empty()).then(|| {
+            format!("new pods of {name} start here whatever their affinity to other pods says; in the cluster, some may wait")
+        }),
         reason.as_ref().map(|reason| format!("the pod of {name} {reason}")),
         preempted.first().map(|first| {
             let (pods, first) = (counted(preempted.len() as u64, "pod"), &first.metadata.name);
@@ -89,7 +110,7 @@ pub(super) fn add_missing<'o>(
         (family.asks_for_more() && !family.is_replaced)
             .then(|| format!("pods of {name} request less than its template; here, they keep what they have")),
     ];
-    let remarks = about_manifest(family, name).chain(remarks.into_iter().flatten());
+    let remarks = about_template(family, name).chain(remarks.into_iter().flatten());
     notices.extend(remarks.map(|remark| format!("{}: {remark}", template.place)));
     let waiting = full.iter().map(|_| Replica {
         pod: template,
