@@ -382,6 +382,22 @@ workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}
 }
 
 #[test]
+fn a_job_without_a_condition_that_overtakes_one_with_it_breaks_no_property() {
+    // `late` starts first, on the node of the scheduler.
+    for (condition, zone) in [("at_most: {count: 1, ", "x"), ("share: {", "y"), ("spread: {skew: 1, ", "x")] {
+        let text = format!(
+            "version: 1\nname: overtaken\nresources: {{cpu: {{}}, gpu: {{}}}}\nbidding: {{strategy: {{central: {{at: a}}}}}}
+container: {{nodes: {{a: {{gpu: 1, zone: x}}, b: {{cpu: 1, zone: {zone}}}, c: {{zone: z}}}}, edges: [[a, b], [a, c]]}}
+workload:
+  order: listed
+  jobs: {{early: {{demand: {{cpu: 1}}, where: [{condition}attribute: zone, jobs: [early, late]}}]}}, late: {{demand: {{gpu: 1}}}}}}"
+        );
+        let jobs = run(&crate::support::plan_of_text("overtaken", &text), 0).jobs;
+        assert!(jobs[1].started.is_some() && jobs[1].started < jobs[0].started, "{condition}");
+    }
+}
+
+#[test]
 fn an_eviction_after_a_lost_heartbeat_breaks_no_property() {
     let text = "version: 1\nname: hasty\ncontainer: {pools: {n: {count: 4, cpu: 4}}, generate: {topology: ring}}
 resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0, heartbeat: 40, evict_after: 1}}}\nnetwork: {loss: 0.1}

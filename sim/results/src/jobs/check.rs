@@ -306,7 +306,7 @@ impl Checker<'_> {
         };
         let view = Neighbours {
             container: self.network.container_at(stay.ended),
-            kind,
+            kinds: &self.workload.kinds,
             number,
             node: stay.places[0].node,
             others: &others,
@@ -455,7 +455,7 @@ impl Checker<'_> {
                 let queued = if has_queues { started.saturating_sub(arrives).saturating_mul(2) } else { 0 };
                 let view = Neighbours {
                     container: self.network.container_at(*started),
-                    kind,
+                    kinds,
                     number,
                     node: places[0].node,
                     others: &|kinds: &[u32]| running(kinds).iter().map(|it| it.places[0].node).collect(),
@@ -516,7 +516,8 @@ const START_DELAY: Nanos = 10 * SECOND;
 /// What the entry of a job knew when it started.
 struct Neighbours<'a> {
     container: &'a Container,
-    kind: &'a Kind,
+    kinds: &'a [Kind],
+    /// The position of its own kind.
     number: u32,
     node: ContainerId,
     /// The nodes that run other jobs of some kinds.
@@ -547,14 +548,22 @@ impl Neighbours<'_> {
         let beside = elsewhere.iter().filter(|place| Some(*place) == here.as_ref()).count();
         let own = usize::from(relation.kinds.contains(&self.number));
         let is_here = |node: &ContainerId| self.place(relation, *node) == here;
-        // Jobs of other kinds need not keep this condition, so they can have filled the place since.
-        let later = if own == 0 { (self.overtaking)(&relation.kinds) } else { Vec::new() };
-        let later = later.into_iter().filter(is_here).count();
+        // Jobs of kinds without this condition need not keep it, so they can have filled the place since.
+        let is_same = |it: &Relation| {
+            it.kinds == relation.kinds
+                && it.composition == relation.composition
+                && it.enforce == Enforce::Hard
+        };
+        let is_free = |kind: &u32| own == 0 || !self.kinds[*kind as usize].relations.iter().any(is_same);
+        let overtaking = (self.overtaking)(&relation.kinds.iter().copied().filter(is_free).collect_vec());
+        let later = overtaking.iter().filter(|node| is_here(node)).count();
         let is_near = |it: &&&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
         match &relation.composition {
             Composition::Same | Composition::Share(_) => {
                 let mut of_like = all.iter().filter(is_near).filter(|other| other.kinds == relation.kinds);
-                let is_first = own == 1 && of_like.all(|other| places(other).is_empty());
+                let were_all_later = !overtaking.is_empty()
+                    && (self.overtaking)(&relation.kinds).len() == (self.others)(&relation.kinds).len();
+                let is_first = own == 1 && (were_all_later || of_like.all(|other| places(other).is_empty()));
                 here.is_some()
                     && (beside > 0 || is_first || (self.uncertain)(&relation.kinds).iter().any(is_here))
             }
@@ -563,7 +572,9 @@ impl Neighbours<'_> {
             Composition::Spread { skew, values, among, .. } if values.is_empty() => {
                 let fits = |node: &ContainerId| match among.nodes.is_empty() {
                     _ if (self.is_down)(*node) => false,
-                    true => self.kind.base(self.container, *node, RequestId(0)).is_some(),
+                    true => {
+                        self.kinds[self.number as usize].base(self.container, *node, RequestId(0)).is_some()
+                    }
                     false => among.nodes.contains(node),
                 };
                 let place = |node| self.place(relation, node);
