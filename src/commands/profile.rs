@@ -144,8 +144,10 @@ fn read(path: &Path, event: Option<&str>) -> Result<Source, Failure> {
     let folder = run_folder(path)?;
     let Recording { summary, deliveries, .. } = Recording::read(&folder).map_err(Failure::input)?;
     let Some(deliveries) = deliveries else {
+        let too_many = (summary.messages > SAMPLES_MAX as u64)
+            .then(|| format!(", or more than {SAMPLES_MAX} deliveries"));
         let events = "events, which `huddle run --record events` records";
-        bail!("{} has no {events}, or more than {SAMPLES_MAX} deliveries", folder.display());
+        bail!("{} has no {events}{}", folder.display(), too_many.unwrap_or_default());
     };
     Ok(Source::Run { summary: Box::new(summary), folder, deliveries })
 }

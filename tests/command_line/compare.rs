@@ -631,3 +631,19 @@ fn a_table_for_a_paper_says_whose_search_reached_its_limit() {
     let ended = place.run(&format!("figure --format markdown {folder}/study.json"));
     assert!(format!("{ended:?}").contains("in 2 runs with coalition:decision_budget=1"), "{ended:?}");
 }
+
+#[test]
+fn a_sweep_names_the_values_that_a_mean_leaves_out_and_the_attribute_that_it_makes_up() {
+    let place = Place::with(&[("it.yaml", &shipped("never-settles.yaml"))]);
+    let screen = |options: &str| {
+        let ended = place.run(&format!("sweep it.yaml --no-charts {options}"));
+        (ended.output + &ended.error).split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let some = screen("--vary bidding.strategy=coalition,classic --vary network.latency=1ms,20ms");
+    assert!(
+        some.contains("leaves out strategy classic") && !some.contains("on average over strategy"),
+        "{some}"
+    );
+    let typo = screen("--vary container.attributes.cpus.constant=1,2");
+    assert!(typo.contains("no node has `cpus`"), "{typo}");
+}

@@ -90,10 +90,12 @@ pub fn with_interval(value: f64, ends: Option<(f64, f64)>, in_words: impl Fn(f64
     if low == text && high == text {
         return text;
     }
+    // A dash would run into a minus sign.
+    let to = if low.starts_with('-') { " to " } else { "–" };
     let unit = text.split_once(' ').map_or(String::new(), |(_, unit)| format!(" {unit}"));
     match (text.strip_suffix(&unit), low.strip_suffix(&unit), high.strip_suffix(&unit)) {
-        (Some(text), Some(low), Some(high)) => format!("{text} [{low}–{high}]{unit}"),
-        _ => format!("{text} [{low}–{high}]"),
+        (Some(text), Some(low), Some(high)) => format!("{text} [{low}{to}{high}]{unit}"),
+        _ => format!("{text} [{low}{to}{high}]"),
     }
 }
 
@@ -106,6 +108,11 @@ mod tests {
         let shown = [0, 999, 1000, 1_234_567].map(count);
         assert_eq!(shown, ["0", "999", "1,000", "1,234,567"]);
         assert_eq!(counted(1, "edge") + &counted(0, "edge"), "1 edge0 edges");
+    }
+
+    #[test]
+    fn no_dash_stands_beside_a_minus_sign() {
+        assert_eq!(with_interval(-7.0, Some((-9.0, -5.0)), milliseconds), "-7 [-9 to -5] ms");
     }
 
     #[test]

@@ -160,8 +160,19 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
 /// Says so if a path leads to an attribute of a node that does not exist, or to one that no node has. Any name is valid there, also a typo.
 fn makes_up(root: &Node, path: &str) -> Option<String> {
     use Segment::Key;
-    let [Key(graph @ ("container" | "request")), Key("nodes"), Key(node), Key(attribute), ..] =
-        segments(path)?[..]
+    let segments = segments(path)?;
+    let is_usual = |attribute| ["type", "rank"].contains(&attribute);
+    if let [Key("container"), Key("attributes"), Key(attribute), ..] = segments[..] {
+        let has = |key| root.get("container").and_then(|container| container.get(key));
+        let listed =
+            ["nodes", "pools"].into_iter().filter_map(has).flat_map(Node::entries).map(|(_, node)| node);
+        // The nodes of a file may have any attribute.
+        let is_new =
+            has("file").is_none() && listed.chain(has("attributes")).all(|it| it.get(attribute).is_none());
+        return (is_new && !is_usual(attribute))
+            .then(|| format!("setting `{path}` adds an attribute: no node has {}", quoted(attribute)));
+    }
+    let [Key(graph @ ("container" | "request")), Key("nodes"), Key(node), Key(attribute), ..] = segments[..]
     else {
         return None;
     };
@@ -175,7 +186,7 @@ fn makes_up(root: &Node, path: &str) -> Option<String> {
         ));
     }
     let is_new = nodes.entries().iter().all(|(_, node)| node.get(attribute).is_none());
-    (is_new && graph == "container" && !["type", "rank"].contains(&attribute))
+    (is_new && graph == "container" && !is_usual(attribute))
         .then(|| format!("setting `{path}` adds an attribute: no node lists {}", quoted(attribute)))
 }
 

@@ -7,6 +7,8 @@
 //! What makes a problem hard for all variants, and what other fields change, is then no noise. Only valid stitchings are compared with each
 //! other, except for how often they are valid. A sentence states what a test has shown, or that there is no difference.
 
+use std::collections::HashSet;
+
 use huddle_problem::metric::{self, Metric, Unit};
 use huddle_problem::outcome::Verdict;
 use huddle_problem::wording::{count, counted, decimal, list};
@@ -48,9 +50,12 @@ pub struct Contrast {
     pub valid_pairs: Option<u64>,
     /// Number of pairs in which a run stopped at a limit, unless both did after the same number of jobs.
     pub cut_pairs: u64,
-    /// The other fields that vary. All figures are means over their values.
+    /// The other fields that vary among the valid pairs. All figures are means over their values.
     #[serde(skip)]
     pub others: Vec<String>,
+    /// The values of other fields at which no pair is valid, each with its field.
+    #[serde(skip)]
+    pub left_out: Vec<String>,
     /// Each metric that at least one pair has.
     pub metrics: IndexMap<String, MetricContrast>,
 }
@@ -155,11 +160,18 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     let cut_at = |run: &Run| is_cut(run).then(|| arrived.and_then(|position| run.values[position]));
     let is_unfair = |(one, other): &&(&Run, &Run)| cut_at(one) != cut_at(other) || cut_at(one) == Some(None);
     let cut_pairs = pairs.iter().filter(is_unfair).count() as u64;
-    let others = study
-        .factors
-        .iter()
-        .filter(|it| it.field != field && it.levels.listed().is_some_and(|levels| levels.len() > 1));
-    let others = others.map(|factor| study.short(&factor.field).to_owned()).collect();
+    let counted = pairs.iter().filter(|pair| valid_pairs == Some(0) || are_valid(pair));
+    let variants = counted.map(|(first, _)| study.place(first.run).variant).dedup();
+    let seen: HashSet<_> =
+        variants.flat_map(|variant| study.values(variant).into_iter().enumerate()).collect();
+    let (mut others, mut left_out) = (Vec::new(), Vec::new());
+    for (position, factor) in study.factors.iter().enumerate().filter(|(_, it)| it.field != field) {
+        let (levels, short) = (factor.levels.listed().unwrap_or_default(), study.short(&factor.field));
+        let missing =
+            levels.iter().filter(|value| !seen.contains(&(position, (*value).clone()))).collect_vec();
+        others.extend((levels.len() - missing.len() > 1).then(|| short.to_owned()));
+        left_out.extend(missing.iter().map(|value| format!("{short} {value}")));
+    }
     Contrast {
         short: study.short(&field).to_owned(),
         field,
@@ -169,6 +181,7 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         valid_pairs,
         cut_pairs,
         others,
+        left_out,
         metrics: metrics.collect(),
     }
 }
@@ -255,7 +268,7 @@ impl Contrast {
             };
             return format!("{valid}: there is no run in which both are, so {rest}");
         }
-        let (mut certain, mut open) = (Vec::new(), Vec::new());
+        let (mut certain, mut open, mut untested) = (Vec::new(), Vec::new(), Vec::new());
         for (key, found) in self.metrics.iter().filter(|(_, found)| found.differs && found.is_main) {
             let Some(metric) = metric::find(key) else { continue };
             let mut name = found.name(metric, key);
@@ -269,6 +282,7 @@ impl Contrast {
                     certain.push(format!("{name} {}", change(metric.unit, &found.difference)))
                 }
                 Some(p) => open.push(format!("{name} (p = {})", decimal(p, 2))),
+                None if found.difference.estimate.runs == 1 => untested.push(name),
                 None => open.push(name),
             }
         }
@@ -276,24 +290,33 @@ impl Contrast {
             let more = certain.split_off(MOST_NAMED - 1).len();
             certain.push(format!("and differences in {more} more figures"));
         }
-        if open.len() > MOST_NAMED {
-            open = vec![format!("{} figures", open.len())];
-        }
-        let shown = match (certain.join(", "), list(&open)) {
-            (certain, open) if certain.is_empty() && open.is_empty() => {
+        let about = |words: &str, names: &[String]| match names.len() {
+            0 => None,
+            1..=MOST_NAMED => Some(format!("{words} {}", list(names))),
+            many => Some(format!("{words} {many} figures")),
+        };
+        let parts = [
+            (!certain.is_empty()).then(|| certain.join(", ")),
+            about("no difference shown in", &open),
+            about("one run of each is too few to test", &untested),
+        ];
+        let shown = match parts.into_iter().flatten().join("; ") {
+            nothing if nothing.is_empty() => {
                 let others_differ = self.metrics.values().any(|found| found.differs);
                 format!("no difference{}", if others_differ { " in the main figures" } else { "" })
             }
-            (certain, open) if open.is_empty() => certain,
-            (certain, open) if certain.is_empty() && self.is_single() => {
-                format!("one run of each is too few to test {open}")
-            }
-            (certain, open) if certain.is_empty() => format!("no difference shown in {open}"),
-            (certain, open) => format!("{certain}; no difference shown in {open}"),
+            shown => shown,
         };
         let valid =
             self.valid_pairs.filter(|valid| *valid < self.pairs).map(|valid| of_runs(valid, self.pairs));
-        let valid = valid.map(|runs| format!("; compared in the {runs} in which both are valid"));
+        let without = match &self.left_out[..] {
+            [] => String::new(),
+            all if all.len() > MOST_NAMED => {
+                format!(", which leaves out {} values of other fields", all.len())
+            }
+            all => format!(", which leaves out {}", list(all)),
+        };
+        let valid = valid.map(|runs| format!("; compared in the {runs} in which both are valid{without}"));
         let cut = (self.cut_pairs > 0).then(|| of_runs(self.cut_pairs, self.pairs));
         let cut = cut.map(|runs| {
             format!("; in {runs}, at least one of the two stopped at a limit before it was done")

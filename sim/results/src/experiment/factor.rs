@@ -71,7 +71,7 @@ impl Factor {
     /// The values as numbers on an axis, with its unit: plain numbers, durations in milliseconds, or bandwidths in kB/s. `None` for other values, for a
     /// range to draw from, and for seeds: a higher seed is not more of anything.
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
-        let values = self.levels.listed().filter(|_| !self.is_seed())?;
+        let values = self.levels.absolute().filter(|_| !self.is_seed())?;
         let milliseconds = |value: &String| Some(parse_duration(value).ok()? as f64 / 1e6);
         let times = || values.iter().map(milliseconds).collect::<Option<Vec<f64>>>();
         let rates =
@@ -118,8 +118,14 @@ impl Levels {
     /// A list of values as YAML.
     ///
     /// # Errors
-    /// When a value is repeated.
+    /// When a value is repeated, or a negative one stands beside one that adds, as if it subtracted.
     pub fn list(values: Vec<String>) -> Result<Self, StudyError> {
+        let [sets, adds] = ['-', '+'].map(|sign| values.iter().find(|value| value.starts_with(sign)));
+        if let Some((sets, adds)) = sets.zip(adds) {
+            return refuse(format!(
+                "`{adds}` adds to the value in the scenario, but `{sets}` replaces it; list the values themselves, without `+`"
+            ));
+        }
         match values.iter().duplicates().min() {
             Some(value) => refuse(format!("`{value}` is listed twice")),
             None => Ok(Self::List(values)),
@@ -194,6 +200,11 @@ impl Levels {
         }
     }
 
+    /// The listed values, unless one of them adds to the value in the scenario: `+1` is not the number 1.
+    fn absolute(&self) -> Option<&[String]> {
+        self.listed().filter(|values| !values.iter().any(|value| value.starts_with('+')))
+    }
+
     /// The values as numbers; `None` if any is not a number, or for a range to draw from.
     pub fn numbers(&self) -> Option<Vec<f64>> {
         let number = |value: &String| {
@@ -202,7 +213,7 @@ impl Levels {
             let is_whole = value.bytes().all(|digit| digit.is_ascii_digit());
             (!is_whole || format!("{number:.0}") == *value).then_some(number)
         };
-        self.listed()?.iter().map(number).collect()
+        self.absolute()?.iter().map(number).collect()
     }
 }
 
@@ -275,6 +286,14 @@ mod tests {
         assert_eq!(list("o'hare,'a,b',y"), ["o'hare", "'a,b'", "y"]);
         let are_numbers = |text| Levels::parse(text).unwrap().numbers().is_some();
         assert_eq!(["0,0.5,70", "07,7", "1,9007199254740993"].map(are_numbers), [true, false, false]);
+    }
+
+    #[test]
+    fn values_that_add_are_no_places_on_an_axis_and_do_not_subtract() {
+        let factor = |text| Factor { field: "field".to_owned(), levels: Levels::parse(text).unwrap() };
+        let are_places = |text| factor(text).quantities().is_some();
+        assert_eq!(["10,30", "+10,+30", "1ms,+3ms"].map(are_places), [true, false, false]);
+        assert!(Levels::parse("-2,+0,+2").is_err() && Levels::parse("-2,0,2").is_ok());
     }
 
     #[test]

@@ -21,10 +21,8 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     columns.seed(|run| run.seed);
     for (position, Factor { field, levels }) in study.factors.iter().enumerate() {
         let value = move |run: &Run| study.values(study.place(run.run).variant).swap_remove(position);
-        // `+1` adds to the scenario's value, so it is not the number 1.
-        let adds = levels.listed().is_some_and(|values| values.iter().any(|value| value.starts_with('+')));
-        let is_number = !adds && levels.numbers().is_some()
-            || matches!(levels, Levels::Between { unit, .. } if unit.is_empty());
+        let is_number =
+            levels.numbers().is_some() || matches!(levels, Levels::Between { unit, .. } if unit.is_empty());
         if is_number { columns.literal(field, value) } else { columns.text(field, value) }
     }
     columns.text("verdict", |run| run.verdict.clone());
