@@ -48,6 +48,7 @@ mod pending;
 mod shrink;
 mod upgrade;
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -404,11 +405,15 @@ impl<'a> Cluster<'a> {
         let failed = outcome.jobs.iter().positions(|record| record.state == JobState::Lost);
         let displaced: BTreeSet<usize> = stays.map(|stay| stay.job as usize).chain(failed).collect();
         let gone = displaced.iter().copied().filter(|job| outcome.jobs[*job].state != JobState::Running);
+        let numbers = LazyCell::new(|| self.copies(outcome).1);
         let has_begun = |(job, record): &(usize, &JobRecord)| {
+            let owner = self.owner(record.job.kind as usize);
             record.state == JobState::Running
                 && record.started >= Some(CHANGE)
                 && !displaced.contains(job)
-                && ["deployment", "replicaset"].contains(&&*self.owner(record.job.kind as usize).kind)
+                && ["deployment", "replicaset"].contains(&&*owner.kind)
+                // The pod of a node that is not ready has a loss of its own to make up for.
+                && owner.homeless.iter().all(|(position, _)| *position != numbers[*job])
         };
         let mut spare =
             outcome.jobs.iter().enumerate().filter(has_begun).counts_by(|(_, record)| record.job.kind);

@@ -107,3 +107,22 @@ fn answers_in_an_incident_say_what_they_leave_out() {
     let rolled = |of_pods| web("cpu: 1", of_pods) + &pod("old", ("Deployment", "web"), (1, "a-1"), RUNS);
     assert!(says(&rolled(apart), "may need more nodes") && !says(&rolled(""), "may need more nodes"));
 }
+
+#[test]
+fn the_pod_of_a_silent_node_does_not_make_up_for_another_lost_one() {
+    let mut spec = super::cores("1");
+    spec["topologySpreadConstraints"] = serde_json::json!([{
+        "maxSkew": 1,
+        "topologyKey": "topology.kubernetes.io/zone",
+        "whenUnsatisfiable": "DoNotSchedule",
+        "labelSelector": {"matchLabels": {"app": "web"}},
+    }]);
+    let mut cluster = Cluster::with(&["a"], 2);
+    cluster.items.extend(Cluster::with(&["b"], 1).items);
+    cluster.items[0]["status"]["allocatable"]["cpu"] = "1".into();
+    cluster.items[1]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    cluster.items[2]["status"]["allocatable"]["cpu"] = "3".into();
+    let place = cluster.deploy("web", spec, &["a-0", "a-1", "b-0", "b-0"]).place();
+    let (text, _) = super::answer(&place, "lose a-0 a-1");
+    assert!(text.contains("1 of 2 pods does not run again"), "{text}");
+}

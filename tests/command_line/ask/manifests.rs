@@ -414,19 +414,51 @@ fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_la
         )
     };
     let defaults = scratch("fast", "volumeMode: Filesystem") + "schedulerName: default-scheduler";
-    let before = rolled_out(&web(["annotations: {restartedAt: noon}, labels: {", &defaults, "old"])).concat();
-    let replaces = |parts: [&str; 3]| {
-        ask_about(Cluster::with(&["a"], 1), &(before.clone() + &web(parts)), "pending")
-            .0
-            .contains("changes the pods")
+    let before =
+        rolled_out(&web(["annotations: {restartedAt: noon}, labels: {patched: in, ", &defaults, "old"]))
+            .concat();
+    let said = |parts: [&str; 3], cordoned: bool| {
+        let mut cluster = Cluster::with(&["a"], 1);
+        cluster.items[0]["spec"] = json!({"unschedulable": cordoned});
+        let (text, code) = ask_about(cluster, &(before.clone() + &web(parts)), "pending");
+        (text.contains("changes the pods"), code == Some(1))
     };
     let (labels, fast) = ("labels: {", &*scratch("fast", ""));
-    assert!(!replaces([labels, fast, "old"]));
-    assert!(replaces([labels, fast, "new"]));
-    assert!(replaces(["labels: {tier: front, ", fast, "old"]));
-    assert!(replaces(["annotations: {checksum: abc}, labels: {", fast, "old"]));
-    assert!(replaces([labels, &scratch("slow", ""), "old"]));
-    assert!(replaces([labels, &format!("{fast} schedulerName: volcano"), "old"]));
+    assert_eq!(said([labels, fast, "old"], true), (false, false));
+    // Such pods can take the place of the old ones, unless their node is closed.
+    let releases = [
+        [labels, fast, "new"],
+        ["labels: {version: two, ", fast, "old"],
+        ["annotations: {checksum: abc}, labels: {", fast, "old"],
+    ];
+    for parts in releases {
+        assert_eq!([said(parts, false), said(parts, true)], [(false, false), (false, true)], "{parts:?}");
+    }
+    assert!(said([labels, &scratch("slow", ""), "old"], false).0);
+    assert!(said([labels, &format!("{fast} schedulerName: volcano"), "old"], false).0);
+}
+
+#[test]
+fn a_new_label_replaces_the_pods_if_a_rule_looks_at_it() {
+    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
+    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+        [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {tier: front}}}]}}";
+    let before = rolled_out(&web).concat() + &controller("Deployment", "db", "cpu: 1", ["", apart]);
+    let front = web.replace("{labels: {", "{labels: {tier: front, ");
+    let fits = |manifest| all_fit(Cluster::with(&["a"], 1), &[&before, manifest]);
+    assert!(fits(&web) && !fits(&front));
+}
+
+#[test]
+fn new_pods_get_the_present_defaults_of_their_namespace() {
+    let [web, old] = rolled_out(&controller("Deployment", "web", "", ["replicas: 7", ""]));
+    let old =
+        old.replace("namespace: shop,", "namespace: shop, annotations: {kubernetes.io/limit-ranger: cpu},");
+    let fits = |cpu| {
+        let limits = format!("spec: {{limits: [{{type: Container, defaultRequest: {{cpu: {cpu}}}}}]}}");
+        all_fit(Cluster::with(&["a"], 1), &[&web, &old, &object("v1", "LimitRange", "usual", &limits)])
+    };
+    assert!(fits("500m") && !fits("1"));
 }
 
 #[test]

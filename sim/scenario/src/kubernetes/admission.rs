@@ -64,7 +64,9 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         merge_affinity_keys(pod);
         merge_spread_keys(pod);
         if !pod.spec.is_bound() {
+            let written = pod.spec.requests();
             set_requests(pod, objects);
+            pod.spec.has_defaults = pod.spec.requests() != written;
             let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
             notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
         }

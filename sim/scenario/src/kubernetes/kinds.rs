@@ -109,6 +109,9 @@ pub(super) fn gather<'o>(
     families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
     for (owner, family) in &mut families {
         settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
+        if interest != Interest::Moves && !family.is_replaced {
+            notices.extend(restart(owner, family, cluster));
+        }
     }
     notices.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
     notices.extend(displaced(objects, cluster));
@@ -250,6 +253,20 @@ fn settle_number(
         let surplus = BTreeSet::from_iter(surplus.iter().map(|pod| pod.number));
         family.pods.retain(|pod| !surplus.contains(&pod.number));
     }
+}
+
+/// After a new release, each pod can take the place of an old one, unless its node has been closed to it. Removes the old pods of such nodes,
+/// and says so.
+fn restart([.., name]: &Identity, family: &mut Family, cluster: &Cluster) -> Option<String> {
+    let template = &family.controller.filter(|it| it.status.restarts_pods)?.spec.template;
+    let is_closed = |pod: &mut &Pod| {
+        cluster.node_of(&pod.spec).is_some_and(|node| !cluster.nodes[node].is_open_to(&template.spec))
+    };
+    let moved = family.pods.extract_if(.., is_closed).count() as u64;
+    (moved > 0).then(|| {
+        let pods = counted(moved, "pod");
+        format!("{}: the manifest restarts {name}, and {pods} cannot return to the same node", template.place)
+    })
 }
 
 /// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost but not yet counted.
@@ -424,7 +441,10 @@ fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     let newest = family.pods.iter().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
     let template = &family.model().spec;
     let counts = family.pods.iter().map(|pod| pod.spec.requests()).counts();
-    let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
+    // The defaults of a namespace may have changed since they were given to its pods.
+    let has_defaults =
+        template.has_defaults && newest.metadata.annotations.contains_key("kubernetes.io/limit-ranger");
+    let is_new = has_defaults || family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
     let like = family.requests_like(newest).filter(is_known);
     let is_changed = !is_new && !counts.contains_key(&template.requests());

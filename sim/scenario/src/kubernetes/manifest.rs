@@ -10,7 +10,7 @@ use serde::de::IgnoredAny;
 
 use super::Source;
 use super::object::{
-    ClaimSpec, Controller, ControllerSpec, HOOK, Object, Pod, PodContainer, PodSpec, has_all, named,
+    ClaimSpec, Controller, ControllerSpec, HOOK, Labels, Object, Pod, PodContainer, PodSpec, has_all, named,
 };
 use super::objects::Objects;
 use super::owners::wanted;
@@ -20,30 +20,45 @@ use super::quantity::{Amounts, combined, exceeds};
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 /// Lets a manifest take the place of a saved controller. If another one gives the namespace new defaults, a quota may accept its pods now.
-pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller, has_new_defaults: bool) {
+/// `selected` are the labels that rules look at.
+pub(super) fn apply(
+    kind: &str,
+    manifest: &mut Controller,
+    saved: &Controller,
+    has_new_defaults: bool,
+    selected: &[String],
+) {
     let merged = |last: &ControllerSpec| {
         let mut spec = manifest.spec.clone();
         merge(&mut spec, &saved.spec, last);
         spec
     };
-    (manifest.spec, manifest.status.is_guessed) = match previous(saved) {
-        Some(last) => (merged(&last), false),
+    let last = previous(saved);
+    (manifest.spec, manifest.status.is_guessed) = match &last {
+        Some(last) => (merged(last), false),
         // Helm and `--server-side` keep it elsewhere, and it had the template. After `kubectl create`, there is none.
         None => {
             let spec = merged(&ControllerSpec {
                 template: saved.spec.template.clone(),
                 ..ControllerSpec::default()
             });
-            let is_guessed = spec.template.spec != merged(&ControllerSpec::default()).template.spec;
+            let is_guessed = spec.template != merged(&ControllerSpec::default()).template;
             (spec, is_guessed)
         }
     };
     let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
-    let is_changed = differs(&manifest.spec.template, &saved.spec.template);
+    let is_changed = needs_other_nodes(&manifest.spec.template, &saved.spec.template, selected);
     let was_held_up = !rolls(&saved.spec) && saved.status.updated_replicas < wanted(kind, saved);
     let is_due = (is_changed || was_held_up) && ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
     manifest.status.replaces_pods = is_due && rolls(&manifest.spec);
     manifest.status.is_held_up = is_due && !rolls(&manifest.spec);
+    manifest.status.restarts_pods = ["Deployment", "StatefulSet"].contains(&kind)
+        && rolls(&manifest.spec)
+        && is_new_release(
+            &manifest.spec.template,
+            &saved.spec.template,
+            last.as_ref().map(|it| &it.template),
+        );
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
     let refusals =
         saved.status.conditions.iter().filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
@@ -54,26 +69,37 @@ pub(super) fn apply(kind: &str, manifest: &mut Controller, saved: &Controller, h
     }
 }
 
-/// Whether a new template differs from a saved one, as far as its fields are read. The cluster adds annotations and defaults of its own.
-fn differs(new: &Pod, old: &Pod) -> bool {
+/// Whether the pods of a new template may need other nodes. `selected` are the labels that rules look at.
+fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
     let fields = |Object { spec, .. }: &Pod| {
-        let images =
-            chain(&spec.containers, &spec.init_containers).map(|it| (it.name.clone(), it.image.clone()));
         let claims = spec.volumes.iter().flat_map(|volume| &volume.ephemeral).map(|it| {
             let ClaimSpec { storage_class_name, resources, .. } = &it.volume_claim_template.spec;
             (storage_class_name.clone(), resources.requests.clone())
         });
         let others = [&spec.priority_class_name, &spec.runtime_class_name, &spec.os.name].map(String::clone);
-        (BTreeMap::from_iter(images), claims.sorted().collect_vec(), others)
+        (spec.requests(), claims.sorted().collect_vec(), others)
     };
     fields(new) != fields(old)
-        || new.metadata.labels != old.metadata.labels
-        || !has_all(&old.metadata.annotations, &new.metadata.annotations)
-        || new.spec.requests() != old.spec.requests()
+        || selected.iter().any(|key| new.metadata.labels.get(key) != old.metadata.labels.get(key))
         || !new.spec.has_rules_of(&old.spec)
         || new.spec.claims().sorted().ne(old.spec.claims().sorted())
         || new.spec.other_scheduler() != old.spec.other_scheduler()
         || new.spec.scheduling_gates != old.spec.scheduling_gates
+}
+
+/// Whether a new template has other images, labels or annotations. Those that only the saved one has may have been added in the cluster,
+/// so they count only if the `last` manifest had them.
+fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
+    let differ = |of: fn(&Pod) -> &Labels| {
+        let is_removed = |key| !of(new).contains_key(key) && of(old).contains_key(key);
+        !has_all(of(old), of(new)) || last.is_some_and(|last| of(last).keys().any(is_removed))
+    };
+    let images = |Object { spec, .. }: &Pod| -> Labels {
+        chain(&spec.containers, &spec.init_containers).map(|it| (it.name.clone(), it.image.clone())).collect()
+    };
+    images(new) != images(old)
+        || differ(|pod| &pod.metadata.labels)
+        || differ(|pod| &pod.metadata.annotations)
 }
 
 /// Whether a quota that has refused the old pods with this message refuses the new ones, too. A manifest may fix any other refusal.

@@ -18,9 +18,9 @@ fn present<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(value: D) -
 }
 
 /// A value that can be read, and that is its default where it is missing.
-pub(crate) trait Field: DeserializeOwned + Default {}
+pub(crate) trait Field: DeserializeOwned + Default + PartialEq {}
 
-impl<T: DeserializeOwned + Default> Field for T {}
+impl<T: DeserializeOwned + Default + PartialEq> Field for T {}
 
 /// Declares structs whose fields may all be missing, and are spelled in camel case.
 macro_rules! objects {
@@ -108,6 +108,8 @@ objects! {
         resource_claims: Vec<Reference>,
         /// Why the API server would not accept it.
         #[serde(skip)] rejected: Option<String>,
+        /// Whether some of its requests are the defaults of a LimitRange.
+        #[serde(skip)] has_defaults: bool,
     }
     PodContainer { name: String, image: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
     Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
@@ -186,9 +188,11 @@ objects! {
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
         /// Whether it takes the place of a controller whose pods are up to date, and whose template requests the same.
         #[serde(skip)] keeps_requests: bool,
-        /// Whether it is a manifest that replaces all pods, since it changes their template.
+        /// Whether it is a manifest that replaces all pods with ones that have other requests or rules.
         #[serde(skip)] replaces_pods: bool,
-        /// Whether it would do so, but is paused, or has a `partition` or `OnDelete`.
+        /// Whether it replaces them with ones that can run where they do, as after a change of the image.
+        #[serde(skip)] restarts_pods: bool,
+        /// Whether it would replace them, but is paused, or has a `partition` or `OnDelete`.
         #[serde(skip)] is_held_up: bool,
         /// Whether it leaves out something of the saved template, and the dump does not tell if that is removed.
         #[serde(skip)] is_guessed: bool,

@@ -1,6 +1,5 @@
 //! All objects of all files, by what they are.
 
-use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
 use huddle_problem::diagnostic::{Finding, escaped};
@@ -62,6 +61,20 @@ struct Incoming<'t> {
 }
 
 impl Incoming<'_> {
+    /// People also edit what `kubectl get` has printed, and apply that. So of two saved versions that differ, this makes the one in the smaller file
+    /// a manifest.
+    fn tell_edit<Spec: Field, Status: Field>(
+        &self,
+        earlier: &mut Object<Spec, Status>,
+        own: &mut Object<Spec, Status>,
+    ) {
+        let are_saved = !earlier.metadata.is_written() && !own.metadata.is_written();
+        if are_saved && self.file_bytes != earlier.file_bytes && earlier.spec != own.spec {
+            let edited = if self.file_bytes < earlier.file_bytes { own } else { earlier };
+            (edited.metadata.creation_timestamp, edited.status) = Default::default();
+        }
+    }
+
     /// Puts the object among those of its kind.
     fn keep<Spec: Field, Status: Field>(
         self,
@@ -79,12 +92,13 @@ impl Incoming<'_> {
             ));
         }
         let identity = identity(kind, metadata.namespace(), &metadata.name);
-        let is_to_be_applied = kept.get(&identity).is_some_and(|earlier| earlier.metadata.is_written());
-        if is_to_be_applied
-            && !metadata.is_written()
+        if let Some(earlier) = kept.get_mut(&identity)
             && !["Node", "Pod", "PersistentVolume", "PersistentVolumeClaim"].contains(&kind)
         {
-            return Ok(());
+            self.tell_edit(earlier, &mut object);
+            if earlier.metadata.is_written() && !object.metadata.is_written() {
+                return Ok(());
+            }
         }
         kept.insert(
             identity,
@@ -104,17 +118,7 @@ impl Incoming<'_> {
         }
         let id = identity(kind, controller.metadata.namespace(), &controller.metadata.name);
         if let Some(earlier) = objects.controllers.get_mut(&id) {
-            // People also edit what `kubectl get` has printed, and apply that. Of two saved ones, the dump is in the larger file.
-            if !earlier.metadata.is_written()
-                && !controller.metadata.is_written()
-                && earlier.spec != controller.spec
-            {
-                match self.file_bytes.cmp(&earlier.file_bytes) {
-                    Ordering::Less => make_manifest(&mut controller),
-                    Ordering::Greater => make_manifest(earlier),
-                    Ordering::Equal => {}
-                }
-            }
+            self.tell_edit(earlier, &mut controller);
             match (earlier.metadata.is_written(), controller.metadata.is_written()) {
                 (true, false) => {
                     objects.overwritten.insert(id, controller);
@@ -126,11 +130,6 @@ impl Incoming<'_> {
         }
         self.keep(controller, &mut objects.controllers)
     }
-}
-
-/// Removes from a saved controller what `kubectl apply` ignores.
-fn make_manifest(controller: &mut Controller) {
-    (controller.metadata.creation_timestamp, controller.status) = Default::default();
 }
 
 /// Reads a class, which has its fields beside `metadata` and not under `spec`.
@@ -153,10 +152,11 @@ impl Objects {
     /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace that is being deleted.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
+        let selected = objects.selected_labels().into_keys().cloned().collect_vec();
         for (id, saved) in &objects.overwritten {
             let mut ranges = objects.limits.values().map(|range| &range.metadata);
             let has_new_defaults = ranges.any(|range| range.is_written() && range.namespace() == id[1]);
-            apply(&id[0], &mut objects.controllers[id], saved, has_new_defaults);
+            apply(&id[0], &mut objects.controllers[id], saved, has_new_defaults, &selected);
         }
         let controllers = objects.controllers.values_mut().map(|it| &mut it.metadata);
         for metadata in objects.pods.values_mut().map(|it| &mut it.metadata).chain(controllers) {

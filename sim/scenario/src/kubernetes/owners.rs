@@ -180,9 +180,13 @@ impl<'o> Family<'o> {
         self.controller.is_some_and(|it| it.metadata.is_written())
     }
 
-    /// Whether a manifest replaces its pods with other ones.
+    /// Whether a manifest replaces its pods with other ones. Even with the same template, the cluster may now make larger ones, or none.
     pub fn is_changed(&self) -> bool {
-        !self.pods.is_empty() && self.controller.is_some_and(|it| it.status.replaces_pods)
+        let is_otherwise = || self.asks_for_more() || self.model().spec.rejected.is_some();
+        !self.pods.is_empty()
+            && self
+                .controller
+                .is_some_and(|it| it.status.replaces_pods || it.status.restarts_pods && is_otherwise())
     }
 
     /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.

@@ -31,8 +31,9 @@ pub(super) const DISK: &str = "disk:";
 /// The annotation of volumes that a provisioner has made.
 const PROVISIONED: &str = "pv.kubernetes.io/provisioned-by";
 
-/// The annotation of the class of claims that name none.
-const IS_DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
+/// The annotations of the class of claims that name none.
+const IS_DEFAULT: [&str; 2] =
+    ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 
 /// The annotation that older claims and volumes have in place of `storageClassName`.
 const OLD_CLASS: &str = "volume.beta.kubernetes.io/storage-class";
@@ -230,7 +231,9 @@ impl Volumes {
         }
         let classes = objects.storage.values().filter(|Object { metadata, .. }| match wanted {
             Some(wanted) => metadata.name == wanted,
-            None => metadata.annotations.get(IS_DEFAULT).is_some_and(|flag| flag == "true"),
+            None => {
+                IS_DEFAULT.iter().any(|key| metadata.annotations.get(*key).is_some_and(|flag| flag == "true"))
+            }
         });
         // Of several default classes, the API server takes the newest, and then the first by name.
         let class = classes.max_by_key(|it| (&it.metadata.creation_timestamp, Reverse(&it.metadata.name)));
