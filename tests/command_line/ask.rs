@@ -788,6 +788,18 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
 }
 
 #[test]
+fn an_answer_says_if_jobs_need_much_more_of_another_resource_at_another_time() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 10, gpu: 1}}}, resources: {cpu: {}, gpu: {}},
+        workload: {order: listed, arrivals: {interval: 9s}, lifetime: 1s, jobs: {wide: {demand: {cpu: 9}}, a/100: {demand: {cpu: 1, gpu: 1}}}}}";
+    let warns = |scenario: &str| {
+        let ended = Place::with(&[("it.yaml", scenario)]).run("ask fit a/100 -f it.yaml");
+        assert_eq!(ended.code, Some(1), "{ended:?}");
+        ended.output.contains("need 10 % of all cpu. At another one they need 90 %")
+    };
+    assert!(warns(scenario) && !warns(&scenario.replace("cpu: 9", "cpu: 1")));
+}
+
+#[test]
 fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have_ended() {
     let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4, memory: 4}, B: {cpu: 4, memory: 4, gpu: 1}}},
         resources: {cpu: {}, memory: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: 10s}, lifetime: 1ms, jobs: {

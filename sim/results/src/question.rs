@@ -97,6 +97,8 @@ pub struct Cluster<'a> {
     jobs: Vec<Job>,
     /// The kinds whose jobs are only there at other times.
     absent: Vec<usize>,
+    /// Says so if they need much more of some resource at another time.
+    other_moment: Option<String>,
     /// The last start for each `order` and `keeps_nodes` of a variant.
     starts: Mutex<BTreeMap<(u64, bool), Arc<Start>>>,
 }
@@ -153,7 +155,7 @@ impl<'a> Cluster<'a> {
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
         let mut jobs = jobs.filter(is_there).collect_vec();
-        let absent = moment::keep_fullest(&mut jobs, &mut plan);
+        let (absent, other_moment) = moment::keep_fullest(&mut jobs, &mut plan);
         let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
         if !plan.faults.is_empty() {
             plan.notices.push(
@@ -166,7 +168,7 @@ impl<'a> Cluster<'a> {
         plan.run.until = Limits { time: Nanos::MAX, ..Limits::default() };
         let workload = plan.workload_mut();
         (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
-        Ok(Self { control, directory, plan, jobs, absent, starts: Mutex::default() })
+        Ok(Self { control, directory, plan, jobs, absent, other_moment, starts: Mutex::default() })
     }
 
     /// What the user should know about how the cluster was read.
@@ -312,6 +314,7 @@ impl<'a> Cluster<'a> {
         let order = cases.iter().find_or_first(|case| !case.yes).map_or(0, |case| case.variant.order);
         answer.extend(self.preempted_first(order)?);
         answer.extend(self.moved_volumes(&cases)?);
+        answer.extend(self.other_moment.as_deref());
         // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
         let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
         Ok(Answer {

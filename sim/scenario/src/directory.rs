@@ -231,7 +231,9 @@ impl Directory {
     /// # Errors
     /// When there is none, or several objects have this name.
     pub fn kinds_of(&self, object: &str, namespace: Option<&str>) -> Result<BTreeSet<&str>, String> {
-        let (word, name) = object.split_once('/').map_or((None, object), |(word, name)| (Some(word), name));
+        // The name of a kind of job may have a slash of its own.
+        let parts = object.split_once('/').filter(|_| self.owners.values().all(|owner| owner.name != object));
+        let (word, name) = parts.map_or((None, object), |(word, name)| (Some(word), name));
         let unknown = |word: &str| match word.to_lowercase().split('.').next() {
             Some("ds" | "daemonset" | "daemonsets") => {
                 "a DaemonSet has one pod on each of its nodes, and no more".to_owned()
