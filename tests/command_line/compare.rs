@@ -525,7 +525,7 @@ fn contenders_and_runtimes_can_vary_like_other_fields() {
 #[test]
 fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
     let place = Place::with(&[("it.yaml", &shipped("edge-city.yaml"))]);
-    let sweep = "sweep it.yaml --name it --no-charts --set bidding.strategy=classic --vary run.until.time=1s,5s --problems 3 --seeds 4";
+    let sweep = "sweep it.yaml --name it --no-charts --set bidding.strategy=classic --vary run.until.time=1s,100ms --problems 3 --seeds 4";
     let screen = place.run(sweep).output;
     let runs = fs::read_to_string(place.path("output/it/sweep/runs.csv")).expect("it is written");
     let converged = runs.lines().filter(|row| row.contains(",1s,converged,")).count();

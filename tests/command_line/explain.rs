@@ -319,3 +319,12 @@ events: [{at: 10s, crash: c}]",
         assert!(why.contains("with too little cpu") && !why.contains("with room, but out of reach"), "{why}");
     }
 }
+
+#[test]
+fn a_job_from_a_list_is_explained_with_its_id() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}},
+        workload: {file: jobs.csv, columns: {demand: {cpu: cores}, arrival: at}}}";
+    let place = Place::with(&[("it.yaml", scenario), ("jobs.csv", "JobID,at,cores\n42,9,1\n41,0,2\n")]);
+    let ended = place.run("explain it.yaml 1");
+    assert!(ended.output.starts_with("job 1 (id 42, "), "{ended:?}");
+}

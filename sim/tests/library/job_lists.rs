@@ -520,6 +520,7 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
     let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, parts: n}}";
     let read = |table| plan_of(FOUR, workload, ("jobs.csv", table));
     assert_eq!(run(&read("JobID,n\n1.batch,1\n1,1\n2.pbs,1\n3.0,1\n").unwrap()).jobs.len(), 3);
+    assert_eq!(run(&read("jobid,n\n1,1\n1.batch,1\n").unwrap()).jobs.len(), 1);
     assert_eq!(run(&read("n,a,b\r\n1,\"two\r\n\"\"lines\"\"\",5\" disk\r\n1,,\r\n").unwrap()).jobs.len(), 2);
     for (table, mistake) in [
         ("n,name\n1,\"a\n1,b\n1,c\n", "line 2 of the table: a quote is not closed"),

@@ -275,7 +275,9 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = spec.priority_class_name.as_str();
     match (priority_class(name, objects), name) {
         (None, _)
-            if !name.is_empty() && !name.starts_with("system-") && Objects::lists(&objects.priorities) =>
+            if !name.is_empty()
+                && !name.starts_with("system-")
+                && Objects::are_all_listed(&objects.priorities) =>
         {
             spec.rejected.get_or_insert(format!("is not made: there is no PriorityClass {name}"));
         }
@@ -302,7 +304,7 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
 fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = Some(&spec.runtime_class_name).filter(|name| !name.is_empty())?;
     let Some(class) = objects.runtimes.values().find(|class| class.metadata.name == *name) else {
-        if Objects::lists(&objects.runtimes) {
+        if Objects::are_all_listed(&objects.runtimes) {
             spec.rejected.get_or_insert(format!("is not made: there is no RuntimeClass {name}"));
             return None;
         }

@@ -63,7 +63,7 @@ struct Incoming<'t> {
 impl Incoming<'_> {
     /// People also edit what `kubectl get` has printed, and apply that. So of two saved versions that differ, this makes the one in the smaller file
     /// a manifest.
-    fn tell_edit<Spec: Field, Status: Field>(
+    fn recognise_edit<Spec: Field, Status: Field>(
         &self,
         earlier: &mut Object<Spec, Status>,
         own: &mut Object<Spec, Status>,
@@ -95,7 +95,7 @@ impl Incoming<'_> {
         if let Some(earlier) = kept.get_mut(&identity)
             && !["Node", "Pod", "PersistentVolume", "PersistentVolumeClaim"].contains(&kind)
         {
-            self.tell_edit(earlier, &mut object);
+            self.recognise_edit(earlier, &mut object);
             if earlier.metadata.is_written() && !object.metadata.is_written() {
                 return Ok(());
             }
@@ -118,7 +118,7 @@ impl Incoming<'_> {
         }
         let id = identity(kind, controller.metadata.namespace(), &controller.metadata.name);
         if let Some(earlier) = objects.controllers.get_mut(&id) {
-            self.tell_edit(earlier, &mut controller);
+            self.recognise_edit(earlier, &mut controller);
             match (earlier.metadata.is_written(), controller.metadata.is_written()) {
                 (true, false) => {
                     objects.overwritten.insert(id, controller);
@@ -252,8 +252,8 @@ impl Objects {
         }
     }
 
-    /// Whether a dump has brought objects of some kind. Then it has all of them, and one that is missing does not exist.
-    pub fn lists<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
+    /// Whether the files have all classes of one kind, so that a missing one does not exist. If a dump has any of them, it has all.
+    pub fn are_all_listed<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
         classes.values().any(|class| !class.metadata.is_written())
     }
 

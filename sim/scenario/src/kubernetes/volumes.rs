@@ -263,7 +263,7 @@ impl Volumes {
         };
         let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
         // Of a class that is in no file, only its volumes tell whether they are made by hand.
-        let is_missing = class.is_none() && wanted != Some("") && Objects::lists(&objects.storage);
+        let is_missing = class.is_none() && wanted != Some("") && Objects::are_all_listed(&objects.storage);
         let is_provisioned = !is_missing
             && (free.is_empty() || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED)));
         let can_make = class.map_or(is_provisioned, |class| class.spec.provisioner != NO_PROVISIONER)

@@ -248,7 +248,7 @@ impl Table<'_> {
         let (mut known, mut left_out, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
-        let column = self.names.iter().position(|name| name.starts_with("JobID"));
+        let column = self.names.iter().position(|name| name.to_lowercase().starts_with("jobid"));
         let ids = column
             .iter()
             .flat_map(|&column| rows(text).filter_map(move |row| Some(row.get(column)?.text.to_string())));
