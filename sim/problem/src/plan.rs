@@ -112,6 +112,12 @@ impl Plan {
         self.jobs()?.mobility.as_ref()
     }
 
+    /// What a log or a table calls each job of a run; empty if that is not known. Entities hold jobs back and cut them, so that they lose the
+    /// order of the list.
+    pub fn job_ids(&self) -> &[Box<str>] {
+        self.workload().filter(|_| self.mobility().is_none()).map_or(&[], |workload| &workload.ids)
+    }
+
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.
     pub fn runs_smoothly(&self) -> bool {
         self.network.impairment.is_absent() && self.faults.is_empty()

@@ -391,9 +391,8 @@ fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.text("state", |&job| jobs[job].state.name());
     columns.text("nodes", |&job| jobs[job].places.iter().map(|place| container.name(place.node)).join(" "));
     columns.text("why", |&job| outcome.refusal(job).map(ToString::to_string).unwrap_or_default());
-    // Entities hold jobs back and cut them, so that they lose the order of the list.
-    let ids = &workload(plan).ids;
-    if !ids.is_empty() && plan.mobility().is_none() {
+    let ids = plan.job_ids();
+    if !ids.is_empty() {
         columns.text("id", |&job| ids.get(job).map_or("", |id| id));
     }
     columns.csv_and_parquet(folder, JOBS)?.write(0..jobs.len())

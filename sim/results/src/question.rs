@@ -410,16 +410,16 @@ impl<'a> Cluster<'a> {
         let gone = displaced.iter().copied().filter(|job| outcome.jobs[*job].state != JobState::Running);
         let numbers = LazyCell::new(|| self.copies(outcome).1);
         let has_begun = |(job, record): &(usize, &JobRecord)| {
+            record.state == JobState::Running && record.started >= Some(CHANGE) && !displaced.contains(job)
+        };
+        let can_stand_in = |(job, record): &(usize, &JobRecord)| {
             let owner = self.owner(record.job.kind as usize);
-            record.state == JobState::Running
-                && record.started >= Some(CHANGE)
-                && !displaced.contains(job)
-                && ["deployment", "replicaset"].contains(&&*owner.kind)
+            ["deployment", "replicaset"].contains(&&*owner.kind)
                 // The pod of a node that is not ready has a loss of its own to make up for.
                 && owner.homeless.iter().all(|(position, _)| *position != numbers[*job])
         };
-        let mut spare =
-            outcome.jobs.iter().enumerate().filter(has_begun).counts_by(|(_, record)| record.job.kind);
+        let begun = outcome.jobs.iter().enumerate().filter(has_begun);
+        let mut spare = begun.filter(can_stand_in).counts_by(|(_, record)| record.job.kind);
         let mut is_made_up_for = |job: &usize| {
             let left = spare.get_mut(&outcome.jobs[*job].job.kind).filter(|left| **left > 0);
             left.map(|left| *left -= 1).is_some()

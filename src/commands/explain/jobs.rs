@@ -262,9 +262,7 @@ impl<'a> Moment<'a> {
                 seconds(stay.ended)
             )
         });
-        // Entities hold jobs back, so that they lose the order of the list.
-        let id = self.workload.ids.get(*job).filter(|_| self.plan.mobility().is_none());
-        let id = id.map_or(String::new(), |id| format!("id {id}, "));
+        let id = self.plan.job_ids().get(*job).map_or(String::new(), |id| format!("id {id}, "));
         printable(&format!(
             "{} {job} ({id}{name}) arrived after {at} s{left}{waited}: {state}{on}",
             noun(self.plan)

@@ -1,4 +1,4 @@
-//! Volumes and classes that keep pods waiting. The answers are those that a control plane of version 1.34 gave in such cases.
+//! Volumes and classes that keep pods waiting.
 
 use super::Cluster;
 use super::controllers::{all_fit, controller, saved, web_on};

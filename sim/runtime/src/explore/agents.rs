@@ -205,6 +205,7 @@ impl<'a> Agents<'a> {
             None => {
                 let mut effect = Description::default();
                 effect.word(in_flight.channel());
+                // Without a description of the agent, its states are never compared.
                 if agent.summary.is_some() {
                     strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
                 }

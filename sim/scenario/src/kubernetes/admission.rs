@@ -84,9 +84,8 @@ fn select_os(Objects { machines, pods, controllers, .. }: &mut Objects) {
     let templates = controllers.values_mut().map(|controller| &mut controller.spec.template);
     for Object { spec, .. } in chain(pods.values_mut(), templates) {
         // Where taints keep the pod away already, a selector would only change which nodes a spread constraint counts.
-        let is_open = |taints: &[Taint]| taints.iter().all(|taint| !taint.is_hard() || spec.tolerates(taint));
         if !spec.os.name.is_empty()
-            && systems.iter().any(|(os, taints)| **os != spec.os.name && is_open(taints))
+            && systems.iter().any(|(os, taints)| **os != spec.os.name && spec.tolerates_all(taints))
         {
             spec.node_selector.insert(OS.to_owned(), spec.os.name.clone());
         }

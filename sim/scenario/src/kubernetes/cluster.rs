@@ -104,7 +104,7 @@ impl<'o> Node<'o> {
 
     /// Whether a pod tolerates all taints that would keep it away.
     pub fn is_tolerated_by(&self, pod: &PodSpec) -> bool {
-        self.taints.iter().all(|taint| !taint.is_hard() || pod.tolerates(taint))
+        pod.tolerates_all(&self.taints)
     }
 
     /// Whether a pod may run on it, however full it is.

@@ -501,6 +501,11 @@ impl PodSpec {
         self.toleration(taint).is_some()
     }
 
+    /// Whether none of these taints keeps it away.
+    pub fn tolerates_all(&self, taints: &[Taint]) -> bool {
+        taints.iter().all(|taint| !taint.is_hard() || self.tolerates(taint))
+    }
+
     /// The first of its tolerations that fits a taint.
     pub fn toleration(&self, taint: &Taint) -> Option<&Toleration> {
         self.tolerations.iter().find(|Toleration { key, operator, value, effect, .. }| {

@@ -152,7 +152,10 @@ impl Objects {
     /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace that is being deleted.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
-        let selected = objects.selected_labels().into_keys().cloned().collect_vec();
+        let selected = match objects.overwritten.is_empty() {
+            true => Vec::new(),
+            false => objects.selected_labels().into_keys().cloned().collect(),
+        };
         for (id, saved) in &objects.overwritten {
             let mut ranges = objects.limits.values().map(|range| &range.metadata);
             let has_new_defaults = ranges.any(|range| range.is_written() && range.namespace() == id[1]);

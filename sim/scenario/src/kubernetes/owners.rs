@@ -182,11 +182,11 @@ impl<'o> Family<'o> {
 
     /// Whether a manifest replaces its pods with other ones. Even with the same template, the cluster may now make larger ones, or none.
     pub fn is_changed(&self) -> bool {
-        let is_otherwise = || self.asks_for_more() || self.model().spec.rejected.is_some();
+        let new_pods_differ = || self.asks_for_more() || self.model().spec.rejected.is_some();
         !self.pods.is_empty()
             && self
                 .controller
-                .is_some_and(|it| it.status.replaces_pods || it.status.restarts_pods && is_otherwise())
+                .is_some_and(|it| it.status.replaces_pods || it.status.restarts_pods && new_pods_differ())
     }
 
     /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.
