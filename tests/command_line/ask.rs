@@ -788,15 +788,26 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
 }
 
 #[test]
-fn an_answer_says_if_jobs_need_much_more_of_another_resource_at_another_time() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 10, gpu: 1}}}, resources: {cpu: {}, gpu: {}},
-        workload: {order: listed, arrivals: {interval: 9s}, lifetime: 1s, jobs: {wide: {demand: {cpu: 9}}, a/100: {demand: {cpu: 1, gpu: 1}}}}}";
-    let warns = |scenario: &str| {
-        let ended = Place::with(&[("it.yaml", scenario)]).run("ask fit a/100 -f it.yaml");
-        assert_eq!(ended.code, Some(1), "{ended:?}");
-        ended.output.contains("need 10 % of all cpu. At another one they need 90 %")
-    };
-    assert!(warns(scenario) && !warns(&scenario.replace("cpu: 9", "cpu: 1")));
+fn all_questions_try_the_peak_of_each_resource() {
+    // First jobs need 80 % of all cpu, which only B has. Later, others need 75 % of all memory, which is too much without C.
+    let scenario = "{version: 1, name: it, resources: {cpu: {}, memory: {}}, container: {nodes: {
+        A: {cpu: 1, memory: 1}, B: {cpu: 8, memory: 1}, C: {cpu: 1, memory: 2}}},
+        workload: {order: listed, arrivals: {interval: 1s}, jobs: {
+        wide: {demand: {cpu: 8}, lifetime: 1ms}, a/100: {demand: {memory: 1}, replicas: 3, lifetime: 9s}}}}";
+    let place = Place::with(&[("it.yaml", scenario)]);
+    let ask = |question: &str| place.run(&format!("ask {question} -f it.yaml"));
+    for (question, code, said) in [
+        ("lose A", 0, "Yes"),
+        ("lose B", 1, "when jobs need the most cpu"),
+        ("lose C --page lost.html", 1, "when jobs need the most memory"),
+        ("fit a/100", 0, "1 more copy"),
+        ("fit wide", 1, "not one more"),
+        ("shrink", 0, "1 of 3 nodes can go: everything runs on the other 2. Fewer are not enough"),
+    ] {
+        let ended = ask(question);
+        assert!(ended.code == Some(code) && ended.output.contains(said), "{question}: {ended:?}");
+    }
+    assert_eq!(ask("shrink --format json").json_lines()[0]["cases"][0]["groups"][0]["names"][0], "A");
 }
 
 #[test]

@@ -72,6 +72,7 @@ use itertools::Itertools;
 use parking_lot::Mutex;
 
 use crate::parallel::in_order;
+use moment::Moment;
 
 pub use answer::{Answer, Case, Group};
 pub use fit::fit;
@@ -91,14 +92,16 @@ const CHANGE: Nanos = 3_600 * SECOND;
 /// A cluster to ask about.
 pub struct Cluster<'a> {
     control: &'a Control,
-    directory: Directory,
+    directory: Arc<Directory>,
     plan: Plan,
     /// All of them are there from the start, and stay.
     jobs: Vec<Job>,
     /// The kinds whose jobs are only there at other times.
     absent: Vec<usize>,
-    /// Says so if they need much more of some resource at another time.
-    other_moment: Option<String>,
+    /// Says which moment this is, if there are several.
+    when: Option<String>,
+    /// The same cluster at the times at which other resources peak.
+    other_moments: Vec<Self>,
     /// The last start for each `order` and `keeps_nodes` of a variant.
     starts: Mutex<BTreeMap<(u64, bool), Arc<Start>>>,
 }
@@ -114,6 +117,8 @@ pub struct Variant {
     more: Option<(usize, u64)>,
     /// Order 0 is that of the plan; the others also draw one of equally good nodes. In all of them, higher priorities come first.
     order: u64,
+    /// The position in [`Cluster::moments`].
+    moment: usize,
 }
 
 /// The part of a run before nodes are lost.
@@ -141,8 +146,8 @@ impl Variant {
 }
 
 impl<'a> Cluster<'a> {
-    /// The cluster that a plan describes. What would happen to it in a run is left out. If jobs come and go, it has those of the moment at
-    /// which they need the most.
+    /// The cluster that a plan describes. What would happen to it in a run is left out. If jobs come and go, questions are about the
+    /// moments at which they need the most of each resource.
     ///
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
@@ -154,9 +159,7 @@ impl<'a> Cluster<'a> {
         };
         let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
         let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
-        let mut jobs = jobs.filter(is_there).collect_vec();
-        let (absent, other_moment) = moment::keep_fullest(&mut jobs, &mut plan);
-        let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
+        let jobs = jobs.filter(is_there).collect_vec();
         if !plan.faults.is_empty() {
             plan.notices.push(
                 "the `events` of the scenario are left out, so all of its nodes count as up".to_owned(),
@@ -168,7 +171,38 @@ impl<'a> Cluster<'a> {
         plan.run.until = Limits { time: Nanos::MAX, ..Limits::default() };
         let workload = plan.workload_mut();
         (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
-        Ok(Self { control, directory, plan, jobs, absent, other_moment, starts: Mutex::default() })
+        let directory = Arc::new(directory);
+        let mut moments =
+            moment::fullest(jobs, plan).into_iter().map(|Moment { plan, jobs, absent, when }| {
+                let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
+                let (directory, other_moments, starts) = (directory.clone(), Vec::new(), Mutex::default());
+                Self { control, directory, plan, jobs, absent, when, other_moments, starts }
+            });
+        let first = moments.next().expect("there is always a moment");
+        Ok(Self { other_moments: moments.collect(), ..first })
+    }
+
+    /// The cluster at each moment that questions are about.
+    fn moments(&self) -> impl Iterator<Item = &Self> {
+        std::iter::once(self).chain(&self.other_moments)
+    }
+
+    /// Asks about each moment, and gives the first answer in which most is wrong.
+    fn at_worst_moment<W: Ord>(
+        &self,
+        ask: impl Fn(&Self) -> io::Result<Answer>,
+        wrong: impl Fn(&Answer) -> W,
+    ) -> io::Result<Answer> {
+        let mut answers: Vec<Answer> = self.moments().map(ask).try_collect()?;
+        let moment = worst(&answers, wrong).0 as usize;
+        let mut answer = answers.swap_remove(moment);
+        answer.cases.iter_mut().for_each(|case| case.variant.moment = moment);
+        answer.answer.extend(self.at(moment).when.as_deref());
+        Ok(answer)
+    }
+
+    fn at(&self, moment: usize) -> &Self {
+        self.moments().nth(moment).expect("variants are those of this cluster")
     }
 
     /// What the user should know about how the cluster was read.
@@ -314,7 +348,6 @@ impl<'a> Cluster<'a> {
         let order = cases.iter().find_or_first(|case| !case.yes).map_or(0, |case| case.variant.order);
         answer.extend(self.preempted_first(order)?);
         answer.extend(self.moved_volumes(&cases)?);
-        answer.extend(self.other_moment.as_deref());
         // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
         let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
         Ok(Answer {

@@ -1,5 +1,6 @@
 //! How many more copies fit, and what runs out first?
 
+use std::cmp::Reverse;
 use std::io;
 
 use huddle_problem::model::{Enforce, RequestId};
@@ -19,6 +20,11 @@ const MOST_COPIES: u64 = 1_000_000;
 /// # Errors
 /// When the question was interrupted.
 pub fn fit(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
+    let copies = |answer: &Answer| answer.cases[0].groups.first().map_or(u64::MAX, |group| group.count);
+    cluster.at_worst_moment(|cluster| at_one_moment(cluster, kind), |answer| Reverse(copies(answer)))
+}
+
+fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     let Kind { demands, relations, priority, preempts, .. } = &cluster.workload().kinds[kind];
     let before = cluster.run(&Variant::default())?;
     // No more than this fit if each node is filled by itself; the next one says what is missing.

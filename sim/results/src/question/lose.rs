@@ -1,5 +1,6 @@
 //! Does everything run again without some nodes?
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::io;
 
@@ -20,45 +21,17 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     // The orders that end alike are those of the place with the fewest.
     let (mut cases, mut alike) = (Vec::new(), vec![true; ORDERS as usize]);
     let mut most_preempted = 0;
-    let see = |outcome: &JobsOutcome, nodes: &[ContainerId]| {
-        let (mut displaced, mut gone) = cluster.displaced(outcome);
-        for job in homeless(cluster, outcome, nodes) {
-            if displaced.insert(job) && outcome.jobs[job].state != JobState::Running {
-                gone.push(job);
-            }
-        }
-        let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
-        Some((
-            gone.len(),
-            displaced.len(),
-            preempted.unique_by(|stay| stay.job).count(),
-            cluster.groups(outcome, gone),
-        ))
-    };
     for (name, nodes) in places {
-        let variant = Variant::without(nodes);
-        let seen = cluster.in_orders(0..ORDERS, |_| variant.clone(), |outcome| see(outcome, nodes))?;
-        let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
-        most_preempted = most_preempted.max(*preempted as u64);
-        let here = seen.iter().map(|(other, ..)| other == gone).collect();
+        let try_at = |(moment, cluster)| try_without(cluster, moment, name, nodes);
+        let mut tried: Vec<_> = cluster.moments().enumerate().map(try_at).try_collect()?;
+        let moment = worst(&tried, |(case, ..)| case.numbers["lost"]).0;
+        let (case, here, preempted) = tried.swap_remove(moment as usize);
+        most_preempted = most_preempted.max(preempted);
         alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
-        // One job stands for each kind that comes at another time.
-        let stranded = cluster.stranded(nodes).map(|kind| Group {
-            of: cluster.owner(kind).to_string(),
-            count: 1,
-            total: 1,
-            why: "comes at another time, and does not fit on the remaining nodes".to_owned(),
-            ..Group::default()
-        });
-        let stranded = stranded.collect_vec();
-        let (pods, lost) = (displaced + stranded.len(), gone + stranded.len());
-        let mut numbers = vec![("nodes", nodes.len()), ("pods", pods), ("lost", lost)];
-        if cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes) {
-            numbers.push((HELD, held_back(cluster, nodes, order, groups)?));
-        }
-        let groups = [groups.clone(), stranded].concat();
-        cases.push(Case::new(name, lost == 0, &numbers, groups, Variant { order, ..variant }));
+        cases.push(case);
     }
+    let first_named = cases.iter().min_by_key(|case| Reverse(case.numbers["lost"]));
+    let cluster = cluster.at(first_named.map_or(0, |case| case.variant.moment));
     let mut sentence = sentence(&cases);
     if cluster.jobs.len() > cluster.settled() {
         let before = cluster.run(&Variant::default())?;
@@ -90,7 +63,52 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     }
     sentence.extend(places.iter().find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)));
     sentence.extend(places.iter().find_map(|(name, nodes)| without_daemons(cluster, name, nodes)));
+    sentence.extend(cluster.when.as_deref().filter(|_| cases.iter().any(|case| !case.yes)));
     cluster.answer(["lose", "lost"], sentence, cases, &alike)
+}
+
+/// The case of one place at one moment. With it come the orders that end alike, and how many pods are preempted.
+fn try_without(
+    cluster: &Cluster,
+    moment: usize,
+    name: &str,
+    nodes: &[ContainerId],
+) -> io::Result<(Case, Vec<bool>, u64)> {
+    let see = |outcome: &JobsOutcome| {
+        let (mut displaced, mut gone) = cluster.displaced(outcome);
+        for job in homeless(cluster, outcome, nodes) {
+            if displaced.insert(job) && outcome.jobs[job].state != JobState::Running {
+                gone.push(job);
+            }
+        }
+        let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
+        Some((
+            gone.len(),
+            displaced.len(),
+            preempted.unique_by(|stay| stay.job).count(),
+            cluster.groups(outcome, gone),
+        ))
+    };
+    let variant = Variant { moment, ..Variant::without(nodes) };
+    let seen = cluster.in_orders(0..ORDERS, |_| variant.clone(), see)?;
+    let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
+    let alike = seen.iter().map(|(other, ..)| other == gone).collect();
+    // One job stands for each kind that comes at another time.
+    let stranded = cluster.stranded(nodes).map(|kind| Group {
+        of: cluster.owner(kind).to_string(),
+        count: 1,
+        total: 1,
+        why: "comes at another time, and does not fit on the remaining nodes".to_owned(),
+        ..Group::default()
+    });
+    let stranded = stranded.collect_vec();
+    let (pods, lost) = (displaced + stranded.len(), gone + stranded.len());
+    let mut numbers = vec![("nodes", nodes.len()), ("pods", pods), ("lost", lost)];
+    if cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes) {
+        numbers.push((HELD, held_back(cluster, nodes, order, groups)?));
+    }
+    let groups = [groups.clone(), stranded].concat();
+    Ok((Case::new(name, lost == 0, &numbers, groups, Variant { order, ..variant }), alike, *preempted as u64))
 }
 
 /// The jobs of pods that are bound to those of these nodes that are not ready.
@@ -150,8 +168,7 @@ pub(super) fn held_back(
 const MOST_PLACES: usize = 3;
 
 fn sentence(cases: &[Case]) -> String {
-    let bad =
-        cases.iter().filter(|case| !case.yes).sorted_by_key(|case| std::cmp::Reverse(case.numbers["lost"]));
+    let bad = cases.iter().filter(|case| !case.yes).sorted_by_key(|case| Reverse(case.numbers["lost"]));
     let is_lost = |case: &Case| {
         let verb = if case.about.starts_with("nodes ") { "are" } else { "is" };
         format!("if {} {verb} lost", case.about)

@@ -37,7 +37,8 @@ impl Cluster<'_> {
     /// When it was interrupted.
     pub fn before_and_after(&self, variant: &Variant) -> io::Result<[Map; 2]> {
         let before = Variant { order: variant.order, ..Variant::default() };
-        Ok([self.map(&before)?, self.map(variant)?])
+        let cluster = self.at(variant.moment);
+        Ok([cluster.map(&before)?, cluster.map(variant)?])
     }
 
     fn map(&self, variant: &Variant) -> io::Result<Map> {

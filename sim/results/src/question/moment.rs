@@ -1,4 +1,4 @@
-//! Questions are about jobs that are all there and stay. Of jobs that come and go, these are the ones at the fullest moment.
+//! Questions are about jobs that are all there and stay. Of jobs that come and go, these are the ones at the peak of each resource.
 //!
 //! If a job arrives each second and runs for three, a question is about three of them.
 
@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use huddle_problem::model::{Composition, Container, ContainerId, RequestId};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::wording::{count, counted, milliseconds, percent};
+use huddle_problem::wording::{count, counted, list, milliseconds};
 use huddle_problem::workload::placement::{Shape, best_of_all};
 use huddle_problem::workload::{Job, Relation, Scorer, Workload};
 use itertools::Itertools;
@@ -20,32 +20,33 @@ fn ends(job: &Job) -> Option<Nanos> {
     job.runs.map(|runs| job.arrives.saturating_add(runs.max(1)))
 }
 
-/// The last moment at which jobs that start at once need the largest share of some resource. Their other shares decide ties. With it comes a
-/// warning if they need much more of another resource at another time.
-fn fullest_moment(jobs: &[Job], workload: &Workload, container: &Container) -> (Nanos, Option<String>) {
+/// For each resource, the last moment at which jobs that start at once need the most of it, with the name of that resource. Their other
+/// shares decide ties. The scarcest resource comes first, and one that peaks together with an earlier one is left out.
+fn peaks(jobs: &[Job], workload: &Workload, container: &Container) -> Vec<(Nanos, String)> {
     let totals =
         (0..workload.resources.len()).map(|resource| workload.total(resource, container)).collect_vec();
     let ended = jobs.iter().filter_map(|job| Some((ends(job)?, -1, job.kind)));
-    let changes = jobs.iter().map(|job| (job.arrives, 1, job.kind)).chain(ended).sorted_unstable();
-    let (mut needed, mut peaks) = (vec![0; totals.len()], vec![0; totals.len()]);
-    let loads = changes.filter_map(|(at, sign, kind): (_, i128, _)| {
+    let changes = jobs.iter().map(|job| (job.arrives, 1_i128, job.kind)).chain(ended).sorted_unstable();
+    let (mut needed, mut peaks) = (vec![0; totals.len()], vec![None; totals.len()]);
+    for (at, sign, kind) in changes {
         for (resource, needed) in needed.iter_mut().enumerate() {
             *needed += sign * i128::from(workload.kinds[kind as usize].total(resource));
         }
         let shares =
             needed.iter().zip(&totals).map(|(needed, total)| needed * ALL / i128::from(*total).max(1));
         let shares = shares.collect_vec();
-        peaks.iter_mut().zip(&shares).for_each(|(peak, share)| *peak = *share.max(peak));
-        (sign > 0).then(|| (shares.iter().copied().max(), shares.iter().sum::<i128>(), at, shares))
-    });
-    let Some((.., at, shares)) = loads.max() else { return (0, None) };
-    let missed = |resource: &usize| peaks[*resource] - shares[*resource];
-    let warning = (0..peaks.len()).max_by_key(missed).filter(|it| missed(it) >= ALL / 10).map(|resource| {
-        let [now, most] = [&shares, &peaks].map(|all| percent(all[resource] as f64 / ALL as f64));
-        let name = &workload.resources[resource].name;
-        format!(" This is about a moment at which jobs need {now} of all {name}. At another one they need {most}, and the answer may differ.")
-    });
-    (at, warning)
+        for (resource, peak) in peaks.iter_mut().enumerate().filter(|_| sign > 0) {
+            let load = (shares[resource], shares.iter().sum::<i128>(), at);
+            *peak = peak.take().max(Some((load, resource, shares.clone())));
+        }
+    }
+    let mut kept: Vec<(Nanos, usize, Vec<i128>)> = Vec::new();
+    for ((most, _, at), resource, shares) in peaks.into_iter().flatten().sorted().rev() {
+        if kept.iter().all(|(.., other)| other[resource] < most) {
+            kept.push((at, resource, shares));
+        }
+    }
+    kept.into_iter().map(|(at, resource, _)| (at, workload.resources[resource].name.to_string())).collect()
 }
 
 /// Tells for a kind whether one of its jobs fits if these nodes are gone and all others are empty.
@@ -73,18 +74,54 @@ pub fn fits_empty_nodes<'p>(plan: &'p Plan, gone: &[ContainerId]) -> impl Fn(usi
     }
 }
 
-/// Leaves out the jobs that are not there at the fullest moment, and says so in a notice of the plan. Returns the kinds that have no
-/// job left, and a sentence for the answer if another moment may matter more.
-pub fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) -> (Vec<usize>, Option<String>) {
-    let Some(workload) = plan.workload().filter(|_| jobs.iter().any(|job| job.runs.is_some())) else {
-        return Default::default();
-    };
-    let container = &plan.instance.container;
-    let fits = (0..workload.kinds.len()).map(fits_empty_nodes(plan, &[])).collect_vec();
+/// The jobs that are there at one time.
+pub struct Moment {
+    /// The plan in which only they run from the start.
+    pub plan: Plan,
+    pub jobs: Vec<Job>,
+    /// The kinds whose jobs are only there at other times.
+    pub absent: Vec<usize>,
+    /// Says which moment this is, if there are several.
+    pub when: Option<String>,
+}
+
+/// The moments that questions are about: at least one, and the fullest first. If they leave out jobs, a notice in its plan says so.
+pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
+    let (workload, container) = (plan.workload().expect("a cluster has jobs"), &plan.instance.container);
+    if jobs.iter().all(|job| job.runs.is_none()) {
+        return vec![Moment { plan, jobs, absent: Vec::new(), when: None }];
+    }
+    let fits = (0..workload.kinds.len()).map(fits_empty_nodes(&plan, &[])).collect_vec();
     let placed = jobs.iter().filter(|job| fits[job.kind as usize]).copied().collect_vec();
-    let (all, (at, warning)) = (jobs.len() as u64, fullest_moment(&placed, workload, container));
+    let mut peaks = peaks(&placed, workload, container);
+    if peaks.is_empty() {
+        peaks.push((placed.last().map_or(0, |job| job.arrives), "room".to_owned()));
+    }
+    let (mut moments, mut tried) = (Vec::new(), Vec::new());
+    for (at, resource) in &peaks {
+        let (moment, time) = (at_time(*at, &jobs, &fits, &plan), milliseconds(crate::milliseconds(*at)));
+        tried.push(format!("{} at {time} ({resource})", count(moment.jobs.len() as u64)));
+        let when = format!(" This is at {time}, when jobs need the most {resource}.");
+        moments.push(Moment { when: (peaks.len() > 1).then_some(when), ..moment });
+    }
+    if moments[0].jobs.len() < jobs.len() {
+        let (all, tried) = (counted(jobs.len() as u64, "job"), list(&tried));
+        let only =
+            "jobs come and go, so this is only about the times at which they need the most of a resource";
+        moments[0]
+            .plan
+            .notices
+            .insert(0, format!("{only}: of {all}, there are {tried}, if none has to wait"));
+    }
+    moments
+}
+
+/// Leaves out the jobs that are not there at a time. `fits` tells for each kind whether it fits into the empty cluster.
+fn at_time(at: Nanos, jobs: &[Job], fits: &[bool], plan: &Plan) -> Moment {
+    let mut plan = plan.clone();
+    let kinds = &mut plan.workload_mut().kinds;
     let is_near = |it: &&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
-    let relations = workload.kinds.iter().flat_map(|kind| &kind.relations).filter(is_near);
+    let relations = kinds.iter().flat_map(|kind| &kind.relations).filter(is_near);
     let needed: BTreeSet<u32> = relations.flat_map(|relation| relation.kinds.iter().copied()).collect();
     let is_present = |job: &Job| job.arrives <= at && ends(job).is_none_or(|end| end > at);
     let present: BTreeSet<u32> = jobs.iter().filter(|job| is_present(job)).map(|job| job.kind).collect();
@@ -94,21 +131,13 @@ pub fn keep_fullest(jobs: &mut Vec<Job>, plan: &mut Plan) -> (Vec<usize>, Option
     let staying: BTreeSet<_> =
         jobs.iter().filter(stays).unique_by(|job| job.kind).map(|job| (job.kind, job.arrives)).collect();
     let is_there = |job: &Job| is_present(job) || staying.contains(&(job.kind, job.arrives));
-    if jobs.iter().all(is_there) {
-        return Default::default();
-    }
     let (by_kind, mut absent) = (jobs.iter().into_group_map_by(|job| job.kind as usize), Vec::new());
-    for (number, kind) in plan.workload_mut().kinds.iter_mut().enumerate() {
+    for (number, kind) in kinds.iter_mut().enumerate() {
         let Some(own) = by_kind.get(&number) else { continue };
         absent.extend((!own.iter().copied().any(is_there)).then_some(number));
         // The first jobs of a kind are those that run from the start.
         let mut first = own.iter().copied();
         kind.running.retain(|_| first.next().is_some_and(is_there));
     }
-    jobs.retain(is_there);
-    let (time, there, all) =
-        (milliseconds(crate::milliseconds(at)), count(jobs.len() as u64), counted(all, "job"));
-    let moment = "jobs come and go, so this is only about the moment at which they need the most";
-    plan.notices.insert(0, format!("{moment}: {there} of {all} are there at {time}, if none has to wait"));
-    (absent, warning)
+    Moment { plan, jobs: jobs.iter().copied().filter(is_there).collect(), absent, when: None }
 }

@@ -12,6 +12,11 @@ use super::{Answer, Case, Cluster, Variant, worst};
 /// # Errors
 /// When the question was interrupted.
 pub fn pending(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io::Result<Answer> {
+    let waiting = |answer: &Answer| answer.cases[0].numbers["waiting"];
+    cluster.at_worst_moment(|cluster| at_one_moment(cluster, &is_meant), waiting)
+}
+
+fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> io::Result<Answer> {
     let settled = cluster.settled();
     let orders = cluster.orders(&cluster.run(&Variant::default())?);
     let see = |outcome: &JobsOutcome| {

@@ -33,6 +33,10 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     let before = cluster.run(&Variant::default())?;
     let keep = &keep.iter().map(|place| without_taints(cluster, place)).collect_vec();
     let needs = Needs::new(cluster, &before);
+    let needs_at =
+        |moment: &Cluster| moment.run(&Variant::default()).map(|before| Needs::new(moment, &before));
+    let other_needs: Vec<Needs> = cluster.other_moments.iter().map(needs_at).try_collect()?;
+    let all_needs = || std::iter::once(&needs).chain(&other_needs);
     let nodes = cluster.container().nodes().filter(|node| !needs.stay.contains(node.index()));
     // Nodes that take no new pods go first.
     let Directory { not_ready, cordoned, .. } = cluster.directory();
@@ -41,10 +45,12 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
         nodes.sorted_by_cached_key(|node| (is_open(node), needs.used(&before, *node), Reverse(*node)));
     let is_alive = |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
     let places = keep.iter().filter(|place| !is_alive(place)).count();
-    let least = (needs.stay.count_ones(..) + needs.least().max(places)).max(1);
+    let least = (needs.stay.count_ones(..) + all_needs().map(Needs::least).fold(places, Ord::max)).max(1);
     let all = cluster.container().len();
     let may_go = |tried: &[ContainerId]| {
-        tried.len() < all && needs.fit_without(tried, keep) && cluster.stranded(tried).next().is_none()
+        tried.len() < all
+            && all_needs().all(|needs| needs.fit_without(tried, keep))
+            && cluster.stranded(tried).next().is_none()
     };
     let (gone, alike) = confirmed(cluster, nodes.collect(), may_go)?;
     let left = all - gone.len();
@@ -175,21 +181,22 @@ fn with_halves(block: &[ContainerId]) -> Vec<&[ContainerId]> {
     }
 }
 
-/// Whether all pods that lost their node run again.
-fn all_run(cluster: &Cluster, outcome: &JobsOutcome) -> bool {
-    cluster.displaced(outcome).1.is_empty()
-}
-
-/// Whether everything runs without these nodes in all of these orders. It tries them on one thread.
+/// Whether all pods of these nodes run again, in all of these orders and at all moments. It tries them on one thread.
 fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<bool> {
-    let outcomes = orders.iter().map(|&order| cluster.run(&Variant { order, ..Variant::without(gone) }));
-    outcomes.process_results(|mut outcomes| outcomes.all(|outcome| all_run(cluster, &outcome)))
+    for moment in cluster.moments() {
+        for &order in orders {
+            let outcome = moment.run(&Variant { order, ..Variant::without(gone) })?;
+            if !moment.displaced(&outcome).1.is_empty() {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
 }
 
 /// The first of some orders of pods in which not everything runs without these nodes.
 fn first_failure(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<Option<u64>> {
-    let all_run = |outcome: &JobsOutcome| all_run(cluster, outcome).then_some(());
-    let passed = cluster.in_orders(orders.iter().copied(), |_| Variant::without(gone), all_run)?;
+    let passed = map_while(orders, |order| Ok(all_run_in(cluster, gone, &[*order])?.then_some(())))?;
     Ok(orders.get(passed.len()).copied())
 }
 

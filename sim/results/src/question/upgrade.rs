@@ -108,6 +108,10 @@ impl Copies {
 /// # Errors
 /// When the question was interrupted.
 pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
+    cluster.at_worst_moment(|cluster| at_one_moment(cluster, at_once), |answer| !answer.yes)
+}
+
+fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let variant = |order: u64, first: &[ContainerId]| {
         let mut nodes: Vec<ContainerId> = cluster.container().nodes().collect();
         if order > 0 {
@@ -116,7 +120,7 @@ pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         nodes.sort_by_key(|node| !first.contains(node));
         let groups = nodes.chunks(at_once).zip(0..);
         let events = groups.flat_map(|(group, step)| crash(group, CHANGE * (1 + 2 * step), Some(CHANGE)));
-        Variant { events: events.collect(), keeps_nodes: true, more: None, order }
+        Variant { events: events.collect(), keeps_nodes: true, order, ..Variant::default() }
     };
     let mut variants = (0..ORDERS).map(|order| variant(order, &[])).collect_vec();
     let see = |outcome: &JobsOutcome| Some(copies(cluster, outcome));
