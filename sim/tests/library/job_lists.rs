@@ -805,3 +805,19 @@ fn random_crashes_do_not_start_a_node_before_it_joins() {
         outcome.jobs
     );
 }
+
+#[test]
+fn a_size_in_a_column_of_times_gets_a_notice() {
+    let workload =
+        "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, lifetime: runs}}";
+    let notices =
+        |runs| plan_of(FOUR, workload, ("jobs.csv", &format!("runs\n{runs}\n"))).unwrap().notices.concat();
+    assert!(notices("30M").contains("`30M` in a time is read as a size") && notices("00:30:00").is_empty());
+}
+
+#[test]
+fn an_estimate_of_zero_in_a_log_is_no_estimate() {
+    let log = "1 0 0 60 1 -1 -1 1 0 -1 1 1 1 1 1 1 -1 -1\n";
+    let plan = plan_of(FOUR, "{file: jobs.swf}", ("jobs.swf", log)).unwrap();
+    assert_eq!(run(&plan).jobs[0].job.estimate, None);
+}

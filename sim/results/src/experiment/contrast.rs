@@ -354,7 +354,10 @@ pub fn change(unit: Unit, difference: &Difference) -> String {
         (_, 0) => format!("{}{sign}", count((value * scale).round() as u64)),
         _ => format!("{}{sign}", decimal(value * scale, places)),
     };
-    let signed = |value: f64| format!("{}{}", if value < 0.0 { "−" } else { "+" }, text(value.abs()));
+    let signed = |value: f64| {
+        let size = text(value.abs());
+        format!("{}{size}", if value < 0.0 && size != text(0.0) { "−" } else { "+" })
+    };
     if let (Unit::Truth, Some(low), Some(high), Some(_)) = (unit, low, high, half) {
         let [mean, low, high] = [mean, low, high].map(|value| signed(value).replace(sign, ""));
         return format!("{mean} [{low}, {high}]{sign}");

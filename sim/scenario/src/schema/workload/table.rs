@@ -183,7 +183,8 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
             Ok(kind) => *kind,
             Err(why) => return at.fail(format!("line {number} of the log: {why}"), None),
         };
-        let estimate = field(8).filter(|estimate| *estimate >= 0.0).and_then(seconds);
+        // Some logs have 0 for users who gave no estimate.
+        let estimate = field(8).filter(|estimate| *estimate > 0.0).and_then(seconds);
         jobs.push((Listed { kind, arrives: 0, runs: Some(runs), estimate }, submitted, number));
         list.ids.push(fields[0].into());
     }
@@ -264,8 +265,8 @@ impl Table<'_> {
             .flatten()
             .flat_map(Expression::attributes)
             .collect_vec();
-        let (times, mut short_time) =
-            (self.names.iter().positions(|name| times.contains(&name)).collect_vec(), None);
+        let (times, mut short_time, mut size) =
+            (self.names.iter().positions(|name| times.contains(&name)).collect_vec(), None, None);
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
@@ -278,6 +279,7 @@ impl Table<'_> {
             }
             let is_long =
                 !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.text.is_empty());
+            let time_cells = || times.iter().filter_map(|column| Some(&*row.get(*column)?.text));
             let job = if check_closed(&row).is_err() {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
             } else if is_long || row.len() < named {
@@ -294,9 +296,9 @@ impl Table<'_> {
                 Ok((job, arrives)) => {
                     jobs.push((job, arrives, line));
                     list.ids.extend(column.map(|_| id.into()));
-                    let mut cells = times.iter().filter_map(|column| Some(&row.get(*column)?.text));
-                    short_time = short_time
-                        .or_else(|| cells.find(|time| is_short_time(time)).map(|time| quoted(time)));
+                    size = size.or_else(|| time_cells().find(|time| cell_size(time).is_some()).map(quoted));
+                    short_time =
+                        short_time.or_else(|| time_cells().find(|time| is_short_time(time)).map(quoted));
                 }
                 Err(_) if !has_values(&row) => left_out.push(("without any value", name())),
                 Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
@@ -327,6 +329,11 @@ impl Table<'_> {
         if !is_of_slurm && let Some(time) = short_time {
             let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
             self.at.findings.notice(format!("{}: {time} {notice}", self.at.path()));
+        }
+        // This is no mistake if the time is worked out from a size, as for a transfer.
+        if let Some(size) = size {
+            let notice = "in a time is read as a size in bytes; write 30 minutes as `00:30:00`";
+            self.at.findings.notice(format!("{}: {size} {notice}", self.at.path()));
         }
         wrong.iter().for_each(|(line, why)| self.at.refuse(format!("line {line} of the table: {why}"), None));
         list.kinds.retain(|kind| kind.weight > 0.0);
@@ -465,16 +472,17 @@ const REFUSED_MAX: usize = 20;
 
 /// The number that a cell stands for: itself, a time as `2024-05-01T12:00:00` or `1-02:30:00` in seconds, or a size as `16G` in bytes.
 fn cell_number(text: &str) -> Option<f64> {
-    let size = || {
-        let power = "KMGTP".find(text.chars().next_back()?)? as i32 + 1;
-        Some(text[..text.len() - 1].parse::<f64>().ok()? * 1_024_f64.powi(power))
-    };
     text.parse()
         .ok()
         .filter(|number: &f64| !number.is_nan())
-        .or_else(size)
+        .or_else(|| cell_size(text))
         .or_else(|| moment(text))
         .or_else(|| time_spent(text))
+}
+
+fn cell_size(text: &str) -> Option<f64> {
+    let power = "KMGTP".find(text.chars().next_back()?)? as i32 + 1;
+    Some(text[..text.len() - 1].parse::<f64>().ok()? * 1_024_f64.powi(power))
 }
 
 /// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and
