@@ -30,6 +30,9 @@ Strategy: TypeAlias = "Node | str"
 #: Shorter work shows no progress, in seconds.
 _PATIENCE = 1.0
 
+#: When this package was imported. No module with a strategy can be older.
+IMPORTED = time.time()
+
 
 class Folder:
     """A folder for results. Without a path, it lasts as long as this object."""

@@ -46,7 +46,7 @@ class StrategyError(RuntimeError):
         #: The simulated time in seconds.
         self.time = time
         #: A schedule that leads to it, for `Scenario.run`; `None` for runs with faults and for very long
-        #: ones.
+        #: ones. It keeps the order of events, but not their times.
         self.schedule = schedule
 
     def __reduce__(self) -> tuple[type, tuple[object, ...]]:

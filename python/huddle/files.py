@@ -8,7 +8,7 @@ from pathlib import Path
 from types import ModuleType
 
 from huddle._huddle import Node
-from huddle.command import check_class
+from huddle.command import IMPORTED, check_class
 
 # What each file said when it was loaded last.
 _SOURCES: dict[Path, bytes] = {}
@@ -40,7 +40,10 @@ def _module(file: Path) -> object:
         raise FileNotFoundError(f"there is no file {file}")
     source, known = file.read_bytes(), sys.modules.get(file.stem)
     is_same_file = getattr(known, "__file__", None) == str(file)
-    if is_same_file and _SOURCES.setdefault(file, source) == source:
+    # What the user has imported is only known to be up to date if the file has not changed since.
+    if is_same_file and file.stat().st_mtime < IMPORTED:
+        _SOURCES.setdefault(file, source)
+    if is_same_file and _SOURCES.get(file) == source:
         return known
     # `pickle` finds the classes of messages by the name of their module.
     name = file.stem if known is None or is_same_file else f"{file.stem}_{abs(hash(file)):x}"

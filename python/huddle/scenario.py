@@ -74,6 +74,8 @@ class Scenario:
                 "`request` must be a networkx graph, or a dict with the attributes of each node, "
                 'such as `frame.to_dict("index")`'
             )
+        if isinstance(conditions, Mapping):
+            raise TypeError("`conditions` must be a list, also if there is only one")
         self._nodes: dict[str, Hashable] = {}
         self._named_files: dict[Path, File] = {}
         if _is_graph(container):

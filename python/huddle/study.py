@@ -178,7 +178,9 @@ def sweep(
     # Sweeps of other fields or strategies have other folders, so that none replaces this one.
     arguments += options(name=re.sub(r"[^\w.-]+", "_", name))
     arguments += [f"--vary={field}={text}" for field, text in levels.items()]
-    arguments += options(fresh=bool(known.own) if resume is None else not resume)
+    # A class that is named by its file may import others, which can change too.
+    has_own = bool(known.own) or any(".py:" in text for text in [*arguments, scenario._strategy])
+    arguments += options(fresh=has_own if resume is None else not resume)
     _, printed = call("sweep", *arguments, strategies=known, progress=progress)
     return Study(printed, folder, labels)
 

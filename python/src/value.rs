@@ -121,9 +121,8 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
         value.try_iter()?.map(|item| size(&item?)).sum()
     } else {
         let length = pickled(value)?.len();
-        // Numbers of numpy.
-        let is_number = value.is_instance(&value.py().import("numbers")?.getattr("Real")?)?;
-        Ok(if is_number { 8 } else { length })
+        let plain = value.py().import("huddle.objects")?.call_method1("plain", (value,))?;
+        if plain.is(value) { Ok(length) } else { size(&plain) }
     }
 }
 
@@ -209,17 +208,14 @@ fn describe_at<'py>(
         items.sort_by_key(|(described, _)| *described);
         words([11, items.len() as u64], state);
         items.iter().try_for_each(|(_, item)| describe_at(item, state, (root, depth), seen))?;
-    } else if let Ok(name) = value.getattr(intern!(py, "__qualname__")) {
-        // A class, a function or a method.
-        bytes(12, format!("{}.{name}", value.getattr(intern!(py, "__module__"))?).as_bytes(), state);
-        if !value.is_instance_of::<PyType>() {
-            describe_at(
-                &py.import("huddle.functions")?.call_method1("parts", (value,))?,
-                state,
-                (root, depth),
-                seen,
-            )?;
-        }
+    } else if let Ok(class) = value.cast::<PyType>() {
+        bytes(12, class.fully_qualified_name()?.to_string_lossy().as_bytes(), state);
+    } else if value.is_callable()
+        && let parts = py.import("huddle.objects")?.call_method1("parts", (value,))?
+        && !parts.is_none()
+    {
+        state.word(20);
+        describe_at(&parts, state, (root, depth), seen)?;
     } else if value.is_instance_of::<PyMappingProxy>() {
         state.word(16);
         describe_at(&value.call_method0(intern!(py, "copy"))?, state, (root, depth), seen)?;

@@ -1,3 +1,5 @@
+import collections
+import functools
 import multiprocessing
 import random
 import subprocess
@@ -429,7 +431,23 @@ class InNode(huddle.Node):
         return self.kept
 
 
-@pytest.mark.parametrize("wrap", [in_closure, in_method, InNode])
+def in_wrapper(name):
+    return functools.wraps(in_method)(lambda: name)
+
+
+class InAttributes(dict):
+    """Has every attribute, also `__qualname__`."""
+
+    __getattr__ = dict.get
+
+    def __init__(self, name):
+        self["kept"] = name
+
+    def __call__(self):
+        return self.kept
+
+
+@pytest.mark.parametrize("wrap", [in_closure, in_method, InNode, in_wrapper, InAttributes])
 def test_a_check_sees_what_functions_in_the_state_keep(triangle, wrap):
     assert huddle.check(Hides(wrap), triangle).finding == huddle.check(Forgetful(), triangle).finding
 
@@ -604,6 +622,9 @@ def test_a_check_tells_states_apart_by_the_objects_that_they_share(failing):
     assert not huddle.check(Refers(failing), huddle.Scenario(star, {"x": {"type": "a"}})).proven
 
 
+Bid = collections.namedtuple("Bid", "credits")
+
+
 class Says(Loudest):
     def __init__(self, message):
         self.message = message
@@ -621,7 +642,8 @@ class Says(Loudest):
 def test_numbers_of_numpy_and_bytes_are_measured_like_other_numbers_and_texts(triangle):
     import numpy as np
 
-    messages = [1.0, np.float64(1), np.int32(1), "8 letter", b"8 letter"]
+    messages = [1.0, np.float64(1), np.int32(1), "8 letter", b"8 letter", np.str_("8 letter")]
+    messages += [Bid(1), collections.Counter({"7 chars": np.True_})]
     assert len({triangle.run(strategy=Says(message)).metrics["bytes"] for message in messages}) == 1
 
 
@@ -649,6 +671,30 @@ def test_a_file_that_was_edited_is_loaded_again(triangle, tmp_path):
     text = (EXAMPLES / "loudest.py").read_text()
     twice = text.replace("self.broadcast(news)", "self.broadcast(news); self.broadcast(news)")
     assert 2 * messages(text) == messages(twice)
+
+
+def test_a_file_that_was_imported_and_then_edited_is_loaded_again(triangle, tmp_path, monkeypatch):
+    text = (EXAMPLES / "loudest.py").read_text()
+    (tmp_path / "imported.py").write_text(text)
+    monkeypatch.syspath_prepend(tmp_path)
+    before = triangle.run(strategy=__import__("imported").Loudest()).metrics["messages"]
+    twice = text.replace("self.broadcast(news)", "self.broadcast(news); self.broadcast(news)")
+    (tmp_path / "imported.py").write_text(twice)
+    assert triangle.run(strategy=f"{tmp_path}/imported.py:Loudest").metrics["messages"] == 2 * before
+
+
+def test_a_sweep_does_not_resume_for_a_class_that_is_named_by_its_file(triangle, tmp_path, monkeypatch):
+    (tmp_path / "quiet.py").write_text("import loudest\nclass Quiet(loudest.Loudest): pass")
+
+    def messages():
+        study = huddle.sweep(
+            triangle, {"network.loss": [0]}, strategy=f"{tmp_path}/quiet.py:Quiet", output=tmp_path / "o"
+        )
+        return study.runs["messages"].to_pylist()
+
+    assert messages() != [0]
+    monkeypatch.setattr(Loudest, "start", lambda self: None)
+    assert messages() == [0]
 
 
 def test_a_sweep_of_other_fields_leaves_an_earlier_one_alone(triangle, tmp_path):
