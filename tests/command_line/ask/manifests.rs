@@ -449,11 +449,137 @@ fn a_new_label_replaces_the_pods_if_a_rule_looks_at_it() {
     assert!(fits(&web) && !fits(&front));
 }
 
+/// A pod whose request is the default of a LimitRange.
+fn with_default_cpu(pod: &str) -> String {
+    let told = "kubernetes.io/limit-ranger: 'LimitRanger plugin set: cpu request for container c'";
+    pod.replace("namespace: shop,", &format!("namespace: shop, annotations: {{{told}}},"))
+}
+
+fn limit_range(limits: &str) -> String {
+    object("v1", "LimitRange", "usual", &format!("spec: {{limits: [{{type: Container, {limits}}}]}}"))
+}
+
+fn with_new_image(manifest: &str) -> String {
+    manifest.replace("name: c,", "name: c, image: new,")
+}
+
+#[test]
+fn a_default_for_one_resource_does_not_hide_what_a_webhook_does_to_another() {
+    let [web, old] = rolled_out(&controller("Deployment", "web", "cpu: 100m", ["replicas: 5", ""]));
+    let old = with_default_cpu(&old).replace("set: cpu", "set: memory");
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&web, &old, &limit_range("defaultRequest: {memory: 1Mi}")]));
+}
+
+#[test]
+fn pods_that_a_webhook_has_made_smaller_stay_after_a_new_image() {
+    let web = controller("Deployment", "web", "cpu: 5", ["", ""]);
+    let [saved, old] = rolled_out(&web);
+    let fits = |old: &str| all_fit(Cluster::with(&["a"], 1), &[&saved, old, &with_new_image(&web)]);
+    let resized = old.replace("namespace: shop,", "namespace: shop, generation: 2,");
+    assert!(fits(&old) && !fits(&resized));
+}
+
+#[test]
+fn a_new_container_gets_the_defaults_of_its_namespace() {
+    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
+    let (before, after) =
+        (rolled_out(&web).concat(), web.replace("containers: [", "containers: [{name: new}, "));
+    let fits = |cpu| {
+        let limits = limit_range(&format!("defaultRequest: {{cpu: {cpu}}}"));
+        all_fit(Cluster::with(&["a"], 1), &[&before, &limits, &after])
+    };
+    assert!(fits(3) && !fits(4));
+}
+
+#[test]
+fn what_others_have_added_to_a_template_is_no_change_of_its_manifest() {
+    for (kind, field, added) in
+        [("Deployment", "resources: {", "limits: {cpu: 2}, "), ("Job", "containers: [", "")]
+    {
+        let web = controller(kind, "web", "cpu: 1", ["", ""]);
+        let selector = if added.is_empty() { "nodeSelector: {kubernetes.io/hostname: a-0}, " } else { "" };
+        let before = rolled_out(&web.replace(field, &format!("{selector}{field}{added}"))).concat();
+        let mut cluster = Cluster::with(&["a"], 1);
+        cluster.items[0]["spec"] = json!({"unschedulable": true});
+        let (text, code) = ask_about(cluster, &(before.replace("Deployment", kind) + &web), "pending");
+        assert!(code == Some(0) && !text.contains("refuses"), "{text}");
+    }
+}
+
+#[test]
+fn after_a_new_image_pods_have_the_present_defaults() {
+    for kind in ["Deployment", "DaemonSet"] {
+        let web = controller(kind, "web", "", ["", ""]);
+        let [saved, old] = rolled_out(&web);
+        // With two ranges, the annotation names the defaults of only one.
+        let old = with_default_cpu(&old).replace("set: cpu", "set: memory").replace("Deployment", kind);
+        let fits = |default: &str, other: &str| {
+            let limits = limit_range(&format!("defaultRequest: {{cpu: {default}}}"));
+            let other = controller("Deployment", "other", &format!("cpu: {other}"), ["", ""]);
+            all_fit(Cluster::with(&["a"], 1), &[&saved, &old, &limits, &other, &with_new_image(&web)])
+        };
+        assert!(fits("500m", "3500m") && fits("2", "2") && !fits("2", "3"), "{kind}");
+    }
+}
+
+#[test]
+fn a_new_limit_can_break_the_maximum_of_a_namespace() {
+    let web = |cpu| {
+        controller("Deployment", "web", "cpu: 1", ["", ""])
+            .replace("resources: {", &format!("resources: {{limits: {{cpu: {cpu}}}, "))
+    };
+    let fits = |cpu| {
+        all_fit(
+            Cluster::with(&["a"], 1),
+            &[&rolled_out(&web(1)).concat(), &limit_range("max: {cpu: 2}"), &web(cpu)],
+        )
+    };
+    assert!(fits(2) && !fits(3));
+}
+
+#[test]
+fn a_new_release_removes_the_extra_pod_of_a_stuck_rollout() {
+    let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
+    let stuck = rolled_out(&web).concat() + &pod("extra", ("Deployment", "web"), (1, "a-0"), RUNS);
+    let other = controller("Deployment", "other", "cpu: 3", ["", ""]);
+    let fits = |manifest: &str| all_fit(Cluster::with(&["a"], 1), &[&stuck, &other, manifest]);
+    assert!(fits(&with_new_image(&web)) && !fits(&web));
+}
+
+#[test]
+fn the_template_of_a_job_cannot_be_changed() {
+    let once = |requests| controller("Job", "once", requests, ["", ""]);
+    let (text, code) =
+        ask_about(Cluster::with(&["a"], 1), &(saved(&once("cpu: 5")) + &once("cpu: 1")), "pending");
+    assert!(code == Some(1) && text.contains("the cluster refuses the manifest of once"), "{text}");
+}
+
+#[test]
+fn a_class_is_missing_also_if_a_manifest_replaces_the_only_saved_one() {
+    let class = object("node.k8s.io/v1", "RuntimeClass", "gvisor", "handler: it");
+    let fits = |name: &str| {
+        let web = controller("Deployment", "web", "cpu: 1", ["", &format!("runtimeClassName: {name}")]);
+        all_fit(Cluster::with(&["a"], 1), &[&saved(&class), &class, &web])
+    };
+    assert!(fits("gvisor") && !fits("gvsior"));
+}
+
+#[test]
+fn a_budget_that_cannot_count_its_pods_needs_a_manifest_with_a_minimum() {
+    let budget = |spec: &str, more: &str| {
+        let fields = format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {spec}}}, {more}");
+        object("policy/v1", "PodDisruptionBudget", "web", &fields)
+    };
+    let before = controller("Deployment", "web", "cpu: 3", ["replicas: 2", ""])
+        + &saved(&budget("maxUnavailable: 1", "status: {conditions: [{reason: SyncFailed}]}"));
+    let code = |spec| ask_about(Cluster::with(&["a"], 3), &(before.clone() + &budget(spec, "")), "upgrade").1;
+    assert_eq!([code("maxUnavailable: 2"), code("minAvailable: 1")], [Some(1), Some(0)]);
+}
+
 #[test]
 fn new_pods_get_the_present_defaults_of_their_namespace() {
     let [web, old] = rolled_out(&controller("Deployment", "web", "", ["replicas: 7", ""]));
-    let old =
-        old.replace("namespace: shop,", "namespace: shop, annotations: {kubernetes.io/limit-ranger: cpu},");
+    let old = with_default_cpu(&old);
     let fits = |cpu| {
         let limits = format!("spec: {{limits: [{{type: Container, defaultRequest: {{cpu: {cpu}}}}}]}}");
         all_fit(Cluster::with(&["a"], 1), &[&web, &old, &object("v1", "LimitRange", "usual", &limits)])

@@ -3,6 +3,8 @@
 //!
 //! Pods that `kubectl` printed have all that already.
 
+use std::collections::{HashMap, HashSet};
+
 use itertools::{Itertools, chain};
 
 use super::object::*;
@@ -29,6 +31,7 @@ const JOB_IDS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-ui
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     learn_templates(objects);
     follow_resizing(objects);
+    renew_pods(objects);
     let (mut pods, mut controllers) =
         (std::mem::take(&mut objects.pods), std::mem::take(&mut objects.controllers));
     let templates = controllers.iter_mut().map(|([kind, namespace, name], controller)| {
@@ -64,9 +67,7 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         merge_affinity_keys(pod);
         merge_spread_keys(pod);
         if !pod.spec.is_bound() {
-            let written = pod.spec.requests();
             set_requests(pod, objects);
-            pod.spec.has_defaults = pod.spec.requests() != written;
             let unknown = chain(set_priority(&mut pod.spec, objects), set_runtime(&mut pod.spec, objects));
             notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
         }
@@ -74,6 +75,58 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     (objects.pods, objects.controllers) = (pods, controllers);
     learn_from_pods(objects);
     select_os(objects);
+}
+
+/// Enters what the pods of controllers would request if they were made again: defaults and overhead may have changed since.
+fn renew_pods(objects: &mut Objects) {
+    let limited: HashSet<&str> = objects.limits.values().map(|range| range.metadata.namespace()).collect();
+    let renew = |pod: &Pod, origin: &PodSpec| {
+        let is_limited = limited.contains(pod.metadata.namespace());
+        let class = runtime_class(&pod.spec.runtime_class_name, objects);
+        let mut again = (is_limited || class.is_some()).then(|| pod.clone())?;
+        if is_limited {
+            remove_defaults(&mut again, origin, objects);
+            set_requests(&mut again, objects);
+        }
+        again.spec.overhead =
+            class.map_or(&pod.spec.overhead, |class| &class.spec.overhead.pod_fixed).clone();
+        (again.spec.requests() != pod.spec.requests()).then(|| (pod.number, Box::new(again.spec)))
+    };
+    if limited.is_empty() && objects.runtimes.is_empty() {
+        return;
+    }
+    let mut renewed = HashMap::new();
+    for family in families(objects).values().filter(|family| family.controller.is_some()) {
+        renewed.extend(family.pods.iter().filter_map(|pod| renew(pod, &family.origin().spec)));
+    }
+    objects.pods.values_mut().for_each(|pod| pod.spec.renewed = renewed.remove(&pod.number));
+}
+
+/// Removes the amounts that a LimitRange gave to a pod of the template `origin`. An annotation names them:
+/// `LimitRanger plugin set: cpu, memory request for container web; cpu limit for container web`.
+fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, objects: &Objects) {
+    let Some(told) = metadata.annotations.get("kubernetes.io/limit-ranger") else { return };
+    let ranges = objects.limits.values().filter(|range| range.metadata.namespace() == metadata.namespace());
+    let limits =
+        ranges.flat_map(|range| chain([range], range.saved.as_deref())).flat_map(|it| &it.spec.limits);
+    let defaults = limits.flat_map(|limit| chain(limit.default.keys(), limit.default_request.keys()));
+    for PodContainer { name, resources, .. } in chain(&mut spec.containers, &mut spec.init_containers) {
+        let written = named(&origin.containers, name).or(named(&origin.init_containers, name));
+        let parts = told.split("; ").filter(|part| written.is_some() || part.ends_with(&format!(" {name}")));
+        // The annotation only tells what was set last, so the template knows better.
+        let others = defaults.clone().map(String::as_str).filter(|_| written.is_some());
+        let written = written.map(|it| it.resources.clone()).unwrap_or_default();
+        for (amounts, written, what) in [
+            (&mut resources.requests, written.requests, " request for "),
+            (&mut resources.limits, written.limits, " limit for "),
+        ] {
+            let named =
+                parts.clone().filter_map(|part| part.split_once(what)).flat_map(|it| it.0.split([' ', ',']));
+            for resource in named.chain(others.clone()).filter(|resource| !written.contains_key(*resource)) {
+                amounts.remove(resource);
+            }
+        }
+    }
 }
 
 /// The scheduler does not look at `os`, but a node with another one rejects the pod.
@@ -187,6 +240,12 @@ fn learn_from_pods(objects: &mut Objects) {
         }
         tolerations.retain(|toleration| !origin.tolerations.contains(toleration));
         selector.retain(|key, _| !origin.node_selector.contains_key(key));
+        if let Some(class) =
+            runtime_class(&origin.runtime_class_name, objects).and_then(|it| it.saved.as_ref())
+        {
+            tolerations.retain(|toleration| !class.spec.scheduling.tolerations.contains(toleration));
+            selector.retain(|key, _| !class.spec.scheduling.node_selector.contains_key(key));
+        }
         Some((id, tolerations, selector))
     });
     for (id, tolerations, mut selector) in shared.collect_vec() {
@@ -299,10 +358,14 @@ fn set_priority(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     None
 }
 
+fn runtime_class<'o>(name: &str, objects: &'o Objects) -> Option<&'o Plain<RuntimeClass>> {
+    objects.runtimes.values().find(|class| class.metadata.name == name)
+}
+
 /// Adds what its RuntimeClass says. Returns a notice if the class is unknown.
 fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
     let name = Some(&spec.runtime_class_name).filter(|name| !name.is_empty())?;
-    let Some(class) = objects.runtimes.values().find(|class| class.metadata.name == *name) else {
+    let Some(class) = runtime_class(name, objects) else {
         if Objects::are_all_listed(&objects.runtimes) {
             spec.rejected.get_or_insert(format!("is not made: there is no RuntimeClass {name}"));
             return None;

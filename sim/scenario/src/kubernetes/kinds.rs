@@ -109,7 +109,7 @@ pub(super) fn gather<'o>(
     families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
     for (owner, family) in &mut families {
         settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
-        if interest != Interest::Moves && !family.is_replaced {
+        if interest != Interest::Moves && !family.is_replaced && !is_fixed(&owner[0]) {
             notices.extend(restart(owner, family, cluster));
         }
     }
@@ -440,11 +440,8 @@ fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Clu
 fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     let newest = family.pods.iter().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
     let template = &family.model().spec;
-    let counts = family.pods.iter().map(|pod| pod.spec.requests()).counts();
-    // The defaults of a namespace may have changed since they were given to its pods.
-    let has_defaults =
-        template.has_defaults && newest.metadata.annotations.contains_key("kubernetes.io/limit-ranger");
-    let is_new = has_defaults || family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
+    let counts = family.pods.iter().map(|pod| pod.spec.renewed().requests()).counts();
+    let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
     let like = family.requests_like(newest).filter(is_known);
     let is_changed = !is_new && !counts.contains_key(&template.requests());

@@ -10,7 +10,8 @@ use serde::de::IgnoredAny;
 
 use super::Source;
 use super::object::{
-    ClaimSpec, Controller, ControllerSpec, HOOK, Labels, Object, Pod, PodContainer, PodSpec, has_all, named,
+    Budget, BudgetStatus, ClaimSpec, Controller, ControllerSpec, HOOK, Labels, Object, Pod, PodContainer,
+    PodSpec, Share, has_all, named,
 };
 use super::objects::Objects;
 use super::owners::wanted;
@@ -49,23 +50,42 @@ pub(super) fn apply(
     let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
     let is_changed = needs_other_nodes(&manifest.spec.template, &saved.spec.template, selected);
     let was_held_up = !rolls(&saved.spec) && saved.status.updated_replicas < wanted(kind, saved);
-    let is_due = (is_changed || was_held_up) && ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
+    let has_revisions = ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
+    let is_due = (is_changed || was_held_up) && has_revisions;
     manifest.status.replaces_pods = is_due && rolls(&manifest.spec);
     manifest.status.is_held_up = is_due && !rolls(&manifest.spec);
-    manifest.status.restarts_pods = ["Deployment", "StatefulSet"].contains(&kind)
-        && rolls(&manifest.spec)
-        && is_new_release(
-            &manifest.spec.template,
-            &saved.spec.template,
-            last.as_ref().map(|it| &it.template),
-        );
+    let last = last.as_ref().map(|it| &it.template);
+    let is_released = is_new_release(&manifest.spec.template, &saved.spec.template, last);
+    manifest.status.restarts_pods = has_revisions && rolls(&manifest.spec) && is_released;
+    manifest.status.has_new_defaults = has_new_defaults;
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
     let refusals =
         saved.status.conditions.iter().filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
     manifest.status.conditions.extend(refusals.cloned());
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
+        let is_changed = is_released || is_changed && !manifest.status.is_guessed;
         manifest.status.clone_from(&saved.status);
+        // Some fields of a suspended one can be changed.
+        if is_changed && saved.spec.suspend != Some(true) {
+            (manifest.spec, manifest.status.is_forbidden) = (saved.spec.clone(), true);
+        }
+    }
+}
+
+/// Gives the manifest of a budget what stays of the saved one: a policy that was set by hand, and that its pods cannot be counted.
+pub(super) fn apply_budget(Object { spec, status, saved, .. }: &mut Object<Budget, BudgetStatus>) {
+    let Some(saved) = saved else { return };
+    let last = saved.metadata.annotations.get(LAST_APPLIED);
+    if last.is_some_and(|last| !last.contains("unhealthyPodEvictionPolicy")) {
+        keep(
+            &mut spec.unhealthy_pod_eviction_policy,
+            &saved.spec.unhealthy_pod_eviction_policy,
+            &String::new(),
+        );
+    }
+    if spec.selector == saved.spec.selector && !matches!(spec.min_available, Some(Share::Number(_))) {
+        status.conditions.clone_from(&saved.status.conditions);
     }
 }
 
@@ -76,7 +96,8 @@ fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
             let ClaimSpec { storage_class_name, resources, .. } = &it.volume_claim_template.spec;
             (storage_class_name.clone(), resources.requests.clone())
         });
-        let others = [&spec.priority_class_name, &spec.runtime_class_name, &spec.os.name].map(String::clone);
+        let others = [&spec.node_name, &spec.priority_class_name, &spec.runtime_class_name, &spec.os.name]
+            .map(String::clone);
         (spec.requests(), claims.sorted().collect_vec(), others)
     };
     fields(new) != fields(old)
@@ -87,17 +108,26 @@ fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
         || new.spec.scheduling_gates != old.spec.scheduling_gates
 }
 
-/// Whether a new template has other images, labels or annotations. Those that only the saved one has may have been added in the cluster,
+/// Whether a new template has other images, limits, labels or annotations. Those that only the saved one has may have been added in the cluster,
 /// so they count only if the `last` manifest had them.
 fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
     let differ = |of: fn(&Pod) -> &Labels| {
         let is_removed = |key| !of(new).contains_key(key) && of(old).contains_key(key);
         !has_all(of(old), of(new)) || last.is_some_and(|last| of(last).keys().any(is_removed))
     };
-    let images = |Object { spec, .. }: &Pod| -> Labels {
-        chain(&spec.containers, &spec.init_containers).map(|it| (it.name.clone(), it.image.clone())).collect()
+    let containers = |Object { spec, .. }: &Pod| {
+        chain(&spec.containers, &spec.init_containers)
+            .cloned()
+            .sorted_by_key(|it| it.name.clone())
+            .collect_vec()
     };
-    images(new) != images(old)
+    let is_same = |(new, old): (&PodContainer, &PodContainer)| {
+        let (limits, before) = (&new.resources.limits, &old.resources.limits);
+        (&new.name, &new.image) == (&old.name, &old.image)
+            && limits.iter().all(|(resource, amount)| before.get(resource) == Some(amount))
+            && (last.is_none() || limits.len() == before.len())
+    };
+    !containers(new).iter().zip_longest(&containers(old)).all(|pair| pair.both().is_some_and(is_same))
         || differ(|pod| &pod.metadata.labels)
         || differ(|pod| &pod.metadata.annotations)
 }
@@ -160,6 +190,7 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
     let (new, saved, last) = (&mut new.template, &saved.template, &last.template);
     keep_entries(&mut new.metadata.labels, &saved.metadata.labels, &last.metadata.labels);
     let (new, saved, last) = (&mut new.spec, &saved.spec, &last.spec);
+    keep!(new, saved, last: node_name);
     keep!(new, saved, last: tolerations, priority_class_name, runtime_class_name, host_network, resources);
     if !is_dropped(&new.affinity, &last.affinity) {
         let (new, saved, last) = (&mut new.affinity, &saved.affinity, &last.affinity);

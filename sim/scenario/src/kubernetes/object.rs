@@ -60,6 +60,8 @@ objects! {
         #[serde(skip)] place: String,
         /// The size of that file.
         #[serde(skip)] file_bytes: usize,
+        /// If it is a manifest, the saved object whose place it has taken.
+        #[serde(skip)] saved: Option<Box<Self>>,
     }
     Metadata {
         name: String,
@@ -71,6 +73,8 @@ objects! {
         creation_timestamp: Option<String>,
         deletion_timestamp: Option<String>,
         finalizers: Vec<String>,
+        /// It grows when a pod is resized.
+        generation: u64,
     }
     Reference { kind: String, name: String, controller: bool }
     StatusCondition { r#type: String, status: String, reason: String, message: String }
@@ -108,8 +112,8 @@ objects! {
         resource_claims: Vec<Reference>,
         /// Why the API server would not accept it.
         #[serde(skip)] rejected: Option<String>,
-        /// Whether some of its requests are the defaults of a LimitRange.
-        #[serde(skip)] has_defaults: bool,
+        /// The same pod with the present defaults of its namespace and the present overhead of its class, if that changes its requests.
+        #[serde(skip)] renewed: Option<Box<Self>>,
     }
     PodContainer { name: String, image: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
     Port { container_port: u16, host_port: u16, protocol: String, #[serde(rename = "hostIP")] host_ip: String }
@@ -192,8 +196,12 @@ objects! {
         #[serde(skip)] replaces_pods: bool,
         /// Whether it replaces them with ones that can run where they do, as after a change of the image.
         #[serde(skip)] restarts_pods: bool,
+        /// Whether it comes with the manifest of a LimitRange for its namespace, or with that of its RuntimeClass.
+        #[serde(skip)] has_new_defaults: bool,
         /// Whether it would replace them, but is paused, or has a `partition` or `OnDelete`.
         #[serde(skip)] is_held_up: bool,
+        /// Whether it changes the template of a Job, which the cluster refuses.
+        #[serde(skip)] is_forbidden: bool,
         /// Whether it leaves out something of the saved template, and the dump does not tell if that is removed.
         #[serde(skip)] is_guessed: bool,
     }
@@ -394,6 +402,11 @@ impl PodSpec {
         let mut requests = self.requests_with(&[]);
         requests.extend(self.host_ports().map(|port| (port, Quantity::ONE)));
         requests
+    }
+
+    /// The pod that the cluster would make now in place of this one, from the same template.
+    pub fn renewed(&self) -> &Self {
+        self.renewed.as_deref().unwrap_or(self)
     }
 
     /// What it requests once the cluster has added what it added to a pod of the template `origin`: containers, overhead, and amounts that

@@ -10,9 +10,10 @@ use serde::de::IgnoredAny;
 use super::Source;
 use super::admission::HASH;
 use super::document::{self, Document, Head, Mismatch};
-use super::manifest::{apply, keeps_requests};
+use super::manifest::{apply, apply_budget, keeps_requests};
 use super::object::*;
 use super::owners::{left_out, wanted};
+use super::volumes::IS_DEFAULT;
 
 /// The label that each namespace has.
 pub(super) const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
@@ -31,8 +32,6 @@ pub(super) struct Objects {
     pub machines: IndexMap<Identity, Machine>,
     pub pods: IndexMap<Identity, Pod>,
     pub controllers: IndexMap<Identity, Controller>,
-    /// The saved controllers whose place a manifest has taken.
-    pub overwritten: IndexMap<Identity, Controller>,
     /// The labels of namespaces.
     pub namespaces: BTreeMap<String, Labels>,
     pub autoscalers: IndexMap<Identity, Object<Autoscaler, Phase>>,
@@ -69,7 +68,10 @@ impl Incoming<'_> {
         own: &mut Object<Spec, Status>,
     ) {
         let are_saved = !earlier.metadata.is_written() && !own.metadata.is_written();
-        if are_saved && self.file_bytes != earlier.file_bytes && earlier.spec != own.spec {
+        let is_default =
+            |it: &Object<Spec, Status>| IS_DEFAULT.map(|key| it.metadata.annotations.get(key).cloned());
+        let differ = || earlier.spec != own.spec || is_default(earlier) != is_default(own);
+        if are_saved && self.file_bytes != earlier.file_bytes && differ() {
             let edited = if self.file_bytes < earlier.file_bytes { own } else { earlier };
             (edited.metadata.creation_timestamp, edited.status) = Default::default();
         }
@@ -96,8 +98,13 @@ impl Incoming<'_> {
             && !["Node", "Pod", "PersistentVolume", "PersistentVolumeClaim"].contains(&kind)
         {
             self.recognise_edit(earlier, &mut object);
-            if earlier.metadata.is_written() && !object.metadata.is_written() {
-                return Ok(());
+            match (earlier.metadata.is_written(), object.metadata.is_written()) {
+                (true, false) => {
+                    earlier.saved = Some(Box::new(object));
+                    return Ok(());
+                }
+                (false, true) => object.saved = Some(Box::new(std::mem::take(earlier))),
+                _ => object.saved = earlier.saved.take(),
             }
         }
         kept.insert(
@@ -119,13 +126,8 @@ impl Incoming<'_> {
         let id = identity(kind, controller.metadata.namespace(), &controller.metadata.name);
         if let Some(earlier) = objects.controllers.get_mut(&id) {
             self.recognise_edit(earlier, &mut controller);
-            match (earlier.metadata.is_written(), controller.metadata.is_written()) {
-                (true, false) => {
-                    objects.overwritten.insert(id, controller);
-                    return Ok(());
-                }
-                (false, true) => _ = objects.overwritten.insert(id, earlier.clone()),
-                _ => controller.status.keeps_requests = keeps_requests(kind, &controller, earlier),
+            if earlier.metadata.is_written() == controller.metadata.is_written() {
+                controller.status.keeps_requests = keeps_requests(kind, &controller, earlier);
             }
         }
         self.keep(controller, &mut objects.controllers)
@@ -152,15 +154,21 @@ impl Objects {
     /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace that is being deleted.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
-        let selected = match objects.overwritten.is_empty() {
+        let selected = match objects.controllers.values().all(|it| it.saved.is_none()) {
             true => Vec::new(),
             false => objects.selected_labels().into_keys().cloned().collect(),
         };
-        for (id, saved) in &objects.overwritten {
+        for (id, manifest) in &mut objects.controllers {
+            let Some(saved) = manifest.saved.take() else { continue };
             let mut ranges = objects.limits.values().map(|range| &range.metadata);
-            let has_new_defaults = ranges.any(|range| range.is_written() && range.namespace() == id[1]);
-            apply(&id[0], &mut objects.controllers[id], saved, has_new_defaults, &selected);
+            let mut classes = objects.runtimes.values().map(|class| &class.metadata);
+            let own_class = &manifest.spec.template.spec.runtime_class_name;
+            let has_new_defaults = ranges.any(|range| range.is_written() && range.namespace() == id[1])
+                || classes.any(|class| class.is_written() && class.name == *own_class);
+            apply(&id[0], manifest, &saved, has_new_defaults, &selected);
+            manifest.saved = Some(saved);
         }
+        objects.budgets.values_mut().for_each(apply_budget);
         let controllers = objects.controllers.values_mut().map(|it| &mut it.metadata);
         for metadata in objects.pods.values_mut().map(|it| &mut it.metadata).chain(controllers) {
             if let Some(since) = objects.leaving.get(metadata.namespace()) {
@@ -257,7 +265,7 @@ impl Objects {
 
     /// Whether the files have all classes of one kind, so that a missing one does not exist. If a dump has any of them, it has all.
     pub fn are_all_listed<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
-        classes.values().any(|class| !class.metadata.is_written())
+        classes.values().any(|class| !class.metadata.is_written() || class.saved.is_some())
     }
 
     /// All pods, and then the templates of all controllers.

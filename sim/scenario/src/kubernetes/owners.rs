@@ -47,7 +47,7 @@ impl<'o> Family<'o> {
 
     /// What its next pods request if the cluster adds what it has added to this one.
     pub fn requests_like(&self, pod: &Pod) -> Option<Amounts> {
-        self.model().spec.requests_like(&pod.spec, &self.origin().spec)
+        self.model().spec.requests_like(pod.spec.renewed(), &self.origin().spec)
     }
 
     /// How many pods its controller asks for at once.
@@ -107,6 +107,12 @@ impl<'o> Family<'o> {
     pub fn asks_for_more(&self) -> bool {
         let Some(requests) = self.controller.map(|it| it.spec.template.spec.requests()) else { return false };
         self.pods.iter().any(|pod| exceeds(&requests, &pod.spec.requests()))
+    }
+
+    /// Whether all its pods were made smaller than their template says. That is the work of a webhook, which will do the same to new ones.
+    fn is_lowered(&self) -> bool {
+        let written = self.origin().spec.requests();
+        self.pods.iter().all(|pod| pod.metadata.generation <= 1 && exceeds(&written, &pod.spec.requests()))
     }
 
     /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is none if several have pods.
@@ -180,9 +186,21 @@ impl<'o> Family<'o> {
         self.controller.is_some_and(|it| it.metadata.is_written())
     }
 
-    /// Whether a manifest replaces its pods with other ones. Even with the same template, the cluster may now make larger ones, or none.
+    /// Whether a manifest replaces its pods with other ones. Even with the same template, the cluster may now make other ones, or none.
     pub fn is_changed(&self) -> bool {
-        let new_pods_differ = || self.asks_for_more() || self.model().spec.rejected.is_some();
+        // Without a manifest that lowers the defaults, it may be a webhook that has made the old pods larger.
+        let has_new_defaults = self.controller.is_some_and(|it| it.status.has_new_defaults);
+        let is_renewed = |Object { spec, .. }: &&Pod| {
+            spec.renewed
+                .as_ref()
+                .is_some_and(|new| has_new_defaults || exceeds(&new.requests(), &spec.requests()))
+        };
+        let new_pods_differ = || {
+            self.model().spec.rejected.is_some()
+                || self.pods.iter().any(is_renewed)
+                || self.saved.is_some_and(|saved| saved.status.updated_replicas < self.pods.len())
+                || self.asks_for_more() && !self.is_lowered()
+        };
         !self.pods.is_empty()
             && self
                 .controller
@@ -197,17 +215,17 @@ impl<'o> Family<'o> {
 }
 
 /// Controllers and their pods, in the order in which the scheduler would look at them.
-pub(super) fn families(objects: &Objects) -> IndexMap<Identity, Family<'_>> {
+pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o>> {
     let active = objects.controllers.iter().filter(|(_, controller)| !is_over(controller));
     let roots = active.clone().filter(|(id, _)| root(objects, id) == **id);
     let by_namespace = roots.clone().into_group_map_by(|&([_, namespace, _], _)| namespace);
-    let childless = |id, controller| Family {
+    let childless = |controller: &'o Controller| Family {
         controller: Some(controller),
-        saved: objects.overwritten.get(id),
+        saved: controller.saved.as_deref(),
         ..Family::default()
     };
     let mut families: IndexMap<_, _> =
-        roots.map(|(id, controller)| (id.clone(), childless(id, controller))).collect();
+        roots.map(|(id, controller)| (id.clone(), childless(controller))).collect();
     for (id, job) in active.filter(|(id, _)| id[0] == "Job" && root(objects, id) != **id) {
         families[&root(objects, id)].jobs.push(job);
     }
@@ -409,9 +427,8 @@ pub(super) fn misplaced(objects: &Objects) -> Option<String> {
         objects.controllers.iter().partition(|(_, it)| it.metadata.is_written());
     let saved: HashMap<_, _> =
         saved.into_iter().map(|([kind, namespace, name], _)| ((kind, name), namespace)).collect();
-    let mut written = written
-        .into_iter()
-        .filter(|(id, it)| it.metadata.namespace.is_none() && !objects.overwritten.contains_key(*id));
+    let mut written =
+        written.into_iter().filter(|(_, it)| it.metadata.namespace.is_none() && it.saved.is_none());
     written.find_map(|([kind, _, name], Object { place, .. })| {
         let other = saved.get(&(kind, name))?;
         Some(format!(

@@ -32,7 +32,7 @@ pub(super) const DISK: &str = "disk:";
 const PROVISIONED: &str = "pv.kubernetes.io/provisioned-by";
 
 /// The annotations of the class of claims that name none.
-const IS_DEFAULT: [&str; 2] =
+pub(super) const IS_DEFAULT: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 
 /// The annotation that older claims and volumes have in place of `storageClassName`.

@@ -74,6 +74,9 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
         family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
             format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
         }),
+        family.controller.is_some_and(|it| it.status.is_forbidden).then(|| {
+            format!("the cluster refuses the manifest of {name}, since the template of a Job cannot be changed; here, it is left out")
+        }),
         (family.saved.is_some_and(is_refused) && !family.controller.is_some_and(is_refused)).then(|| {
             format!("the cluster has refused pods of {name} (ReplicaFailure); here, it accepts those of the manifest")
         }),
@@ -83,6 +86,9 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
         }),
         family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
             format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
+        }),
+        (specs.clone().any(|spec| spec.renewed.is_some()) && !family.controller.is_some_and(|it| it.status.has_new_defaults)).then(|| {
+            format!("pods of {name} do not have the present defaults or overhead; here, new ones do, although a webhook may change that")
         }),
         specs.clone().any(|spec| !spec.resource_claims.is_empty())
             .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
@@ -135,8 +141,9 @@ pub(super) fn differences(
         && !family.is_replaced
         && next_requests(family, kind)
             .is_some_and(|next| family.pods.iter().all(|pod| exceeds(&pod.spec.requests(), &next)));
-    let has_grown =
-        |pod: &&Pod| family.requests_like(pod).is_some_and(|like| exceeds(&pod.spec.requests(), &like));
+    let has_grown = |pod: &&Pod| {
+        family.requests_like(pod).is_some_and(|like| exceeds(&pod.spec.renewed().requests(), &like))
+    };
     let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
     let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered = family.controller.filter(|it| is_ordered(kind, it));
