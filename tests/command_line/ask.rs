@@ -791,7 +791,7 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
 fn all_questions_try_the_peak_of_each_resource() {
     // First jobs need 80 % of all cpu, which only B has. Later, others need 75 % of all memory, which is too much without C.
     let scenario = "{version: 1, name: it, resources: {cpu: {}, memory: {}}, container: {nodes: {
-        A: {cpu: 1, memory: 1}, B: {cpu: 8, memory: 1}, C: {cpu: 1, memory: 2}}},
+        A: {name: a, cpu: 1, memory: 1}, B: {name: b, cpu: 8, memory: 1}, C: {name: c, cpu: 1, memory: 2}}},
         workload: {order: listed, arrivals: {interval: 1s}, jobs: {
         wide: {demand: {cpu: 8}, lifetime: 1ms}, a/100: {demand: {memory: 1}, replicas: 3, lifetime: 9s}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
@@ -800,6 +800,7 @@ fn all_questions_try_the_peak_of_each_resource() {
         ("lose A", 0, "Yes"),
         ("lose B", 1, "when jobs need the most cpu"),
         ("lose C --page lost.html", 1, "when jobs need the most memory"),
+        ("lose --each name", 1, "peaks of different resources"),
         ("fit a/100", 0, "1 more copy"),
         ("fit wide", 1, "not one more"),
         ("shrink", 0, "1 of 3 nodes can go: everything runs on the other 2. Fewer are not enough"),

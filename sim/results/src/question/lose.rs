@@ -63,7 +63,12 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     }
     sentence.extend(places.iter().find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)));
     sentence.extend(places.iter().find_map(|(name, nodes)| without_daemons(cluster, name, nodes)));
-    sentence.extend(cluster.when.as_deref().filter(|_| cases.iter().any(|case| !case.yes)));
+    let mut moments = cases.iter().filter(|case| !case.yes).map(|case| case.variant.moment).unique();
+    match (moments.next(), moments.next()) {
+        (None, _) => {}
+        (Some(_), None) => sentence.extend(cluster.when.as_deref()),
+        (Some(_), Some(_)) => sentence += " These are at the peaks of different resources.",
+    }
     cluster.answer(["lose", "lost"], sentence, cases, &alike)
 }
 

@@ -100,7 +100,7 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     let (mut moments, mut tried) = (Vec::new(), Vec::new());
     for (at, resource) in &peaks {
         let (moment, time) = (at_time(*at, &jobs, &fits, &plan), milliseconds(crate::milliseconds(*at)));
-        tried.push(format!("{} at {time} ({resource})", count(moment.jobs.len() as u64)));
+        tried.push(format!("{} at {time} (the peak of {resource})", count(moment.jobs.len() as u64)));
         let when = format!(" This is at {time}, when jobs need the most {resource}.");
         moments.push(Moment { when: (peaks.len() > 1).then_some(when), ..moment });
     }
@@ -111,7 +111,7 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
         moments[0]
             .plan
             .notices
-            .insert(0, format!("{only}: of {all}, there are {tried}, if none has to wait"));
+            .insert(0, format!("{only}. If none of the {all} has to wait, it finds {tried}"));
     }
     moments
 }
