@@ -18,13 +18,13 @@ use crate::model::{ContainerId, Instance};
 use crate::outcome::{Outcome, Placed};
 use crate::plan::{Plan, RecordLevel};
 use crate::record::file::write_file;
-use crate::record::{EventFormat, Measured, Recording, RunFolder, Summary};
+use crate::record::{Change, Disturbance, EventFormat, Measured, Recording, RunFolder, Summary};
 use crate::report::{charts::draw_all, page};
 use crate::results::expectation::Judge;
 use crate::results::property::Properties;
 use crate::results::{RunWriter, Scope, summarise_by};
 use crate::runtime::Control;
-use crate::runtime::schedule::Replay;
+use crate::runtime::schedule::{Replay, StepKind};
 
 /// Runs on larger containers are recorded without events by default: events would take most of the time of the run, and
 /// gigabytes.
@@ -60,6 +60,8 @@ pub struct FinishedRun {
     /// The result of the run.
     pub outcome: Outcome,
     measured: Measured,
+    /// The crashes and restarts of a schedule.
+    disturbances: Vec<Disturbance>,
     judge: Arc<Judge>,
     /// Whether to draw charts and write the page; `huddle report` can do that later.
     pub charts: bool,
@@ -100,7 +102,7 @@ impl<'a> Recorder<'a> {
             writer.properties = properties_of_request(self.registry, plan, seed)?;
         }
         if let (Some(properties), Some((schedule, _))) = (&mut writer.properties, &self.schedule) {
-            properties.judge_only(schedule.judged(&plan.instance.container));
+            properties.judge_only(schedule.judged(&plan.instance).0);
         }
         writer.scope = self.scope;
         let observer = has_events.then_some(&mut writer as &mut dyn Observer);
@@ -117,8 +119,31 @@ impl<'a> Recorder<'a> {
             measured.more.insert("bytes_per_node".to_owned(), outcome.bytes_per_node.into());
         }
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
-        Ok(FinishedRun { folder, writer, outcome, measured, judge: Arc::clone(judge), charts: self.charts })
+        let disturbances = self.schedule.map_or_else(Vec::new, |(schedule, _)| disturbances(schedule, plan));
+        Ok(FinishedRun {
+            folder,
+            writer,
+            outcome,
+            measured,
+            disturbances,
+            judge: Arc::clone(judge),
+            charts: self.charts,
+        })
     }
+}
+
+/// When nodes crash and restart in the replay of a schedule, which takes one step per millisecond.
+fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disturbance> {
+    let changes = schedule.steps.iter().zip(0..).filter_map(|(step, at)| {
+        let what = match step.kind {
+            StepKind::Crash => Change::Crashes,
+            StepKind::Restart => Change::Starts,
+            _ => return None,
+        };
+        let node = Some(plan.instance.container.name(step.node).to_owned());
+        Some(Disturbance { at_ms: f64::from(at), what, node, links: 0, until_ms: None })
+    });
+    changes.collect()
 }
 
 /// If several processes simulate the run, waits until all have come to its end. So none leaves a folder if another is lost. Also compares
@@ -142,8 +167,10 @@ impl FinishedRun {
     /// # Errors
     /// What the system refused; an earlier folder then stays.
     pub fn save(self, plan: &Plan, seed: u64) -> io::Result<SavedRun> {
-        let Self { mut folder, writer, outcome, measured, judge, charts } = self;
-        let summary = writer.finish(plan, &outcome, summarise_by(&judge, plan, seed, &outcome, measured))?;
+        let Self { mut folder, writer, outcome, measured, disturbances, judge, charts } = self;
+        let mut summary = summarise_by(&judge, plan, seed, &outcome, measured);
+        summary.disturbances.extend(disturbances);
+        let summary = writer.finish(plan, &outcome, summary)?;
         if summary.partial {
             folder.mark_interrupted();
         }

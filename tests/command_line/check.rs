@@ -322,3 +322,16 @@ bidding: {strategy: classic_sync, auction: {dutch: {duration: 1s}}}";
     });
     assert_ne!(stitchings[0], stitchings[1]);
 }
+
+#[test]
+fn a_node_that_crashes_in_a_schedule_is_no_part_of_the_optimum_and_no_rival() {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]},
+        request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}}}, mapping: {t: a}, expect: {optimality: {at_least: 1}}}";
+    let schedule = "{version: 1, scenario: it, strategy: coalition, resilient: true, steps: [
+        {node: B, crash: true}, {node: A, start: true}, {node: A, notices: B, incarnation: 1}]}";
+    let place = Place::with(&[("it.yaml", scenario), ("crash.yaml", schedule)]);
+    let ended = place.run("run it.yaml --no-charts --schedule crash.yaml");
+    assert_eq!(ended.code, Some(0), "{ended:?}");
+    let ended = place.run("explain output/it/schedule-crash");
+    assert!(ended.code == Some(0) && !ended.output.contains("not the best"), "{ended:?}");
+}

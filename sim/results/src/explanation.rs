@@ -30,7 +30,7 @@ use std::time::Duration;
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use huddle_problem::plan::Plan;
 use huddle_record::{Reasons, Recording, Summary, ViolationSummary};
-use huddle_runtime::faults::{FaultTimeline, Step};
+use huddle_runtime::faults::{FaultTimeline, Step, what_is_left};
 use huddle_solver::{Limits, Status, exact};
 use itertools::Itertools;
 use serde::Serialize;
@@ -247,7 +247,16 @@ impl<'a> Explainer<'a> {
     /// When the recording does not belong to the plan, or the plan's events cannot be carried out.
     pub fn new(plan: &Plan, recording: &'a Recording, settings: Settings) -> Result<Self, ExplainError> {
         let faults = FaultTimeline::new(plan, recording.summary.seed)?;
-        let instance = faults.final_problem().clone();
+        let mut instance = faults.final_problem().clone();
+        // The crashes of a replayed schedule are only in the summary.
+        if plan.faults.is_empty() && !recording.summary.disturbances.is_empty() {
+            let last = |node| {
+                let name = Some(instance.container.name(node));
+                recording.summary.disturbances.iter().rfind(|it| it.node.as_deref() == name)
+            };
+            instance =
+                what_is_left(&instance, |node| last(node).is_none_or(|it| !it.what.is_loss()), |_| true).1;
+        }
         // Nodes only bid anew once one of them is told of a change. One that returns hears of earlier changes late.
         let told = faults.steps().iter().filter_map(|it| match it.step {
             Step::ProblemChanged(problem) => Some((Reverse(problem), it.at)),

@@ -17,6 +17,7 @@ mod tests;
 mod timeline;
 mod timing;
 
+pub use draft::what_is_left;
 pub use notices::{FaultNotice, news};
 pub use timeline::{FaultTimeline, NodeStep, Step};
 pub use timing::{longer_lease, reliability, slow_hop, timing, usual_hop};

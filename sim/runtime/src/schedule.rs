@@ -13,11 +13,14 @@
 mod file;
 mod replay;
 
+use std::sync::Arc;
+
 use huddle_agent::Timer;
-use huddle_problem::model::{Components, Container, ContainerId};
+use huddle_problem::model::{Components, Container, ContainerId, Instance};
 use huddle_problem::plan::Plan;
 
 use crate::explore::FaultBudget;
+use crate::faults::what_is_left;
 
 pub(crate) use replay::replay;
 
@@ -178,11 +181,11 @@ impl Replay {
         Self { scenario, strategy, steps, rounds, story, resilient: false }
     }
 
-    /// The nodes that are up after the last step.
-    pub fn judged(&self, container: &Container) -> Components {
+    /// The nodes that are up after the last step, and the problem that has only these.
+    pub fn judged(&self, problem: &Arc<Instance>) -> (Components, Arc<Instance>) {
         let count = |node, kind| self.steps.iter().filter(|step| **step == Step { node, kind }).count();
         let is_up = |node| count(node, StepKind::Crash) <= count(node, StepKind::Restart);
-        Components::survivors(container, is_up, |_| true)
+        what_is_left(problem, is_up, |_| true)
     }
 
     /// The faults that a replay must allow.

@@ -325,7 +325,9 @@ impl<'a> Draft<'a> {
         let end = if is_cut_short && is_any_up() { limit } else { FaultTimeline::END };
         let is_alive = |node| !timeline.is_down(node, end);
         let carries = |link: LinkId| !timeline.is_cut(container, link, end, end);
-        let judged = Components::survivors(container, is_alive, carries);
+        let last = &timeline.problems[timeline.problems.len() - 1];
+        let last = if is_cut_short { timeline.problem(limit) } else { last };
+        let (judged, left) = what_is_left(last, is_alive, carries);
         // What becomes of jobs and entities can be said even if no node is left. If that depends on the seed, it is a result and not a mistake.
         let is_mistake = matches!(plan.work, Work::Request) && plan.faults.churn.is_empty();
         if judged.all().is_empty() && !container.is_empty() && is_mistake {
@@ -333,16 +335,25 @@ impl<'a> Draft<'a> {
                 "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
             );
         }
-        let last = &timeline.problems[timeline.problems.len() - 1];
-        let mut left = Arc::clone(if is_cut_short { timeline.problem(limit) } else { last });
-        if judged.all() != container.components() {
-            let problem = Arc::make_mut(&mut left);
-            problem.container = std::mem::take(&mut problem.container).reduced_to(judged.clone());
-        }
-        let is_left = |link| carries(link) && is_alive(container.target(link));
-        if container.has_latencies() && !(0..container.directed_links() as LinkId).all(is_left) {
-            Arc::make_mut(&mut left).container.retain_latencies(is_left);
-        }
         Ok(FaultTimeline { judged, left, ..timeline })
     }
+}
+
+/// The components of the nodes that are alive and of the links that carry messages, and the problem that has only these.
+pub fn what_is_left(
+    problem: &Arc<Instance>,
+    is_alive: impl Fn(ContainerId) -> bool,
+    carries: impl Fn(LinkId) -> bool,
+) -> (Components, Arc<Instance>) {
+    let (container, mut left) = (&problem.container, Arc::clone(problem));
+    let judged = Components::survivors(container, &is_alive, &carries);
+    if judged.all() != container.components() {
+        let problem = Arc::make_mut(&mut left);
+        problem.container = std::mem::take(&mut problem.container).reduced_to(judged.clone());
+    }
+    let is_left = |link| carries(link) && is_alive(container.target(link));
+    if container.has_latencies() && !(0..container.directed_links() as LinkId).all(is_left) {
+        Arc::make_mut(&mut left).container.retain_latencies(is_left);
+    }
+    (judged, left)
 }

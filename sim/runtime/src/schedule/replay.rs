@@ -31,9 +31,10 @@ pub fn replay(
     control: &Control,
 ) -> io::Result<Outcome> {
     let rules = Rules { strategy, plan, order: LinkOrder::Any, faults };
+    let (judged, left) = schedule.judged(&plan.instance);
     let mut replay = Replayer {
         run: Run::new(&rules),
-        tracker: Tracker::new(&plan.instance, schedule.judged(rules.container())),
+        tracker: Tracker::new(&left, judged),
         traffic: Traffic::default(),
         hops: vec![0; rules.container().len()],
         in_flight: BTreeMap::new(),
