@@ -116,7 +116,7 @@ fn conflict(ConflictSummary { demands, minimal, smallest, at_least }: &ConflictS
     let size = demands.len();
     let proof = match (minimal, smallest) {
         _ if size == 0 => {
-            return "no container node can hold any request node, even without conditions".into();
+            return "no container node is there to hold a request node, or all credits for one are out of range".into();
         }
         (_, true) => only_if(size > 1, " (the smallest conflict)"),
         (true, false) => format!(" (minimal; the smallest conflict has {at_least} to {size} demands)"),

@@ -386,6 +386,11 @@ impl<'a> Moment<'a> {
             return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
         }
         let when = if self.still_waits { " at the end of the run" } else { "" };
+        if bids.is_empty() && node.is_some() {
+            return format!(
+                "{head}\n  at its start, no node would have bid any more; it was placed a little earlier\n{ruled_out}"
+            );
+        }
         if bids.is_empty() {
             let why = why.map(|why| format!(": {}", printable(&why))).unwrap_or_default();
             return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");

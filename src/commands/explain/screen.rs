@@ -93,7 +93,7 @@ fn conflict(shortfall: &Shortfall) -> String {
         Shortfall::Possible => format!("{stitched}, so this stitching is not the best"),
         Shortfall::Unknown => format!("whether {stitched} was not decided in time"),
         Shortfall::Conflict { demands, .. } if demands.is_empty() => {
-            "no container node is there to hold it".to_owned()
+            "no container node is there to hold it, or all credits for it are out of range".to_owned()
         }
         Shortfall::Conflict { demands, smallest, tied_to } => {
             let tied = only_if(

@@ -18,10 +18,12 @@ pub struct OutOfRange {
 impl Instance {
     /// The request nodes on which some of the first `looked_at` container nodes bid out of range.
     ///
-    /// Computes bids only for request nodes where that is possible: with a credits expression, or with large numbers in ordered
-    /// comparisons.
+    /// Computes bids only for request nodes where that is possible: with a credits expression, or with large numbers in scores or
+    /// ordered comparisons.
     pub fn out_of_range(&self, looked_at: usize) -> Vec<OutOfRange> {
-        let (mut magnitudes, mut most) = (HashMap::new(), vec![1.0; self.request.len()]);
+        let scores = self.request.nodes.iter().map(|node| node.scores.values().map(|score| score.abs()));
+        let mut most: Vec<f64> = scores.map(|scores| scores.fold(1.0, f64::max)).collect();
+        let mut magnitudes = HashMap::new();
         for (_, condition) in self.attribute_conditions() {
             if let Enforce::Soft(weight) = condition.enforce {
                 most[condition.node.index()] += weight.to_f64();

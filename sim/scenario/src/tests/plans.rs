@@ -544,6 +544,8 @@ fn credits_out_of_range_are_reported_once() {
         assert_eq!(notices(cores, ""), [""; 0], "{cores}");
     }
     assert_eq!(notices("4", gte), [""; 0]);
+    let scores = "request: {nodes: {x: {type: t, scores: {B: 1000000000}}, y: {type: u}}}";
+    assert_eq!(notices("4", &format!("{gte}\n{scores}")), [format!("{beyond}for `x` on 1 node (`B`)")]);
     assert_eq!(notices("4", "credits: base * cores"), [""; 0]);
     let all = "for `x` on 2 nodes (the first is `A`), for `y` on 2 nodes (the first is `A`)";
     assert_eq!(notices("4", "credits: base / 0"), [format!("{beyond}{all}")]);
