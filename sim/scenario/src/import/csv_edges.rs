@@ -5,7 +5,7 @@
 //! Aarhus,Odense,5,false
 //! ```
 //!
-//! The columns `source` and `target`, or `from` and `to` (in any case), name the ends; a column `directed`, or Gephi's `Type`,
+//! The columns `source` and `target`, `from` and `to`, or `src` and `dst` (in any case), name the ends; a column `directed`, or Gephi's `Type`,
 //! says of each edge whether it is directed; every further column is an attribute of the edge. Columns are separated by commas, semicolons or tabs: whichever separates the columns of the
 //! ends in the heading. Blanks around a value are ignored. A node exists from its first mention;
 //! this form has no nodes without edges and no node attributes.
@@ -20,7 +20,7 @@ use super::draft::direction;
 use super::{Draft, Mistake, untyped};
 
 /// The names of the columns in which edges start and end.
-pub(super) const END_COLUMNS: [[&str; 2]; 2] = [["source", "target"], ["from", "to"]];
+pub(super) const END_COLUMNS: [[&str; 2]; 3] = [["source", "target"], ["from", "to"], ["src", "dst"]];
 
 const HINT: &str = "a heading such as `source,target` or `from;to` would fit; lines such as `a b` are of the format `edge_list`";
 
@@ -31,15 +31,22 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         let mut rows = rows_by(separator, text, start);
         let heading = rows.next()?;
         let column = |wanted| heading.iter().position(|name| name.text.eq_ignore_ascii_case(wanted));
-        let ends = END_COLUMNS.into_iter().find_map(|[from, to]| Some([column(from)?, column(to)?]))?;
-        Some((heading, ends, rows))
+        let mut pairs = END_COLUMNS.into_iter().filter_map(|[from, to]| Some([column(from)?, column(to)?]));
+        let (ends, others) = (pairs.next()?, pairs.next());
+        Some((heading, ends, others, rows))
     });
-    let Some((mut heading, ends, rows)) = table else {
+    let Some((mut heading, ends, others, rows)) = table else {
         let line = quoted(text[start..].lines().next().unwrap_or_default().trim());
         let message = format!("the first line, {line}, names no columns `source` and `target`");
         return Err(Mistake::new(start, message).with_hint(HINT));
     };
     check_closed(&heading)?;
+    if let Some(others) = others {
+        let [[from, to], [one, other]] = [ends, others].map(|pair| pair.map(|it| quoted(&heading[it].text)));
+        draft.notices.push(format!(
+            "the columns {from} and {to} are taken as the ends of edges, not {one} and {other}"
+        ));
+    }
     // A spreadsheet also writes columns that were once in use.
     let width = heading.len();
     while heading.pop_if(|name| name.text.is_empty()).is_some() {}

@@ -162,3 +162,12 @@ fn empty_rows_and_columns_of_a_spreadsheet_are_skipped() {
     );
     assert!(reported("source;target;\na;b;7\n", Format::Csv).contains("the row has 3 values"));
 }
+
+#[test]
+fn what_only_looks_like_a_list_of_edges_is_not_read_without_a_word() {
+    let notices = parsed("from,to,source,target\nA,B,osm,x\n", Format::Csv).unwrap().notices.concat();
+    assert!(notices.contains("not `from` and `to`"), "{notices}");
+    for text in ["src dst\na b\n", "%%MatrixMarket matrix coordinate pattern general\n5 5 2\n1 2\n"] {
+        assert!(parsed(text, Format::EdgeList).is_err(), "{text}");
+    }
+}
