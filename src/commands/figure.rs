@@ -61,7 +61,7 @@ pub struct Arguments {
     letters: f64,
     /// Of a study: another name for a field, a metric or a value. A share that is shown as a gap, such as "cpu not allocated", is then shown as itself
     #[arg(long = "name", value_name = "OLD=NEW", value_parser = renamed)]
-    names: Vec<(String, String)>,
+    names: Vec<String>,
     /// What to write; a chart can only become a PDF
     #[arg(long, value_enum, default_value_t = Format::Pdf)]
     format: Format,
@@ -96,9 +96,9 @@ fn points(text: &str) -> Result<f64, String> {
         .ok_or_else(|| "a size from 3 to 30 points fits".to_owned())
 }
 
-fn renamed(text: &str) -> Result<(String, String), String> {
+fn renamed(text: &str) -> Result<String, String> {
     let pair = text.rsplit_once('=').filter(|(old, new)| !old.is_empty() && !new.is_empty());
-    pair.map(|(old, new)| (old.to_owned(), new.to_owned())).ok_or_else(|| "write OLD=NEW".to_owned())
+    pair.map(|_| text.to_owned()).ok_or_else(|| "write OLD=NEW".to_owned())
 }
 
 /// Parses a width such as `85mm`.
@@ -144,7 +144,7 @@ pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
 
 fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
     let Arguments { width, letters, format, .. } = *arguments;
-    let paper = Paper::read(text, arguments.names.iter().cloned().collect())?;
+    let paper = Paper::read(text, &arguments.names)?;
     let caveat = |metrics: &[String]| {
         paper.caveat(metrics).map_or(String::new(), |it| format!("\n  for the caption: {}", printable(&it)))
     };

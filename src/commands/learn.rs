@@ -140,7 +140,10 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     let started = Instant::now();
     let (settings, rounds) = trainer.learn(episodes, seed, console.shows_progress())?;
     let seconds = started.elapsed().as_secs_f64();
-    let Some(&Round { episodes, .. }) = rounds.last() else { return Ok(Exit::Interrupted) };
+    let Some(&Round { episodes, .. }) = rounds.last() else {
+        console::message("the first round was not over, so there is nothing to save\n");
+        return Ok(Exit::Interrupted);
+    };
     let (table, nodes) = (training.table(&settings), learned::largest(workload, container));
     let (scenario, reward) = (name.clone(), reward_in_words(&plan));
     let mut text =
@@ -263,6 +266,8 @@ impl Trainer<'_> {
         if self.pipeline.is_interrupted() {
             return Ok(String::new());
         }
+        // The same allocation can give sums that differ in their last digits, and that is no difference.
+        let rewards = rewards.iter().map(|reward| (reward * 1e9).round() / 1e9).collect_vec();
         let (learned, others) = rewards.split_at(DRAWS as usize);
         let others = others.chunks(DRAWS as usize).collect_vec();
         let differences =

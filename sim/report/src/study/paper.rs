@@ -77,11 +77,11 @@ struct StudyFile {
 }
 
 impl Paper {
-    /// Reads `study.json`. Fields, values and metrics are called by their `names`, where they have one.
+    /// Reads `study.json`. Fields, values and metrics get other `names`, which are written as `OLD=NEW`.
     ///
     /// # Errors
     /// When it is no study, or lacks something that should be renamed.
-    pub fn read(text: &str, names: HashMap<String, String>) -> Result<Self, PaperError> {
+    pub fn read(text: &str, names: &[String]) -> Result<Self, PaperError> {
         let StudyFile { fields, variants_total, variants } = serde_json::from_str(text)?;
         if variants.len() < variants_total {
             return Err(PaperError::TooLarge(variants.len(), variants_total));
@@ -91,13 +91,20 @@ impl Paper {
             .into_iter()
             .map(|(field, values)| (field, serde_json::from_value(values).unwrap_or_default()))
             .collect();
-        let is_known = |name: &&String| {
-            fields.iter().any(|(field, values)| field == *name || values.contains(name))
-                || variants.iter().any(|variant| variant.metrics.contains_key(*name))
+        let is_known = |name: &str| {
+            fields.iter().any(|(field, values)| field == name || values.iter().any(|value| value == name))
+                || variants.iter().any(|variant| variant.metrics.contains_key(name))
         };
-        if let Some(name) = names.keys().filter(|name| !is_known(name)).min() {
-            return Err(PaperError::UnknownName(name.clone(), fields.keys().join(", ")));
-        }
+        // Both names can have an `=`, as in `classic:bid_boost=2=boost=2`.
+        let split = |text: &String| {
+            let mut pairs = text.rmatch_indices('=').map(|(at, _)| (&text[..at], &text[at + 1..]));
+            let (old, new) = pairs.find(|(old, _)| is_known(old)).ok_or_else(|| {
+                let old = text.rsplit_once('=').map_or(&**text, |(old, _)| old);
+                PaperError::UnknownName(old.to_owned(), fields.keys().join(", "))
+            })?;
+            Ok((old.to_owned(), new.to_owned()))
+        };
+        let names = names.iter().map(split).collect::<Result<_, PaperError>>()?;
         let factors =
             fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
         let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
@@ -308,7 +315,7 @@ mod tests {
         };
         let all = ["0", "0.1", "0.2"].into_iter().flat_map(|loss| [(loss, "coalition"), (loss, "classic")]);
         let variants: Vec<String> = all.enumerate().map(variant).collect();
-        let names = names.iter().map(|(key, name)| ((*key).to_owned(), (*name).to_owned())).collect();
+        let names = &names.iter().map(|(key, name)| format!("{key}={name}")).collect_vec();
         Paper::read(&STUDY.replace("VARIANTS", &variants.join(",")), names).unwrap()
     }
 
@@ -362,7 +369,7 @@ mod tests {
         };
         let text =
             format!(r#"{{"fields": {fields}, "variants": [{}]}}"#, means.iter().map(variant).join(","));
-        let names = names.iter().map(|(key, name)| ((*key).to_owned(), (*name).to_owned())).collect();
+        let names = &names.iter().map(|(key, name)| format!("{key}={name}")).collect_vec();
         let mut paper = Paper::read(&text, names).unwrap();
         let Results { study, summary, .. } = &mut paper.results;
         summary
@@ -383,12 +390,18 @@ mod tests {
     #[test]
     fn a_study_that_lists_only_some_variants_makes_no_table() {
         let text = r#"{"fields": {}, "variants_total": 10100, "variants": []}"#;
-        assert!(matches!(Paper::read(text, HashMap::new()), Err(PaperError::TooLarge(0, 10_100))));
+        assert!(matches!(Paper::read(text, &[]), Err(PaperError::TooLarge(0, 10_100))));
+    }
+
+    #[test]
+    fn old_and_new_names_may_have_an_equals_sign() {
+        let paper = grid(r#"{"a": ["b=1", "b"]}"#, &[0.5, 0.6], &[("b=1", "k=1"), ("b", "k=2")]);
+        assert_eq!(["b=1", "b"].map(|old| paper.name(old)), ["k=1", "k=2"]);
     }
 
     #[test]
     fn only_what_is_in_the_study_can_get_another_name() {
-        let names = HashMap::from([("network.los".to_owned(), "loss".to_owned())]);
+        let names = &["network.los=loss".to_owned()];
         let error = Paper::read(&STUDY.replace("VARIANTS", ""), names).err().expect("it is refused");
         assert!(
             error.to_string().ends_with("`network.los`; its fields are network.loss, contender"),
