@@ -287,6 +287,10 @@ impl Reader {
             return Ok(());
         }
         let may_idle = process == IDLE_PROCESS && matches!(thread, "" | "0");
+        // With `--fields +addr`, the address of the data comes first.
+        let is_address = |text: &str| text.trim_start().bytes().all(|byte| byte.is_ascii_hexdigit());
+        let mut later = rest.rmatch_indices(") ").map(|(at, end)| &rest[at + end.len()..]);
+        let rest = later.find(|later| later.get(..ADDRESS_WIDTH).is_some_and(is_address)).unwrap_or(rest);
         let (process, inline) =
             (process.replace(' ', "_"), Frame::parse(rest).map_or(Vec::new(), Frame::names));
         self.open =
@@ -374,12 +378,18 @@ impl<'a> Header<'a> {
                 hint: "a time is like `5076.100000`".to_owned(),
             })
         });
-        let (process, mut thread, mut period) = (part("process"), part("thread"), part("period"));
+        let (mut process, mut thread, mut period) = (part("process"), part("thread"), part("period"));
         // A single number without a time is a thread or a period. Only its width tells them apart.
         let end = |name| found.name(name).map_or(0, |part| part.end());
         let column = line.get(end("process")..end("thread")).unwrap_or_default();
         if at.is_none() && period.is_empty() && column.len() > PERIOD_WIDTH && !column.contains('/') {
             period = std::mem::take(&mut thread);
+        } else if let (None, Some(name), Some(last)) = (&at, found.name("process"), found.name("period"))
+            && last.end() - end("thread") <= PERIOD_WIDTH
+            && !line[name.end()..last.end()].contains(['/', '['])
+        {
+            // The name ends in a number, such as `worker 1`.
+            (process, thread) = (&line[name.start()..end("thread")], std::mem::take(&mut period));
         }
         // Without an event between them, the same goes for a period and an address that has no letters.
         let (event, mut rest) = (part("event"), part("rest"));
@@ -528,6 +538,14 @@ mod tests {
         );
         assert_eq!(folded(&format!("{event} ilen: 3 insn: 48 89 c7\n{event} insn: c3 \n")), "app;f 6\n");
         assert!(read_text(&format!("# cmdline : perf record\n{event}\nimport os")).is_err());
+    }
+
+    #[test]
+    fn a_number_in_a_name_is_no_thread_and_the_address_of_data_is_no_frame() {
+        let folded = |text| read_text(text).unwrap().profile.folded();
+        assert_eq!(folded("worker 1 15096 cpu-clock: \n\t 123d work (/a)\n"), "worker_1;work 1\n");
+        let fault = "b 26 36.079898:          5 page-faults:     7f45e1f9de06 data+0xde6 (/a)     7f45e1f857ad start+0x3d (/a)\n";
+        assert_eq!(folded(fault), "b;start 5\n");
     }
 
     #[test]
