@@ -243,3 +243,19 @@ fn the_scenarios_of_recorded_runs_are_neither_tested_nor_blessed() {
     let ended = place.run("test .");
     assert!(ended.code == Some(0) && !ended.output.contains("scenario.yaml"), "{ended:?}");
 }
+
+#[test]
+fn with_frameworks_nothing_is_expected_of_hosts_under_the_name_of_jobs() {
+    let scenario = "version: 1
+name: it
+container: {nodes: {a: {cpu: 1}}}
+resources: {cpu: {}}
+frameworks:
+  batch: {host: {cpu: 1}, workload: {jobs: {big: {demand: {cpu: 3}, lifetime: 1s}}, order: listed}}
+";
+    let wrong = format!("{scenario}expect: {{jobs: {{refused: 0}}}}");
+    let place = Place::with(&[("it.yaml", &scenario.replace("cpu: 3", "cpu: 1")), ("wrong.yaml", &wrong)]);
+    let ended = place.run("validate wrong.yaml");
+    assert!(ended.code == Some(2) && format!("{ended:?}").contains("frameworks.batch"), "{ended:?}");
+    assert_eq!(["test --bless it.yaml", "test it.yaml"].map(|line| place.run(line).code), [Some(0); 2]);
+}

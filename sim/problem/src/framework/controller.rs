@@ -147,12 +147,14 @@ impl Pid {
         let output = |sum: f64| p * error + i * sum + d * (error - *last);
         let counts = match self.windup {
             Windup::Always => *range >= 0.0,
-            // The step that crosses the maximum counts, or large steps would never reach it.
+            // The step that crosses a limit counts, or large steps would never reach it.
             Windup::Outward if error > 0.0 => output(*sum) < most,
-            Windup::Outward => output(*sum + error) > 0.0,
+            Windup::Outward => output(*sum) > 0.0,
         };
         if counts {
-            *sum += error;
+            // Below 0, the next jobs would have to wait until the sum is back.
+            let is_too_far = self.windup == Windup::Outward && error < 0.0 && output(*sum + error) < 0.0;
+            *sum += if is_too_far { -output(*sum) / i } else { error };
         }
         let output = output(*sum);
         *last = error;
@@ -301,6 +303,12 @@ mod tests {
         };
         assert_eq!(hosts_after(Windup::Always), Some(0));
         assert_eq!(hosts_after(Windup::Outward), Some(100));
+    }
+
+    #[test]
+    fn zero_is_reached_also_in_steps_of_several_hosts_and_left_at_once() {
+        let (pid, mut memory) = (pid([0.0, 1.0, 0.0]), Vec::new());
+        assert_eq!([6.0, -9.0, -9.0, 1.0].map(|error| pid.step(error, &mut memory)), [6.0, 0.0, 0.0, 1.0]);
     }
 
     #[test]

@@ -147,7 +147,8 @@ fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
         };
         keys.iter().filter_map(count).collect_vec()
     };
-    let has_jobs = bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
+    // With frameworks, these would be their hosts.
+    let has_jobs = plan.frameworks().is_empty() && bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
     let jobs = counts("jobs.", if has_jobs { &["refused", "lost"] } else { &[] });
     let frameworks = plan.frameworks().iter().map(|framework| {
         let jobs = counts(&format!("frameworks.{}.jobs.", framework.name), &["finished", "refused", "lost"]);

@@ -151,6 +151,11 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
         let key = at.key();
         let metric = METRICS.iter().find(|metric| metric.key.split('.').next() == Some(key));
         match (key, subject, metric.map_or(Of::Request, |metric| metric.section)) {
+            ("jobs" | "refused_share" | "time_to_place_ms", Subject::Jobs([first, ..]), _) => {
+                let hint = format!("expect something of their jobs under `frameworks.{}`", first.name);
+                at.on_key()
+                    .refuse(format!("with frameworks, `{key}` would be about their hosts"), Some(hint));
+            }
             ("verdict", ..) => expect.verdict = each(&at, |at| read_verdict(at, subject)),
             ("runs", ..) => expect.runs = read_quota(&at).unwrap_or_default(),
             (_, Subject::Request(_), Of::Jobs | Of::Frameworks | Of::Clusters) => {
