@@ -262,3 +262,24 @@ fn a_map_that_is_too_large_to_be_flat_gets_a_notice() {
     };
     assert!(notices(60.0).contains("flat") && !notices(52.5).contains("flat"));
 }
+
+#[test]
+fn nobody_obeys_a_given_leader_before_it_has_joined() {
+    let scenario =
+        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, edges: [[a, b]]},
+        entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}, clusters: {leaders: all},
+        network: {detector: {interval: 1s, lost_after: 30s}}, events: [{at: 20s, join: a}]}";
+    let ended = Place::with(&[("it.yaml", scenario)]).run("run it.yaml --no-charts --format json");
+    assert_eq!(ended.json_lines()[0]["dead_leader_ms"], 0.0, "{ended:?}");
+}
+
+#[test]
+fn no_leg_is_longer_than_the_gap_by_rounding_alone() {
+    let rows: String =
+        (0..=100).map(|step| format!("{:.1},{step},0\n", 2e7 + f64::from(step) / 10.0)).collect();
+    let scenario = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: all},
+        entities: {car: {trace: {file: ways.csv, gap: 100ms}}}}";
+    let place = Place::with(&[("it.yaml", scenario), ("ways.csv", &format!("time,x,y\n{rows}"))]);
+    let ended = place.run("run it.yaml --no-charts --format json");
+    assert!((ended.json_lines()[0]["km"].as_f64().unwrap() - 0.1).abs() < 1e-6, "{ended:?}");
+}

@@ -42,7 +42,7 @@ pub fn hear(
             // Nothing is sent in the moment in which a node goes down. Entities give it up at a beat, which also tells them of a new leader.
             let silent = next_beat(next_beat(down).saturating_sub(interval) + lost_after);
             let heard = if up == Nanos::MAX { up } else { next_beat(up) };
-            if silent < heard {
+            if silent < heard || down == 0 && heard > 0 {
                 news.entry(if down == 0 { 0 } else { silent })
                     .or_default()
                     .push(ClusterChange::Silent(node, true));

@@ -18,9 +18,9 @@ pub fn in_micros(seconds: f64) -> f64 {
     (seconds * 1e6).round() / 1e6
 }
 
-/// The seconds from the first time of a file to another one. Dates are not exact to more than a microsecond.
+/// The seconds from the first time of a file to another one. After a million seconds, floats are not exact to a nanosecond.
 pub fn seconds_since(first: f64, time: f64) -> f64 {
-    if first > CALENDAR { in_micros(time - first) } else { time - first }
+    if first > 1e6 { in_micros(time - first) } else { time - first }
 }
 
 /// A remark if the times of a file span more than 30 years. A receiver without a signal writes the time 0, or a day in 1980.
