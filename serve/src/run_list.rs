@@ -146,6 +146,7 @@ pub fn describe(summary: &Summary) -> Json {
             "waiting": jobs.counts.waiting,
             "allocated": Vec::from_iter(&jobs.allocated),
             "has_frameworks": !jobs.frameworks.is_empty(),
+            "failed_jobs": jobs.frameworks.values().map(|it| it.jobs.refused + it.jobs.lost).sum::<u64>(),
         }),
     };
     run["scenario"] = json!(summary.scenario);

@@ -20,7 +20,7 @@ pub struct Study {
     name: String,
     /// The result in a few words.
     result: String,
-    /// Whether every run converged to a complete and valid stitching, or placed all jobs, and met what it expects.
+    /// Whether every run converged to a complete and valid stitching, or was a run of jobs that came to its end, and met what it expects.
     is_good: bool,
 }
 

@@ -449,3 +449,17 @@ fn jobs_that_are_lost_are_not_said_to_wait() {
         assert_eq!(numbers(&mut tab)[0].1, "of 3 jobs run, 3 will never run again");
     }
 }
+
+#[test]
+fn jobs_that_are_forgotten_wait_until_then_and_the_page_opens_after_the_loss() {
+    let Some(browser) = Browser::start() else { return };
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {s: {cpu: 1}, w: {cpu: 2}}, edges: [[s, w]]},
+        workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, when_full: wait},
+        bidding: {strategy: {central: {at: s}}}, events: [{at: 600s, crash: [s], lasts: 30s}]}";
+    let run = Run::of(text, "");
+    let mut tab = browser.open(&run.page());
+    assert_eq!(numbers(&mut tab)[1].0, "1");
+    go(&mut tab, 0.5);
+    assert_eq!(numbers(&mut tab)[0].1, "of 5 jobs run, 4 wait");
+    tab.complains_of_nothing();
+}

@@ -399,3 +399,18 @@ fn a_run_of_jobs_says_once_that_it_uses_one_thread() {
         assert!(screen.contains("one thread simulates jobs") && !screen.contains("instead of 2"), "{screen}");
     }
 }
+
+/// The scheduler is drained and crashes much later. The job that runs is lost, and the four that wait are forgotten.
+const FORGOTTEN: &str = "{version: 1, name: it, resources: {cpu: {}},
+    container: {nodes: {s: {cpu: 1}, w: {cpu: 2}, x: {cpu: 0.5}}, edges: [[s, w], [s, x]]},
+    workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, when_full: wait},
+    bidding: {strategy: {central: {at: s}}},
+    events: [{at: 10s, drain: [s]}, {at: 20s, crash: [x], lasts: 5s}, {at: 600s, crash: [s], lasts: 30s}]}";
+
+#[test]
+fn the_loss_of_a_job_is_put_down_to_a_drained_node_that_crashes_and_is_an_outage() {
+    let ended = Place::with(&[("it.yaml", FORGOTTEN)]).run("run it.yaml --no-charts --format json");
+    let text = &ended.output;
+    assert!(text.contains(r#""what":"s goes down","interrupted":1"#), "{ended:?}");
+    assert!(!text.contains(r#""longest_outage_ms":null,"doubled""#), "{ended:?}");
+}

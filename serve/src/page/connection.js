@@ -70,10 +70,10 @@ function verdictMark({ verdict, partial, complete, valid, arrived, sound, expect
 }
 
 /** How many request nodes are stitched, whether validly, and how many expectations are met; or what jobs got. */
-function outcomeText({ stitched, requests, valid, welfare, arrived, refused, lost, waiting, allocated, has_frameworks: hasHosts, expectations: [met, all] }) {
+function outcomeText({ stitched, requests, valid, welfare, arrived, refused, lost, waiting, allocated, has_frameworks: hasHosts, failed_jobs: failed, expectations: [met, all] }) {
   const expected = all > 0 ? `${met} of ${all} expectations met` : null;
   if (arrived === undefined) return [`${trimmed(stitched)} of ${trimmed(requests)} stitched`, valid ? "valid" : "not valid", expected, `welfare ${trimmed(welfare)}`].filter(Boolean).join(", ");
   if (arrived === 0) return ["no jobs", expected].filter(Boolean).join(", ");
   const shares = allocated.map(([resource, share]) => `${percent(share)} of ${resource} allocated`);
-  return [...shares, `${trimmed(refused + lost)} of ${counted(arrived, hasHosts ? "host" : "job")} refused or lost`, waiting > 0 && `${trimmed(waiting)} waiting`, expected].filter(Boolean).join(", ");
+  return [...shares, `${trimmed(refused + lost)} of ${counted(arrived, hasHosts ? "host" : "job")} refused or lost`, failed > 0 && `${counted(failed, "job")} refused or lost`, waiting > 0 && `${trimmed(waiting)} waiting`, expected].filter(Boolean).join(", ");
 }

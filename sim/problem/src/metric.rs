@@ -79,7 +79,7 @@ impl Unit {
         match self {
             Self::Truth | Self::Share => wording::percent(value),
             Self::Count | Self::Number if value >= 1e3 => wording::count(value.round() as u64),
-            Self::Count => wording::decimal(value, 1),
+            Self::Count => wording::figure(value, 1),
             Self::Number => wording::figure(value, 2),
             Self::Milliseconds => wording::milliseconds(value),
             Self::Seconds => wording::milliseconds(value * 1e3),
@@ -411,12 +411,15 @@ pub fn find(key: &str) -> Option<&'static Metric> {
     METRICS.iter().find(|metric| metric.path(key).is_some())
 }
 
-/// If a metric is a time for which jobs have waited, the metric that counts those that still do.
-pub fn waiting_jobs(key: &str) -> Option<String> {
+/// If a metric is a time for which jobs have waited, the metrics that count those that still do.
+pub fn waiting_jobs(key: &str) -> Vec<String> {
     match key.split_once(".wait_s.") {
-        Some((framework, _)) => Some(format!("{framework}.jobs.waiting")),
-        None if key.starts_with("time_to_place_ms.") => Some("jobs.waiting".to_owned()),
-        None => key.ends_with("longest_outage_ms").then(|| "disturbed.waiting".to_owned()),
+        Some((framework, _)) => vec![format!("{framework}.jobs.waiting")],
+        None if key.starts_with("time_to_place_ms.") => vec!["jobs.waiting".to_owned()],
+        None if key.ends_with("longest_outage_ms") => {
+            vec!["disturbed.waiting".into(), "disturbed.lost".into()]
+        }
+        None => Vec::new(),
     }
 }
 

@@ -114,7 +114,7 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = metric::find(key)?;
         let (name, unit, about) = (metric.label(key), metric.unit.sign(), metric.about);
-        let is_open = metric::waiting_jobs(key).and_then(|jobs| *all.get(&jobs)?) > Some(0.0);
+        let is_open = metric::waiting_jobs(key).iter().any(|jobs| all.get(jobs) > Some(&Some(0.0)));
         Some(
             json!({"key": key, "name": name, "value": value, "unit": unit, "about": about, "is_main": metric.is_main, "is_open": is_open}),
         )

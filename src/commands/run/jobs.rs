@@ -132,7 +132,9 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
     }
     if disturbed.preempted > 0 {
         let preemptions = counted(disturbed.preempted, "preemption");
-        let longest = disturbed.longest_outage_ms.filter(|longest| *longest > 0.0 && disturbed.waiting == 0);
+        let longest = disturbed
+            .longest_outage_ms
+            .filter(|longest| *longest > 0.0 && disturbed.waiting + disturbed.lost == 0);
         let longest =
             longest.map(|longest| format!("; the longest of all outages lasted {}", milliseconds(longest)));
         rows.push(format!("{preemptions} to make room for a higher priority{}", longest.unwrap_or_default()));

@@ -94,6 +94,9 @@ pub struct Replay {
     pub outages: Vec<(u64, u64)>,
     /// How many jobs had been refused of those that had arrived by each moment of `load.csv`.
     pub refused: Vec<u64>,
+    /// If `jobs` is empty, how many jobs had been refused by each of these moments. Those that still waited do not count.
+    #[serde(default)]
+    pub given_up: Vec<u64>,
     /// Moments from which another number of jobs ran on two nodes at once, each with that number.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub doubled: Vec<(u64, u64)>,

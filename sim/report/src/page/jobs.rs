@@ -46,7 +46,11 @@ impl<'r> Data<'r> {
         let (summary, jobs) = (recording.summary.jobs(), &recording.jobs);
         let scarcest = summary.scarcest().and_then(|name| summary.allocated.get_index_of(name));
         let hits = summary.disturbed.iter().flat_map(|it| &it.events).filter(|event| event.interrupted > 0);
-        let last_hit_ms = hits.map(|event| event.at_ms).fold(0.0, f64::max);
+        // A job can be lost long after the event, when its lease ends.
+        let lost =
+            jobs.replay.jobs.iter().filter(|job| JobState::ALL.get(job.3 as usize) == Some(&JobState::Lost));
+        let lost_ms = lost.filter_map(|(.., stays)| Some(stays.last()?.1? as f64 / 1e3));
+        let last_hit_ms = hits.map(|event| event.at_ms).chain(lost_ms).fold(0.0, f64::max);
         let fullest = |resource: usize| {
             jobs.course.iter().filter(|load| load.at_ms >= last_hit_ms).max_by(|one, other| {
                 one.allocated[resource]

@@ -68,10 +68,13 @@ function inWords(name, value) {
   return bound("at least", "at_least").concat(bound("at most", "at_most")).join(", ") || "any";
 }
 
+/** The properties whose names promise too much. */
+const PROPERTIES = { never_twice: "no second copy stays", none_is_lost: "no job is lost unless most nodes that knew it are" };
+
 /** Expectations, and properties that must hold in every run, each with what was found. */
 function showJudged(judged) {
   const { expectations, properties } = SUMMARY, broken = properties.filter((one) => !one.ok);
   if (expectations.length) judged.append(...titledTable("Expectations", ["~judged", "expected", "found"], expectations.map((one) => [mark(one.ok), `${metricOf(one.name)?.name ?? worded(one.name)}: ${inWords(one.name, one.expected)}`, inWords(one.name, one.found)])));
   if (broken.length) judged.append(...titledTable("Violated properties", ["~judged", "property", "because"], broken.map((one) => [mark(false), worded(one.name), one.message])));
-  else if (properties.length) judged.append(element("p", `✓ The properties of every run were checked and hold: ${properties.map((one) => (one.name === "never_twice" ? "no second copy stays" : worded(one.name))).join(", ")}.`, "muted small"));
+  else if (properties.length) judged.append(element("p", `✓ The properties of every run were checked and hold: ${properties.map((one) => PROPERTIES[one.name] ?? worded(one.name)).join(", ")}.`, "muted small"));
 }

@@ -149,15 +149,21 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         let found =
             found.filter_map(|(one, other)| Some((one.run, one.values[position]?, other.values[position]?)));
         let found = difference(study, metric, &found.collect_vec(), is_sample)?;
-        let waiting = metric::waiting_jobs(key).and_then(|jobs| study.position(&jobs));
-        let waits = |run: &Run| waiting.is_some_and(|position| run.values[position] > Some(0.0));
+        let waiting = metric::waiting_jobs(key).iter().filter_map(|jobs| study.position(jobs)).collect_vec();
+        let waits = |run: &Run| waiting.iter().any(|position| run.values[*position] > Some(0.0));
         let has_waiting = pairs.iter().any(|(one, other)| waits(one) || waits(other));
         Some((key.clone(), MetricContrast { has_waiting, ..found }))
     });
     let [field, from, to] = names.map(String::clone);
     let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
-    let arrived = study.position("jobs.arrived");
-    let cut_at = |run: &Run| is_cut(run).then(|| arrived.and_then(|position| run.values[position]));
+    // With frameworks, `jobs.arrived` counts their hosts.
+    let is_of_framework = |key: &String| key.ends_with(".jobs.arrived");
+    let mut arrived = study.metrics.iter().positions(is_of_framework).collect_vec();
+    if arrived.is_empty() {
+        arrived.extend(study.position("jobs.arrived"));
+    }
+    let jobs = |run: &Run| arrived.iter().filter_map(|position| run.values[*position]).sum1::<f64>();
+    let cut_at = |run: &Run| is_cut(run).then(|| jobs(run));
     let is_unfair = |(one, other): &&(&Run, &Run)| cut_at(one) != cut_at(other) || cut_at(one) == Some(None);
     let cut_pairs = pairs.iter().filter(is_unfair).count() as u64;
     let counted = pairs.iter().filter(|pair| valid_pairs == Some(0) || are_valid(pair));

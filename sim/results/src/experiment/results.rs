@@ -332,9 +332,8 @@ impl VariantSummary {
 
     /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
     pub fn has_waiting(&self, key: &str) -> bool {
-        metric::waiting_jobs(key)
-            .and_then(|jobs| self.metrics.get(&jobs))
-            .is_some_and(|waiting| waiting.spread.most > 0.0)
+        let waits = |jobs| self.metrics.get(jobs).is_some_and(|waiting| waiting.spread.most > 0.0);
+        metric::waiting_jobs(key).iter().any(waits)
     }
 
     fn of(study: &Study, variant: u64, runs: &[Run]) -> Self {

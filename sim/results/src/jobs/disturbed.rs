@@ -2,6 +2,7 @@
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
+use std::collections::HashSet;
 use std::io;
 use std::path::Path;
 
@@ -30,7 +31,10 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let doubled = doubled(plan, outcome);
     let mut losses = news(&schedule, &plan.instance.container, &resources);
-    losses.retain(|news| news.is_loss && news.at <= outcome.ended_at);
+    let times: HashSet<Nanos> = losses.iter().filter(|news| news.is_loss).map(|news| news.at).collect();
+    losses.retain(|news| {
+        (news.is_loss || news.is_stop && !times.contains(&news.at)) && news.at <= outcome.ended_at
+    });
     // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
@@ -40,6 +44,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
             events[last].1.push(stay);
         }
     }
+    events.retain(|(news, hit)| news[0].is_loss || !hit.is_empty());
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
     let why = |stay: &Stay| {
         let kind = outcome.jobs[stay.job as usize].job.kind as usize;
@@ -61,8 +66,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let state = |stay: &Stay| outcome.jobs[stay.job as usize].state;
     let last = outages.iter().rev().unique_by(|stay| stay.job);
     let ends = counts(last.clone().map(state));
-    let waiting = last.filter(|stay| state(stay) == JobState::Waiting);
-    let lasting = waiting.map(|stay| outcome.ended_at.saturating_sub(stay.ended)).max();
+    let open = last.filter(|stay| matches!(state(stay), JobState::Waiting | JobState::Lost));
+    let lasting = open.map(|stay| outcome.ended_at.saturating_sub(stay.ended)).max();
     let repeated = reservations.iter().filter(|reservation| {
         let job = &outcome.jobs[reservation.job as usize];
         job.state == JobState::Finished && job.ended.is_some_and(|ended| reservation.from > ended)

@@ -1,10 +1,10 @@
 //! Finds out what the page of a run of jobs shows: the nodes with what events do to them, and where each job ran.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use huddle_problem::model::{Container, ContainerId, Value};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::workload::outcome::{JobState, JobsOutcome, Stay};
+use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Stay};
 use huddle_problem::workload::{Demand, Kind, Room, Workload};
 use huddle_record::jobs::{Attribute, Incident, Replay, Stage, StayLine};
 use huddle_runtime::faults::{FaultNotice, FaultTimeline, Step, news};
@@ -160,10 +160,14 @@ fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u6
 /// Where each job ran.
 pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let stage = stage(plan, seed);
-    let moments = outcome.course.iter().map(|load| load.at);
-    let refused = outcome.jobs.iter().filter(|job| job.state.is_refused()).map(|job| job.job.arrives);
-    let refused = refused.sorted_unstable().collect_vec();
-    let refused = moments.map(|at| refused.partition_point(|job| *job <= at) as u64).collect();
+    let by_each_moment = |time: &dyn Fn(&JobRecord) -> Option<Nanos>| {
+        let times = outcome.jobs.iter().filter_map(time).sorted_unstable().collect_vec();
+        outcome.course.iter().map(|load| times.partition_point(|at| *at <= load.at) as u64).collect()
+    };
+    // That a job was forgotten is only known at the end.
+    let last = outcome.course.last().map_or(0, |load| load.at);
+    let refused_at = |job: &JobRecord| job.state.is_refused().then(|| job.ended.unwrap_or(last));
+    let refused = by_each_moment(&|job| job.state.is_refused().then_some(job.job.arrives));
     let doubled = doubled(plan, outcome);
     let twice = counts_over_time(doubled.iter().flat_map(|(_, from, to)| [(*from, 1), (*to, -1)]));
     let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());
@@ -172,6 +176,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
             levels: levels(&stage, outcome, copies),
             stage,
             refused,
+            given_up: by_each_moment(&refused_at),
             outages: counts_over_time(outcome.interrupted.iter().map(|stay| (stay.ended, 1))),
             doubled: twice,
             ..Replay::default()
@@ -191,9 +196,12 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         let state = JobState::ALL.iter().position(|state| *state == record.state).unwrap_or_default();
         (record.job.kind, tile(&stage, record.job.entry), micros(record.job.arrives), state as u8, ran)
     });
+    let settled = outcome.interrupted.iter().map(|stay| (stay.job as usize, stay.settled));
+    let settled: HashMap<_, _> =
+        settled.filter(|(job, _)| outcome.jobs[*job].state == JobState::Lost).collect();
     let refused_at = outcome.jobs.iter().enumerate().filter_map(|(number, record)| {
-        let is_given_up = record.state.is_refused() || record.state == JobState::Lost;
-        let at = record.ended.filter(|at| is_given_up && *at > record.job.arrives)?;
+        let at =
+            refused_at(record).or_else(|| *settled.get(&number)?).filter(|at| *at > record.job.arrives)?;
         Some((number, micros(at)))
     });
     Replay {
@@ -202,6 +210,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         copies: copies.iter().map(|copy| (copy.job, line(copy))).collect(),
         levels: Vec::new(),
         refused,
+        given_up: Vec::new(),
         outages: Vec::new(),
         doubled: twice,
         stage,
