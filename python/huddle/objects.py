@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import copyreg
 import sys
-from functools import reduce
+from enum import Enum
+from functools import cache
 from numbers import Real
 from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
+
+_CACHED: type[Any] = type(cache(len))
+_LOCAL_CLASSES: dict[type, int] = {}
 
 
 def plain(value: Any) -> Any:
@@ -32,18 +37,36 @@ def parts(function: Any) -> tuple[Any, ...] | None:
     """
     if isinstance(function, MethodType):
         return function.__func__, function.__self__
-    if isinstance(function, FunctionType):
-        # A wrapper takes the name of another function, so the name alone may not tell.
-        module, name = sys.modules.get(function.__module__), function.__qualname__
-        if reduce(lambda owner, part: getattr(owner, part, None), name.split("."), module) is function:
-            return function.__module__, name
-        cells = [cell.cell_contents for cell in function.__closure__ or ()]
-        kept = (*cells, *(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values())
-        return function.__module__, name, _constant(function.__code__), _constant(kept)
-    if not isinstance(function, BuiltinFunctionType):
+    if isinstance(function, BuiltinFunctionType):
+        owner = None if isinstance(function.__self__, ModuleType) else function.__self__
+        return function.__module__, function.__qualname__, _constant(owner)
+    if type(function) in copyreg.dispatch_table:
+        # The functions of numpy.
+        return (copyreg.dispatch_table[type(function)](function),)
+    if not isinstance(function, (FunctionType, _CACHED)):
         return None
-    owner = None if isinstance(function.__self__, ModuleType) else function.__self__
-    return function.__module__, function.__qualname__, _constant(owner)
+    name = function.__module__, getattr(function, "__qualname__", "")
+    if _is_named(function, *name):
+        return name
+    if not isinstance(function, FunctionType):
+        return (_constant(function.__wrapped__),)
+    cells = [cell.cell_contents for cell in function.__closure__ or ()]
+    kept = (*cells, *(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values())
+    return name, _constant(function.__code__), _constant(kept)
+
+
+def number(local: type) -> int:
+    """Tells a class that was made in a function from others of the same name."""
+    return _LOCAL_CLASSES.setdefault(local, len(_LOCAL_CLASSES))
+
+
+def _is_named(function: Any, module: str, name: str) -> bool:
+    """Whether its name leads to it. A wrapper takes the name of another function."""
+    found: Any = sys.modules.get(module)
+    for part in name.split("."):
+        private = f"_{getattr(found, '__name__', '').lstrip('_')}{part}"
+        found = getattr(found, part, None) or getattr(found, private, None)
+    return getattr(found, "__func__", found) is function
 
 
 def _constant(value: Any) -> Any:
@@ -51,6 +74,8 @@ def _constant(value: Any) -> Any:
         return value.co_code, value.co_names, _constant(value.co_consts)
     if isinstance(value, (tuple, frozenset)):
         return (tuple if isinstance(value, tuple) else frozenset)(map(_constant, value))
-    if not (value is None or isinstance(value, (int, float, str, bytes, type))):
+    if isinstance(value, FunctionType):
+        return parts(value)
+    if not (value is None or isinstance(value, (int, float, str, bytes, type, Enum))):
         raise ValueError(f"a function keeps {value!r}, which can change")
     return value

@@ -209,7 +209,11 @@ fn describe_at<'py>(
         words([11, items.len() as u64], state);
         items.iter().try_for_each(|(_, item)| describe_at(item, state, (root, depth), seen))?;
     } else if let Ok(class) = value.cast::<PyType>() {
-        bytes(12, class.fully_qualified_name()?.to_string_lossy().as_bytes(), state);
+        let name = class.fully_qualified_name()?.to_string();
+        bytes(12, name.as_bytes(), state);
+        if name.contains("<locals>") {
+            state.word(py.import("huddle.objects")?.call_method1("number", (class,))?.extract()?);
+        }
     } else if value.is_callable()
         && let parts = py.import("huddle.objects")?.call_method1("parts", (value,))?
         && !parts.is_none()

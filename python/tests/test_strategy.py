@@ -435,6 +435,10 @@ def in_wrapper(name):
     return functools.wraps(in_method)(lambda: name)
 
 
+def in_cache(name):
+    return functools.cache(lambda: name)
+
+
 class InAttributes(dict):
     """Has every attribute, also `__qualname__`."""
 
@@ -447,9 +451,27 @@ class InAttributes(dict):
         return self.kept
 
 
-@pytest.mark.parametrize("wrap", [in_closure, in_method, InNode, in_wrapper, InAttributes])
+@pytest.mark.parametrize("wrap", [in_closure, in_method, InNode, in_wrapper, in_cache, InAttributes])
 def test_a_check_sees_what_functions_in_the_state_keep(triangle, wrap):
     assert huddle.check(Hides(wrap), triangle).finding == huddle.check(Forgetful(), triangle).finding
+
+
+def in_class(name):
+    class Keeps:
+        def __new__(cls):
+            return name
+
+    return Keeps
+
+
+def test_a_class_that_is_made_during_a_run_gives_no_false_proof(triangle):
+    assert not huddle.check(Hides(in_class), triangle, states=500, random=5).proven
+
+
+def test_a_function_of_numpy_can_be_part_of_the_state(triangle):
+    strategy = Loudest()
+    strategy.better = np.maximum
+    assert huddle.check(strategy, triangle).proven
 
 
 class Machine(Loudest):

@@ -19,8 +19,6 @@ pub struct FaultNotice {
     pub text: String,
     /// Whether something is taken away that jobs may have been using.
     pub is_loss: bool,
-    /// Whether nodes go down that were drained before. That only hurts jobs that need them as schedulers or to pass messages on.
-    pub is_stop: bool,
     /// To which nodes it happens; none if it happens to links.
     pub nodes: Vec<ContainerId>,
 }
@@ -116,13 +114,7 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();
             let text = format!("{who} {}{count}", if is_one { one } else { many });
-            all.push(FaultNotice {
-                at,
-                text,
-                is_loss: change.is_loss(),
-                is_stop: change == NodeChange::Stops,
-                nodes,
-            });
+            all.push(FaultNotice { at, text, is_loss: change.is_loss(), nodes });
         }
     }
     for (at, (failed, mended)) in schedule.link_changes() {
@@ -134,7 +126,7 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
                     1 => format!("1 link {}", words[0]),
                     _ => format!("{links} links {}", words[1]),
                 };
-                all.push(FaultNotice { at, text, is_loss, is_stop: false, nodes: Vec::new() });
+                all.push(FaultNotice { at, text, is_loss, nodes: Vec::new() });
             }
         }
     }
