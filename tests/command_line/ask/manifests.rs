@@ -544,6 +544,8 @@ fn a_new_release_removes_the_extra_pod_of_a_stuck_rollout() {
     let other = controller("Deployment", "other", "cpu: 3", ["", ""]);
     let fits = |manifest: &str| all_fit(Cluster::with(&["a"], 1), &[&stuck, &other, manifest]);
     assert!(fits(&with_new_image(&web)) && !fits(&web));
+    let without_room = rolled_out(&web).concat() + &pod("extra", ("Deployment", "web"), (4, "''"), RUNS);
+    assert!(!all_fit(Cluster::with(&["a"], 1), &[&without_room, &with_new_image(&web)]));
 }
 
 #[test]

@@ -195,10 +195,15 @@ impl<'o> Family<'o> {
                 .as_ref()
                 .is_some_and(|new| has_new_defaults || exceeds(&new.requests(), &spec.requests()))
         };
+        // A rollout whose extra pod finds no node stays stuck.
+        let ends_rollout = || {
+            self.saved.is_some_and(|saved| saved.status.updated_replicas < self.pods.len())
+                && self.pods.iter().all(|pod| pod.spec.is_bound())
+        };
         let new_pods_differ = || {
             self.model().spec.rejected.is_some()
                 || self.pods.iter().any(is_renewed)
-                || self.saved.is_some_and(|saved| saved.status.updated_replicas < self.pods.len())
+                || ends_rollout()
                 || self.asks_for_more() && !self.is_lowered()
         };
         !self.pods.is_empty()
