@@ -2,7 +2,6 @@
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
-use std::collections::HashSet;
 use std::io;
 use std::path::Path;
 
@@ -13,7 +12,7 @@ use huddle_problem::workload::Workload;
 use huddle_problem::workload::outcome::{JobState, JobsOutcome, Reservation, Stay};
 use huddle_record::jobs::{DisturbanceSummary, Disturbed, MOVES, Unplaced};
 use huddle_record::table::Columns;
-use huddle_runtime::faults::{FaultTimeline, news};
+use huddle_runtime::faults::{FaultNotice, FaultTimeline, news};
 use huddle_runtime::refusal_at;
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -31,10 +30,12 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
     let doubled = doubled(plan, outcome);
     let mut losses = news(&schedule, &plan.instance.container, &resources);
-    let times: HashSet<Nanos> = losses.iter().filter(|news| news.is_loss).map(|news| news.at).collect();
-    losses.retain(|news| {
-        (news.is_loss || news.is_stop && !times.contains(&news.at)) && news.at <= outcome.ended_at
-    });
+    // A node that was drained is not missed when it goes down, unless it is a scheduler.
+    let servers = ControlPlane::servers(&plan.bidding.parameters, &plan.instance.container);
+    let stops_server = |news: &FaultNotice| {
+        news.nodes.iter().any(|node| servers.contains(node) && schedule.is_down(*node, news.at))
+    };
+    losses.retain(|news| (news.is_loss || stops_server(news)) && news.at <= outcome.ended_at);
     // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
@@ -44,7 +45,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
             events[last].1.push(stay);
         }
     }
-    events.retain(|(news, hit)| news[0].is_loss || !hit.is_empty());
+    events.retain(|(news, hit)| news.iter().any(|news| news.is_loss) || !hit.is_empty());
     let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
     let why = |stay: &Stay| {
         let kind = outcome.jobs[stay.job as usize].job.kind as usize;
