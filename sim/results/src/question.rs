@@ -325,16 +325,16 @@ impl<'a> Cluster<'a> {
         if running == self.settled() && before.interrupted.is_empty() { 1 } else { ORDERS }
     }
 
-    /// Runs a variant in several orders at once, and returns what was seen in each. Nothing more is tried after an order in which `see`
+    /// Runs a variant in so many orders at once, and returns what was seen in each. Nothing more is tried after an order in which `see`
     /// gives `None`.
     fn in_orders<T: Send>(
         &self,
-        orders: impl IntoIterator<Item = u64>,
+        orders: u64,
         variant: impl Fn(u64) -> Variant + Sync,
         see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
     ) -> io::Result<Vec<T>> {
         let run = |&order: &u64| Ok(see(&self.run(&Variant { order, ..variant(order) })?));
-        map_while(&Vec::from_iter(orders), run)
+        map_while(&Vec::from_iter(0..orders), run)
     }
 
     /// The answer in words with its cases. `alike` tells for each order whether it ends as the answer says.

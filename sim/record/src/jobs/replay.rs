@@ -95,7 +95,7 @@ pub struct Replay {
     /// How many jobs had been refused of those that had arrived by each moment of `load.csv`.
     pub refused: Vec<u64>,
     /// If `jobs` is empty, how many jobs had been refused by each of these moments. Those that still waited do not count.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub given_up: Vec<u64>,
     /// Moments from which another number of jobs ran on two nodes at once, each with that number.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -54,7 +54,7 @@ const courseAt = (time) => (roughly(time) ? COURSE.means : COURSE);
 function countsAt(time) {
   if (JOBS.length === 0) {
     const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = courseAt(time);
-    const running = count(states.running), waiting = count(states.waiting), refused = count(RUN.replay.given_up?.length ? RUN.replay.given_up : COURSE.refused);
+    const running = count(states.running), waiting = count(states.waiting), refused = count(RUN.replay.given_up ?? COURSE.refused);
     return { arrived: Math.max(count(COURSE.arrived), roughly(time) ? running + waiting + refused : 0), running, waiting, refused };
   }
   const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time), lost: 0 };

@@ -156,12 +156,8 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     });
     let [field, from, to] = names.map(String::clone);
     let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
-    // With frameworks, `jobs.arrived` counts their hosts.
-    let is_of_framework = |key: &String| key.ends_with(".jobs.arrived");
-    let mut arrived = study.metrics.iter().positions(is_of_framework).collect_vec();
-    if arrived.is_empty() {
-        arrived.extend(study.position("jobs.arrived"));
-    }
+    // Frameworks each have such a metric, in place of that of the whole run.
+    let arrived = study.metrics.iter().positions(|key| key.ends_with("jobs.arrived")).collect_vec();
     let jobs = |run: &Run| arrived.iter().filter_map(|position| run.values[*position]).sum1::<f64>();
     let cut_at = |run: &Run| is_cut(run).then(|| jobs(run));
     let is_unfair = |(one, other): &&(&Run, &Run)| cut_at(one) != cut_at(other) || cut_at(one) == Some(None);

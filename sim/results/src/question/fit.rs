@@ -47,7 +47,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     // Where one copy goes then decides where the next may go.
     let is_entangled = demands.len() > 1 || relations.iter().any(|it| it.enforce == Enforce::Hard);
     let orders = if is_entangled { ORDERS } else { cluster.orders(&before) };
-    let seen = cluster.in_orders(0..orders, |_| variant.clone(), see)?;
+    let seen = cluster.in_orders(orders, |_| variant.clone(), see)?;
     let (order, (copies, refusal)) = worst(&seen, |(fit, _)| usize::MAX - fit);
     let (of, refusal) = (cluster.owner(kind).to_string(), refusal.clone().unwrap_or_default());
     let scarce = scarce(&refusal);

@@ -95,7 +95,7 @@ fn try_without(
         ))
     };
     let variant = Variant { moment, ..Variant::without(nodes) };
-    let seen = cluster.in_orders(0..ORDERS, |_| variant.clone(), see)?;
+    let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
     let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
     let alike = seen.iter().map(|(other, ..)| other == gone).collect();
     // One job stands for each kind that comes at another time.

@@ -111,7 +111,7 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
         moments[0]
             .plan
             .notices
-            .insert(0, format!("{only}. If none of the {all} has to wait, it finds {tried}"));
+            .insert(0, format!("{only}. Of {all}, these are there if none has to wait: {tried}"));
     }
     moments
 }

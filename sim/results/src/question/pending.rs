@@ -32,7 +32,7 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
         });
         Some((waiting.len(), running.len(), starts.count(), cluster.groups(outcome, waiting), refused))
     };
-    let seen = cluster.in_orders(0..orders, |_| Variant::default(), see)?;
+    let seen = cluster.in_orders(orders, |_| Variant::default(), see)?;
     let (order, &(waiting, running, starts, ref groups, ref refused)) =
         worst(&seen, |(waiting, ..)| *waiting);
     let all = waiting + running;

@@ -124,7 +124,7 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     };
     let mut variants = (0..ORDERS).map(|order| variant(order, &[])).collect_vec();
     let see = |outcome: &JobsOutcome| Some(copies(cluster, outcome));
-    let mut seen = cluster.in_orders(0..ORDERS, |order| variants[order as usize].clone(), see)?;
+    let mut seen = cluster.in_orders(ORDERS, |order| variants[order as usize].clone(), see)?;
     // A no needs a run that shows it.
     let missed = (0..).zip(&seen).find_map(|(order, all)| {
         let mut kept = all.values().filter(|copies| !copies.has_broken_budget());

@@ -40,12 +40,13 @@ pub fn hear(
         };
         for (down, up) in schedule.outages(node).into_iter().coalesce(join) {
             // Nothing is sent in the moment in which a node goes down. Entities give it up at a beat, which also tells them of a new leader.
-            let silent = next_beat(next_beat(down).saturating_sub(interval) + lost_after);
+            let silent = match down {
+                0 => 0,
+                _ => next_beat(next_beat(down).saturating_sub(interval) + lost_after),
+            };
             let heard = if up == Nanos::MAX { up } else { next_beat(up) };
-            if silent < heard || down == 0 && heard > 0 {
-                news.entry(if down == 0 { 0 } else { silent })
-                    .or_default()
-                    .push(ClusterChange::Silent(node, true));
+            if silent < heard {
+                news.entry(silent).or_default().push(ClusterChange::Silent(node, true));
                 news.entry(heard).or_default().push(ClusterChange::Silent(node, false));
             }
         }

@@ -37,7 +37,7 @@ type Attributes = BTreeMap<String, Value>;
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     if text.starts_with("%%MatrixMarket") {
         let hint = "remove the comments and the line with its size, or write a list of edges with networkx";
-        return Err(Mistake::new(0, "this is a file of Matrix Market, not a list of edges").with_hint(hint));
+        return Err(Mistake::new(0, "this is a Matrix Market file, not a list of edges").with_hint(hint));
     }
     // Some lists mix tabs and blanks. So names have blanks only if a line cannot be read otherwise.
     let is_unread = |text| read_line(Scanner { text, at: 0 }, (false, false), &mut Draft::default()).is_err();

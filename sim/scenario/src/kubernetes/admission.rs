@@ -106,23 +106,23 @@ fn renew_pods(objects: &mut Objects) {
 /// `LimitRanger plugin set: cpu, memory request for container web; cpu limit for container web`.
 fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, objects: &Objects) {
     let Some(told) = metadata.annotations.get("kubernetes.io/limit-ranger") else { return };
-    let ranges = objects.limits.values().filter(|range| range.metadata.namespace() == metadata.namespace());
+    let ranges = objects.limit_ranges(metadata.namespace());
     let limits =
         ranges.flat_map(|range| chain([range], range.saved.as_deref())).flat_map(|it| &it.spec.limits);
     let defaults = limits.flat_map(|limit| chain(limit.default.keys(), limit.default_request.keys()));
     for PodContainer { name, resources, .. } in chain(&mut spec.containers, &mut spec.init_containers) {
         let written = named(&origin.containers, name).or(named(&origin.init_containers, name));
         let parts = told.split("; ").filter(|part| written.is_some() || part.ends_with(&format!(" {name}")));
-        // The annotation only tells what was set last, so the template knows better.
+        // The annotation only names the defaults that were set last. Others count, too, unless the template sets them.
         let others = defaults.clone().map(String::as_str).filter(|_| written.is_some());
         let written = written.map(|it| it.resources.clone()).unwrap_or_default();
         for (amounts, written, what) in [
             (&mut resources.requests, written.requests, " request for "),
             (&mut resources.limits, written.limits, " limit for "),
         ] {
-            let named =
+            let listed =
                 parts.clone().filter_map(|part| part.split_once(what)).flat_map(|it| it.0.split([' ', ',']));
-            for resource in named.chain(others.clone()).filter(|resource| !written.contains_key(*resource)) {
+            for resource in listed.chain(others.clone()).filter(|resource| !written.contains_key(*resource)) {
                 amounts.remove(resource);
             }
         }
@@ -222,10 +222,9 @@ fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
 fn learn_from_pods(objects: &mut Objects) {
     let shared = families(objects).into_iter().filter_map(|(id, family)| {
         // Pods of an earlier revision say nothing about the next ones.
-        let is_rolled_out = |saved: &Controller| saved.status.updated_replicas >= family.pods.len();
         family
             .controller
-            .filter(|_| !family.has_outdated_pods(&id[0]) || family.saved.is_some_and(is_rolled_out))?;
+            .filter(|_| !family.has_outdated_pods(&id[0]) || family.was_rolled_out() == Some(true))?;
         let origin = &family.origin().spec;
         // A RuntimeClass adds some, too.
         let (first, others) = family
@@ -260,7 +259,7 @@ fn learn_from_pods(objects: &mut Objects) {
 fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
     // Of several amounts of a resource, the last one counts.
     let overlaid = |layers: &[&Amounts]| layers.iter().copied().flat_map(Amounts::clone).collect();
-    let ranges = objects.limits.values().filter(|range| range.metadata.namespace() == metadata.namespace());
+    let ranges = objects.limit_ranges(metadata.namespace());
     let of =
         |kind| ranges.clone().flat_map(|range| &range.spec.limits).filter(move |limit| limit.r#type == kind);
     // The API server does this before containers get any defaults.

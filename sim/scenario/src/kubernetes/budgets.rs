@@ -12,7 +12,7 @@ use super::object::{Budget, BudgetStatus, Object, Pod, Selector, Share, is_not_r
 use super::objects::{Objects, identity};
 use crate::directory::Owner;
 
-/// How the reason begins why a pod is missing.
+/// The first words of the reason if the cluster does not create a pod.
 const NOT_MADE: &str = "is not made";
 
 /// The owners of pods that have no number of replicas. Static pods belong to their node.
@@ -74,7 +74,7 @@ pub(super) fn keep(
 
 /// How many pods must stay up; `None` if the budget names no number.
 fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
-    // What the controllers ask for counts, also if the budget covers only some of their pods. It only knows those that have a pod.
+    // What the controllers ask for counts, also if the budget covers only some of their pods. One whose pods are all refused is unknown to it.
     let is_refused = |kind: &Kind| kind.reach.held.as_ref().is_some_and(|why| why.starts_with(NOT_MADE));
     let known = covered.iter().filter(|kind| !kind.owner.pods.is_empty() || !is_refused(kind));
     let scale: usize = known.unique_by(|kind| kind.family).map(|kind| kind.scale).sum();

@@ -73,7 +73,7 @@ pub(super) fn apply(
     }
 }
 
-/// Gives the manifest of a budget what stays of the saved one: a policy that was set by hand, and that its pods cannot be counted.
+/// Gives the manifest of a budget what stays of the saved one: a policy that was set by hand, and the condition `SyncFailed`.
 pub(super) fn apply_budget(Object { spec, status, saved, .. }: &mut Object<Budget, BudgetStatus>) {
     let Some(saved) = saved else { return };
     let last = saved.metadata.annotations.get(LAST_APPLIED);
@@ -190,8 +190,8 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
     let (new, saved, last) = (&mut new.template, &saved.template, &last.template);
     keep_entries(&mut new.metadata.labels, &saved.metadata.labels, &last.metadata.labels);
     let (new, saved, last) = (&mut new.spec, &saved.spec, &last.spec);
-    keep!(new, saved, last: node_name);
-    keep!(new, saved, last: tolerations, priority_class_name, runtime_class_name, host_network, resources);
+    keep!(new, saved, last: node_name, tolerations, host_network, resources);
+    keep!(new, saved, last: priority_class_name, runtime_class_name);
     if !is_dropped(&new.affinity, &last.affinity) {
         let (new, saved, last) = (&mut new.affinity, &saved.affinity, &last.affinity);
         keep!(new, saved, last: node_affinity.required, pod_affinity.required, pod_anti_affinity.required);

@@ -268,6 +268,11 @@ impl Objects {
         classes.values().any(|class| !class.metadata.is_written() || class.saved.is_some())
     }
 
+    /// The LimitRanges of a namespace.
+    pub fn limit_ranges(&self, namespace: &str) -> impl Iterator<Item = &Plain<LimitRange>> + Clone {
+        self.limits.values().filter(move |range| range.metadata.namespace() == namespace)
+    }
+
     /// All pods, and then the templates of all controllers.
     pub fn pods_and_templates(&self) -> impl Iterator<Item = &Pod> + Clone {
         self.pods.values().chain(self.controllers.values().map(|controller| &controller.spec.template))

@@ -196,10 +196,8 @@ impl<'o> Family<'o> {
                 .is_some_and(|new| has_new_defaults || exceeds(&new.requests(), &spec.requests()))
         };
         // A rollout whose extra pod finds no node stays stuck.
-        let ends_rollout = || {
-            self.saved.is_some_and(|saved| saved.status.updated_replicas < self.pods.len())
-                && self.pods.iter().all(|pod| pod.spec.is_bound())
-        };
+        let ends_rollout =
+            || self.was_rolled_out() == Some(false) && self.pods.iter().all(|pod| pod.spec.is_bound());
         let new_pods_differ = || {
             self.model().spec.rejected.is_some()
                 || self.pods.iter().any(is_renewed)
@@ -210,6 +208,11 @@ impl<'o> Family<'o> {
             && self
                 .controller
                 .is_some_and(|it| it.status.replaces_pods || it.status.restarts_pods && new_pods_differ())
+    }
+
+    /// Whether all pods are up to date with the saved controller; `None` if no manifest has taken its place.
+    pub fn was_rolled_out(&self) -> Option<bool> {
+        self.saved.map(|saved| saved.status.updated_replicas >= self.pods.len())
     }
 
     /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.

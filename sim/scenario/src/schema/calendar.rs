@@ -18,7 +18,7 @@ pub fn in_micros(seconds: f64) -> f64 {
     (seconds * 1e6).round() / 1e6
 }
 
-/// The seconds from the first time of a file to another one. After a million seconds, floats are not exact to a nanosecond.
+/// The seconds from the first time of a file to another one. Floats of several million seconds are not exact to a nanosecond.
 pub fn seconds_since(first: f64, time: f64) -> f64 {
     if first > 1e6 { in_micros(time - first) } else { time - first }
 }
