@@ -5,7 +5,8 @@
 //!
 //! ```text
 //! convergence      requests and elections: does every run end, and with the same views?
-//!   ├─ pool                  local states of nodes, each stored once, and what can happen next in them
+//!   ├─ batch                 the successors of several states at once
+//!   ├─ pool, bare            local states of nodes, each stored once, and what can happen next in them
 //!   ├─ local, agents         one node and what is pending there; each step of an agent is taken once
 //!   ├─ endings, cycle        runs that end, and runs that do not
 //!   └─ run, sampling         single runs: counterexamples and random schedules
@@ -17,6 +18,8 @@
 //! before anything arrives. So the check covers all latencies, gossip intervals and start times. Jobs need time for their leases.
 
 mod agents;
+mod bare;
+mod batch;
 mod convergence;
 mod cycle;
 mod endings;
@@ -32,6 +35,7 @@ mod run;
 mod sampling;
 mod search;
 mod store;
+mod table;
 #[cfg(test)]
 mod tests;
 

@@ -4,25 +4,24 @@
 //! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
 //! can repeat for ever although every message arrives. The module `fairness` tries to prove that there is no such cycle.
 
-use std::rc::Rc;
-
 use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
+use huddle_problem::prefetch::BATCH;
 use huddle_problem::random::{Purpose, stream};
 use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
 
 use super::agents::{Agents, Rules};
-use super::cycle::{components, shortest_cycle};
+use super::batch::{Batch, State};
+use super::cycle::{Cycles, components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::fairness::{Transition, may_be_fair};
-use super::faults::{FaultCount, Faults};
+use super::faults::Faults;
 use super::graph::{Graph, Reached, StateId};
-use super::key::{Key, Signature};
 use super::local::Local;
-use super::pool::{Action, Bursts, LocalId, MOST_SILENT, Move, Pool, Silent};
+use super::pool::{Bursts, MOST_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -64,30 +63,8 @@ pub fn check(
     checked
 }
 
-/// The state of all nodes.
-#[derive(Clone)]
-pub struct State {
-    locals: Rc<[LocalId]>,
-    /// Number of events on the way to it.
-    events: u32,
-    faults: FaultCount,
-}
-
-/// A state as the graph gets it. Most are known already, so a successor gets its own list of local states only when it is expanded,
-/// and its key follows from the nodes that have changed. With the reserved room of the graph, that saves a fifth of `benches/check.yaml`.
-pub struct Successor {
-    /// Its events and faults include the last move, but its local states do not.
-    state: State,
-    last: Option<Move>,
-}
-
-impl Successor {
-    /// `nodes` is the key of its local states after the last move.
-    #[inline]
-    fn reached(self, nodes: Key) -> Reached<Self> {
-        Reached { key: self.state.faults.key_of(nodes), distance: self.state.events.into(), state: self }
-    }
-}
+/// A successor of a state, the steps to it, and their last move unless they are only losses.
+type Successor = (State, Vec<Step>, Option<Move>);
 
 pub struct Convergence<'a> {
     rules: &'a Rules<'a>,
@@ -98,6 +75,7 @@ pub struct Convergence<'a> {
     /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a shorter counterexample.
     next_look: u64,
     patience_ends: Option<u64>,
+    cycles: Cycles,
 }
 
 impl<'a> Convergence<'a> {
@@ -106,72 +84,45 @@ impl<'a> Convergence<'a> {
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
         let start = State { locals, events: steps.len() as u32, faults };
-        Self { rules, pool, start, endings: Endings::default(), next_look: FIRST_LOOK, patience_ends: None }
-    }
-
-    fn reached(&mut self, state: State) -> Reached<Successor> {
-        let key = self.pool.keys.key(self.pool.keys.signature(&state.locals), &state.locals);
-        Successor { state, last: None }.reached(key)
-    }
-
-    /// Applies the last move.
-    fn complete(&mut self, Successor { mut state, last }: Successor) -> State {
-        if let Some(last) = last {
-            self.pool.apply(last, Rc::make_mut(&mut state.locals), &mut Signature::default());
+        Self {
+            rules,
+            pool,
+            start,
+            endings: Endings::default(),
+            next_look: FIRST_LOOK,
+            patience_ends: None,
+            cycles: Cycles::default(),
         }
-        state
-    }
-
-    /// The state after a burst; `None` if the burst cannot happen, or the run would have too many faults.
-    #[inline(always)]
-    fn after(&self, state: &State, silent: Silent, last: Move) -> Option<Successor> {
-        let Action { steps, faults, .. } = self.pool.action(last);
-        let (events, faults) =
-            (state.events + silent.length + steps.len() as u32, state.faults.plus(*faults));
-        let fits = faults.fits(self.rules.budget());
-        // A message to a node that is gone is lost anyway. That is no fault of the network, and single runs have no such step.
-        let is_gone = |loss: &Step| self.pool.is_gone(state.locals[loss.node.index()]);
-        let is_lost_anyway = state.faults.crashes > 0 && steps[1..].iter().any(is_gone);
-        (fits && !is_lost_anyway).then(|| Successor {
-            state: State { locals: Rc::clone(&state.locals), events, faults },
-            last: Some(last),
-        })
     }
 
     /// What can happen next at each node.
-    fn bursts(&mut self, state: &State) -> Vec<Rc<Bursts>> {
+    fn bursts(&mut self, state: &State) -> Vec<Bursts> {
         state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)).collect()
     }
 
     /// The same with all bursts that end alike, since they may take different messages.
-    fn all_bursts(&mut self, state: &State) -> Vec<Rc<Bursts>> {
-        state.locals.iter().map(|local| Rc::new(self.pool.all_bursts(*local, state.faults))).collect()
+    fn all_bursts(&mut self, state: &State) -> Vec<Bursts> {
+        state.locals.iter().map(|local| self.pool.all_bursts(*local, state.faults)).collect()
     }
 
-    /// Visits each successor of a state whose nodes have these bursts, with a function that tells the steps to it.
-    fn successors(
-        &mut self,
-        state: &State,
-        nodes: &[Rc<Bursts>],
-        mut visit: impl FnMut(Reached<Successor>, &dyn Fn() -> Vec<Step>),
-    ) {
-        let (mut locals, before) = (state.locals.to_vec(), self.pool.keys.signature(&state.locals));
-        for node in nodes {
-            for (silent, last) in &node.bursts {
-                if let Some(next) = self.after(state, *silent, *last) {
-                    let mut sum = before;
-                    self.pool.apply(*last, &mut locals, &mut sum);
-                    let key = self.pool.keys.key(sum, &locals);
-                    locals.copy_from_slice(&state.locals);
-                    visit(next.reached(key), &|| self.pool.steps(*silent, Some(*last)));
-                }
+    /// The successors of a state whose nodes have these bursts, in the same order as in a [`Batch`].
+    fn successors(&mut self, state: &State, nodes: &[Bursts]) -> Vec<Successor> {
+        let mut found = Vec::new();
+        for &(silent, last) in nodes.iter().flat_map(|node| &*node.bursts) {
+            if state.allows(self.pool.action(last), &self.pool) {
+                found.push((
+                    state.after((silent, last), &mut self.pool),
+                    self.pool.steps(silent, Some(last)),
+                    Some(last),
+                ));
             }
         }
         if state.events == self.start.events && self.rules.budget().losses > 0 {
-            for (next, losses) in self.first_losses(state).into_iter().skip(1) {
-                visit(self.reached(next), &|| losses.clone());
-            }
+            found.extend(
+                self.first_losses(state).into_iter().skip(1).map(|(next, losses)| (next, losses, None)),
+            );
         }
+        found
     }
 
     /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
@@ -182,23 +133,46 @@ impl<'a> Convergence<'a> {
             for (state, before) in found.clone() {
                 found.extend(losses.into_iter().filter_map(|loss| {
                     let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
-                    let next = self.after(&state, Silent::default(), lost)?;
-                    Some((self.complete(next), [&before[..], &[loss]].concat()))
+                    let is_allowed = state.allows(self.pool.action(lost), &self.pool);
+                    let next = is_allowed.then(|| state.after((Silent::default(), lost), &mut self.pool))?;
+                    Some((next, [&before[..], &[loss]].concat()))
                 }));
             }
         }
         found
     }
 
-    /// The successors of a state whose nodes have these bursts, each with the steps to it.
-    fn transitions(&mut self, state: &State, nodes: &[Rc<Bursts>]) -> Vec<(Reached<Successor>, Vec<Step>)> {
-        let mut transitions = Vec::new();
-        self.successors(state, nodes, |next, steps| transitions.push((next, steps())));
-        transitions
+    /// Enters the successors of the start. A batch cannot do that, since the first losses are not bursts.
+    fn enter_start(&mut self, start: &State, nodes: &[Bursts], graph: &mut Graph<State>) {
+        let found = self.successors(start, nodes);
+        let reached = Vec::from_iter(found.iter().map(|(next, ..)| next.reached(&mut self.pool)));
+        graph.enter(&reached, &[(0, found.len())], |position| found[position].0.clone());
+    }
+
+    /// Enters the successors of as many of these states as there are bursts for. The bursts are listed by state, and then by node.
+    fn enter_in_batches(&mut self, states: &[(StateId, State)], bursts: &[Bursts], graph: &mut Graph<State>) {
+        let (pool, mut batch, mut ends) = (&mut self.pool, Batch::default(), Vec::new());
+        let mut states = states.iter().zip(bursts.chunks(self.start.locals.len())).peekable();
+        while let Some(((id, state), nodes)) = states.next() {
+            batch.add(state, nodes, pool);
+            ends.push((*id, batch.len()));
+            if batch.len() >= 2 * BATCH || states.peek().is_none() {
+                graph.enter(&batch.reached(pool), &ends, |position| batch.state(position, pool));
+                batch.clear();
+                ends.clear();
+            }
+        }
+    }
+
+    /// Why an agent cannot go on in a state whose nodes have these bursts.
+    fn failure(&self, state: &State, nodes: &[Bursts]) -> Option<String> {
+        let mut stuck =
+            nodes.iter().zip(&state.locals).filter(|(node, _)| node.bursts.len() + node.rests.len() == 0);
+        stuck.find_map(|(_, local)| self.pool.failure(*local)).map(str::to_owned)
     }
 
     /// Records the ends that a state leads to without a further message.
-    fn end(&mut self, id: StateId, state: &State, nodes: &[Rc<Bursts>]) {
+    fn end(&mut self, id: StateId, state: &State, nodes: &[Bursts]) {
         if nodes.iter().any(|node| node.rests.is_empty()) {
             return;
         }
@@ -208,7 +182,8 @@ impl<'a> Convergence<'a> {
         for (varied, way) in [(0, 0)].into_iter().chain((0..nodes.len()).flat_map(others)) {
             let (mut views, mut steps) = (Vec::new(), Vec::new());
             for (node, bursts) in nodes.iter().enumerate() {
-                let (silent, rest) = &bursts.rests[if node == varied { way } else { 0 }];
+                let (silent, rest) =
+                    &self.pool.rests[bursts.rests.start as usize + if node == varied { way } else { 0 }];
                 views.push(self.endings.view(self.rules.strategy, self.pool.without_inbox(*rest)));
                 steps.extend(self.pool.steps(*silent, None));
             }
@@ -222,9 +197,9 @@ impl<'a> Convergence<'a> {
         let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
         for position in way {
             let nodes = self.bursts(&state);
-            let (next, steps) = self.transitions(&state, &nodes).swap_remove(*position);
+            let (next, steps, _) = self.successors(&state, &nodes).swap_remove(*position);
             run.follow(&self.pool.agents, &steps);
-            state = self.complete(next.state);
+            state = next;
         }
         (run, state)
     }
@@ -255,7 +230,7 @@ impl<'a> Convergence<'a> {
     /// and the numbers of steps after which each round begins; `None` if the cycle is not fair.
     pub fn go_round(
         &mut self,
-        graph: &Graph<Successor>,
+        graph: &Graph<State>,
         component: &[StateId],
         entry: StateId,
     ) -> Option<(Run<'a>, Vec<usize>)> {
@@ -266,14 +241,15 @@ impl<'a> Convergence<'a> {
         for round in 1..=ROUNDS_MAX {
             for target in &cycle {
                 let nodes = self.all_bursts(&state);
-                let mut ways = self.transitions(&state, &nodes);
-                ways.retain(|(next, _)| graph.find(next.key) == Some(*target));
+                let mut ways = self.successors(&state, &nodes);
+                ways.retain(|(next, ..)| graph.find(next.reached(&mut self.pool).key) == Some(*target));
                 // The least steps are those that take the oldest messages.
                 let numbered = |step: &Step| run.numbered(&self.pool.agents, *step);
-                let (next, steps) =
-                    ways.into_iter().min_by_key(|(_, steps)| Vec::from_iter(steps.iter().map(numbered)))?;
+                let (next, steps, _) = ways
+                    .into_iter()
+                    .min_by_key(|(_, steps, _)| Vec::from_iter(steps.iter().map(numbered)))?;
                 run.follow(&self.pool.agents, &steps);
-                state = self.complete(next.state);
+                state = next;
             }
             rounds.push(run.steps.len());
             if round >= ROUNDS_SHOWN && all_happen(&pending, &run.steps[rounds[0]..]) {
@@ -284,18 +260,17 @@ impl<'a> Convergence<'a> {
     }
 
     /// Whether a fair run may stay in a component for ever.
-    pub fn may_stay_in(&mut self, graph: &Graph<Successor>, component: &[StateId]) -> bool {
+    pub fn may_stay_in(&mut self, graph: &Graph<State>, component: &[StateId]) -> bool {
         let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
         let mut is_reached = vec![false; component.len()];
         let (mut open, mut within) = (vec![(0, self.follow(&graph.way_to(component[0])).1)], Vec::new());
         is_reached[0] = true;
         while let Some((from, state)) = open.pop() {
             let nodes = self.all_bursts(&state);
-            for (next, steps) in self.transitions(&state, &nodes) {
+            for (next, steps, last) in self.successors(&state, &nodes) {
                 // States with equal keys have the same successors, unless a strategy leaves too much out of its descriptions.
-                let Some(target) = graph.find(next.key) else { return true };
-                let (Some(&to), Some(last)) = (positions.get(&target), next.state.last) else { continue };
-                let next = self.complete(next.state);
+                let Some(target) = graph.find(next.reached(&mut self.pool).key) else { return true };
+                let (Some(&to), Some(last)) = (positions.get(&target), last) else { continue };
                 let mut one = Transition {
                     states: (from, to),
                     node: steps[0].node,
@@ -321,10 +296,10 @@ impl<'a> Convergence<'a> {
     }
 
     /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has proven that there is none.
-    fn may_be_endless(&mut self, graph: &Graph<Successor>, checked: &mut Checked) -> bool {
+    fn may_be_endless(&mut self, graph: &Graph<State>, checked: &mut Checked) -> bool {
         let (mut possible, whole) = (Vec::new(), checked.explored.whole);
         checked.unfair_cycles = false;
-        for component in components(graph) {
+        for component in components(graph, &mut self.cycles) {
             checked.unfair_cycles = true;
             // The proof goes through all states of a component. So large ones wait until the graph is complete.
             if (whole || component.len() <= ENTRIES_MAX) && !self.may_stay_in(graph, &component) {
@@ -358,26 +333,35 @@ fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
 }
 
 impl Model for Convergence<'_> {
-    type State = Successor;
+    type State = State;
     /// Why an agent cannot go on.
     type Violation = String;
 
-    fn start(&mut self) -> Reached<Successor> {
-        self.reached(self.start.clone())
+    fn start(&mut self) -> (Reached, State) {
+        (self.start.reached(&mut self.pool), self.start.clone())
     }
 
     fn expand(
         &mut self,
-        id: StateId,
-        state: Successor,
-        found: &mut Vec<Reached<Successor>>,
-    ) -> Option<Self::Violation> {
-        let state = self.complete(state);
-        let nodes = self.bursts(&state);
-        let failure = nodes.iter().find_map(|node| node.failure.clone());
-        if failure.is_none() {
-            self.end(id, &state, &nodes);
-            self.successors(&state, &nodes, |next, _| found.push(next));
+        states: Vec<(StateId, State)>,
+        graph: &mut Graph<State>,
+    ) -> Option<(StateId, String)> {
+        self.pool.prefetch(states.iter().flat_map(|(_, state)| &state.locals));
+        let count = self.start.locals.len();
+        let (mut bursts, mut failure) = (Vec::with_capacity(states.len() * count), None);
+        for (id, state) in &states {
+            let first = bursts.len();
+            bursts.extend(state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)));
+            failure = self.failure(state, &bursts[first..]).map(|reason| (*id, reason));
+            if failure.is_some() {
+                bursts.truncate(first);
+                break;
+            }
+            self.end(*id, state, &bursts[first..]);
+        }
+        match &states[..] {
+            [(0, start)] if failure.is_none() => self.enter_start(start, &bursts, graph),
+            _ => self.enter_in_batches(&states, &bursts, graph),
         }
         failure
     }
@@ -388,7 +372,7 @@ impl Model for Convergence<'_> {
         fail(run, &reason, checked);
     }
 
-    fn conclude(&mut self, graph: &Graph<Successor>, is_last: bool, checked: &mut Checked) -> bool {
+    fn conclude(&mut self, graph: &Graph<State>, is_last: bool, checked: &mut Checked) -> bool {
         checked.explored.local_states = self.pool.locals.len() as u64;
         let Explored { expanded, whole, .. } = checked.explored;
         if !self.pool.is_described || self.pool.is_too_large {
@@ -457,5 +441,15 @@ impl Model for Convergence<'_> {
             }
         }
         true
+    }
+}
+
+#[cfg(test)]
+impl Convergence<'_> {
+    /// The keys of all successors of the state that a way leads to, worked out one by one.
+    pub fn keys_after(&mut self, way: &[usize]) -> Vec<super::Key> {
+        let (_, state) = self.follow(way);
+        let nodes = self.all_bursts(&state);
+        self.successors(&state, &nodes).iter().map(|(next, ..)| next.reached(&mut self.pool).key).collect()
     }
 }

@@ -1,22 +1,32 @@
 //! Cycles in the graph of states. A finite graph has an infinite run exactly if it has a cycle.
 
 use std::collections::VecDeque;
+use std::mem::replace;
 
-use huddle_problem::order::Order;
+use huddle_problem::order::{Order, Ordered};
 use petgraph::algo::{kosaraju_scc, tarjan_scc};
 use petgraph::graph::DiGraph;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::graph::{Graph, StateId};
 
+/// What is known of the cycles of a growing graph. A new cycle has a state that was expanded since the last look.
+#[derive(Default)]
+pub struct Cycles {
+    /// The number of expanded states at the last look.
+    expanded: usize,
+    /// States on cycles: at least one of each component.
+    states: FxHashSet<StateId>,
+}
+
 /// The strongly connected components that contain a cycle. The nearest come first, and so do the nearest states in each.
-pub fn components<T>(graph: &Graph<T>) -> Vec<Vec<StateId>> {
-    let candidates = on_or_behind_cycles(graph);
+pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> {
+    let candidates = on_or_behind_cycles(graph, known);
     let mut digraph: DiGraph<StateId, ()> = DiGraph::new();
     let nodes: FxHashMap<StateId, _> =
         candidates.iter().map(|state| (*state, digraph.add_node(*state))).collect();
     for state in &candidates {
-        for target in graph.successors(*state).iter().filter_map(|target| nodes.get(target)) {
+        for target in graph.successors(*state).iter().ordered().filter_map(|target| nodes.get(target)) {
             digraph.add_edge(nodes[state], *target, ());
         }
     }
@@ -32,27 +42,33 @@ pub fn components<T>(graph: &Graph<T>) -> Vec<Vec<StateId>> {
     components
 }
 
-/// The states with successors that remain when those without predecessors are removed one by one. Most graphs have none.
-fn on_or_behind_cycles<T>(graph: &Graph<T>) -> Vec<StateId> {
+/// The states with successors that can be reached from a cycle. Most graphs have none.
+fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> {
     let states = 0..graph.explored().states as StateId;
-    let mut incoming = vec![0_u32; states.len()];
-    for state in states.clone() {
-        graph.successors(state).iter().for_each(|target| incoming[*target as usize] += 1);
-    }
-    // Most edges lead to later states, and memory is much faster in order. So only states that were passed over are removed out of turn.
-    let mut removable = Vec::new();
-    for state in states.clone() {
-        removable.extend((incoming[state as usize] == 0).then_some(state));
-        while let Some(removed) = removable.pop() {
-            for target in graph.successors(removed) {
-                incoming[*target as usize] -= 1;
-                if *target < state && incoming[*target as usize] == 0 {
-                    removable.push(*target);
-                }
+    let (mut is_seen, mut is_done) = (vec![false; states.len()], vec![true; states.len()]);
+    graph.expanded.iter().for_each(|state| is_done[*state as usize] = false);
+    let mut path = Vec::new();
+    // A depth-first search meets its own path at least once in each component with a cycle. Most edges lead to later states, so
+    // from the last state backwards it seldom goes deep, and reads memory in order.
+    for &root in graph.expanded[replace(&mut known.expanded, graph.expanded.len())..].iter().rev() {
+        let mut next = Some(root).filter(|root| !is_done[*root as usize]);
+        loop {
+            match next {
+                Some(state) if replace(&mut is_seen[state as usize], true) => _ = known.states.insert(state),
+                Some(state) => path.push((state, graph.successors(state).iter())),
+                None => path.pop().into_iter().for_each(|(state, _)| is_done[state as usize] = true),
             }
+            let Some((_, targets)) = path.last_mut() else { break };
+            next = targets.find(|target| !is_done[**target as usize]).copied();
         }
     }
-    states.filter(|state| incoming[*state as usize] > 0 && !graph.successors(*state).is_empty()).collect()
+    let (mut is_behind, mut open) = (vec![false; states.len()], Vec::from_iter(known.states.iter().copied()));
+    while let Some(state) = open.pop() {
+        if !replace(&mut is_behind[state as usize], true) {
+            open.extend(graph.successors(state));
+        }
+    }
+    states.filter(|state| is_behind[*state as usize] && !graph.successors(*state).is_empty()).collect()
 }
 
 /// The edges that lie on cycles, grouped by their strongly connected component. `ends` tells the numbers of their two states.
@@ -84,7 +100,7 @@ pub fn shortest_cycle<T>(graph: &Graph<T>, component: &[StateId], entry: StateId
     let mut open = VecDeque::from([entry]);
     while unseen.contains(&entry) {
         let state = open.pop_front()?;
-        for target in graph.successors(state).iter().filter(|target| unseen.remove(*target)) {
+        for target in graph.successors(state).iter().ordered().filter(|target| unseen.remove(*target)) {
             before.insert(*target, state);
             open.push_back(*target);
         }
@@ -132,12 +148,16 @@ mod tests {
         type State = u8;
         type Violation = ();
 
-        fn start(&mut self) -> Reached<u8> {
-            Reached { key: 0, distance: 0, state: 0 }
+        fn start(&mut self) -> (Reached, u8) {
+            (Reached { key: 0, distance: 0 }, 0)
         }
 
-        fn expand(&mut self, _: StateId, state: u8, found: &mut Vec<Reached<u8>>) -> Option<()> {
-            found.extend(self.after(state).map(|state| Reached { key: state.into(), distance: 0, state }));
+        fn expand(&mut self, states: Vec<(StateId, u8)>, graph: &mut Graph<u8>) -> Option<(StateId, ())> {
+            for (id, state) in states {
+                let found =
+                    Vec::from_iter(self.after(state).map(|next| Reached { key: next.into(), distance: 0 }));
+                graph.enter(&found, &[(id, found.len())], |position| found[position].key as u8);
+            }
             None
         }
 
@@ -157,16 +177,18 @@ mod tests {
         fn the_states_that_remain_are_those_on_or_behind_a_cycle(
             forward in vec((0_u8..12, 1_u8..12), 0..50),
             any in vec((0_u8..24, 0_u8..24), 0..3),
+            stride in 1_usize..20,
         ) {
             let mut model = Listed(forward.into_iter().map(|(from, by)| (from, from + by)).chain(any).collect());
-            let mut graph = Graph::new(model.start());
+            let (mut graph, mut known) = (Graph::new(model.start()), Cycles::default());
             while !graph.explored().whole {
-                graph.expand(&mut model, 256);
+                on_or_behind_cycles(&graph, &mut known);
+                graph.expand(&mut model, stride);
             }
             let on_cycles = model.behind(0).into_iter().filter(|state| model.behind(*state).contains(state));
             let expected = on_cycles.flat_map(|state| model.behind(state)).filter(|it| model.after(*it).count() > 0);
             let expected: BTreeSet<_> = expected.filter_map(|state| graph.find(state.into())).collect();
-            prop_assert_eq!(on_or_behind_cycles(&graph), Vec::from_iter(expected));
+            prop_assert_eq!(on_or_behind_cycles(&graph, &mut known), Vec::from_iter(expected));
         }
     }
 }

@@ -5,66 +5,65 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use huddle_problem::prefetch::{BATCH, prefetch};
+use huddle_problem::prefetch::prefetch;
 
 use super::Explored;
 use super::key::Key;
 use super::search::Model;
+use super::table::Table;
 
 /// Position of a state in the graph; the start is 0.
 pub type StateId = u32;
 
-/// A state, as a model hands it to the graph.
-pub struct Reached<T> {
+/// What the graph must know of a state to find out whether it is new.
+#[derive(Clone, Copy)]
+pub struct Reached {
     pub key: Key,
     /// How far it is from the start, in the model's own measure. It never falls along a run.
     pub distance: u64,
-    pub state: T,
 }
-
-/// A place in the table of states: some bits of a key, and its state.
-type Slot = (u32, StateId);
-
-/// A slot without a state.
-const FREE: Slot = (0, StateId::MAX);
 
 /// A graph with so many states reserves room for many more. That takes no memory until it is used, whereas a list that doubles leaves its
 /// old memory behind. A small graph would waste most of a huge page.
 const LARGE: usize = 1 << 16;
 
+/// What every transition to a state reads.
+#[repr(align(32))]
 struct Vertex {
-    /// In halves, since the alignment of `u128` would make each vertex larger.
-    key: (u64, u64),
+    key: Key,
     distance: u64,
-    /// The state before it on the shortest way, and its position among the successors of that one.
-    origin: (StateId, u32),
-    /// Its part of the edges; empty until it is expanded.
-    edges: Range<u32>,
+    /// The last state that got an edge to it.
+    source: StateId,
 }
 
 pub struct Graph<T> {
     vertices: Vec<Vertex>,
-    /// A hash table of the states with linear probing, at most half full. Unlike a `HashMap`, it can prefetch. Waiting for a
-    /// `HashMap` took a third of the check in `benches/check.yaml`.
-    slots: Vec<Slot>,
+    /// By some bits of their keys.
+    ids: Table<u32, StateId>,
+    /// By state, the one before it on the shortest way, and its position among the successors of that one.
+    origins: Vec<(StateId, u32)>,
+    /// By state, its part of the edges; empty until it is expanded.
+    outgoing: Vec<Range<u32>>,
     edges: Vec<StateId>,
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
-    expanded: u64,
+    /// The states that were expanded, in that order.
+    pub expanded: Vec<StateId>,
 }
 
 impl<T> Graph<T> {
-    pub fn new(start: Reached<T>) -> Self {
-        let (vertices, edges, open) = Default::default();
-        let mut graph = Self { vertices, slots: vec![FREE; 16], edges, open, expanded: 0 };
-        graph.enter(start, (0, 0));
+    pub fn new((start, state): (Reached, T)) -> Self {
+        let (vertices, ids, origins, outgoing, edges, open, expanded) = Default::default();
+        let mut graph = Self { vertices, ids, origins, outgoing, edges, open, expanded };
+        let id = graph.add(start);
+        graph.open(id, start.distance, (0, 0), state);
         graph
     }
 
     pub fn explored(&self) -> Explored {
         Explored {
             states: self.vertices.len() as u64,
-            expanded: self.expanded,
+            expanded: self.expanded.len() as u64,
             transitions: self.edges.len() as u64,
             whole: self.open.is_empty(),
             ..Explored::default()
@@ -72,35 +71,7 @@ impl<T> Graph<T> {
     }
 
     pub fn find(&self, key: Key) -> Option<StateId> {
-        Some(self.slots[self.slot(key)]).filter(|slot| *slot != FREE).map(|(_, id)| id)
-    }
-
-    fn wrap(&self, slot: usize) -> usize {
-        slot & (self.slots.len() - 1)
-    }
-
-    /// The first slot with these bits whose state is the right one, or else the first free one.
-    fn slot_where(&self, bits: u32, is_right: impl Fn(StateId) -> bool) -> usize {
-        let ends = |slot: Slot| slot == FREE || (slot.0 == bits && is_right(slot.1));
-        let mut slots = (bits as usize..).map(|slot| self.wrap(slot));
-        slots.find(|slot| ends(self.slots[*slot])).expect("most slots are free")
-    }
-
-    /// The slot of the state with a key, or the one that it would get.
-    fn slot(&self, key: Key) -> usize {
-        self.slot_where(bits(key), |id| self.vertices[id as usize].key == halves(key))
-    }
-
-    fn grow(&mut self) {
-        if (LARGE..2 * LARGE).contains(&self.vertices.len()) {
-            self.vertices.reserve(32 * LARGE);
-            self.edges.reserve(256 * LARGE);
-        }
-        let larger = vec![FREE; self.slots.len() * 2];
-        for slot in std::mem::replace(&mut self.slots, larger).into_iter().filter(|slot| *slot != FREE) {
-            let free = self.slot_where(slot.0, |_| false);
-            self.slots[free] = slot;
-        }
+        self.ids.find(bits(key), |id| self.vertices[id as usize].key == key)
     }
 
     pub fn distance(&self, state: StateId) -> u64 {
@@ -112,9 +83,9 @@ impl<T> Graph<T> {
         self.open.keys().next().copied()
     }
 
-    /// The known successors of a state.
+    /// The known successors of a state, each once.
     pub fn successors(&self, state: StateId) -> &[StateId] {
-        let Range { start, end } = self.vertices[state as usize].edges;
+        let Range { start, end } = self.outgoing[state as usize];
         &self.edges[start as usize..end as usize]
     }
 
@@ -122,7 +93,7 @@ impl<T> Graph<T> {
     pub fn way_to(&self, mut state: StateId) -> Vec<usize> {
         let mut way = Vec::new();
         while state != 0 {
-            let (before, position) = self.vertices[state as usize].origin;
+            let (before, position) = self.origins[state as usize];
             way.push(position as usize);
             state = before;
         }
@@ -138,76 +109,73 @@ impl<T> Graph<T> {
     ) -> Option<(StateId, M::Violation)> {
         let mut nearest = self.open.first_entry()?;
         let (distance, count) = (*nearest.key(), most.min(nearest.get().len()));
-        let mut states = Vec::from_iter(nearest.get_mut().drain(..count)).into_iter();
+        let mut states = Vec::from_iter(nearest.get_mut().drain(..count));
         if nearest.get().is_empty() {
             nearest.remove();
         }
-        let (mut successors, mut counts, mut violation) = (Vec::new(), Vec::new(), None);
-        while let Some((id, state)) = states.next() {
-            model.prefetch(states.as_slice());
-            if let Some((next, _)) = states.as_slice().first() {
-                prefetch(&self.vertices[*next as usize]);
-            }
-            // A state that was reached again on a shorter way is already expanded.
-            if self.distance(id) != distance {
-                continue;
-            }
-            let first = successors.len();
-            violation = model.expand(id, state, &mut successors).map(|violation| (id, violation));
-            if violation.is_some() {
-                break;
-            }
-            counts.push((id, successors.len() - first));
-            if successors.len() >= BATCH {
-                self.enter_all(&mut successors, &mut counts);
-            }
-        }
-        self.enter_all(&mut successors, &mut counts);
-        violation
+        states.iter().for_each(|(id, _)| prefetch(&self.vertices[*id as usize].distance));
+        // A state that was reached again on a shorter way is already expanded.
+        states.retain(|(id, _)| self.distance(*id) == distance);
+        model.expand(states, self)
     }
 
-    /// Enters the successors of some states, and empties both lists. `counts` says how many of them belong to each state. Entering many
-    /// at once lets the waits for their slots overlap.
-    fn enter_all(&mut self, successors: &mut Vec<Reached<T>>, counts: &mut Vec<(StateId, usize)>) {
-        successors.iter().for_each(|next| prefetch(&self.slots[self.wrap(bits(next.key) as usize)]));
-        let likely = successors.iter().map(|next| self.slots[self.slot_where(bits(next.key), |_| true)].1);
-        likely.filter_map(|id| self.vertices.get(id as usize)).for_each(prefetch);
-        let (mut listed, mut targets) = (successors.drain(..), Vec::new());
-        for (id, count) in counts.drain(..) {
-            let numbered = listed.by_ref().take(count).zip(0..);
-            targets.extend(numbered.map(|(reached, position)| self.enter(reached, (id, position))));
-            targets.sort_unstable();
-            targets.dedup();
+    /// Enters the successors of some states. `ends` says where those of each state end. `state` makes the successor at a position, which
+    /// is needed only if this is the shortest way to it so far. Entering many at once lets the waits for memory overlap.
+    pub fn enter(
+        &mut self,
+        successors: &[Reached],
+        ends: &[(StateId, usize)],
+        mut state: impl FnMut(usize) -> T,
+    ) {
+        successors.iter().for_each(|next| self.ids.prefetch(bits(next.key)));
+        let likely = Vec::from_iter(successors.iter().map(|next| {
+            let id = self.ids.get(bits(next.key)).unwrap_or(0);
+            prefetch(&self.vertices[id as usize].distance);
+            id
+        }));
+        let mut start = 0;
+        for &(source, end) in ends {
             let first = self.edges.len() as u32;
-            self.edges.append(&mut targets);
-            self.vertices[id as usize].edges = first..self.edges.len() as u32;
-            self.expanded += 1;
+            for position in start..end {
+                let (reached, mut id, known) = (&successors[position], likely[position], self.vertices.len());
+                if self.vertices[id as usize].key != reached.key {
+                    id = self.find(reached.key).unwrap_or_else(|| self.add(*reached));
+                }
+                if std::mem::replace(&mut self.vertices[id as usize].source, source) != source {
+                    self.edges.push(id);
+                }
+                if id as usize == known || reached.distance < self.distance(id) {
+                    self.open(id, reached.distance, (source, (position - start) as u32), state(position));
+                }
+            }
+            self.outgoing[source as usize] = first..self.edges.len() as u32;
+            self.expanded.push(source);
+            start = end;
         }
     }
 
-    #[inline(always)]
-    fn enter(&mut self, Reached { key, distance, state }: Reached<T>, origin: (StateId, u32)) -> StateId {
-        if self.vertices.len() * 2 >= self.slots.len() {
-            self.grow();
+    /// Adds a state that has yet to be opened.
+    fn add(&mut self, Reached { key, distance }: Reached) -> StateId {
+        if self.vertices.len() == LARGE {
+            self.vertices.reserve(32 * LARGE);
+            self.edges.reserve(256 * LARGE);
         }
-        let vertex = Vertex { key: halves(key), distance, origin, edges: 0..0 };
-        let slot = self.slot(key);
-        let id = self.slots[slot].1.min(self.vertices.len() as StateId);
-        match self.vertices.get_mut(id as usize) {
-            Some(known) if known.distance <= distance => return id,
-            Some(known) => *known = vertex,
-            None => self.vertices.push(vertex),
-        }
-        self.slots[slot] = (bits(key), id);
-        self.open.entry(distance).or_default().push_back((id, state));
+        let id = self.vertices.len() as StateId;
+        self.ids.add(bits(key), id);
+        self.vertices.push(Vertex { key, distance, source: StateId::MAX });
+        self.origins.push((0, 0));
+        self.outgoing.push(0..0);
         id
+    }
+
+    /// Enters the shortest way to a state so far.
+    #[inline]
+    fn open(&mut self, id: StateId, distance: u64, origin: (StateId, u32), state: T) {
+        (self.vertices[id as usize].distance, self.origins[id as usize]) = (distance, origin);
+        self.open.entry(distance).or_default().push_back((id, state));
     }
 }
 
 fn bits(key: Key) -> u32 {
-    (key ^ key >> 64) as u32
-}
-
-fn halves(key: Key) -> (u64, u64) {
-    ((key >> 64) as u64, key as u64)
+    ((key ^ key >> 64) as u32).max(1)
 }

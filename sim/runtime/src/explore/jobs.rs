@@ -138,7 +138,7 @@ enum Event {
 }
 
 impl State<'_> {
-    fn reached(self: Box<Self>) -> Reached<Box<Self>> {
+    fn reached(&self) -> Reached {
         let mut all = Description::default();
         all.word(hash_of(&(self.now, &self.timers, &self.promises)));
         self.nodes.iter().for_each(|node| all.word(node.summary));
@@ -147,7 +147,7 @@ impl State<'_> {
             mix(message.summary ^ (u64::from(to.0) << 32 | u64::from(*from) << 1 | u64::from(*is_held_back)))
         });
         all.word(hashes.fold(0, u64::wrapping_add));
-        Reached { key: self.faults.key_of(all.plain()), distance: self.now, state: self }
+        Reached { key: self.faults.key_of(all.plain()), distance: self.now }
     }
 
     fn is_quiet(&self) -> bool {
@@ -293,6 +293,38 @@ impl<'a> Jobs<'a> {
             Event::Restart(id) => format!("{} restarts without memory", name(id)),
         }
     }
+
+    /// Visits the successors of a state, unless it finds a violation.
+    fn successors(
+        &mut self,
+        state: Box<State<'a>>,
+        mut visit: impl FnMut(Box<State<'a>>),
+    ) -> Option<<Self as Model>::Violation> {
+        if let Some(broken) = state.wrong_end() {
+            return Some((None, broken));
+        }
+        let events = self.events(&state);
+        // Most states have one successor, and `repeat_n` makes no copy for the last one.
+        repeat_n(state, events.len()).zip(events).enumerate().find_map(|(position, (mut next, event))| {
+            let broken = self.apply(&mut next, event);
+            visit(next);
+            Some((Some(position), broken?))
+        })
+    }
+}
+
+/// Starts to load what it takes to expand these states, which come next in this order.
+/// Each turn loads what the data of the last turn points to. That saves about a tenth of `benches/check-jobs.yaml`.
+fn prefetch_states(coming: &[(StateId, Box<State<'_>>)]) {
+    let [(_, first), (_, second), (_, third), ..] = coming else { return };
+    prefetch(&**third);
+    prefetch(&*second.promises);
+    second.nodes.iter().for_each(|node| prefetch(&**node));
+    second.in_flight.iter().for_each(|one| prefetch(&*one.message));
+    // In most states, a timer expires.
+    if let Some((_, id, _)) = first.timers.first() {
+        prefetch(&*first.nodes[id.index()].value);
+    }
 }
 
 impl<'a> Model for Jobs<'a> {
@@ -301,39 +333,33 @@ impl<'a> Model for Jobs<'a> {
     /// The position of the event that breaks a promise, unless the run ends wrong; and what is broken.
     type Violation = (Option<usize>, String);
 
-    fn start(&mut self) -> Reached<Self::State> {
-        Box::new(self.started()).reached()
+    fn start(&mut self) -> (Reached, Self::State) {
+        let state = Box::new(self.started());
+        (state.reached(), state)
     }
 
     fn expand(
         &mut self,
-        _: StateId,
-        state: Self::State,
-        found: &mut Vec<Reached<Self::State>>,
-    ) -> Option<Self::Violation> {
-        if let Some(broken) = state.wrong_end() {
-            return Some((None, broken));
+        states: Vec<(StateId, Self::State)>,
+        graph: &mut Graph<Self::State>,
+    ) -> Option<(StateId, Self::Violation)> {
+        let (mut states, mut violation) = (states.into_iter(), None);
+        let (mut reached, mut found, mut ends) = (Vec::new(), Vec::new(), Vec::new());
+        while violation.is_none()
+            && let Some((id, state)) = states.next()
+        {
+            prefetch_states(states.as_slice());
+            let broken = self.successors(state, |next| {
+                reached.push(next.reached());
+                found.push(Some(next));
+            });
+            match broken {
+                Some(broken) => violation = Some((id, broken)),
+                None => ends.push((id, found.len())),
+            }
         }
-        let events = self.events(&state);
-        // Most states have one successor, and `repeat_n` makes no copy for the last one.
-        repeat_n(state, events.len()).zip(events).enumerate().find_map(|(position, (mut next, event))| {
-            let broken = self.apply(&mut next, event);
-            found.push(next.reached());
-            Some((Some(position), broken?))
-        })
-    }
-
-    /// Each turn loads what the data of the last turn points to. That saves about a tenth of `benches/check-jobs.yaml`.
-    fn prefetch(&self, coming: &[(StateId, Self::State)]) {
-        let [(_, first), (_, second), (_, third), ..] = coming else { return };
-        prefetch(&**third);
-        prefetch(&*second.promises);
-        second.nodes.iter().for_each(|node| prefetch(&**node));
-        second.in_flight.iter().for_each(|one| prefetch(&*one.message));
-        // In most states, a timer expires.
-        if let Some((_, id, _)) = first.timers.first() {
-            prefetch(&*first.nodes[id.index()].value);
-        }
+        graph.enter(&reached, &ends, |position| found[position].take().expect("each is taken once"));
+        violation
     }
 
     fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, checked: &mut Checked) {

@@ -7,11 +7,13 @@ use std::num::Wrapping;
 
 use huddle_agent::description::{Description, Reading};
 use huddle_problem::model::ContainerId;
+use huddle_problem::prefetch::prefetch_bytes;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 
 use super::pool::LocalId;
+use super::table::Table;
 
 pub type Key = u128;
 
@@ -29,6 +31,7 @@ pub fn key(nodes: &[Description]) -> Key {
 
 /// Sums of hashes over some nodes. If one node changes, the others need not be read again.
 #[derive(Clone, Copy, Default)]
+#[repr(align(32))]
 pub struct Signature {
     /// Of everything except the values of readings.
     plain: Wrapping<u128>,
@@ -37,7 +40,7 @@ pub struct Signature {
 }
 
 /// Makes the same keys as [`key`], but sorts each combination of readings only once. The eight million keys of a triangle with a loss
-/// and a crash have 84,000 of these. The module `pool` says how much time that saves.
+/// and a crash have 84,000 of these.
 #[derive(Default)]
 pub struct Keys {
     /// By local state.
@@ -47,7 +50,7 @@ pub struct Keys {
     /// The positions of the readings of single nodes, by their hash.
     readings: FxHashMap<Wrapping<u128>, Box<[u32]>>,
     /// By the hash of all readings of a state.
-    orders: FxHashMap<Wrapping<u128>, u128>,
+    orders: Table<Key, u128>,
 }
 
 impl Keys {
@@ -63,6 +66,7 @@ impl Keys {
     }
 
     /// The signature of these local states together.
+    #[inline]
     pub fn signature(&self, locals: &[LocalId]) -> Signature {
         let all = locals.iter().map(|local| &self.signatures[*local as usize]);
         all.fold(Signature::default(), |sum, one| Signature {
@@ -79,19 +83,38 @@ impl Keys {
         sum.readings += new.readings - old.readings;
     }
 
-    /// The key of the state in which the nodes have these local states. `sum` is their signature.
+    /// Starts to load the signature of a local state.
     #[inline]
-    pub fn key(&mut self, sum: Signature, locals: &[LocalId]) -> Key {
-        sum.plain.0.wrapping_add(if sum.readings.0 == 0 { 0 } else { self.order(sum.readings, locals) })
+    pub fn prefetch(&self, local: LocalId) {
+        prefetch_bytes(&self.signatures[local as usize], 1);
     }
 
-    fn order(&mut self, hash: Wrapping<u128>, locals: &[LocalId]) -> u128 {
-        if self.orders.len() >= ORDERS_MAX {
-            self.orders.clear();
-        }
-        let readings = |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
-        let all = locals.iter().flat_map(readings).map(|position| &self.distinct[*position as usize]);
-        *self.orders.entry(hash).or_insert_with(|| order(all))
+    /// Starts to load what [`Self::known_key`] reads.
+    #[inline]
+    pub fn prefetch_key(&self, sum: Signature) {
+        self.orders.prefetch(sum.readings.0);
+    }
+
+    /// The key of a state with this signature, unless its readings have yet to be sorted.
+    #[inline]
+    pub fn known_key(&self, sum: Signature) -> Option<Key> {
+        let order = if sum.readings.0 == 0 { 0 } else { self.orders.get(sum.readings.0)? };
+        Some(sum.plain.0.wrapping_add(order))
+    }
+
+    /// The key of the state in which the nodes have these local states.
+    pub fn key(&mut self, locals: &[LocalId]) -> Key {
+        let sum = self.signature(locals);
+        self.known_key(sum).unwrap_or_else(|| {
+            if self.orders.len() >= ORDERS_MAX {
+                self.orders = Table::default();
+            }
+            let readings = |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
+            let order =
+                order(locals.iter().flat_map(readings).map(|position| &self.distinct[*position as usize]));
+            self.orders.add(sum.readings.0, order);
+            sum.plain.0.wrapping_add(order)
+        })
     }
 }
 
@@ -154,10 +177,10 @@ mod tests {
                 }
                 let locals: Vec<_> = (keys.signatures.len() as LocalId..).take(nodes.len()).collect();
                 nodes.iter().zip(0..).for_each(|(local, node)| keys.add(ContainerId(node), local));
-                prop_assert_eq!(keys.key(keys.signature(&locals), &locals), super::key(&nodes));
+                prop_assert_eq!(keys.key(&locals), super::key(&nodes));
                 let mut sum = keys.signature(&vec![0; locals.len()]);
                 locals.iter().for_each(|local| keys.replace(&mut sum, 0, *local));
-                prop_assert_eq!(keys.key(sum, &locals), super::key(&nodes));
+                prop_assert_eq!(keys.known_key(sum), Some(super::key(&nodes)));
             }
         }
     }

@@ -48,9 +48,14 @@ impl InFlight {
     }
 
     /// How many messages of an inbox were sent before this one on its channel.
-    fn ahead_in(&self, inbox: &[Awaited]) -> usize {
-        let others = inbox.iter().map(|other| &other.in_flight);
+    fn ahead_in<'i>(&self, inbox: impl Iterator<Item = &'i Awaited>) -> usize {
+        let others = inbox.map(|other| &other.in_flight);
         others.filter(|other| other.channel() == self.channel() && other.arrival < self.arrival).count()
+    }
+
+    /// Whether it can be the next of an inbox to arrive.
+    pub fn may_arrive<'i>(&self, inbox: impl Iterator<Item = &'i Awaited>, order: LinkOrder) -> bool {
+        order == LinkOrder::Any || !self.is_message() || self.ahead_in(inbox) == 0
     }
 
     /// A message to a neighbour of a node. `arrival` gets the position of that node among the receiver's neighbours.
@@ -156,8 +161,8 @@ impl Local {
         if self.is_down { self.is_gone(rules) } else { is_idle }
     }
 
-    /// Everything that can happen next at this node with this inbox, except faults. With [`LinkOrder::Any`], that is all that is pending.
-    pub fn events(&self, inbox: &[Awaited], rules: &Rules<'_>, order: LinkOrder) -> SmallVec<[StepKind; 8]> {
+    /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
+    pub fn events(&self, rules: &Rules<'_>, order: LinkOrder) -> SmallVec<[StepKind; 8]> {
         if self.is_down {
             return SmallVec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
         }
@@ -166,11 +171,8 @@ impl Local {
             events.push(StepKind::Start);
         }
         self.timers.chunk_by(Timer::eq).for_each(|equal| events.push(StepKind::Timer(equal[0])));
-        for Awaited { in_flight, .. } in inbox {
-            if order == LinkOrder::Any || !in_flight.is_message() || in_flight.ahead_in(inbox) == 0 {
-                events.push(in_flight.arrival.kind);
-            }
-        }
+        let next = self.inbox().filter(|in_flight| in_flight.may_arrive(self.inbox.iter(), order));
+        events.extend(next.map(|in_flight| in_flight.arrival.kind));
         events
     }
 
@@ -318,7 +320,11 @@ impl Local {
     }
 
     /// Describes all that can influence what the node does with this inbox; `None` if the strategy cannot.
-    pub fn describe(&self, inbox: &[Awaited], rules: &Rules<'_>) -> Option<Description> {
+    pub fn describe<'i>(
+        &self,
+        inbox: impl Iterator<Item = &'i Awaited> + Clone,
+        rules: &Rules<'_>,
+    ) -> Option<Description> {
         let mut state = Description::default();
         state.word(u64::from(self.node.0) << 32 | u64::from(self.status()));
         self.timers.iter().for_each(|timer| state.word(timer.0.into()));
@@ -326,10 +332,10 @@ impl Local {
         if !self.is_gone(rules) {
             state.part(self.agent.summary.as_ref()?);
         }
-        for Awaited { in_flight, effect } in inbox {
+        for Awaited { in_flight, effect } in inbox.clone() {
             state.part(effect);
             if rules.order == LinkOrder::Fifo {
-                state.word(in_flight.ahead_in(inbox) as u64);
+                state.word(in_flight.ahead_in(inbox.clone()) as u64);
             }
         }
         Some(state)

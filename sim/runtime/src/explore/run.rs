@@ -96,7 +96,7 @@ impl<'a> Run<'a> {
 
     /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
     pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
-        let at = |local: &Local| steps_at(local.node, local.events(&local.inbox, self.agents.rules, order));
+        let at = |local: &Local| steps_at(local.node, local.events(self.agents.rules, order));
         self.locals.iter().flat_map(at).collect()
     }
 
@@ -120,7 +120,7 @@ impl<'a> Run<'a> {
 
     /// The key of the state of the nodes; `None` if the strategy cannot describe it.
     pub fn key(&self) -> Option<Key> {
-        let nodes = self.locals.iter().map(|local| local.describe(&local.inbox, self.agents.rules));
+        let nodes = self.locals.iter().map(|local| local.describe(local.inbox.iter(), self.agents.rules));
         Some(key(&nodes.collect::<Option<Vec<_>>>()?))
     }
 

@@ -19,18 +19,14 @@ pub trait Model {
     /// What can go wrong in a state, or soon after it.
     type Violation;
 
-    fn start(&mut self) -> Reached<Self::State>;
+    fn start(&mut self) -> (Reached, Self::State);
 
-    /// Adds the successors of a state to `found`, always in the same order, unless it finds a violation.
+    /// [Enters](Graph::enter) the successors of these states, always in the same order. Stops before the first state with a violation.
     fn expand(
         &mut self,
-        id: StateId,
-        state: Self::State,
-        found: &mut Vec<Reached<Self::State>>,
-    ) -> Option<Self::Violation>;
-
-    /// Starts to load what it takes to expand these states, which come next in this order.
-    fn prefetch(&self, _coming: &[(StateId, Self::State)]) {}
+        states: Vec<(StateId, Self::State)>,
+        graph: &mut Graph<Self::State>,
+    ) -> Option<(StateId, Self::Violation)>;
 
     /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads to.
     fn refute(&mut self, way: &[usize], violation: Self::Violation, checked: &mut Checked);

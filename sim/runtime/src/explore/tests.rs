@@ -8,7 +8,7 @@ use huddle_agent::{AnyStrategy, AnyValue, Strategy};
 use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, RequestId};
 use huddle_problem::plan::Plan;
 use huddle_samples::instances::{self, Mix};
-use itertools::iproduct;
+use itertools::{Itertools, iproduct};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::agents::Rules;
@@ -244,6 +244,27 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
 }
 
 #[test]
+fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to() {
+    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
+    let budgets = [lasting, FaultBudget { restarts: true, false_alarms: 1, ..lasting }];
+    for (seed, budget, make) in iproduct!(0..4, budgets, [coalition, classic]) {
+        let plan = tiny(seed);
+        let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
+        let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults: Some(faults) };
+        let mut model = Convergence::new(&rules, true);
+        let mut graph = Graph::new(model.start());
+        while !graph.explored().whole && graph.explored().expanded < 300 {
+            assert!(graph.expand(&mut model, 256).is_none());
+        }
+        for state in &graph.expanded {
+            let expected = model.keys_after(&graph.way_to(*state)).into_iter().map(|key| graph.find(key));
+            let edges = graph.successors(*state).iter().copied().map(Some);
+            assert!(edges.eq(expected.unique()), "seed {seed}, {budget:?}, state {state}");
+        }
+    }
+}
+
+#[test]
 fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
     let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
     let (mut fair, mut ruled_out) = (0, 0);
@@ -256,7 +277,8 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
         while !graph.explored().whole && graph.explored().states < 1_000 {
             assert!(graph.expand(&mut model, 64).is_none());
         }
-        for component in components(&graph).iter().filter(|_| graph.explored().whole) {
+        for component in components(&graph, &mut Default::default()).iter().filter(|_| graph.explored().whole)
+        {
             let is_fair = component.iter().any(|entry| model.go_round(&graph, component, *entry).is_some());
             let may_stay = model.may_stay_in(&graph, component);
             assert!(may_stay || !is_fair, "seed {seed}, {budget:?}, {component:?}");
