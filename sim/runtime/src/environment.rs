@@ -1,6 +1,7 @@
 //! Everything about a run that is fixed before it begins, apart from the strategy.
 
 use std::io;
+use std::sync::Arc;
 
 use fixedbitset::FixedBitSet;
 use huddle_problem::model::{Container, ContainerId};
@@ -21,6 +22,18 @@ pub struct Environment {
     pub observed: FixedBitSet,
     /// Whether nodes report their steps, so that a schedule can lead to a failure.
     pub reports_steps: bool,
+    pub positions: Positions,
+}
+
+/// Where nodes are kept. Those of a shard have consecutive positions. If the list is empty, these are their positions in the container.
+#[derive(Clone, Default)]
+pub struct Positions(pub Arc<[u32]>);
+
+impl Positions {
+    #[inline]
+    pub fn of(&self, node: ContainerId) -> usize {
+        self.0.get(node.index()).map_or(node.index(), |position| *position as usize)
+    }
 }
 
 impl Environment {
@@ -28,7 +41,14 @@ impl Environment {
     /// As for [`FaultTimeline::new`].
     pub fn new(plan: Plan, seed: u64) -> io::Result<Self> {
         let faults = (!plan.runs_smoothly()).then(|| FaultTimeline::new(&plan, seed)).transpose()?;
-        Ok(Self { plan, seed, faults, observed: FixedBitSet::new(), reports_steps: false })
+        Ok(Self {
+            plan,
+            seed,
+            faults,
+            observed: FixedBitSet::new(),
+            reports_steps: false,
+            positions: Positions::default(),
+        })
     }
 
     pub fn container(&self) -> &Container {

@@ -15,12 +15,10 @@
 mod inbox;
 mod links;
 
-use std::ops::Range;
-
 use huddle_agent::strategy::Coming;
 use huddle_agent::{Disturbance, Input, Insight, Speed, Timer, World};
 use huddle_problem::event::{Event, EventKind};
-use huddle_problem::model::{ContainerId, LinkId};
+use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::prefetch::prefetch;
 use rustc_hash::FxHashMap;
@@ -122,10 +120,11 @@ impl Report {
     }
 }
 
-/// A range of nodes, with their agents and outgoing links.
+/// Some nodes, with their agents and outgoing links.
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct Nodes<S: Insight> {
+    /// The [position](Environment::positions) of the first.
     first: usize,
     nodes: Vec<(S::Agent, NodeState)>,
     links: Links,
@@ -143,7 +142,8 @@ pub struct Nodes<S: Insight> {
 /// What a runtime knows about a node. It lies beside the agent, since in large runs every further place in memory is a cache miss.
 #[derive(Default, Serialize, Deserialize)]
 struct NodeState {
-    first_link: LinkId,
+    /// The position of its first link among the [`Links`].
+    first_link: u32,
     /// Longest causal chain that has reached the node.
     hops: u32,
     /// Number of events that the node has scheduled for itself.
@@ -169,25 +169,27 @@ impl<S: Insight> Default for Nodes<S> {
 }
 
 impl<S: Insight> Nodes<S> {
-    /// The nodes at these positions, before they start.
-    pub fn new(strategy: &S, environment: &Environment, range: Range<usize>) -> Self {
-        let node = |node| {
-            let (first_link, is_down) =
-                (environment.container().links(node).start, environment.is_absent(node));
-            (strategy.agent(node, 0), NodeState { first_link, is_down, ..NodeState::default() })
+    /// These nodes, before they start. There is at least one, and their [positions](Environment::positions) are consecutive.
+    pub fn new(strategy: &S, environment: &Environment, nodes: &[ContainerId]) -> Self {
+        let mut links = 0;
+        let node = |&node| {
+            let state =
+                NodeState { first_link: links, is_down: environment.is_absent(node), ..NodeState::default() };
+            links += environment.container().links(node).len() as u32;
+            (strategy.agent(node, 0), state)
         };
-        let inboxes = if environment.plan.network.has_processing() { range.len() } else { 0 };
+        let inboxes = if environment.plan.network.has_processing() { nodes.len() } else { 0 };
         Self {
-            first: range.start,
-            nodes: range.clone().map(ContainerId::at).map(node).collect(),
-            links: Links::new(environment, range),
+            first: environment.positions.of(nodes[0]),
+            nodes: nodes.iter().map(node).collect(),
+            links: Links::new(environment, nodes),
             inboxes: (0..inboxes).map(|_| Inbox::new()).collect(),
             ..Self::default()
         }
     }
 
-    pub fn agent(&self, node: ContainerId) -> &S::Agent {
-        &self.nodes[node.index() - self.first].0
+    pub fn agent(&self, environment: &Environment, node: ContainerId) -> &S::Agent {
+        &self.nodes[environment.positions.of(node) - self.first].0
     }
 
     pub fn agents(&self) -> impl Iterator<Item = &S::Agent> {
@@ -207,8 +209,14 @@ impl<S: Insight> Nodes<S> {
     }
 
     /// Schedules an event that a node causes itself.
-    pub fn schedule(&mut self, node: ContainerId, at: Nanos, event: Pending<S::Message>) {
-        let key = self.nodes[node.index() - self.first].1.own_key(node, at);
+    pub fn schedule(
+        &mut self,
+        environment: &Environment,
+        node: ContainerId,
+        at: Nanos,
+        event: Pending<S::Message>,
+    ) {
+        let key = self.nodes[environment.positions.of(node) - self.first].1.own_key(node, at);
         self.scheduled.push(Scheduled { key, event });
     }
 
@@ -218,7 +226,7 @@ impl<S: Insight> Nodes<S> {
         let Key { at: now, receiver: node, .. } = scheduled.key;
         self.report.latest = self.report.latest.max(now);
         self.report.events += 1;
-        let position = node.index() - self.first;
+        let position = environment.positions.of(node) - self.first;
         match (&scheduled.event, self.inboxes.get_mut(position)) {
             // In simulated time, the sender knows this beforehand. In a live run, a message can be late.
             (Pending::Delivery { .. }, _) if self.nodes[position].1.is_down => {
@@ -241,9 +249,9 @@ impl<S: Insight> Nodes<S> {
 
     /// Lets a node process the next message that waits for it, if any.
     fn begin_processing(&mut self, environment: &Environment, node: ContainerId, now: Nanos) {
-        if let Some(number) = self.inboxes[node.index() - self.first].begin() {
+        if let Some(number) = self.inboxes[environment.positions.of(node) - self.first].begin() {
             let duration = environment.durations().processing(node, number);
-            self.schedule(node, now.saturating_add(duration), Pending::Processed(number));
+            self.schedule(environment, node, now.saturating_add(duration), Pending::Processed(number));
         }
     }
 
@@ -251,7 +259,7 @@ impl<S: Insight> Nodes<S> {
     #[inline(always)]
     fn deliver(&mut self, strategy: &S, environment: &Environment, now: Nanos, event: Scheduled<S::Message>) {
         let Scheduled { key: Key { receiver: node, sender: from, number, .. }, event } = event;
-        let state = &mut self.nodes[node.index() - self.first].1;
+        let state = &mut self.nodes[environment.positions.of(node) - self.first].1;
         let (kind, input) = match event {
             Pending::Start if !state.is_down => (StepKind::Start, Input::Start),
             Pending::Timer(timer, incarnation) if incarnation == state.incarnation => {
@@ -295,7 +303,7 @@ impl<S: Insight> Nodes<S> {
     pub fn apply(&mut self, strategy: &S, environment: &Environment, fault: NodeStep) {
         let NodeStep { at: now, node, step } = fault;
         self.report.latest = self.report.latest.max(now);
-        let position = node.index() - self.first;
+        let position = environment.positions.of(node) - self.first;
         let disturb =
             |nodes: &mut Self, how| nodes.step(strategy, environment, (node, now), Input::Disturbed(how));
         match step {
@@ -306,7 +314,11 @@ impl<S: Insight> Nodes<S> {
                 }
                 self.nodes[position].1.is_down = true;
                 strategy.report_stop(node, now);
-                self.links.free(environment.container().links(node), now);
+                self.links.free(
+                    self.nodes[position].1.first_link,
+                    environment.container().links(node).len(),
+                    now,
+                );
                 self.report.changes.push((now, node, ViewChange::Gone));
                 self.report.note(environment, now, node, EventKind::Stopped);
                 for received in self.inboxes.get_mut(position).map(Inbox::drop_all).unwrap_or_default() {
@@ -325,7 +337,7 @@ impl<S: Insight> Nodes<S> {
                 self.report.note(environment, now, node, EventKind::Restarted { incarnation });
                 if memory {
                     for timer in timers.unwrap_or_default() {
-                        self.schedule(node, now, Pending::Timer(timer, incarnation));
+                        self.schedule(environment, node, now, Pending::Timer(timer, incarnation));
                     }
                     disturb(self, Disturbance::Resumed);
                 }
@@ -348,7 +360,7 @@ impl<S: Insight> Nodes<S> {
         input: Input<S::Message>,
     ) {
         let Self { first, nodes, links, scheduled, report, .. } = self;
-        let (agent, state) = &mut nodes[node.index() - *first];
+        let (agent, state) = &mut nodes[environment.positions.of(node) - *first];
         let before = strategy.fingerprint(agent);
         // With one type of world for all runtimes, the steps of a strategy are compiled only once.
         let mut world: &mut dyn World<S::Message> =
@@ -370,14 +382,15 @@ impl<S: Speed> Nodes<S> {
     pub fn prefetch<'e>(
         &self,
         strategy: &S,
+        environment: &Environment,
         [far, near]: [impl Iterator<Item = &'e Scheduled<S::Message>>; 2],
     ) {
         for Scheduled { key, .. } in far {
-            prefetch(&self.nodes[key.receiver.index() - self.first]);
+            prefetch(&self.nodes[environment.positions.of(key.receiver) - self.first]);
             strategy.prefetch_early(key.receiver);
         }
         for Scheduled { key, event } in near {
-            let (agent, state) = &self.nodes[key.receiver.index() - self.first];
+            let (agent, state) = &self.nodes[environment.positions.of(key.receiver) - self.first];
             self.links.prefetch(state.first_link);
             let coming = match event {
                 Pending::Start | Pending::Processed(_) => Coming::Start,
@@ -405,7 +418,7 @@ struct Outbox<'a, S: Insight> {
 
 impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     fn send(&mut self, neighbour: usize, message: S::Message) {
-        let (link, bytes) = (self.state.first_link + neighbour as LinkId, self.strategy.wire_bytes(&message));
+        let (link, bytes) = (self.state.first_link + neighbour as u32, self.strategy.wire_bytes(&message));
         let (used, [original, copy]) =
             self.links.send(self.environment, self.report, (self.node, self.now), link, bytes);
         let delivery = |at, message| Scheduled {
@@ -426,7 +439,7 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     }
 
     fn busy_until(&self, neighbour: usize) -> Nanos {
-        self.links.busy_until(self.state.first_link + neighbour as LinkId)
+        self.links.busy_until(self.state.first_link + neighbour as u32)
     }
 
     fn is_recorded(&self) -> bool {

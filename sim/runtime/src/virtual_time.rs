@@ -19,6 +19,7 @@
 mod cycle;
 mod division;
 mod engine;
+mod partition;
 mod queue;
 mod recording;
 mod shards;

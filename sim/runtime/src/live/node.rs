@@ -49,7 +49,7 @@ pub struct Node {
 
 impl Node {
     pub fn new(run: &Arc<Run>, id: ContainerId, agenda: Agenda) -> Self {
-        let nodes = Nodes::new(&run.strategy, &run.environment, id.index()..id.index() + 1);
+        let nodes = Nodes::new(&run.strategy, &run.environment, &[id]);
         Self { run: Arc::clone(run), id, nodes, agenda }
     }
 
@@ -85,7 +85,7 @@ impl Node {
                 }
                 Task::Fault(step) => nodes.apply(strategy, environment, NodeStep { at, node, step }),
             }
-            (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(node)))
+            (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(&run.environment, node)))
         };
         let Some(snapshot) = run.guard(node, act) else { return };
         let mut report = std::mem::take(&mut nodes.report);
@@ -121,7 +121,8 @@ impl Actor for Node {
     /// Called when the threads of the run end.
     fn stopped(&mut self, _: &mut Context<Self>) {
         let Self { run, id, nodes, .. } = self;
-        if let Some(footprint) = run.guard(*id, || run.strategy.footprint(nodes.agent(*id))) {
+        if let Some(footprint) = run.guard(*id, || run.strategy.footprint(nodes.agent(&run.environment, *id)))
+        {
             run.log.leave(&footprint);
         }
     }

@@ -1,11 +1,9 @@
 //! What the network does to a message: it is delayed, and may be lost, reordered or duplicated.
 
-use std::ops::Range;
-
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::{Nanos, SECOND};
-use huddle_problem::prefetch::prefetch_bytes;
+use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use huddle_problem::random::{Purpose, draw, sample_distribution, unit};
 use serde::{Deserialize, Serialize};
 
@@ -31,27 +29,36 @@ pub struct Link {
     pub sent: u32,
 }
 
-/// The outgoing links of a range of nodes.
+/// The outgoing links of some nodes. A link is given by its position among them.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Links {
-    first: LinkId,
     links: Vec<Link>,
+    /// The numbers of the links in the container. If they are consecutive, only the first is kept.
+    first_id: LinkId,
+    ids: Vec<LinkId>,
     /// When each link is free to send again; empty if no bandwidth is limited.
     free_at: Vec<Nanos>,
 }
 
 impl Links {
-    /// The links of the nodes at these positions, of which there is at least one.
-    pub fn new(environment: &Environment, nodes: Range<usize>) -> Self {
+    /// The links of these nodes.
+    pub fn new(environment: &Environment, nodes: &[ContainerId]) -> Self {
         let container = environment.container();
-        let [first, last] = [nodes.start, nodes.end - 1].map(|node| container.links(ContainerId::at(node)));
         let link = |link| {
             let target = container.target(link);
             Link { target, back: container.reverse(link) - container.links(target).start, sent: 0 }
         };
-        let links: Vec<Link> = (first.start..last.end).map(link).collect();
+        let ids = Vec::from_iter(nodes.iter().flat_map(|node| container.links(*node)));
+        let (links, first_id) =
+            (Vec::from_iter(ids.iter().copied().map(link)), container.links(nodes[0]).start);
+        let ids = if environment.positions.0.is_empty() { Vec::new() } else { ids };
         let is_limited = environment.plan.network.impairment.least_bandwidth().is_some();
-        Self { first: first.start, free_at: vec![0; if is_limited { links.len() } else { 0 }], links }
+        Self { free_at: vec![0; if is_limited { links.len() } else { 0 }], links, first_id, ids }
+    }
+
+    #[inline]
+    fn id(&self, position: u32) -> LinkId {
+        self.ids.get(position as usize).map_or(self.first_id + position, |id| *id)
     }
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.
@@ -61,19 +68,18 @@ impl Links {
         environment: &Environment,
         report: &mut Report,
         (node, now): (ContainerId, Nanos),
-        id: LinkId,
+        position: u32,
         bytes: u32,
     ) -> (Link, Arrivals) {
-        let position = (id - self.first) as usize;
-        let link @ Link { target: to, sent: number, .. } = self.links[position];
-        self.links[position].sent += 1;
+        let link @ Link { target: to, sent: number, .. } = self.links[position as usize];
+        self.links[position as usize].sent += 1;
         report.traffic.send(bytes);
         report.peak = report.peak.max(Some(report.traffic.balance()));
         report.note(environment, now, node, EventKind::Sent { to, bytes });
         match &environment.faults {
-            None => (link, [Some(now + environment.durations().travel(id, number)), None]),
+            None => (link, [Some(now + environment.durations().travel(self.id(position), number)), None]),
             Some(faults) => {
-                (link, self.arrivals(environment, faults, report, (node, now), (id, link), bytes))
+                (link, self.arrivals(environment, faults, report, (node, now), (position, link), bytes))
             }
         }
     }
@@ -86,12 +92,13 @@ impl Links {
         faults: &FaultTimeline,
         report: &mut Report,
         (node, now): (ContainerId, Nanos),
-        (id, Link { target: to, sent: number, .. }): (LinkId, Link),
+        (position, Link { target: to, sent: number, .. }): (u32, Link),
         bytes: u32,
     ) -> Arrivals {
-        let left = self.depart(environment, id, bytes, now);
-        let drawn = draw_arrivals(environment, id, number, left);
-        let arrivals = drawn.map(|at| at.filter(|at| self.gets_through(environment, faults, id, now, *at)));
+        let left = self.depart(environment, position, bytes, now);
+        let drawn = draw_arrivals(environment, self.id(position), number, left);
+        let arrivals =
+            drawn.map(|at| at.filter(|at| self.gets_through(environment, faults, position, now, *at)));
         let is_doubled = drawn[1].is_some();
         if is_doubled {
             report.traffic.doubled += 1;
@@ -106,8 +113,9 @@ impl Links {
     }
 
     /// When the last byte has left, after all earlier messages on the link.
-    fn depart(&mut self, environment: &Environment, link: LinkId, bytes: u32, now: Nanos) -> Nanos {
-        let Some(free_at) = self.free_at.get_mut((link - self.first) as usize) else { return now };
+    fn depart(&mut self, environment: &Environment, position: u32, bytes: u32, now: Nanos) -> Nanos {
+        let link = self.id(position);
+        let Some(free_at) = self.free_at.get_mut(position as usize) else { return now };
         let Some(bandwidth) = environment.plan.network.impairment.bandwidth_on(link) else { return now };
         *free_at = now.max(*free_at).saturating_add(sending_time(bytes.into(), bandwidth));
         *free_at
@@ -119,11 +127,12 @@ impl Links {
         &self,
         environment: &Environment,
         faults: &FaultTimeline,
-        link: LinkId,
+        position: u32,
         sent: Nanos,
         arrives: Nanos,
     ) -> bool {
-        let (container, left) = (environment.container(), self.busy_until(link));
+        let (link, left) = (self.id(position), self.busy_until(position));
+        let container = environment.container();
         let is_stranded = |sender| !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left);
         !(left > sent && is_stranded(container.target(container.reverse(link)))
             || faults.is_cut(container, link, sent, arrives)
@@ -131,8 +140,8 @@ impl Links {
     }
 
     /// When everything sent on a link so far has left. A time in the past, or 0, if the link is free.
-    pub fn busy_until(&self, link: LinkId) -> Nanos {
-        self.free_at.get((link - self.first) as usize).copied().unwrap_or(0)
+    pub fn busy_until(&self, position: u32) -> Nanos {
+        self.free_at.get(position as usize).copied().unwrap_or(0)
     }
 
     /// The same for all links.
@@ -141,15 +150,16 @@ impl Links {
     }
 
     /// Frees links whose sender goes down.
-    pub fn free(&mut self, links: Range<LinkId>, at: Nanos) {
-        let limited = self.free_at.iter_mut().skip((links.start - self.first) as usize).take(links.len());
+    pub fn free(&mut self, first: u32, count: usize, at: Nanos) {
+        let limited = self.free_at.iter_mut().skip(first as usize).take(count);
         limited.for_each(|free_at| *free_at = at.min(*free_at));
     }
 
     /// Loads a link, and the next few.
     #[inline]
-    pub fn prefetch(&self, link: LinkId) {
-        prefetch_bytes(self.links.as_ptr().wrapping_add((link - self.first) as usize), 64);
+    pub fn prefetch(&self, position: u32) {
+        prefetch_bytes(self.links.as_ptr().wrapping_add(position as usize), 64);
+        self.ids.get(position as usize).into_iter().for_each(prefetch);
     }
 }
 

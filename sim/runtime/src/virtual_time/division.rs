@@ -4,17 +4,20 @@ use std::ops::Range;
 use std::time::Duration;
 
 use huddle_problem::model::{Container, ContainerId};
+use huddle_problem::order::in_groups;
 use huddle_problem::plan::{Nanos, Plan};
 
 use super::cycle::MOST_WATCHED_NODES;
+use super::partition::{by_neighbours, in_ranges};
 use crate::durations::Durations;
+use crate::environment::Positions;
 use crate::peers::Peers;
 use crate::tracker::GRID;
 
 /// Shorter windows do not pay.
 const SHORTEST: Nanos = 1 << 10;
 
-/// Most shards of a run in windows, whatever the number of threads and processes.
+/// Most full shards of a run in windows, whatever the number of threads and processes.
 const SHARDS: usize = 64;
 
 /// Fewest nodes in a shard, unless the container has fewer.
@@ -62,33 +65,45 @@ pub struct Division {
     pub windows: Option<Windows>,
     /// The shards of this process.
     pub own: Range<usize>,
-    /// The first node of each shard, and the number of all nodes.
+    /// In windows, the positions of each shard begin at a multiple of [`Windows::shard`].
+    pub positions: Positions,
+    /// All nodes, by process and then in their order.
+    nodes: Vec<ContainerId>,
+    /// Where each shard begins in that list, and where the last one ends.
     first_nodes: Vec<usize>,
     /// The first shard of each process, and the number of all shards.
     first_shards: Vec<usize>,
 }
 
 impl Division {
-    /// Divides the nodes so that every process has about as much work. A node counts like two of its links, since it also has timers and
-    /// memory of its own.
+    /// Divides the nodes so that every process has about as much work. Without windows, each gets a range.
     pub fn new(container: &Container, windows: Option<Windows>, peers: Option<&dyn Peers>) -> Self {
         let (own, processes) = peers.map_or((0, 1), |peers| (peers.own(), peers.count()));
-        let (nodes, block) = (container.len(), windows.map_or(1, |windows| windows.shard));
-        let load_before = |node: usize| match node.checked_sub(1) {
-            None => 0,
-            Some(last) => 2 * node + container.links(ContainerId::at(last)).end as usize,
+        let grouped =
+            |owners: Vec<u32>| in_groups(processes, owners.iter().copied().zip((0..).map(ContainerId)));
+        let (bounds, nodes) = match (processes, windows) {
+            (1, _) => (vec![0, container.len() as u32], container.nodes().collect()),
+            (_, None) => grouped(in_ranges(container, processes)),
+            (_, Some(_)) => grouped(by_neighbours(container, processes)),
         };
-        let blocks: Vec<usize> = (0..nodes).step_by(block).chain([nodes]).collect();
-        let first_node = |process: usize| {
-            let load = process * load_before(nodes) / processes;
-            blocks[blocks.partition_point(|start| load_before(*start) < load)]
-        };
-        let bounds: Vec<usize> = (0..=processes).map(first_node).collect();
-        let mut first_nodes = if windows.is_some() { blocks } else { bounds.clone() };
-        first_nodes.dedup();
-        let first_shard = |bound: &usize| first_nodes.partition_point(|first| first < bound);
-        let first_shards: Vec<usize> = bounds.iter().map(first_shard).collect();
-        Self { windows, own: first_shards[own]..first_shards[own + 1], first_nodes, first_shards }
+        let size = windows.map_or(usize::MAX, |windows| windows.shard);
+        let (mut first_nodes, mut first_shards) = (Vec::new(), vec![0]);
+        for process in bounds.windows(2) {
+            first_nodes.extend((process[0] as usize..process[1] as usize).step_by(size));
+            first_shards.push(first_nodes.len());
+        }
+        first_nodes.push(nodes.len());
+        let mut positions = Vec::new();
+        if processes > 1 && windows.is_some() {
+            positions.resize(nodes.len(), 0);
+            for (shard, bounds) in first_nodes.windows(2).enumerate() {
+                for (node, position) in nodes[bounds[0]..bounds[1]].iter().zip(shard * size..) {
+                    positions[node.index()] = position as u32;
+                }
+            }
+        }
+        let (own, positions) = (first_shards[own]..first_shards[own + 1], Positions(positions.into()));
+        Self { windows, own, positions, nodes, first_nodes, first_shards }
     }
 
     /// The number of shards of all processes.
@@ -100,15 +115,15 @@ impl Division {
         self.first_shards[process]..self.first_shards[process + 1]
     }
 
-    /// The positions of the nodes of a shard.
-    pub fn nodes_of(&self, shard: usize) -> Range<usize> {
-        self.first_nodes[shard]..self.first_nodes[shard + 1]
+    /// The nodes of a shard, in their order.
+    pub fn nodes_of(&self, shard: usize) -> &[ContainerId] {
+        &self.nodes[self.first_nodes[shard]..self.first_nodes[shard + 1]]
     }
 
     #[inline]
     pub fn shard_of(&self, node: ContainerId) -> usize {
         match self.windows {
-            Some(windows) => (node.0 / windows.shard as u32) as usize,
+            Some(windows) => (self.positions.of(node) as u32 / windows.shard as u32) as usize,
             None => self.first_nodes.partition_point(|first| *first <= node.index()) - 1,
         }
     }

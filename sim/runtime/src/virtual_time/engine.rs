@@ -55,7 +55,9 @@ pub fn prepare(
         let all: Vec<FixedBitSet> = gather(peers, || environment.observed.clone())?;
         all.iter().for_each(|observed| environment.observed.union_with(observed));
     }
-    Ok((environment, Division::new(container, windows, control.peers())))
+    let division = Division::new(container, windows, control.peers());
+    environment.positions = division.positions.clone();
+    Ok((environment, division))
 }
 
 /// Runs the shards to the end.
@@ -288,8 +290,9 @@ impl Engine<'_> {
                 reports.sort_by_cached_key(|report| report.latest);
             } else {
                 reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
-                let unordered = reports.iter_mut().filter(|_| windows.is_none());
-                unordered.for_each(|report| report.changes.sort_by_cached_key(|(at, ..)| *at));
+                // This is the order that a single process has.
+                let order = |(at, node, _): &(Nanos, ContainerId, _)| windows.map_or(*at, |_| node.0.into());
+                reports.iter_mut().for_each(|report| report.changes.sort_by_key(order));
             }
         }
         if let (Some(windows), Some(next)) = (windows, &mut self.next) {

@@ -43,6 +43,7 @@ impl Segment {
     pub fn tell(
         &mut self,
         peers: &dyn Peers,
+        has_windows: bool,
         mut observer: Option<&mut (dyn Observer + '_)>,
     ) -> io::Result<()> {
         let observing = gather(peers, || observer.is_some())?;
@@ -69,9 +70,9 @@ impl Segment {
             while let Some(turn) =
                 waiting.first_entry().filter(|turn| told.iter().all(|last| turn.key() <= last))
             {
-                // Processes are in node order, so this is the order of the run.
+                // Without windows, processes are in node order, and an event can be about another node than the one that caused it.
                 let mut events = turn.remove().concat();
-                events.sort_by_cached_key(|event| event.at);
+                events.sort_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
                 events.iter().try_for_each(|event| observer.observe(event))?;
             }
         }

@@ -1,4 +1,4 @@
-//! A shard is a range of nodes with their pending events. Shards send each other messages through mailboxes, on several threads at once.
+//! A shard is a group of nodes with their pending events. Shards send each other messages through mailboxes, on several threads at once.
 
 use std::hash::BuildHasher;
 use std::io;
@@ -210,7 +210,11 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
     #[inline(always)]
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
-        shard.nodes.prefetch(self.strategy, [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)]);
+        shard.nodes.prefetch(
+            self.strategy,
+            self.environment,
+            [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)],
+        );
         shard.queue.pop()
     }
 
@@ -283,15 +287,17 @@ impl<S: Speed> Simulation for Shards<'_, S> {
     }
 
     fn begin(&self, position: usize, starts: &[(ContainerId, Nanos)]) {
-        let range = self.division.nodes_of(position);
-        let [first, end] =
-            [range.start, range.end].map(|bound| starts.partition_point(|(node, _)| node.index() < bound));
+        let nodes = self.division.nodes_of(position);
+        let first = starts.partition_point(|(node, _)| *node < nodes[0]);
+        let starts = starts[first..].iter().take_while(|(node, _)| Some(node) <= nodes.last());
         self.visit(position, |shard| {
-            shard.nodes = Nodes::new(self.strategy, self.environment, range);
+            shard.nodes = Nodes::new(self.strategy, self.environment, nodes);
             // A later start can be the last event of a run, and then tells when it ends.
             let matters = |(node, at): &&(_, Nanos)| *at > 0 || !self.strategy.ignores_start(*node);
-            for (node, at) in starts[first..end].iter().filter(matters) {
-                shard.nodes.schedule(*node, *at, Pending::Start);
+            for (node, at) in
+                starts.filter(matters).filter(|(node, _)| self.division.shard_of(*node) == position)
+            {
+                shard.nodes.schedule(self.environment, *node, *at, Pending::Start);
                 shard.route(position, self.division);
             }
         });
@@ -328,7 +334,7 @@ impl<S: Speed> Simulation for Shards<'_, S> {
 
     fn decide(&self, node: ContainerId) -> Decision {
         let shard = self.lock(self.division.shard_of(node));
-        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(node)))
+        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(self.environment, node)))
     }
 
     fn take_mail(&self, shards: Range<usize>) -> Vec<u8> {

@@ -84,7 +84,7 @@ impl<'a> Team<'a> {
         self.peers.checkpoints().is_some_and(Checkpoints::is_replaying)
     }
 
-    /// Ends a turn. Returns the next event of all processes, and their reports in node order.
+    /// Ends a turn. Returns the next event of all processes, and their reports in the order of the processes.
     pub fn exchange(
         &mut self,
         next: Option<Key>,
@@ -205,7 +205,7 @@ impl<'a> Team<'a> {
         now: Nanos,
         observer: Option<&mut (dyn Observer + '_)>,
     ) -> io::Result<Footprints> {
-        self.segment.tell(self.peers, observer)?;
+        self.segment.tell(self.peers, self.division.windows.is_some(), observer)?;
         let all = gather(self.peers, || self.simulation.footprints(now))?;
         Ok(all.into_iter().fold(Footprints::default(), Footprints::join))
     }
