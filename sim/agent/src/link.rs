@@ -22,7 +22,6 @@ pub struct Link {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Stamp {
     /// Fingerprint of the sender's state.
-    #[serde(with = "postcard::fixint::le")]
     pub fingerprint: u64,
     /// Number of this message on its directed link, from 1.
     pub number: u32,

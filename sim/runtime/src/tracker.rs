@@ -63,7 +63,7 @@ const WATCH: u64 = 0x6a09_e667_f3bc_c908;
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub enum ViewChange {
     /// It has a new state, with this fingerprint.
-    State(#[serde(with = "postcard::fixint::le")] u64),
+    State(u64),
     /// It went down, and so holds no view.
     Gone,
     /// It is up again, in the state with this fingerprint. Its view is empty until the next sample.

@@ -6,7 +6,9 @@
 //!
 //! Each step reads a large table. A batch takes one step for all successors before it takes the next, so that the waits for memory
 //! overlap. Nine in ten successors are known to the graph already, so only their keys are made. Together with
-//! searching only new states for cycles, that saves a quarter of the time for a triangle with a loss and a crash.
+//! searching only new states for cycles, that saves about a quarter of the time for a triangle with a loss and a crash.
+
+use std::rc::Rc;
 
 use smallvec::SmallVec;
 
@@ -18,7 +20,6 @@ use super::pool::{Action, Burst, Bursts, LocalId, Pool};
 use crate::schedule::Step;
 
 /// The state of all nodes.
-#[derive(Clone)]
 pub struct State {
     pub locals: SmallVec<[LocalId; 4]>,
     /// Number of events on the way to it.
@@ -27,10 +28,6 @@ pub struct State {
 }
 
 impl State {
-    pub fn reached(&self, pool: &mut Pool<'_>) -> Reached {
-        Reached { key: self.faults.key_of(pool.keys.key(&self.locals)), distance: self.events.into() }
-    }
-
     /// The state after a burst.
     pub fn after(&self, (silent, last): Burst, pool: &mut Pool<'_>) -> Self {
         let Action { steps, faults, sent } = pool.action(last);
@@ -55,8 +52,30 @@ impl State {
     }
 }
 
+/// A state that waits to be expanded. There can be millions, so it shares the nodes of the state before it.
+#[derive(Clone)]
+pub struct Open {
+    pub before: Rc<State>,
+    /// `None` if it is that state itself.
+    pub burst: Option<Burst>,
+}
+
+impl Open {
+    pub fn state(&self, pool: &mut Pool<'_>) -> Rc<State> {
+        self.burst.map_or_else(|| Rc::clone(&self.before), |burst| Rc::new(self.before.after(burst, pool)))
+    }
+
+    /// Starts to load what [`Self::state`] looks up.
+    pub fn prefetch(&self, pool: &Pool<'_>) {
+        let Some((_, last)) = self.burst else { return };
+        for (to, message) in &pool.action(last).sent {
+            pool.prefetch_expected(self.before.locals[to.index()], *message);
+        }
+    }
+}
+
 struct Successor<'s> {
-    before: &'s State,
+    before: &'s Rc<State>,
     burst: &'s Burst,
     /// The local state that the burst begins in.
     old: LocalId,
@@ -94,7 +113,7 @@ impl<'s> Batch<'s> {
     }
 
     /// Adds the successors of a state whose nodes have these bursts.
-    pub fn add(&mut self, before: &'s State, nodes: &'s [Bursts], pool: &Pool<'_>) {
+    pub fn add(&mut self, before: &'s Rc<State>, nodes: &'s [Bursts], pool: &Pool<'_>) {
         let locals = &before.locals[..];
         for (own, (node, &old)) in nodes.iter().zip(locals).enumerate() {
             for burst @ (silent, last) in &*node.bursts {
@@ -134,6 +153,7 @@ impl<'s> Batch<'s> {
         for change in &mut self.changes {
             let latest = &mut latest[change.node as usize];
             if latest.0 == change.successor {
+                std::hint::cold_path();
                 change.old = latest.1;
             }
             change.new = pool.expect(change.old, change.message);
@@ -157,9 +177,9 @@ impl<'s> Batch<'s> {
         self.successors.iter().zip(&self.sums).map(reached).collect()
     }
 
-    /// The successor at this position in full.
-    pub fn state(&self, position: usize, pool: &mut Pool<'_>) -> State {
+    /// The successor at this position.
+    pub fn open(&self, position: usize) -> Open {
         let Successor { before, burst, .. } = self.successors[position];
-        before.after(*burst, pool)
+        Open { before: Rc::clone(before), burst: Some(*burst) }
     }
 }

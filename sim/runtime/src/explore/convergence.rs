@@ -4,24 +4,26 @@
 //! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
 //! can repeat for ever although every message arrives. The module `fairness` tries to prove that there is no such cycle.
 
+use std::rc::Rc;
+
 use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
-use huddle_problem::prefetch::BATCH;
+use huddle_problem::prefetch::{BATCH, prefetch};
 use huddle_problem::random::{Purpose, stream};
 use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
 
 use super::agents::{Agents, Rules};
-use super::batch::{Batch, State};
+use super::batch::{Batch, Open, State};
 use super::cycle::{Cycles, components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::fairness::{Transition, may_be_fair};
 use super::faults::Faults;
 use super::graph::{Graph, Reached, StateId};
 use super::local::Local;
-use super::pool::{Bursts, MOST_SILENT, Move, Pool, Silent};
+use super::pool::{Bursts, MOST_SILENT, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -63,14 +65,11 @@ pub fn check(
     checked
 }
 
-/// A successor of a state, the steps to it, and their last move unless they are only losses.
-type Successor = (State, Vec<Step>, Option<Move>);
-
 pub struct Convergence<'a> {
     rules: &'a Rules<'a>,
     pool: Pool<'a>,
     /// The state after the common start.
-    start: State,
+    start: Rc<State>,
     pub endings: Endings,
     /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a shorter counterexample.
     next_look: u64,
@@ -83,7 +82,7 @@ impl<'a> Convergence<'a> {
         let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
-        let start = State { locals, events: steps.len() as u32, faults };
+        let start = Rc::new(State { locals, events: steps.len() as u32, faults });
         Self {
             rules,
             pool,
@@ -93,6 +92,11 @@ impl<'a> Convergence<'a> {
             patience_ends: None,
             cycles: Cycles::default(),
         }
+    }
+
+    fn reached(&mut self, open: &Open) -> Reached {
+        let state = open.state(&mut self.pool);
+        Reached { key: state.faults.key_of(self.pool.keys.key(&state.locals)), distance: state.events.into() }
     }
 
     /// What can happen next at each node.
@@ -105,28 +109,28 @@ impl<'a> Convergence<'a> {
         state.locals.iter().map(|local| self.pool.all_bursts(*local, state.faults)).collect()
     }
 
-    /// The successors of a state whose nodes have these bursts, in the same order as in a [`Batch`].
-    fn successors(&mut self, state: &State, nodes: &[Bursts]) -> Vec<Successor> {
+    /// The successors of a state whose nodes have these bursts, each with the steps to it. A [`Batch`] has the same order.
+    fn successors(&mut self, state: &Rc<State>, nodes: &[Bursts]) -> Vec<(Open, Vec<Step>)> {
         let mut found = Vec::new();
         for &(silent, last) in nodes.iter().flat_map(|node| &*node.bursts) {
             if state.allows(self.pool.action(last), &self.pool) {
-                found.push((
-                    state.after((silent, last), &mut self.pool),
-                    self.pool.steps(silent, Some(last)),
-                    Some(last),
-                ));
+                let next = Open { before: Rc::clone(state), burst: Some((silent, last)) };
+                found.push((next, self.pool.steps(silent, Some(last))));
             }
         }
         if state.events == self.start.events && self.rules.budget().losses > 0 {
             found.extend(
-                self.first_losses(state).into_iter().skip(1).map(|(next, losses)| (next, losses, None)),
+                self.first_losses(state)
+                    .into_iter()
+                    .skip(1)
+                    .map(|(before, losses)| (Open { before, burst: None }, losses)),
             );
         }
         found
     }
 
     /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
-    fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
+    fn first_losses(&mut self, start: &Rc<State>) -> Vec<(Rc<State>, Vec<Step>)> {
         let locals: Vec<_> = start.locals.iter().map(|local| self.pool.local(*local)).collect();
         let mut found = vec![(start.clone(), Vec::new())];
         for losses in locals.iter().flat_map(Local::inbox).map(|in_flight| in_flight.losses()) {
@@ -135,7 +139,7 @@ impl<'a> Convergence<'a> {
                     let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
                     let is_allowed = state.allows(self.pool.action(lost), &self.pool);
                     let next = is_allowed.then(|| state.after((Silent::default(), lost), &mut self.pool))?;
-                    Some((next, [&before[..], &[loss]].concat()))
+                    Some((Rc::new(next), [&before[..], &[loss]].concat()))
                 }));
             }
         }
@@ -143,21 +147,27 @@ impl<'a> Convergence<'a> {
     }
 
     /// Enters the successors of the start. A batch cannot do that, since the first losses are not bursts.
-    fn enter_start(&mut self, start: &State, nodes: &[Bursts], graph: &mut Graph<State>) {
+    fn enter_start(&mut self, start: &Rc<State>, nodes: &[Bursts], graph: &mut Graph<Open>) {
         let found = self.successors(start, nodes);
-        let reached = Vec::from_iter(found.iter().map(|(next, ..)| next.reached(&mut self.pool)));
+        let reached = Vec::from_iter(found.iter().map(|(next, _)| self.reached(next)));
         graph.enter(&reached, &[(0, found.len())], |position| found[position].0.clone());
     }
 
     /// Enters the successors of as many of these states as there are bursts for. The bursts are listed by state, and then by node.
-    fn enter_in_batches(&mut self, states: &[(StateId, State)], bursts: &[Bursts], graph: &mut Graph<State>) {
+    fn enter_in_batches(
+        &mut self,
+        states: &[(StateId, Rc<State>)],
+        bursts: &[Bursts],
+        graph: &mut Graph<Open>,
+    ) {
         let (pool, mut batch, mut ends) = (&mut self.pool, Batch::default(), Vec::new());
         let mut states = states.iter().zip(bursts.chunks(self.start.locals.len())).peekable();
         while let Some(((id, state), nodes)) = states.next() {
+            states.peek().iter().flat_map(|(_, nodes)| *nodes).for_each(|node| prefetch(&*node.bursts));
             batch.add(state, nodes, pool);
             ends.push((*id, batch.len()));
             if batch.len() >= 2 * BATCH || states.peek().is_none() {
-                graph.enter(&batch.reached(pool), &ends, |position| batch.state(position, pool));
+                graph.enter(&batch.reached(pool), &ends, |position| batch.open(position));
                 batch.clear();
                 ends.clear();
             }
@@ -193,13 +203,13 @@ impl<'a> Convergence<'a> {
     }
 
     /// Follows a way through the graph with real agents.
-    pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
+    pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, Rc<State>) {
         let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
         for position in way {
             let nodes = self.bursts(&state);
-            let (next, steps, _) = self.successors(&state, &nodes).swap_remove(*position);
+            let (next, steps) = self.successors(&state, &nodes).swap_remove(*position);
             run.follow(&self.pool.agents, &steps);
-            state = next;
+            state = next.state(&mut self.pool);
         }
         (run, state)
     }
@@ -230,7 +240,7 @@ impl<'a> Convergence<'a> {
     /// and the numbers of steps after which each round begins; `None` if the cycle is not fair.
     pub fn go_round(
         &mut self,
-        graph: &Graph<State>,
+        graph: &Graph<Open>,
         component: &[StateId],
         entry: StateId,
     ) -> Option<(Run<'a>, Vec<usize>)> {
@@ -242,14 +252,13 @@ impl<'a> Convergence<'a> {
             for target in &cycle {
                 let nodes = self.all_bursts(&state);
                 let mut ways = self.successors(&state, &nodes);
-                ways.retain(|(next, ..)| graph.find(next.reached(&mut self.pool).key) == Some(*target));
+                ways.retain(|(next, _)| graph.find(self.reached(next).key) == Some(*target));
                 // The least steps are those that take the oldest messages.
                 let numbered = |step: &Step| run.numbered(&self.pool.agents, *step);
-                let (next, steps, _) = ways
-                    .into_iter()
-                    .min_by_key(|(_, steps, _)| Vec::from_iter(steps.iter().map(numbered)))?;
+                let (next, steps) =
+                    ways.into_iter().min_by_key(|(_, steps)| Vec::from_iter(steps.iter().map(numbered)))?;
                 run.follow(&self.pool.agents, &steps);
-                state = next;
+                state = next.state(&mut self.pool);
             }
             rounds.push(run.steps.len());
             if round >= ROUNDS_SHOWN && all_happen(&pending, &run.steps[rounds[0]..]) {
@@ -260,17 +269,18 @@ impl<'a> Convergence<'a> {
     }
 
     /// Whether a fair run may stay in a component for ever.
-    pub fn may_stay_in(&mut self, graph: &Graph<State>, component: &[StateId]) -> bool {
+    pub fn may_stay_in(&mut self, graph: &Graph<Open>, component: &[StateId]) -> bool {
         let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
         let mut is_reached = vec![false; component.len()];
         let (mut open, mut within) = (vec![(0, self.follow(&graph.way_to(component[0])).1)], Vec::new());
         is_reached[0] = true;
         while let Some((from, state)) = open.pop() {
             let nodes = self.all_bursts(&state);
-            for (next, steps, last) in self.successors(&state, &nodes) {
+            for (next, steps) in self.successors(&state, &nodes) {
                 // States with equal keys have the same successors, unless a strategy leaves too much out of its descriptions.
-                let Some(target) = graph.find(next.reached(&mut self.pool).key) else { return true };
-                let (Some(&to), Some(last)) = (positions.get(&target), last) else { continue };
+                let Some(target) = graph.find(self.reached(&next).key) else { return true };
+                let (Some(&to), Some((_, last))) = (positions.get(&target), next.burst) else { continue };
+                let next = next.state(&mut self.pool);
                 let mut one = Transition {
                     states: (from, to),
                     node: steps[0].node,
@@ -296,7 +306,7 @@ impl<'a> Convergence<'a> {
     }
 
     /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has proven that there is none.
-    fn may_be_endless(&mut self, graph: &Graph<State>, checked: &mut Checked) -> bool {
+    fn may_be_endless(&mut self, graph: &Graph<Open>, checked: &mut Checked) -> bool {
         let (mut possible, whole) = (Vec::new(), checked.explored.whole);
         checked.unfair_cycles = false;
         for component in components(graph, &mut self.cycles) {
@@ -333,19 +343,19 @@ fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
 }
 
 impl Model for Convergence<'_> {
-    type State = State;
+    type State = Open;
     /// Why an agent cannot go on.
     type Violation = String;
 
-    fn start(&mut self) -> (Reached, State) {
-        (self.start.reached(&mut self.pool), self.start.clone())
+    fn start(&mut self) -> (Reached, Open) {
+        let start = Open { before: Rc::clone(&self.start), burst: None };
+        (self.reached(&start), start)
     }
 
-    fn expand(
-        &mut self,
-        states: Vec<(StateId, State)>,
-        graph: &mut Graph<State>,
-    ) -> Option<(StateId, String)> {
+    fn expand(&mut self, states: Vec<(StateId, Open)>, graph: &mut Graph<Open>) -> Option<(StateId, String)> {
+        states.iter().for_each(|(_, open)| prefetch(&*open.before));
+        states.iter().for_each(|(_, open)| open.prefetch(&self.pool));
+        let states = Vec::from_iter(states.into_iter().map(|(id, open)| (id, open.state(&mut self.pool))));
         self.pool.prefetch(states.iter().flat_map(|(_, state)| &state.locals));
         let count = self.start.locals.len();
         let (mut bursts, mut failure) = (Vec::with_capacity(states.len() * count), None);
@@ -372,7 +382,7 @@ impl Model for Convergence<'_> {
         fail(run, &reason, checked);
     }
 
-    fn conclude(&mut self, graph: &Graph<State>, is_last: bool, checked: &mut Checked) -> bool {
+    fn conclude(&mut self, graph: &Graph<Open>, is_last: bool, checked: &mut Checked) -> bool {
         checked.explored.local_states = self.pool.locals.len() as u64;
         let Explored { expanded, whole, .. } = checked.explored;
         if !self.pool.is_described || self.pool.is_too_large {
@@ -450,6 +460,6 @@ impl Convergence<'_> {
     pub fn keys_after(&mut self, way: &[usize]) -> Vec<super::Key> {
         let (_, state) = self.follow(way);
         let nodes = self.all_bursts(&state);
-        self.successors(&state, &nodes).iter().map(|(next, ..)| next.reached(&mut self.pool).key).collect()
+        self.successors(&state, &nodes).iter().map(|(next, _)| self.reached(next).key).collect()
     }
 }

@@ -99,7 +99,7 @@ fn key_of(kind: u64, number: usize) -> Key {
     key.plain()
 }
 
-/// A key that no other pair has, since the factor is odd.
+/// A key that no other pair has, since the factor is odd. It is never 0.
 #[inline]
 fn pair(id: LocalId, message: MessageId) -> u64 {
     (u64::from(message + 1) << 32 | u64::from(id)).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(28)

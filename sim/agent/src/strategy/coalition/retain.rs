@@ -55,7 +55,6 @@ pub struct Retained(ThinArc<Head, BidId>);
 /// What is stored in front of the bid numbers, in the same allocation.
 #[derive(Default, Hash, Debug, Serialize, Deserialize)]
 struct Head {
-    #[serde(with = "postcard::fixint::le")]
     fingerprint: u64,
     wire_bytes: u32,
     capped: bool,

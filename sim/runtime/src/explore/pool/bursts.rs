@@ -100,7 +100,7 @@ impl Pool<'_> {
     }
 
     /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
-    /// those that end alike, it has only the first.
+    /// those that send the same messages and end alike, it has only the first.
     #[inline(always)]
     pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Bursts {
         let spent = match &self.bursts[id as usize] {
