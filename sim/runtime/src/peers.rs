@@ -6,8 +6,8 @@
 //! process 2: own nodes ──╯             ╰──▶ own nodes ──╯
 //! ```
 //!
-//! All processes run the same program on the same plan, and call [`Peers::exchange`] at the same places. Each simulates its own range of
-//! nodes. What concerns the whole run, such as when it ends, every process works out for itself from what all have exchanged.
+//! All processes run the same program on the same plan, and call [`Peers::exchange`] at the same places. Each simulates its own share of
+//! the nodes. What concerns the whole run, such as when it ends, every process works out for itself from what all have exchanged.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};

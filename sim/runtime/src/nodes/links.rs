@@ -33,7 +33,7 @@ pub struct Link {
 #[derive(Default, Serialize, Deserialize)]
 pub struct Links {
     links: Vec<Link>,
-    /// The numbers of the links in the container. If they are consecutive, only the first is kept.
+    /// The numbers of the links in the container. If nodes keep their positions, these are consecutive, and the list is empty.
     first_id: LinkId,
     ids: Vec<LinkId>,
     /// When each link is free to send again; empty if no bandwidth is limited.

@@ -17,7 +17,7 @@ use crate::tracker::GRID;
 /// Shorter windows do not pay.
 const SHORTEST: Nanos = 1 << 10;
 
-/// Most full shards of a run in windows, whatever the number of threads and processes.
+/// Most shards of a run in windows, whatever the number of threads. Each further process can add one.
 const SHARDS: usize = 64;
 
 /// Fewest nodes in a shard, unless the container has fewer.

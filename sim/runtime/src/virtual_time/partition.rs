@@ -6,7 +6,7 @@
 //!
 //! Here, each node in turn joins the process that has most of its neighbours, unless that one is too far ahead. This is repeated a few
 //! times. (J. Nishimura and J. Ugander, "Restreaming graph partitioning", KDD 2013.) On a Barabási–Albert graph of 300,000 nodes, two
-//! processes take an eighth less time than with ranges. METIS cuts fewer links, but takes longer than it saves.
+//! processes exchange two fifths fewer bytes than with ranges, and take nearly a tenth less time.
 
 use std::cmp::Reverse;
 
@@ -15,7 +15,7 @@ use huddle_problem::model::{Container, ContainerId};
 /// Further passes cut hardly fewer links.
 const PASSES: usize = 3;
 
-/// A process may be ahead of the others by one of so many parts of its whole load.
+/// A process may be ahead of the others by its whole load divided by this.
 const PARTS: usize = 1_000;
 
 /// The work of a node. It counts like two of its links, since it also has timers and memory of its own.

@@ -70,7 +70,8 @@ impl Segment {
             while let Some(turn) =
                 waiting.first_entry().filter(|turn| told.iter().all(|last| turn.key() <= last))
             {
-                // Without windows, processes are in node order, and an event can be about another node than the one that caused it.
+                // With windows, a process can have any nodes. Without, processes are in node order already, and sorting by node would
+                // misplace a loss, which is noted for its sender.
                 let mut events = turn.remove().concat();
                 events.sort_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
                 events.iter().try_for_each(|event| observer.observe(event))?;
