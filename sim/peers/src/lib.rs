@@ -18,7 +18,7 @@ use std::net::TcpStream;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{io, thread};
 
 use huddle_runtime::Peers;
@@ -39,6 +39,13 @@ const PATIENCE: Duration = Duration::from_secs(1);
 /// How long a process goes on after it has lost another one, so that all others notice that loss too. Otherwise they might take this process for the lost one.
 const NOTICE: Duration = Duration::from_millis(500);
 
+/// The longest time that a process waits for an answer without sleeping.
+const POLLING_MAX: Duration = Duration::from_millis(20);
+
+/// If other threads keep the core for this long, it has enough to do. Then polling pauses.
+const BUSY: Duration = Duration::from_millis(2);
+const POLLING_PAUSE: Duration = Duration::from_millis(200);
+
 /// So many empty buffers of a megabyte are kept for each link. Without a limit, timely keeps as many as the largest exchange took.
 const SPARE_BUFFERS: usize = 2;
 
@@ -57,6 +64,30 @@ struct Carrier {
     calls: Option<Sender<Exchanged>>,
     /// `None` when a process is lost.
     answers: Receiver<Option<Exchanged>>,
+    /// When the last answer came. After the core was found busy, a time in the future.
+    answered: Instant,
+}
+
+impl Carrier {
+    /// Waits for an answer. It passes through several threads, and waking an idle core for each of them is slow. So this keeps the core
+    /// awake at first, for as long as the process has worked since the last answer. Other threads can use the core meanwhile. That saves
+    /// nearly a tenth of a large run in two processes.
+    fn receive(&mut self) -> Result<Option<Exchanged>, RecvTimeoutError> {
+        let (began, worked) = (Instant::now(), self.answered.elapsed().min(POLLING_MAX));
+        let mut answer = None;
+        while answer.is_none() && self.answered <= began && began.elapsed() < worked {
+            let yielded = Instant::now();
+            thread::yield_now();
+            // On a busy core, a thread that sleeps gets its turn sooner than one that yields.
+            if yielded.elapsed() > BUSY {
+                self.answered = yielded + POLLING_PAUSE;
+            }
+            answer = self.answers.try_recv().ok();
+        }
+        let answer = answer.map_or_else(|| self.answers.recv_timeout(PATIENCE), Ok);
+        self.answered = self.answered.max(Instant::now());
+        answer
+    }
 }
 
 impl Connection {
@@ -81,7 +112,7 @@ impl Connection {
         thread::Builder::new()
             .name("peers".to_owned())
             .spawn(move || flow::carry(builder, &taken, &answer, &carrying))?;
-        let carrier = Mutex::new(Carrier { calls: Some(calls), answers });
+        let carrier = Mutex::new(Carrier { calls: Some(calls), answers, answered: Instant::now() });
         Ok(Self { own, count, status, carrier })
     }
 
@@ -122,7 +153,7 @@ impl Peers for Connection {
 
     fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
         assert_eq!(given.len(), self.count, "there is one entry for each process");
-        let carrier = self.carrier.lock();
+        let mut carrier = self.carrier.lock();
         if let Some(lost) = self.status.lost() {
             return Err(lost);
         }
@@ -130,7 +161,7 @@ impl Peers for Connection {
         let stopped = || io::Error::other("the connection to the other processes is closed");
         carrier.calls.as_ref().ok_or_else(stopped)?.send(given).map_err(|_| stopped())?;
         loop {
-            match carrier.answers.recv_timeout(PATIENCE) {
+            match carrier.receive() {
                 Ok(Some(got)) => return Ok(got),
                 Err(RecvTimeoutError::Timeout) if self.status.is_cancelled() => {
                     self.status.give_up();
