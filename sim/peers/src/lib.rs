@@ -71,7 +71,7 @@ struct Carrier {
 impl Carrier {
     /// Waits for an answer. It passes through several threads, and waking an idle core for each of them is slow. So this keeps the core
     /// awake at first, for as long as the process has worked since the last answer. Other threads can use the core meanwhile. That saves
-    /// nearly a tenth of a large run in two processes.
+    /// about a sixth of a run of 10,000 to 50,000 nodes in two processes. Much larger runs gain nothing.
     fn receive(&mut self) -> Result<Option<Exchanged>, RecvTimeoutError> {
         let (began, worked) = (Instant::now(), self.answered.elapsed().min(POLLING_MAX));
         let mut answer = None;

@@ -9,6 +9,7 @@ use huddle_problem::plan::{Nanos, Plan};
 
 use crate::durations::Durations;
 use crate::faults::{FaultTimeline, NodeStep};
+use crate::nodes::Key;
 use crate::tracker::{Tracker, ViewChange};
 
 /// What all nodes of a run can read.
@@ -31,8 +32,8 @@ pub struct Positions(pub Arc<[u32]>);
 
 impl Positions {
     #[inline]
-    pub fn of(&self, node: ContainerId) -> usize {
-        self.0.get(node.index()).map_or(node.index(), |position| *position as usize)
+    pub fn of(&self, node: ContainerId) -> u32 {
+        self.0.get(node.index()).copied().unwrap_or(node.0)
     }
 }
 
@@ -49,6 +50,11 @@ impl Environment {
             reports_steps: false,
             positions: Positions::default(),
         })
+    }
+
+    /// The key of the first event that a node causes itself.
+    pub fn own_key(&self, at: Nanos, node: ContainerId) -> Key {
+        Key::own(at, node, self.positions.of(node))
     }
 
     pub fn container(&self) -> &Container {

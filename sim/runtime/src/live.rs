@@ -43,7 +43,7 @@ use self::node::{Agenda, Arrival, Node, Task, add_task};
 use self::recorder::Recorder;
 use crate::control::Control;
 use crate::environment::Environment;
-use crate::nodes::{Key, Pending, Scheduled};
+use crate::nodes::{Pending, Scheduled};
 
 /// Runs a plan until it falls silent, reaches a limit or is cancelled.
 ///
@@ -138,7 +138,7 @@ impl Run {
     /// The start and the faults of each node.
     fn agendas(&self) -> Vec<Agenda> {
         let start = |(node, at)| {
-            let key = Key { at, receiver: node, sender: node, number: 0 };
+            let key = self.environment.own_key(at, node);
             (at, node, Task::Event(Scheduled { key, event: Pending::Start }))
         };
         let faults = self.environment.node_faults().iter().map(|it| (it.at, it.node, Task::Fault(it.step)));

@@ -42,17 +42,25 @@ pub struct Key {
     pub sender: ContainerId,
     /// Number among the events from this sender to this receiver.
     pub number: u32,
+    /// The [position](Environment::positions) of the receiver. It takes no room here, and looking it up would be a cache miss.
+    pub position: u32,
 }
 
 impl Key {
     /// No event of a moment comes before this.
     pub fn first_at(at: Nanos) -> Self {
-        Self { at, receiver: ContainerId(0), sender: ContainerId(0), number: 0 }
+        Self { at, receiver: ContainerId(0), sender: ContainerId(0), number: 0, position: 0 }
     }
 
     /// Every event of a moment comes before this.
     pub fn last_at(at: Nanos) -> Self {
-        Self { at, receiver: ContainerId(u32::MAX), sender: ContainerId(u32::MAX), number: u32::MAX }
+        let last = ContainerId(u32::MAX);
+        Self { at, receiver: last, sender: last, number: u32::MAX, position: u32::MAX }
+    }
+
+    /// The first event that the node at this position causes itself.
+    pub fn own(at: Nanos, node: ContainerId, position: u32) -> Self {
+        Self { at, receiver: node, sender: node, number: 0, position }
     }
 }
 
@@ -125,7 +133,7 @@ impl Report {
 #[serde(bound = "")]
 pub struct Nodes<S: Insight> {
     /// The [position](Environment::positions) of the first.
-    first: usize,
+    first: u32,
     nodes: Vec<(S::Agent, NodeState)>,
     links: Links,
     /// Empty unless nodes take time to process messages.
@@ -154,10 +162,10 @@ struct NodeState {
 }
 
 impl NodeState {
-    /// The key of an event that the node causes itself.
-    fn own_key(&mut self, node: ContainerId, at: Nanos) -> Key {
+    /// The key of the next event that the node causes itself.
+    fn own_key(&mut self, at: Nanos, node: ContainerId, position: u32) -> Key {
         self.own_events += 1;
-        Key { at, receiver: node, sender: node, number: self.own_events - 1 }
+        Key { number: self.own_events - 1, ..Key::own(at, node, position) }
     }
 }
 
@@ -188,8 +196,15 @@ impl<S: Insight> Nodes<S> {
         }
     }
 
-    pub fn agent(&self, environment: &Environment, node: ContainerId) -> &S::Agent {
-        &self.nodes[environment.positions.of(node) - self.first].0
+    /// Where the node at a position is in the lists.
+    #[inline(always)]
+    fn index(&self, position: u32) -> usize {
+        (position - self.first) as usize
+    }
+
+    /// The agent at a [position](Environment::positions).
+    pub fn agent(&self, position: u32) -> &S::Agent {
+        &self.nodes[self.index(position)].0
     }
 
     pub fn agents(&self) -> impl Iterator<Item = &S::Agent> {
@@ -208,58 +223,55 @@ impl<S: Insight> Nodes<S> {
         self.links.all_free_at().saturating_sub(now).max(processing as Nanos)
     }
 
-    /// Schedules an event that a node causes itself.
-    pub fn schedule(
-        &mut self,
-        environment: &Environment,
-        node: ContainerId,
-        at: Nanos,
-        event: Pending<S::Message>,
-    ) {
-        let key = self.nodes[environment.positions.of(node) - self.first].1.own_key(node, at);
+    /// Schedules an event that the receiver of this key causes itself, at the time of the key.
+    pub fn schedule(&mut self, Key { at, receiver, position, .. }: Key, event: Pending<S::Message>) {
+        let index = self.index(position);
+        let key = self.nodes[index].1.own_key(at, receiver, position);
         self.scheduled.push(Scheduled { key, event });
     }
 
     /// Handles an event. A node that takes time to process messages answers once it has processed one, unless it went down before.
     #[inline(always)]
     pub fn handle(&mut self, strategy: &S, environment: &Environment, scheduled: Scheduled<S::Message>) {
-        let Key { at: now, receiver: node, .. } = scheduled.key;
+        let key @ Key { at: now, .. } = scheduled.key;
         self.report.latest = self.report.latest.max(now);
         self.report.events += 1;
-        let position = environment.positions.of(node) - self.first;
-        match (&scheduled.event, self.inboxes.get_mut(position)) {
+        let index = self.index(key.position);
+        match (&scheduled.event, self.inboxes.get_mut(index)) {
             // In simulated time, the sender knows this beforehand. In a live run, a message can be late.
-            (Pending::Delivery { .. }, _) if self.nodes[position].1.is_down => {
+            (Pending::Delivery { .. }, _) if self.nodes[index].1.is_down => {
                 self.lose(strategy, environment, now, scheduled);
             }
             (Pending::Delivery { .. }, Some(inbox)) => {
                 if inbox.arrive(scheduled) {
-                    self.begin_processing(environment, node, now);
+                    self.begin_processing(environment, key);
                 }
             }
             (Pending::Processed(number), Some(inbox)) => {
                 if let Some(processed) = inbox.finish(*number) {
                     self.deliver(strategy, environment, now, processed);
-                    self.begin_processing(environment, node, now);
+                    self.begin_processing(environment, key);
                 }
             }
             _ => self.deliver(strategy, environment, now, scheduled),
         }
     }
 
-    /// Lets a node process the next message that waits for it, if any.
-    fn begin_processing(&mut self, environment: &Environment, node: ContainerId, now: Nanos) {
-        if let Some(number) = self.inboxes[environment.positions.of(node) - self.first].begin() {
-            let duration = environment.durations().processing(node, number);
-            self.schedule(environment, node, now.saturating_add(duration), Pending::Processed(number));
+    /// Lets the receiver of an event process the next message that waits for it, if any.
+    fn begin_processing(&mut self, environment: &Environment, key: Key) {
+        let index = self.index(key.position);
+        if let Some(number) = self.inboxes[index].begin() {
+            let at = key.at.saturating_add(environment.durations().processing(key.receiver, number));
+            self.schedule(Key { at, ..key }, Pending::Processed(number));
         }
     }
 
     /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node that is down waits.
     #[inline(always)]
     fn deliver(&mut self, strategy: &S, environment: &Environment, now: Nanos, event: Scheduled<S::Message>) {
-        let Scheduled { key: Key { receiver: node, sender: from, number, .. }, event } = event;
-        let state = &mut self.nodes[environment.positions.of(node) - self.first].1;
+        let Scheduled { key: Key { receiver: node, sender: from, number, position, .. }, event } = event;
+        let index = self.index(position);
+        let state = &mut self.nodes[index].1;
         let (kind, input) = match event {
             Pending::Start if !state.is_down => (StepKind::Start, Input::Start),
             Pending::Timer(timer, incarnation) if incarnation == state.incarnation => {
@@ -287,7 +299,7 @@ impl<S: Insight> Nodes<S> {
         if environment.reports_steps {
             self.report.steps.push(schedule::Step { node, kind });
         }
-        self.step(strategy, environment, (node, now), input);
+        self.step(strategy, environment, Key::own(now, node, position), input);
     }
 
     /// Drops a message that its receiver will not process.
@@ -303,30 +315,30 @@ impl<S: Insight> Nodes<S> {
     pub fn apply(&mut self, strategy: &S, environment: &Environment, fault: NodeStep) {
         let NodeStep { at: now, node, step } = fault;
         self.report.latest = self.report.latest.max(now);
-        let position = environment.positions.of(node) - self.first;
-        let disturb =
-            |nodes: &mut Self, how| nodes.step(strategy, environment, (node, now), Input::Disturbed(how));
+        let key = environment.own_key(now, node);
+        let index = self.index(key.position);
+        let disturb = |nodes: &mut Self, how| nodes.step(strategy, environment, key, Input::Disturbed(how));
         match step {
             Step::ProblemChanged(problem) => disturb(self, Disturbance::ProblemChanged(problem)),
             Step::Down { leaves } => {
                 if leaves {
                     disturb(self, Disturbance::Leaving);
                 }
-                self.nodes[position].1.is_down = true;
+                self.nodes[index].1.is_down = true;
                 strategy.report_stop(node, now);
                 self.links.free(
-                    self.nodes[position].1.first_link,
+                    self.nodes[index].1.first_link,
                     environment.container().links(node).len(),
                     now,
                 );
                 self.report.changes.push((now, node, ViewChange::Gone));
                 self.report.note(environment, now, node, EventKind::Stopped);
-                for received in self.inboxes.get_mut(position).map(Inbox::drop_all).unwrap_or_default() {
+                for received in self.inboxes.get_mut(index).map(Inbox::drop_all).unwrap_or_default() {
                     self.lose(strategy, environment, now, received);
                 }
             }
             Step::Up { memory } => {
-                let (agent, state) = &mut self.nodes[position];
+                let (agent, state) = &mut self.nodes[index];
                 state.is_down = false;
                 if !memory {
                     state.incarnation += 1;
@@ -337,34 +349,29 @@ impl<S: Insight> Nodes<S> {
                 self.report.note(environment, now, node, EventKind::Restarted { incarnation });
                 if memory {
                     for timer in timers.unwrap_or_default() {
-                        self.schedule(environment, node, now, Pending::Timer(timer, incarnation));
+                        self.schedule(key, Pending::Timer(timer, incarnation));
                     }
                     disturb(self, Disturbance::Resumed);
                 }
                 // A node must not bid on an old problem. Hearing of the new one starts it, too.
                 let faults = environment.faults.as_ref().filter(|_| environment.plan.workload().is_none());
                 if !faults.is_some_and(|faults| faults.tells_of_problem(node, now)) {
-                    self.step(strategy, environment, (node, now), Input::Start);
+                    self.step(strategy, environment, key, Input::Start);
                 }
             }
         }
     }
 
-    /// Steps an agent, and reports whether its state changed or it failed.
+    /// Steps the receiver of an event, and reports whether its state changed or it failed.
     #[inline(always)]
-    fn step(
-        &mut self,
-        strategy: &S,
-        environment: &Environment,
-        (node, now): (ContainerId, Nanos),
-        input: Input<S::Message>,
-    ) {
-        let Self { first, nodes, links, scheduled, report, .. } = self;
-        let (agent, state) = &mut nodes[environment.positions.of(node) - *first];
+    fn step(&mut self, strategy: &S, environment: &Environment, key: Key, input: Input<S::Message>) {
+        let (Key { at: now, receiver: node, position, .. }, index) = (key, self.index(key.position));
+        let Self { nodes, links, scheduled, report, .. } = self;
+        let (agent, state) = &mut nodes[index];
         let before = strategy.fingerprint(agent);
         // With one type of world for all runtimes, the steps of a strategy are compiled only once.
         let mut world: &mut dyn World<S::Message> =
-            &mut Outbox { strategy, environment, node, now, state, links, scheduled, report };
+            &mut Outbox { strategy, environment, node, position, now, state, links, scheduled, report };
         strategy.step(agent, input, now, &mut world);
         let fingerprint = strategy.fingerprint(agent);
         if fingerprint != before {
@@ -382,15 +389,14 @@ impl<S: Speed> Nodes<S> {
     pub fn prefetch<'e>(
         &self,
         strategy: &S,
-        environment: &Environment,
         [far, near]: [impl Iterator<Item = &'e Scheduled<S::Message>>; 2],
     ) {
         for Scheduled { key, .. } in far {
-            prefetch(&self.nodes[environment.positions.of(key.receiver) - self.first]);
+            prefetch(&self.nodes[self.index(key.position)]);
             strategy.prefetch_early(key.receiver);
         }
         for Scheduled { key, event } in near {
-            let (agent, state) = &self.nodes[environment.positions.of(key.receiver) - self.first];
+            let (agent, state) = &self.nodes[self.index(key.position)];
             self.links.prefetch(state.first_link);
             let coming = match event {
                 Pending::Start | Pending::Processed(_) => Coming::Start,
@@ -409,6 +415,7 @@ struct Outbox<'a, S: Insight> {
     strategy: &'a S,
     environment: &'a Environment,
     node: ContainerId,
+    position: u32,
     now: Nanos,
     state: &'a mut NodeState,
     links: &'a mut Links,
@@ -421,8 +428,9 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
         let (link, bytes) = (self.state.first_link + neighbour as u32, self.strategy.wire_bytes(&message));
         let (used, [original, copy]) =
             self.links.send(self.environment, self.report, (self.node, self.now), link, bytes);
+        let position = self.links.position_of_target(link);
         let delivery = |at, message| Scheduled {
-            key: Key { at, receiver: used.target, sender: self.node, number: used.sent },
+            key: Key { at, receiver: used.target, sender: self.node, number: used.sent, position },
             event: Pending::Delivery { neighbour: used.back, hops: self.state.hops + 1, message },
         };
         if let Some(at) = copy {
@@ -434,7 +442,7 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
-        let key = self.state.own_key(self.node, self.now + delay);
+        let key = self.state.own_key(self.now + delay, self.node, self.position);
         self.scheduled.push(Scheduled { key, event: Pending::Timer(timer, self.state.incarnation) });
     }
 

@@ -85,7 +85,7 @@ impl Node {
                 }
                 Task::Fault(step) => nodes.apply(strategy, environment, NodeStep { at, node, step }),
             }
-            (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(&run.environment, node)))
+            (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(node.0)))
         };
         let Some(snapshot) = run.guard(node, act) else { return };
         let mut report = std::mem::take(&mut nodes.report);
@@ -121,8 +121,7 @@ impl Actor for Node {
     /// Called when the threads of the run end.
     fn stopped(&mut self, _: &mut Context<Self>) {
         let Self { run, id, nodes, .. } = self;
-        if let Some(footprint) = run.guard(*id, || run.strategy.footprint(nodes.agent(&run.environment, *id)))
-        {
+        if let Some(footprint) = run.guard(*id, || run.strategy.footprint(nodes.agent(id.0))) {
             run.log.leave(&footprint);
         }
     }

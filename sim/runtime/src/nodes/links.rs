@@ -33,9 +33,10 @@ pub struct Link {
 #[derive(Default, Serialize, Deserialize)]
 pub struct Links {
     links: Vec<Link>,
-    /// The numbers of the links in the container. If nodes keep their positions, these are consecutive, and the list is empty.
+    /// The number of the first link in the container.
     first_id: LinkId,
-    ids: Vec<LinkId>,
+    /// The number of each link in the container, and the position of its target. Empty if all nodes keep their positions.
+    moved: Vec<(LinkId, u32)>,
     /// When each link is free to send again; empty if no bandwidth is limited.
     free_at: Vec<Nanos>,
 }
@@ -51,14 +52,23 @@ impl Links {
         let ids = Vec::from_iter(nodes.iter().flat_map(|node| container.links(*node)));
         let (links, first_id) =
             (Vec::from_iter(ids.iter().copied().map(link)), container.links(nodes[0]).start);
-        let ids = if environment.positions.0.is_empty() { Vec::new() } else { ids };
+        let moved = match environment.positions.0.is_empty() {
+            true => Vec::new(),
+            false => ids.iter().map(|id| (*id, environment.positions.of(container.target(*id)))).collect(),
+        };
         let is_limited = environment.plan.network.impairment.least_bandwidth().is_some();
-        Self { free_at: vec![0; if is_limited { links.len() } else { 0 }], links, first_id, ids }
+        Self { free_at: vec![0; if is_limited { links.len() } else { 0 }], links, first_id, moved }
     }
 
     #[inline]
     fn id(&self, position: u32) -> LinkId {
-        self.ids.get(position as usize).map_or(self.first_id + position, |id| *id)
+        self.moved.get(position as usize).map_or(self.first_id + position, |(id, _)| *id)
+    }
+
+    /// The [position](Environment::positions) of the node that a link leads to.
+    #[inline]
+    pub fn position_of_target(&self, link: u32) -> u32 {
+        self.moved.get(link as usize).map_or(self.links[link as usize].target.0, |(_, position)| *position)
     }
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.
@@ -159,7 +169,7 @@ impl Links {
     #[inline]
     pub fn prefetch(&self, position: u32) {
         prefetch_bytes(self.links.as_ptr().wrapping_add(position as usize), 64);
-        self.ids.get(position as usize).into_iter().for_each(prefetch);
+        self.moved.get(position as usize).into_iter().for_each(prefetch);
     }
 }
 

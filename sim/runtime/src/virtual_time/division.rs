@@ -120,11 +120,16 @@ impl Division {
         &self.nodes[self.first_nodes[shard]..self.first_nodes[shard + 1]]
     }
 
-    #[inline]
     pub fn shard_of(&self, node: ContainerId) -> usize {
+        self.shard_at(self.positions.of(node))
+    }
+
+    /// The shard of the node at a position.
+    #[inline]
+    pub fn shard_at(&self, position: u32) -> usize {
         match self.windows {
-            Some(windows) => (self.positions.of(node) as u32 / windows.shard as u32) as usize,
-            None => self.first_nodes.partition_point(|first| *first <= node.index()) - 1,
+            Some(windows) => (position / windows.shard as u32) as usize,
+            None => self.first_nodes.partition_point(|first| *first <= position as usize) - 1,
         }
     }
 

@@ -221,7 +221,7 @@ mod tests {
     use super::*;
 
     fn start(at: Nanos, node: u32) -> Scheduled<()> {
-        let key = Key { at, receiver: ContainerId(node), sender: ContainerId(node), number: 0 };
+        let key = Key::own(at, ContainerId(node), node);
         Scheduled { key, event: Pending::Start }
     }
 
@@ -276,10 +276,9 @@ mod tests {
     fn events_of_one_moment_leave_by_receiver_sender_and_number() {
         for order in [Order::Time, Order::Node] {
             let key = |number: u32| Key {
-                at: 7,
-                receiver: ContainerId(number % 3),
                 sender: ContainerId(number % 5),
                 number,
+                ..Key::own(7, ContainerId(number % 3), number % 3)
             };
             let (mut queue, keys) = (Queue::new(order, 100), (0..200).map(key));
             keys.clone().for_each(|key| queue.push(Scheduled { key, event: Pending::Start }));

@@ -210,11 +210,7 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
     #[inline(always)]
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
-        shard.nodes.prefetch(
-            self.strategy,
-            self.environment,
-            [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)],
-        );
+        shard.nodes.prefetch(self.strategy, [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)]);
         shard.queue.pop()
     }
 
@@ -273,7 +269,7 @@ impl<S: Speed> Shard<S> {
     #[inline(always)]
     fn route(&mut self, own: usize, division: &Division) {
         for scheduled in self.nodes.scheduled.drain(..) {
-            match division.shard_of(scheduled.key.receiver) {
+            match division.shard_at(scheduled.key.position) {
                 shard if shard == own => self.queue.push(scheduled),
                 shard => self.outboxes[shard].push(scheduled),
             }
@@ -297,7 +293,7 @@ impl<S: Speed> Simulation for Shards<'_, S> {
             for (node, at) in
                 starts.filter(matters).filter(|(node, _)| self.division.shard_of(*node) == position)
             {
-                shard.nodes.schedule(self.environment, *node, *at, Pending::Start);
+                shard.nodes.schedule(self.environment.own_key(*at, *node), Pending::Start);
                 shard.route(position, self.division);
             }
         });
@@ -334,7 +330,7 @@ impl<S: Speed> Simulation for Shards<'_, S> {
 
     fn decide(&self, node: ContainerId) -> Decision {
         let shard = self.lock(self.division.shard_of(node));
-        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(self.environment, node)))
+        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(self.division.positions.of(node))))
     }
 
     fn take_mail(&self, shards: Range<usize>) -> Vec<u8> {
