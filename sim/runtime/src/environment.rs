@@ -23,14 +23,14 @@ pub struct Environment {
     pub observed: FixedBitSet,
     /// Whether nodes report their steps, so that a schedule can lead to a failure.
     pub reports_steps: bool,
-    pub positions: Positions,
+    pub slots: Slots,
 }
 
-/// Where nodes are kept. Those of a shard have consecutive positions. If the list is empty, these are their positions in the container.
+/// Where nodes are kept. Those of a shard have consecutive slots. If the list is empty, the slot of a node is its number.
 #[derive(Clone, Default)]
-pub struct Positions(pub Arc<[u32]>);
+pub struct Slots(pub Arc<[u32]>);
 
-impl Positions {
+impl Slots {
     #[inline]
     pub fn of(&self, node: ContainerId) -> u32 {
         self.0.get(node.index()).copied().unwrap_or(node.0)
@@ -48,13 +48,13 @@ impl Environment {
             faults,
             observed: FixedBitSet::new(),
             reports_steps: false,
-            positions: Positions::default(),
+            slots: Slots::default(),
         })
     }
 
     /// The key of the first event that a node causes itself.
     pub fn own_key(&self, at: Nanos, node: ContainerId) -> Key {
-        Key::own(at, node, self.positions.of(node))
+        Key::own(at, node, self.slots.of(node))
     }
 
     pub fn container(&self) -> &Container {

@@ -42,25 +42,25 @@ pub struct Key {
     pub sender: ContainerId,
     /// Number among the events from this sender to this receiver.
     pub number: u32,
-    /// The [position](Environment::positions) of the receiver. It takes no room here, and looking it up would be a cache miss.
-    pub position: u32,
+    /// The [slot](Environment::slots) of the receiver. It fits into the padding, and looking it up would be a cache miss.
+    pub slot: u32,
 }
 
 impl Key {
     /// No event of a moment comes before this.
     pub fn first_at(at: Nanos) -> Self {
-        Self { at, receiver: ContainerId(0), sender: ContainerId(0), number: 0, position: 0 }
+        Self { at, receiver: ContainerId(0), sender: ContainerId(0), number: 0, slot: 0 }
     }
 
     /// Every event of a moment comes before this.
     pub fn last_at(at: Nanos) -> Self {
         let last = ContainerId(u32::MAX);
-        Self { at, receiver: last, sender: last, number: u32::MAX, position: u32::MAX }
+        Self { at, receiver: last, sender: last, number: u32::MAX, slot: u32::MAX }
     }
 
-    /// The first event that the node at this position causes itself.
-    pub fn own(at: Nanos, node: ContainerId, position: u32) -> Self {
-        Self { at, receiver: node, sender: node, number: 0, position }
+    /// The first event that the node in this slot causes itself.
+    pub fn own(at: Nanos, node: ContainerId, slot: u32) -> Self {
+        Self { at, receiver: node, sender: node, number: 0, slot }
     }
 }
 
@@ -132,7 +132,7 @@ impl Report {
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct Nodes<S: Insight> {
-    /// The [position](Environment::positions) of the first.
+    /// The [slot](Environment::slots) of the first.
     first: u32,
     nodes: Vec<(S::Agent, NodeState)>,
     links: Links,
@@ -163,9 +163,9 @@ struct NodeState {
 
 impl NodeState {
     /// The key of the next event that the node causes itself.
-    fn own_key(&mut self, at: Nanos, node: ContainerId, position: u32) -> Key {
+    fn own_key(&mut self, at: Nanos, node: ContainerId, slot: u32) -> Key {
         self.own_events += 1;
-        Key { number: self.own_events - 1, ..Key::own(at, node, position) }
+        Key { number: self.own_events - 1, ..Key::own(at, node, slot) }
     }
 }
 
@@ -177,7 +177,7 @@ impl<S: Insight> Default for Nodes<S> {
 }
 
 impl<S: Insight> Nodes<S> {
-    /// These nodes, before they start. There is at least one, and their [positions](Environment::positions) are consecutive.
+    /// These nodes, before they start. There is at least one, and their [slots](Environment::slots) are consecutive.
     pub fn new(strategy: &S, environment: &Environment, nodes: &[ContainerId]) -> Self {
         let mut links = 0;
         let node = |&node| {
@@ -188,7 +188,7 @@ impl<S: Insight> Nodes<S> {
         };
         let inboxes = if environment.plan.network.has_processing() { nodes.len() } else { 0 };
         Self {
-            first: environment.positions.of(nodes[0]),
+            first: environment.slots.of(nodes[0]),
             nodes: nodes.iter().map(node).collect(),
             links: Links::new(environment, nodes),
             inboxes: (0..inboxes).map(|_| Inbox::new()).collect(),
@@ -196,15 +196,15 @@ impl<S: Insight> Nodes<S> {
         }
     }
 
-    /// Where the node at a position is in the lists.
+    /// Where the node in a slot is in the lists.
     #[inline(always)]
-    fn index(&self, position: u32) -> usize {
-        (position - self.first) as usize
+    fn index(&self, slot: u32) -> usize {
+        (slot - self.first) as usize
     }
 
-    /// The agent at a [position](Environment::positions).
-    pub fn agent(&self, position: u32) -> &S::Agent {
-        &self.nodes[self.index(position)].0
+    /// The agent in a [slot](Environment::slots).
+    pub fn agent(&self, slot: u32) -> &S::Agent {
+        &self.nodes[self.index(slot)].0
     }
 
     pub fn agents(&self) -> impl Iterator<Item = &S::Agent> {
@@ -224,9 +224,9 @@ impl<S: Insight> Nodes<S> {
     }
 
     /// Schedules an event that the receiver of this key causes itself, at the time of the key.
-    pub fn schedule(&mut self, Key { at, receiver, position, .. }: Key, event: Pending<S::Message>) {
-        let index = self.index(position);
-        let key = self.nodes[index].1.own_key(at, receiver, position);
+    pub fn schedule(&mut self, Key { at, receiver, slot, .. }: Key, event: Pending<S::Message>) {
+        let index = self.index(slot);
+        let key = self.nodes[index].1.own_key(at, receiver, slot);
         self.scheduled.push(Scheduled { key, event });
     }
 
@@ -236,7 +236,7 @@ impl<S: Insight> Nodes<S> {
         let key @ Key { at: now, .. } = scheduled.key;
         self.report.latest = self.report.latest.max(now);
         self.report.events += 1;
-        let index = self.index(key.position);
+        let index = self.index(key.slot);
         match (&scheduled.event, self.inboxes.get_mut(index)) {
             // In simulated time, the sender knows this beforehand. In a live run, a message can be late.
             (Pending::Delivery { .. }, _) if self.nodes[index].1.is_down => {
@@ -259,7 +259,7 @@ impl<S: Insight> Nodes<S> {
 
     /// Lets the receiver of an event process the next message that waits for it, if any.
     fn begin_processing(&mut self, environment: &Environment, key: Key) {
-        let index = self.index(key.position);
+        let index = self.index(key.slot);
         if let Some(number) = self.inboxes[index].begin() {
             let at = key.at.saturating_add(environment.durations().processing(key.receiver, number));
             self.schedule(Key { at, ..key }, Pending::Processed(number));
@@ -269,8 +269,8 @@ impl<S: Insight> Nodes<S> {
     /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node that is down waits.
     #[inline(always)]
     fn deliver(&mut self, strategy: &S, environment: &Environment, now: Nanos, event: Scheduled<S::Message>) {
-        let Scheduled { key: Key { receiver: node, sender: from, number, position, .. }, event } = event;
-        let index = self.index(position);
+        let Scheduled { key: Key { receiver: node, sender: from, number, slot, .. }, event } = event;
+        let index = self.index(slot);
         let state = &mut self.nodes[index].1;
         let (kind, input) = match event {
             Pending::Start if !state.is_down => (StepKind::Start, Input::Start),
@@ -299,7 +299,7 @@ impl<S: Insight> Nodes<S> {
         if environment.reports_steps {
             self.report.steps.push(schedule::Step { node, kind });
         }
-        self.step(strategy, environment, Key::own(now, node, position), input);
+        self.step(strategy, environment, Key::own(now, node, slot), input);
     }
 
     /// Drops a message that its receiver will not process.
@@ -316,7 +316,7 @@ impl<S: Insight> Nodes<S> {
         let NodeStep { at: now, node, step } = fault;
         self.report.latest = self.report.latest.max(now);
         let key = environment.own_key(now, node);
-        let index = self.index(key.position);
+        let index = self.index(key.slot);
         let disturb = |nodes: &mut Self, how| nodes.step(strategy, environment, key, Input::Disturbed(how));
         match step {
             Step::ProblemChanged(problem) => disturb(self, Disturbance::ProblemChanged(problem)),
@@ -365,13 +365,13 @@ impl<S: Insight> Nodes<S> {
     /// Steps the receiver of an event, and reports whether its state changed or it failed.
     #[inline(always)]
     fn step(&mut self, strategy: &S, environment: &Environment, key: Key, input: Input<S::Message>) {
-        let (Key { at: now, receiver: node, position, .. }, index) = (key, self.index(key.position));
+        let (Key { at: now, receiver: node, slot, .. }, index) = (key, self.index(key.slot));
         let Self { nodes, links, scheduled, report, .. } = self;
         let (agent, state) = &mut nodes[index];
         let before = strategy.fingerprint(agent);
         // With one type of world for all runtimes, the steps of a strategy are compiled only once.
         let mut world: &mut dyn World<S::Message> =
-            &mut Outbox { strategy, environment, node, position, now, state, links, scheduled, report };
+            &mut Outbox { strategy, environment, node, slot, now, state, links, scheduled, report };
         strategy.step(agent, input, now, &mut world);
         let fingerprint = strategy.fingerprint(agent);
         if fingerprint != before {
@@ -392,11 +392,11 @@ impl<S: Speed> Nodes<S> {
         [far, near]: [impl Iterator<Item = &'e Scheduled<S::Message>>; 2],
     ) {
         for Scheduled { key, .. } in far {
-            prefetch(&self.nodes[self.index(key.position)]);
+            prefetch(&self.nodes[self.index(key.slot)]);
             strategy.prefetch_early(key.receiver);
         }
         for Scheduled { key, event } in near {
-            let (agent, state) = &self.nodes[self.index(key.position)];
+            let (agent, state) = &self.nodes[self.index(key.slot)];
             self.links.prefetch(state.first_link);
             let coming = match event {
                 Pending::Start | Pending::Processed(_) => Coming::Start,
@@ -415,7 +415,7 @@ struct Outbox<'a, S: Insight> {
     strategy: &'a S,
     environment: &'a Environment,
     node: ContainerId,
-    position: u32,
+    slot: u32,
     now: Nanos,
     state: &'a mut NodeState,
     links: &'a mut Links,
@@ -428,9 +428,9 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
         let (link, bytes) = (self.state.first_link + neighbour as u32, self.strategy.wire_bytes(&message));
         let (used, [original, copy]) =
             self.links.send(self.environment, self.report, (self.node, self.now), link, bytes);
-        let position = self.links.position_of_target(link);
+        let slot = self.links.slot_of_target(link);
         let delivery = |at, message| Scheduled {
-            key: Key { at, receiver: used.target, sender: self.node, number: used.sent, position },
+            key: Key { at, receiver: used.target, sender: self.node, number: used.sent, slot },
             event: Pending::Delivery { neighbour: used.back, hops: self.state.hops + 1, message },
         };
         if let Some(at) = copy {
@@ -442,7 +442,7 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
-        let key = self.state.own_key(self.now + delay, self.node, self.position);
+        let key = self.state.own_key(self.now + delay, self.node, self.slot);
         self.scheduled.push(Scheduled { key, event: Pending::Timer(timer, self.state.incarnation) });
     }
 

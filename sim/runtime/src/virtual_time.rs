@@ -55,7 +55,7 @@ pub fn run<S: Speed>(
     run_inspected(strategy, plan, seed, observer, control, |_| {})
 }
 
-/// Like [`run`], but passes all agents to `inspect` at the end, in node order.
+/// Like [`run`], but passes the agents of this process to `inspect` at the end, in node order.
 ///
 /// # Errors
 /// As for [`run`].

@@ -35,7 +35,7 @@ pub struct Links {
     links: Vec<Link>,
     /// The number of the first link in the container.
     first_id: LinkId,
-    /// The number of each link in the container, and the position of its target. Empty if all nodes keep their positions.
+    /// The number of each link in the container, and the slot of its target. Empty if slots are the numbers of the nodes.
     moved: Vec<(LinkId, u32)>,
     /// When each link is free to send again; empty if no bandwidth is limited.
     free_at: Vec<Nanos>,
@@ -52,9 +52,9 @@ impl Links {
         let ids = Vec::from_iter(nodes.iter().flat_map(|node| container.links(*node)));
         let (links, first_id) =
             (Vec::from_iter(ids.iter().copied().map(link)), container.links(nodes[0]).start);
-        let moved = match environment.positions.0.is_empty() {
+        let moved = match environment.slots.0.is_empty() {
             true => Vec::new(),
-            false => ids.iter().map(|id| (*id, environment.positions.of(container.target(*id)))).collect(),
+            false => ids.iter().map(|id| (*id, environment.slots.of(container.target(*id)))).collect(),
         };
         let is_limited = environment.plan.network.impairment.least_bandwidth().is_some();
         Self { free_at: vec![0; if is_limited { links.len() } else { 0 }], links, first_id, moved }
@@ -65,10 +65,10 @@ impl Links {
         self.moved.get(position as usize).map_or(self.first_id + position, |(id, _)| *id)
     }
 
-    /// The [position](Environment::positions) of the node that a link leads to.
+    /// The [slot](Environment::slots) of the node that a link leads to.
     #[inline]
-    pub fn position_of_target(&self, link: u32) -> u32 {
-        self.moved.get(link as usize).map_or(self.links[link as usize].target.0, |(_, position)| *position)
+    pub fn slot_of_target(&self, position: u32) -> u32 {
+        self.moved.get(position as usize).map_or(self.links[position as usize].target.0, |(_, slot)| *slot)
     }
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.

@@ -10,7 +10,7 @@ use huddle_problem::plan::{Nanos, Plan};
 use super::cycle::MOST_WATCHED_NODES;
 use super::partition::{by_neighbours, in_ranges};
 use crate::durations::Durations;
-use crate::environment::Positions;
+use crate::environment::Slots;
 use crate::peers::Peers;
 use crate::tracker::GRID;
 
@@ -65,8 +65,8 @@ pub struct Division {
     pub windows: Option<Windows>,
     /// The shards of this process.
     pub own: Range<usize>,
-    /// In windows, the positions of each shard begin at a multiple of [`Windows::shard`].
-    pub positions: Positions,
+    /// In windows, the slots of each shard begin at a multiple of [`Windows::shard`].
+    pub slots: Slots,
     /// All nodes, by process and then in their order.
     nodes: Vec<ContainerId>,
     /// Where each shard begins in that list, and where the last one ends.
@@ -93,17 +93,17 @@ impl Division {
             first_shards.push(first_nodes.len());
         }
         first_nodes.push(nodes.len());
-        let mut positions = Vec::new();
+        let mut slots = Vec::new();
         if processes > 1 && windows.is_some() {
-            positions.resize(nodes.len(), 0);
+            slots.resize(nodes.len(), 0);
             for (shard, bounds) in first_nodes.windows(2).enumerate() {
-                for (node, position) in nodes[bounds[0]..bounds[1]].iter().zip(shard * size..) {
-                    positions[node.index()] = position as u32;
+                for (node, slot) in nodes[bounds[0]..bounds[1]].iter().zip(shard * size..) {
+                    slots[node.index()] = slot as u32;
                 }
             }
         }
-        let (own, positions) = (first_shards[own]..first_shards[own + 1], Positions(positions.into()));
-        Self { windows, own, positions, nodes, first_nodes, first_shards }
+        let (own, slots) = (first_shards[own]..first_shards[own + 1], Slots(slots.into()));
+        Self { windows, own, slots, nodes, first_nodes, first_shards }
     }
 
     /// The number of shards of all processes.
@@ -121,15 +121,15 @@ impl Division {
     }
 
     pub fn shard_of(&self, node: ContainerId) -> usize {
-        self.shard_at(self.positions.of(node))
+        self.shard_at(self.slots.of(node))
     }
 
-    /// The shard of the node at a position.
+    /// The shard of the node in a slot.
     #[inline]
-    pub fn shard_at(&self, position: u32) -> usize {
+    pub fn shard_at(&self, slot: u32) -> usize {
         match self.windows {
-            Some(windows) => (position / windows.shard as u32) as usize,
-            None => self.first_nodes.partition_point(|first| *first <= position as usize) - 1,
+            Some(windows) => (slot / windows.shard as u32) as usize,
+            None => self.first_nodes.partition_point(|first| *first <= slot as usize) - 1,
         }
     }
 

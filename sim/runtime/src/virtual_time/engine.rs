@@ -56,7 +56,7 @@ pub fn prepare(
         all.iter().for_each(|observed| environment.observed.union_with(observed));
     }
     let division = Division::new(container, windows, control.peers());
-    environment.positions = division.positions.clone();
+    environment.slots = division.slots.clone();
     Ok((environment, division))
 }
 

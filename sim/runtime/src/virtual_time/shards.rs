@@ -161,7 +161,7 @@ impl<'a, S: Speed> Shards<'a, S> {
         }
     }
 
-    /// Shows all agents, in node order.
+    /// Shows the agents of this process, in node order.
     pub fn inspect(&self, inspect: &mut dyn FnMut(&[&S::Agent])) {
         let shards: Vec<_> = self.own.iter().map(Mutex::lock).collect();
         inspect(&shards.iter().flat_map(|shard| shard.nodes.agents()).collect::<Vec<_>>());
@@ -269,7 +269,7 @@ impl<S: Speed> Shard<S> {
     #[inline(always)]
     fn route(&mut self, own: usize, division: &Division) {
         for scheduled in self.nodes.scheduled.drain(..) {
-            match division.shard_at(scheduled.key.position) {
+            match division.shard_at(scheduled.key.slot) {
                 shard if shard == own => self.queue.push(scheduled),
                 shard => self.outboxes[shard].push(scheduled),
             }
@@ -330,7 +330,7 @@ impl<S: Speed> Simulation for Shards<'_, S> {
 
     fn decide(&self, node: ContainerId) -> Decision {
         let shard = self.lock(self.division.shard_of(node));
-        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(self.division.positions.of(node))))
+        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(self.division.slots.of(node))))
     }
 
     fn take_mail(&self, shards: Range<usize>) -> Vec<u8> {
