@@ -523,6 +523,20 @@ fn after_a_new_image_pods_have_the_present_defaults() {
 }
 
 #[test]
+fn an_answer_says_that_affinity_is_not_checked_again_after_a_new_image() {
+    let near = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+        [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}]}}";
+    for (rule, is_new) in [(near, true), (near, false), ("", true)] {
+        let web = controller("Deployment", "web", "cpu: 1", ["", rule]);
+        let [saved, old] = rolled_out(&web);
+        let old = if rule.is_empty() { old } else { old.replace("nodeName:", &format!("{rule}, nodeName:")) };
+        let manifest = if is_new { with_new_image(&web) } else { web };
+        let (text, _) = ask_about(Cluster::with(&["a"], 1), &[saved, old, manifest].concat(), "pending");
+        assert_eq!(text.contains("restarts web; pods"), is_new && rule == near, "{text}");
+    }
+}
+
+#[test]
 fn a_new_limit_can_break_the_maximum_of_a_namespace() {
     let web = |cpu| {
         controller("Deployment", "web", "cpu: 1", ["", ""])

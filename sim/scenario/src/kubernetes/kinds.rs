@@ -256,17 +256,23 @@ fn settle_number(
 }
 
 /// After a new release, each pod can take the place of an old one, unless its node has been closed to it. Removes the old pods of such nodes,
-/// and says so.
+/// and says so. It also says if the others need more than is checked.
 fn restart([.., name]: &Identity, family: &mut Family, cluster: &Cluster) -> Option<String> {
     let template = &family.controller.filter(|it| it.status.restarts_pods)?.spec.template;
     let is_closed = |pod: &mut &Pod| {
         cluster.node_of(&pod.spec).is_some_and(|node| !cluster.nodes[node].is_open_to(&template.spec))
     };
     let moved = family.pods.extract_if(.., is_closed).count() as u64;
-    (moved > 0).then(|| {
-        let pods = counted(moved, "pod");
-        format!("{}: the manifest restarts {name}, and {pods} cannot return to the same node", template.place)
-    })
+    let needs_more = |Object { spec, .. }: &&Pod| {
+        let terms = [&spec.affinity.pod_affinity, &spec.affinity.pod_anti_affinity];
+        spec.is_bound() && (spec.claims().next().is_some() || terms.iter().any(|it| !it.required.is_empty()))
+    };
+    let moved =
+        (moved > 0).then(|| format!(", and {} cannot return to the same node", counted(moved, "pod")));
+    let unchecked =
+        "; pods that keep their nodes here are not checked again for volumes or affinity to other pods";
+    let said = moved.unwrap_or_default() + if family.pods.iter().any(needs_more) { unchecked } else { "" };
+    (!said.is_empty()).then(|| format!("{}: the manifest restarts {name}{said}", template.place))
 }
 
 /// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost but not yet counted.
