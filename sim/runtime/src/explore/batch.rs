@@ -5,8 +5,8 @@
 //! ```
 //!
 //! Each step reads a large table. A batch takes one step for all successors before it takes the next, so that the waits for memory
-//! overlap. Nine in ten successors are known to the graph already, so only their keys are made. Together with
-//! searching only new states for cycles, that saves about a quarter of the time for a triangle with a loss and a crash.
+//! overlap. Nine in ten successors are known to the graph already, so only their keys are made. Together with the drafts of the
+//! [pool](super::pool), that saves more than a third of the time for a triangle with a loss and a crash.
 
 use std::rc::Rc;
 

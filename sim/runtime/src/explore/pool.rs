@@ -1,8 +1,8 @@
 //! Stores each local state of a node once, so that a system state takes one small number per node.
 //!
 //! A local state is a [bare node](super::bare) and an inbox. Its key is the sum of their keys. So the state after an event can be found
-//! without building its inbox: until it proves to be new, it is only a [`Draft`]. That saves a quarter of the time for a
-//! triangle with a loss and a crash.
+//! without building its inbox: until it proves to be new, it is only a [`Draft`]. Together with [batches](super::batch), that saves more
+//! than a third of the time for a triangle with a loss and a crash.
 
 mod bursts;
 
