@@ -163,7 +163,7 @@ struct NodeState {
 
 impl NodeState {
     /// The key of the next event that the node causes itself.
-    fn own_key(&mut self, at: Nanos, node: ContainerId, slot: u32) -> Key {
+    fn next_key(&mut self, at: Nanos, node: ContainerId, slot: u32) -> Key {
         self.own_events += 1;
         Key { number: self.own_events - 1, ..Key::own(at, node, slot) }
     }
@@ -190,7 +190,7 @@ impl<S: Insight> Nodes<S> {
         Self {
             first: environment.slots.of(nodes[0]),
             nodes: nodes.iter().map(node).collect(),
-            links: Links::new(environment, nodes),
+            links: Links::new(environment, nodes, links as usize),
             inboxes: (0..inboxes).map(|_| Inbox::new()).collect(),
             ..Self::default()
         }
@@ -226,7 +226,7 @@ impl<S: Insight> Nodes<S> {
     /// Schedules an event that the receiver of this key causes itself, at the time of the key.
     pub fn schedule(&mut self, Key { at, receiver, slot, .. }: Key, event: Pending<S::Message>) {
         let index = self.index(slot);
-        let key = self.nodes[index].1.own_key(at, receiver, slot);
+        let key = self.nodes[index].1.next_key(at, receiver, slot);
         self.scheduled.push(Scheduled { key, event });
     }
 
@@ -442,7 +442,7 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
-        let key = self.state.own_key(self.now + delay, self.node, self.slot);
+        let key = self.state.next_key(self.now + delay, self.node, self.slot);
         self.scheduled.push(Scheduled { key, event: Pending::Timer(timer, self.state.incarnation) });
     }
 

@@ -42,19 +42,19 @@ pub struct Links {
 }
 
 impl Links {
-    /// The links of these nodes.
-    pub fn new(environment: &Environment, nodes: &[ContainerId]) -> Self {
+    /// The links of these nodes. There are `count` of them.
+    pub fn new(environment: &Environment, nodes: &[ContainerId], count: usize) -> Self {
         let container = environment.container();
         let link = |link| {
             let target = container.target(link);
             Link { target, back: container.reverse(link) - container.links(target).start, sent: 0 }
         };
-        let ids = Vec::from_iter(nodes.iter().flat_map(|node| container.links(*node)));
-        let (links, first_id) =
-            (Vec::from_iter(ids.iter().copied().map(link)), container.links(nodes[0]).start);
+        let ids = nodes.iter().flat_map(|node| container.links(*node));
+        let (mut links, first_id) = (Vec::with_capacity(count), container.links(nodes[0]).start);
+        links.extend(ids.clone().map(link));
         let moved = match environment.slots.0.is_empty() {
             true => Vec::new(),
-            false => ids.iter().map(|id| (*id, environment.slots.of(container.target(*id)))).collect(),
+            false => ids.zip(&links).map(|(id, link)| (id, environment.slots.of(link.target))).collect(),
         };
         let is_limited = environment.plan.network.impairment.least_bandwidth().is_some();
         Self { free_at: vec![0; if is_limited { links.len() } else { 0 }], links, first_id, moved }
