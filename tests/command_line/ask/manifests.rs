@@ -522,18 +522,54 @@ fn after_a_new_image_pods_have_the_present_defaults() {
     }
 }
 
+/// Whether all pods fit on two nodes before and after a new image for `web`, whose pod runs on `a-0`, and whether that pod must move.
+fn after_a_new_image(of_pods: &str, others: &str) -> [bool; 3] {
+    let web = controller("Deployment", "web", "cpu: 1", ["", of_pods]);
+    let [saved, old] = rolled_out(&web);
+    let old =
+        if of_pods.is_empty() { old } else { old.replace("nodeName:", &format!("{of_pods}, nodeName:")) };
+    let old = old.replace("namespace: shop,", "namespace: shop, labels: {app: web},");
+    let [before, after] = [&web, &with_new_image(&web)].map(|manifest| {
+        ask_about(Cluster::with(&["a"], 2), &[&saved, &old, others, manifest].concat(), "pending")
+    });
+    [before.1 == Some(0), after.1 == Some(0), after.0.contains("cannot return")]
+}
+
 #[test]
-fn an_answer_says_that_affinity_is_not_checked_again_after_a_new_image() {
-    let near = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
-        [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}]}}";
-    for (rule, is_new) in [(near, true), (near, false), ("", true)] {
-        let web = controller("Deployment", "web", "cpu: 1", ["", rule]);
-        let [saved, old] = rolled_out(&web);
-        let old = if rule.is_empty() { old } else { old.replace("nodeName:", &format!("{rule}, nodeName:")) };
-        let manifest = if is_new { with_new_image(&web) } else { web };
-        let (text, _) = ask_about(Cluster::with(&["a"], 1), &[saved, old, manifest].concat(), "pending");
-        assert_eq!(text.contains("restarts web; pods"), is_new && rule == near, "{text}");
-    }
+fn after_a_new_image_a_pod_keeps_its_node_only_if_affinities_still_allow_it() {
+    let rule = |sort, app| {
+        let term = format!(
+            "{{topologyKey: kubernetes.io/hostname, labelSelector: {{matchLabels: {{app: {app}}}}}}}"
+        );
+        format!("affinity: {{{sort}: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}")
+    };
+    let cache = |cores, node| {
+        let cache = pod("cache", ("Deployment", "cache"), (cores, node), RUNS);
+        cache.replace("namespace: shop,", "namespace: shop, labels: {app: cache},")
+    };
+    let (stays, moves, waits) = ([true, true, false], [true; 3], [true, false, true]);
+    let near = rule("podAffinity", "cache");
+    assert_eq!(after_a_new_image(&near, &cache(1, "a-0")), stays);
+    assert_eq!(after_a_new_image(&near, &cache(1, "a-1")), moves);
+    assert_eq!(after_a_new_image(&near, &cache(4, "a-1")), waits);
+    assert_eq!(after_a_new_image(&near, ""), waits);
+    assert_eq!(after_a_new_image(&rule("podAffinity", "web"), ""), stays);
+    assert_eq!(after_a_new_image(&rule("podAntiAffinity", "web"), ""), stays);
+    assert_eq!(after_a_new_image(&rule("podAntiAffinity", "cache"), &cache(1, "a-0")), moves);
+    let hostile =
+        |node| cache(1, node).replace("nodeName:", &format!("{}, nodeName:", rule("podAntiAffinity", "web")));
+    assert_eq!(after_a_new_image("", &hostile("a-0")), moves);
+    assert_eq!(after_a_new_image("", &hostile("a-1")), stays);
+}
+
+#[test]
+fn after_a_new_image_a_pod_waits_if_its_claim_is_being_deleted() {
+    let volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
+    let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}");
+    let deleted = claim.replace("name: data,", "name: data, deletionTimestamp: '2026-01-01T00:00:00Z',");
+    assert_eq!(after_a_new_image(volumes, ""), [true, true, false]);
+    assert_eq!(after_a_new_image(volumes, &claim), [true, true, false]);
+    assert_eq!(after_a_new_image(volumes, &deleted), [true, false, true]);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod differences;
 mod fixed;
+mod restart;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -21,6 +22,7 @@ use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::{Owner, awaits};
 use differences::{about_template, differences, displaced};
 use fixed::{add_missing, is_fixed, keep_running};
+use restart::restart;
 
 /// Notices for those who run the scenario. They say nothing about where the pods of the cluster go.
 const DIFFER: &str = "differ in what they need, and become a kind for each";
@@ -109,9 +111,9 @@ pub(super) fn gather<'o>(
     families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
     for (owner, family) in &mut families {
         settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
-        if interest != Interest::Moves && !family.is_replaced && !is_fixed(&owner[0]) {
-            notices.extend(restart(owner, family, cluster));
-        }
+    }
+    if interest != Interest::Moves {
+        restart(&mut families, objects, cluster, notices);
     }
     notices.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
     notices.extend(displaced(objects, cluster));
@@ -125,7 +127,8 @@ pub(super) fn gather<'o>(
     let mut unplaced = place_fixed(&families, objects, cluster, &mut workload, notices);
     let [running, replaced] = [false, true].map(|is_replaced| {
         let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
-        pods.copied().filter(|pod| cluster.runs(pod).is_some()).collect_vec()
+        let moved = families.values().filter(|_| is_replaced).flat_map(|it| &it.moved);
+        pods.chain(moved).copied().filter(|pod| cluster.runs(pod).is_some()).collect_vec()
     });
     let mut volumes = Volumes::new(&running, &replaced, objects);
     let Workload { kinds, fixed, .. } = &mut workload;
@@ -255,26 +258,6 @@ fn settle_number(
     }
 }
 
-/// After a new release, each pod can take the place of an old one, unless its node has been closed to it. Removes the old pods of such nodes,
-/// and says so. It also says if the others need more than is checked.
-fn restart([.., name]: &Identity, family: &mut Family, cluster: &Cluster) -> Option<String> {
-    let template = &family.controller.filter(|it| it.status.restarts_pods)?.spec.template;
-    let is_closed = |pod: &mut &Pod| {
-        cluster.node_of(&pod.spec).is_some_and(|node| !cluster.nodes[node].is_open_to(&template.spec))
-    };
-    let moved = family.pods.extract_if(.., is_closed).count() as u64;
-    let needs_more = |Object { spec, .. }: &&Pod| {
-        let terms = [&spec.affinity.pod_affinity, &spec.affinity.pod_anti_affinity];
-        spec.is_bound() && (spec.claims().next().is_some() || terms.iter().any(|it| !it.required.is_empty()))
-    };
-    let moved =
-        (moved > 0).then(|| format!(", and {} cannot return to the same node", counted(moved, "pod")));
-    let unchecked =
-        "; pods that keep their nodes here are not checked again for volumes or affinity to other pods";
-    let said = moved.unwrap_or_default() + if family.pods.iter().any(needs_more) { unchecked } else { "" };
-    (!said.is_empty()).then(|| format!("{}: the manifest restarts {name}{said}", template.place))
-}
-
 /// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost but not yet counted.
 fn enter_losses<'o>(
     [kind, namespace, name]: &Identity,
@@ -344,10 +327,10 @@ fn replicas<'o>(
 ) -> Vec<Replica<'o>> {
     let (pods, wanted, model) = (&family.pods, family.wanted, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
-    let some_run = pods.iter().any(|pod| pod.spec.is_bound());
+    let bound = pods.iter().chain(&family.moved).filter(|pod| pod.spec.is_bound());
+    let some_run = bound.clone().next().is_some();
     let no_replacement = family.no_replacement(kind);
-    let serving: BTreeSet<_> =
-        pods.iter().filter(|pod| pod.spec.is_bound()).filter_map(|pod| pod.spec.other_scheduler()).collect();
+    let serving: BTreeSet<_> = bound.filter_map(|pod| pod.spec.other_scheduler()).collect();
     let mut replica = |pod: &'o Pod, name: &str, state| {
         let node = cluster.runs(pod);
         let claimant = Claimant {

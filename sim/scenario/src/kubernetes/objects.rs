@@ -273,6 +273,22 @@ impl Objects {
         self.limits.values().filter(move |range| range.metadata.namespace() == namespace)
     }
 
+    /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these labels.
+    pub fn selects(&self, term: &PodTerm, own: &str, namespace: &str, labels: &Labels) -> bool {
+        let by_label = |selector: &Selector| {
+            let mut labels = self.namespaces.get(namespace).cloned().unwrap_or_default();
+            labels.insert(NAMESPACE_NAME.to_owned(), namespace.to_owned());
+            selector.matches(&labels)
+        };
+        let is_in_scope = match (&term.namespaces[..], &term.namespace_selector) {
+            ([], None) => namespace == own,
+            (names, selector) => {
+                names.iter().any(|name| name == namespace) || selector.as_ref().is_some_and(by_label)
+            }
+        };
+        is_in_scope && term.label_selector.as_ref().is_some_and(|selector| selector.matches(labels))
+    }
+
     /// All pods, and then the templates of all controllers.
     pub fn pods_and_templates(&self) -> impl Iterator<Item = &Pod> + Clone {
         self.pods.values().chain(self.controllers.values().map(|controller| &controller.spec.template))

@@ -22,6 +22,8 @@ pub(super) struct Family<'o> {
     pub pods: Vec<&'o Pod>,
     /// Pods that have ended or are being deleted, if their owner is known.
     pub gone: Vec<&'o Pod>,
+    /// Pods that a manifest restarts, and that cannot return to their nodes.
+    pub moved: Vec<&'o Pod>,
     /// The Jobs of a CronJob that have not ended.
     pub jobs: Vec<&'o Controller>,
     /// Whether the owner of its pods is being deleted, but a finalizer holds it.
@@ -184,6 +186,11 @@ impl<'o> Family<'o> {
     /// Whether its controller is a manifest that the cluster has yet to carry out.
     pub fn is_written(&self) -> bool {
         self.controller.is_some_and(|it| it.metadata.is_written())
+    }
+
+    /// Whether a manifest restarts its pods, which need the same as before.
+    pub fn is_restarted(&self) -> bool {
+        !self.is_replaced && self.controller.is_some_and(|it| it.status.restarts_pods)
     }
 
     /// Whether a manifest replaces its pods with other ones. Even with the same template, the cluster may now make other ones, or none.

@@ -80,6 +80,13 @@ pub(super) struct Claimant<'c> {
     pub is_planned: bool,
 }
 
+impl<'c> Claimant<'c> {
+    /// The first pod of its controller, before it is made. Nothing is said about it in notices.
+    pub fn new(pod: &'c Pod, name: &'c str) -> Self {
+        Self { pod, name, place: "", runs: false, lacks_node: false, some_run: false, is_planned: false }
+    }
+}
+
 /// Resolves the claims of pods.
 #[derive(Default)]
 pub(super) struct Volumes {

@@ -55,15 +55,7 @@ pub(super) fn add_missing<'o>(
     let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
     let some_run = family.pods.iter().any(|pod| pod.spec.is_bound());
-    let claimant = Claimant {
-        pod: template,
-        name,
-        place: "",
-        runs: false,
-        lacks_node: false,
-        some_run,
-        is_planned: true,
-    };
+    let claimant = Claimant { some_run, is_planned: true, ..Claimant::new(template, name) };
     let reach = Volumes::new(&[], &family.pods, objects).reach(&claimant, &[], objects, cluster);
     let without_volume = reach.held.map(|why| format!("cannot start: {why}"));
     let rejection = held(&template.spec, None).or(template.spec.rejected.clone()).or(without_volume);
@@ -95,7 +87,7 @@ pub(super) fn add_missing<'o>(
     let Affinity { pod_affinity, pod_anti_affinity, .. } = &template.spec.affinity;
     let looks_at_pods = !pod_affinity.required.is_empty() || !pod_anti_affinity.required.is_empty();
     let remarks = [
-        (looks_at_pods && !open.is_empty()).then(|| {
+        (looks_at_pods && (!open.is_empty() || family.is_restarted())).then(|| {
             format!("new pods of {name} start here whatever their affinity to other pods says; in the cluster, some may wait")
         }),
         reason.as_ref().map(|reason| format!("the pod of {name} {reason}")),

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use super::{Writer, condition};
 use crate::directory::Owner;
 use crate::kubernetes::cluster::{HOSTNAME, short};
-use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods, Selector};
-use crate::kubernetes::objects::NAMESPACE_NAME;
+use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods};
 
 impl Writer<'_, '_> {
     /// Affinity to pods, and against them.
@@ -36,7 +35,7 @@ impl Writer<'_, '_> {
         let Owner { namespace, labels, .. } = &self.kind.owner;
         for (pod, nodes) in &self.workload.fixed {
             for term in &pod.spec.affinity.pod_anti_affinity.required {
-                if self.selects(term, pod.metadata.namespace(), namespace, labels)
+                if self.objects.selects(term, pod.metadata.namespace(), namespace, labels)
                     && let Some(near) = self.near(nodes, term)
                 {
                     self.keep_from(&near);
@@ -70,7 +69,7 @@ impl Writer<'_, '_> {
     fn selected(&mut self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
         let own = &self.kind.owner.namespace;
         let is_selected = |namespace: &str, labels: &Labels| {
-            all.iter().all(|term| self.selects(term, own, namespace, labels))
+            all.iter().all(|term| self.objects.selects(term, own, namespace, labels))
         };
         let kinds = self.kinds_where(|kind| is_selected(&kind.owner.namespace, &kind.owner.labels));
         let fixed = self.workload.fixed.iter();
@@ -97,22 +96,6 @@ impl Writer<'_, '_> {
             ));
         }
         Some(near)
-    }
-
-    /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these labels.
-    fn selects(&self, term: &PodTerm, own: &str, namespace: &str, labels: &Labels) -> bool {
-        let by_label = |selector: &Selector| {
-            let mut labels = self.objects.namespaces.get(namespace).cloned().unwrap_or_default();
-            labels.insert(NAMESPACE_NAME.to_owned(), namespace.to_owned());
-            selector.matches(&labels)
-        };
-        let is_in_scope = match (&term.namespaces[..], &term.namespace_selector) {
-            ([], None) => namespace == own,
-            (names, selector) => {
-                names.iter().any(|name| name == namespace) || selector.as_ref().is_some_and(by_label)
-            }
-        };
-        is_in_scope && term.label_selector.as_ref().is_some_and(|selector| selector.matches(labels))
     }
 
     /// A condition to run near these kinds, or apart from them: on the nodes themselves, or on an attribute.
