@@ -21,6 +21,8 @@ class Check:
         self.finding: str = printed["finding"]
         #: Whether every order of messages was explored, and all end with the same outcome.
         self.proven: bool = printed["proven"]
+        #: The conditions that an outcome breaks. A proof does not say that the outcome is valid.
+        self.violations: list[str] = printed["violations"]
         #: The counterexample: what happens, step by step. There are two if their outcomes differ.
         self.steps: list[list[str]] = [schedule["steps"] for schedule in printed["schedules"]]
         #: The same as texts that `Scenario.run` replays.
@@ -35,6 +37,7 @@ class Check:
         told = [f"<Check {self.finding}, {self.details['states']:,} states>"]
         for steps in self.steps:
             told += [f"{number}. {step}" for number, step in enumerate(steps, 1)]
+        told += [f"not valid: {violation}" for violation in self.violations]
         return "\n".join([*told, *self.details["story"]])
 
 

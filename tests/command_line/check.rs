@@ -30,6 +30,19 @@ fn a_proof_ends_with_0_and_shows_the_number_of_states() {
 }
 
 #[test]
+fn a_proof_says_if_its_outcome_breaks_a_condition() {
+    let place = Place::with(&[("pair.yaml", PAIR)]);
+    let broken = |options| {
+        place.run(&format!("check --format json {options} pair.yaml")).json_lines()[0]["violations"].clone()
+    };
+    assert_eq!(broken(""), serde_json::json!([]));
+    let found = broken("--strategy cbba");
+    assert!(found[0].as_str().is_some_and(|text| text.contains("nshare")) && found[1].is_null(), "{found}");
+    let ended = place.run("check --strategy cbba pair.yaml");
+    assert!(ended.output.contains("proven") && ended.output.contains("not valid"), "{ended:?}");
+}
+
+#[test]
 fn a_counterexample_ends_with_1_and_replays_with_charts_to_the_same_end() {
     let place = Place::with(&[("pair.yaml", PAIR)]);
     let ended = place.run("check --strategy classic --states 2000 --format json pair.yaml");

@@ -44,7 +44,7 @@ use itertools::Itertools;
 
 pub use jobs::{auctions, repeats};
 pub use scope::{Scope, UnknownNode};
-pub use summarise::{begun, summarise, summarise_by};
+pub use summarise::{begun, summarise, summarise_by, violations};
 pub use writer::RunWriter;
 
 fn milliseconds(time: Nanos) -> f64 {

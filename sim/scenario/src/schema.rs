@@ -269,6 +269,9 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         None => Some(frameworks::hosts(&frameworks, at.resources.unwrap_or_default())),
     };
     let mobility = at.optional("entities", |at| clusters::read(at, limit, workload.as_mut())).map(Arc::new);
+    if mobility.as_ref().is_some_and(|mobility| mobility.jobs_follow) && !at.has("workload") {
+        at.findings.notice("`clusters.jobs` changes nothing without a `workload`".to_owned());
+    }
     let once = workload.iter().flat_map(|workload| &workload.kinds).find(|kind| kind.at_most_once);
     if let (Some(kind), Some(clusters)) = (once, at.get("clusters"))
         && let Some(jobs) = clusters.get("jobs")

@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::model::Stitching;
 use huddle_sim::plan::Plan;
+use huddle_sim::results::violations;
 use huddle_sim::runtime::explore::{
     Checked, End, Explored, FaultBudget, Finding, LinkOrder, Searched, Settings,
 };
 use indexmap::IndexMap;
+use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 use crate::console::{FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled};
@@ -73,6 +75,7 @@ impl Screen<'_> {
                 "seed": searched.seed, "schedules": searched.schedules, "unfinished": searched.unfinished,
             })),
             "outcomes": outcomes,
+            "violations": checked.outcomes.iter().flat_map(|end| self.violations(end)).unique().collect_vec(),
             "schedules": schedules,
             "story": checked.story,
             "decision_budget_exhausted": checked.budget_exhausted,
@@ -183,6 +186,15 @@ impl Screen<'_> {
         without + &texts
     }
 
+    /// The rules that the views at an end break. Nodes can agree on a stitching that is not valid.
+    fn violations(&self, end: &End) -> Vec<String> {
+        let views = end.left().filter(|_| self.plan.mobility().is_none());
+        let all = views.flat_map(|(_, view)| violations(&self.plan.instance, view));
+        all.map(|it| format!("{} on {}: {}", it.condition, it.nodes.join(", "), it.message))
+            .unique()
+            .collect()
+    }
+
     fn outcome_json(&self, end: &End) -> Json {
         let view = |view| Json::from_iter(self.stitches(view));
         end.left()
@@ -215,6 +227,9 @@ impl fmt::Display for Screen<'_> {
         row("covers", &self.covered())?;
         for end in &self.checked.outcomes {
             row("outcome", &self.outcome(end))?;
+            for violation in self.violations(end) {
+                row("not valid", &violation)?;
+            }
         }
         for notice in &self.checked.notices {
             row("notice", notice)?;
