@@ -6,8 +6,10 @@ import ctypes
 import hashlib
 import inspect
 import json
+import os
 import random
 import re
+import shutil
 import sys
 import threading
 import time
@@ -15,9 +17,10 @@ import traceback
 import warnings
 import weakref
 from collections import deque
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import mkdtemp
 from typing import Any, TypeAlias
 
 from huddle import _huddle
@@ -38,16 +41,15 @@ class Folder:
     """A folder for results. Without a path, it lasts as long as this object."""
 
     def __init__(self, path: str | Path | None = None):
+        self._is_temporary = path is None
         if path is None:
-            self._temporary = TemporaryDirectory(prefix="huddle-")
-            # Otherwise Python warns when it removes the folder.
-            weakref.finalize(self, self._temporary.cleanup)
-            path = self._temporary.name
+            path = os.path.abspath(mkdtemp(prefix="huddle-"))
+            weakref.finalize(self, _remove, path, os.getpid())
         self.path = Path(path).absolute()
 
     def __reduce__(self) -> tuple[Any, ...]:
         """A copy of a temporary folder has its own files, also in another process."""
-        if not hasattr(self, "_temporary"):
+        if not self._is_temporary:
             return Folder, (self.path,)
         files = (file for file in self.path.rglob("*") if file.is_file())
         return Folder, (), {file.relative_to(self.path): file.read_bytes() for file in files}
@@ -59,16 +61,33 @@ class Folder:
             (self.path / name).write_bytes(content)
 
 
+def _remove(folder: str, owner: int) -> None:
+    # A forked process has the same objects, but the files are still those of its parent.
+    if os.getpid() == owner:
+        shutil.rmtree(folder, ignore_errors=True)
+
+
 class File:
     """A file in a folder, on which an object depends."""
 
-    def __init__(self, folder: Folder, path: Path):
-        self._folder, self._name, self._digest = folder, path.relative_to(folder.path), _digest(path)
+    def __init__(self, folder: Folder, path: Path, written: Mapping[str, Any] | None = None):
+        """`written` is the JSON that a command has put there. Another process may have replaced it since."""
+        self._folder, self._name, self._digest = folder, path.relative_to(folder.path), _digest(path, written)
+        if written is not None and self._digest is None:
+            self._digest = b"replaced"
 
     def check(self) -> None:
         """Raises `ValueError` if it is not the same any more."""
         if _digest(path := self._folder.path / self._name) != self._digest:
             raise ValueError(f"{path} has changed since this object was made from it")
+
+    @contextmanager
+    def beside(self) -> Iterator[Path]:
+        """Its folder, to read other files there. Raises `ValueError` if it is or gets replaced."""
+        try:
+            yield self.path.parent
+        finally:
+            self.check()
 
     @property
     def path(self) -> Path:
@@ -77,8 +96,15 @@ class File:
         return self._folder.path / self._name
 
 
-def _digest(file: Path) -> bytes | None:
-    return hashlib.sha256(file.read_bytes()).digest() if file.is_file() else None
+def _digest(file: Path, written: Mapping[str, Any] | None = None) -> bytes | None:
+    """`None` if there is no such file, or if it has other JSON than was `written`."""
+    try:
+        content = file.read_bytes() if file.is_file() else None
+    except FileNotFoundError:
+        return None
+    if content is None or (written is not None and json.loads(content) != written):
+        return None
+    return hashlib.sha256(content).digest()
 
 
 class Strategies:

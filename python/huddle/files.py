@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import inspect
 import sys
+import threading
+import zlib
 from pathlib import Path
 from types import ModuleType
 
@@ -13,6 +15,9 @@ from huddle.command import IMPORTED, check_class
 # What each file said when it was loaded last.
 _SOURCES: dict[Path, bytes] = {}
 
+# A module is in `sys.modules` before it is complete.
+_LOADING = threading.RLock()
+
 
 def load(name: str) -> tuple[type[Node], str, list[tuple[str, bool | int | float]]]:
     """Returns the class, one line about it, and its arguments with their defaults.
@@ -21,7 +26,8 @@ def load(name: str) -> tuple[type[Node], str, list[tuple[str, bool | int | float
     arguments.
     """
     file, _, class_name = name.rpartition(":")
-    found = getattr(_module(Path(file).resolve()), class_name, None)
+    with _LOADING:
+        found = getattr(_module(Path(file).resolve()), class_name, None)
     if not (isinstance(found, type) and issubclass(found, Node)):
         raise TypeError(f"{file} has no class {class_name} that derives from huddle.Node")
     check_class(found)
@@ -46,7 +52,7 @@ def _module(file: Path) -> object:
     if is_same_file and _SOURCES.get(file) == source:
         return known
     # `pickle` finds the classes of messages by the name of their module.
-    name = file.stem if known is None or is_same_file else f"{file.stem}_{abs(hash(file)):x}"
+    name = file.stem if known is None or is_same_file else f"{file.stem}_{zlib.crc32(bytes(file)):08x}"
     module = ModuleType(name)
     module.__file__ = str(file)
     sys.modules[name] = module

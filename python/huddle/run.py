@@ -20,14 +20,18 @@ _PAGE_HEIGHT = 800
 #: The columns of tables that hold names.
 _NAME_COLUMNS = re.compile(r"holder\[.*|nodes?|entry|from|to|kind|entity|leader|framework", re.DOTALL)
 
+#: The columns of a timeline that can have fractions, also if they are whole numbers in one run.
+_FRACTION_COLUMNS = re.compile(r"\w+_ms|welfare|agreement")
+
 
 class Run:
     """What a run came to. In a notebook, it shows itself as the page of the run."""
 
     def __init__(self, summary: Mapping[str, Any], folder: Folder, nodes: Mapping[str, Hashable]):
-        self._summary, self._nodes = File(folder, Path(summary["output"]) / "summary.json"), nodes
         #: Everything in `summary.json`, by key: `messages`, `welfare`, `converged_at_ms` and others.
         self.metrics: dict[str, Any] = {key: value for key, value in summary.items() if key != "output"}
+        self._summary = File(folder, Path(summary["output"]) / "summary.json", self.metrics)
+        self._nodes = nodes
 
     @property
     def folder(self) -> Path:
@@ -55,14 +59,15 @@ class Run:
 
         Raises `ValueError` with the names of all tables if there is none of this name.
         """
-        return read_table(self.folder, name)
+        with self._summary.beside() as folder:
+            return read_table(folder, name)
 
     def page(self) -> str:
         """The page of the run as HTML, with charts and a replay."""
-        file = self.folder / "report.html"
-        if not file.exists():
-            call("report", self.folder, progress=False)
-        return file.read_text(encoding="utf-8")
+        with self._summary.beside() as folder:
+            if not (file := folder / "report.html").exists():
+                call("report", folder, progress=False)
+            return file.read_text(encoding="utf-8")
 
     def _repr_html_(self) -> str:
         page = html.escape(self.page())
@@ -88,10 +93,13 @@ def read_table(folder: Path, name: str) -> pa.Table:
     if (file := folder / f"{name}.csv").is_file():
         # A node may be called `007`.
         with file.open(encoding="utf-8", newline="") as lines:
-            texts = dict.fromkeys(filter(_NAME_COLUMNS.fullmatch, next(csv.reader(lines), [])), "string")
+            columns = next(csv.reader(lines), [])
+        types = dict.fromkeys(filter(_NAME_COLUMNS.fullmatch, columns), "string")
+        if name == "timeline":
+            types |= dict.fromkeys(filter(_FRACTION_COLUMNS.fullmatch, columns), "float64")
         if name == "events":
-            del texts["node"]  # It is a position here.
-        options = pyarrow.csv.ConvertOptions(column_types=texts, null_values=[""], strings_can_be_null=True)
+            del types["node"]  # It is a position here.
+        options = pyarrow.csv.ConvertOptions(column_types=types, null_values=[""], strings_can_be_null=True)
         return pyarrow.csv.read_csv(file, convert_options=options)
     names = sorted({file.stem for ending in ("csv", "parquet") for file in folder.glob(f"*.{ending}")})
     raise ValueError(f"there is no table {name!r}; there are {', '.join(names) or 'none'}")

@@ -9,7 +9,7 @@ import warnings
 from collections.abc import Hashable, Iterable, Mapping
 from contextlib import suppress
 from itertools import chain
-from numbers import Real
+from numbers import Number, Real
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -83,7 +83,7 @@ class Scenario:
         else:
             offered = _located("container", _without_gaps(container))
         nodes = chain(self._nodes.values(), request or ())
-        self._names = {node: str(node) for node in nodes if isinstance(node, tuple)}
+        self._names = {node: str(node) for node in nodes if not _is_plain(node)}
         rest: dict[str, Any] = {}
         if request is not None:
             wanted = _graph(request, False)[0] if _is_graph(request) else _without_gaps({"nodes": request})
@@ -136,10 +136,16 @@ class Scenario:
             file.check()
         return self._file.path
 
+    def _strategy_file(self) -> Path | None:
+        """The file that the name of its strategy leads to from the current folder, if it names one."""
+        file, found, _ = self._strategy.rpartition(".py:")
+        return Path(f"{file}.py").resolve() if found else None
+
     def _read(self, known: Iterable[str] = ()) -> None:
         """Reads the scenario, and warns of the notices that are not `known`."""
         read = _huddle.read(self._path(), self._set)
         self.name, self._strategy, self._text, graphs, files, self._notices = read
+        self._own_file = self._strategy_file()
         for notice in self._notices:
             if notice not in known:
                 warnings.warn(notice, Notice, stacklevel=3)
@@ -153,6 +159,11 @@ class Scenario:
 
     def _arguments(self, without: Iterable[str] = ()) -> list[str]:
         """What tells a command of this scenario."""
+        if self._strategy_file() != self._own_file:
+            raise ValueError(
+                f"the current folder has changed, so `{self._strategy}` no longer names {self._own_file}; "
+                "name the strategy by its whole path"
+            )
         return [*settings(self._settings(without)), str(self._path())]
 
     def replace(self, values: Mapping[str, Any]) -> Scenario:
@@ -237,6 +248,11 @@ class Scenario:
         nodes, requests = len(self._graphs["container"]), len(self._graphs["request"])
         wanted = f", {requests} request nodes" if requests else ""
         return f"<Scenario {self.name}: {nodes} container nodes{wanted}>"
+
+
+def _is_plain(node: object) -> bool:
+    """Whether a scenario can have a node as it is: a text or a number, also one of numpy."""
+    return isinstance(node, (str, Number)) or hasattr(node, "dtype")
 
 
 def same(*nodes: str) -> Condition:

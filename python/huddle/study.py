@@ -35,7 +35,8 @@ class Study:
     """The runs of a comparison or a sweep. In a notebook, it shows itself as a chart."""
 
     def __init__(self, printed: Mapping[str, Any], folder: Folder, labels: Mapping[str, str]):
-        self._study, self._labels = File(folder, Path(printed["output"]) / "study.json"), labels
+        self._study = File(folder, Path(printed["output"]) / "study.json", printed["study"])
+        self._labels = labels
         #: Everything in `study.json`: the variants with means and 95 % intervals, and the contrasts between
         #: them.
         self.summary: dict[str, Any] = printed["study"]
@@ -53,7 +54,8 @@ class Study:
         """A row for each run, as Arrow: the seed, what varies, the verdict, and every metric."""
         import pyarrow as pa
 
-        table = read_table(self.folder, "runs")
+        with self._study.beside() as folder:
+            table = read_table(folder, "runs")
         for column in {"contender", "bidding.strategy"}.intersection(table.column_names):
             names = [self._labels.get(name, name) for name in table.column(column).to_pylist()]
             table = table.set_column(table.column_names.index(column), column, pa.array(names, pa.string()))

@@ -98,7 +98,7 @@ fn is_constant(value: &Bound<'_, PyAny>) -> bool {
 /// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8, bytes as they are, and for a container the sum of what it
 /// holds. Other objects have the size of their pickle, and so has a message that contains itself.
 pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
-    size_at(value, 0).or_else(|_| pickled(value).map(|bytes| bytes.len()))
+    size_at(value, 0).or_else(|_| pickled_size(value))
 }
 
 fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
@@ -120,10 +120,18 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
     } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
         value.try_iter()?.map(|item| size(&item?)).sum()
     } else {
-        let length = pickled(value)?.len();
+        let length = pickled_size(value)?;
         let plain = value.py().import("huddle.objects")?.call_method1("plain", (value,))?;
         if plain.is(value) { Ok(length) } else { size(&plain) }
     }
+}
+
+/// A pickle names the modules of classes. The workers of a pool have another name for the main one, which must not change a run.
+fn pickled_size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
+    const IN_WORKERS: &[u8] = b"__mp_main__";
+    let bytes = pickled(value)?;
+    let names = bytes.windows(IN_WORKERS.len()).filter(|name| *name == IN_WORKERS).count();
+    Ok(bytes.len() - names * (IN_WORKERS.len() - "__main__".len()))
 }
 
 /// The bytes from which [`unpickled`] makes an equal object.

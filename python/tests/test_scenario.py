@@ -360,3 +360,19 @@ def test_edges_may_have_empty_cells_and_a_file_can_be_replaced_by_its_path(tmp_p
     nx.write_gml(path, tmp_path / "path.gml")
     other = scenario.replace({"container": {"file": tmp_path / "path.gml"}})
     assert (len(scenario.container), len(other.container)) == (2, 3)
+
+
+def test_the_timelines_of_several_runs_have_the_same_types(triangle):
+    runs = [triangle.replace({"network.latency": latency}).run() for latency in ("1ms", "1.5ms")]
+    assert runs[0].table("timeline").schema == runs[1].table("timeline").schema
+
+
+def test_an_event_can_name_a_node_that_is_any_object():
+    nodes = [frozenset([number]) for number in range(3)]
+    graph = nx.complete_graph(nodes)
+    nx.set_node_attributes(graph, "host", "type")
+    scenario = huddle.Scenario(graph, {"web": {"type": "host"}})
+    holder = scenario.run().stitching["web"]
+    after = scenario.replace({"events": [{"at": "1s", "crash": holder}]}).run().stitching["web"]
+    assert after in nodes
+    assert after != holder

@@ -170,21 +170,19 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     let folder = RunFolder::create(&results.output, &study.name, RESULTS)?.target().with_file_name(name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let path = folder.join(Journal::FILE_NAME);
-    if arguments.fresh {
-        Journal::clear(&folder)?;
-    }
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
     let checksum = runner.checksum() ^ own::checksum(&registry);
     let heading = Heading::new(study, &runner.texts, checksum, limit_ms, shard, runner.about.clone());
     let is_older = is_older_than_program(&path);
-    let (journal, todo) = Journal::open(&folder, &heading)?;
+    let open = if arguments.fresh { Journal::open_fresh } else { Journal::open };
+    let (mut journal, todo) = open(&folder, &heading)?;
     if is_older && todo.done() > 0 {
         let (runs, path) = (counted(todo.done(), "run"), console::printable_path(&path));
         console::message(&format!(
             "notice: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
         ));
     }
-    let done = run(&runner, journal, &todo, arguments.parallel, console.shows_progress());
+    let done = run(&runner, &mut journal, &todo, arguments.parallel, console.shows_progress());
     let (done, all) =
         (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.missing());
     if done < all {
@@ -197,6 +195,8 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         return Ok(Exit::Interrupted);
     }
     if shard == Shard::WHOLE {
+        // The lock keeps other sweeps from emptying the journal while it is read. On Windows, it would also keep out this reader.
+        let _lock = cfg!(not(windows)).then_some(journal);
         return merge::finish(&[path], results, console);
     }
     if console.printing(results.format) == Printing::Screen {
@@ -215,7 +215,7 @@ fn is_older_than_program(file: &Path) -> bool {
 /// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the journal has then.
 fn run(
     runner: &Runner,
-    journal: Journal,
+    journal: &mut Journal,
     todo: &Todo,
     parallel: Option<u32>,
     shows_progress: bool,

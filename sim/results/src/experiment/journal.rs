@@ -164,12 +164,14 @@ impl Journal {
         Self::lock(folder.join(Self::FILE_NAME))?.resume(heading)
     }
 
-    /// Empties the journal in a folder, so that all runs are missing.
+    /// Like [`open`](Self::open), but empties the journal first, so that all runs are missing.
     ///
     /// # Errors
     /// When it is in use by another process (`ResourceBusy`), or cannot be written.
-    pub fn clear(folder: &Path) -> io::Result<()> {
-        Self::lock(folder.join(Self::FILE_NAME))?.cut(0)
+    pub fn open_fresh(folder: &Path, heading: &Heading) -> io::Result<(Self, Todo)> {
+        let mut journal = Self::lock(folder.join(Self::FILE_NAME))?;
+        journal.cut(0)?;
+        journal.resume(heading)
     }
 
     fn lock(path: PathBuf) -> io::Result<Self> {

@@ -229,7 +229,7 @@ fn journals_of_another_study_and_damaged_ones_are_refused_and_stay_unchanged() {
     assert!(Journal::open(&folder, &changed).unwrap_err().to_string().contains("another study"));
     let held = Journal::open(&folder, &whole).unwrap();
     assert_eq!(Journal::open(&folder, &whole).unwrap_err().kind(), std::io::ErrorKind::ResourceBusy);
-    assert_eq!(Journal::clear(&folder).unwrap_err().kind(), std::io::ErrorKind::ResourceBusy);
+    assert_eq!(Journal::open_fresh(&folder, &whole).unwrap_err().kind(), std::io::ErrorKind::ResourceBusy);
     drop(held);
     assert_eq!(fs::read(&path).unwrap(), bytes);
     let middle = bytes.len() - 200;
