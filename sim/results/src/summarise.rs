@@ -37,8 +37,9 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
             let section = jobs::summarise(plan, seed, found, outcome.messages, outcome.bytes);
             // If a limit ends the run, messages about room may still be on their way.
             // That is also so if frameworks give back their last hosts just before the limit, although their run counts as completed.
+            // A node that is cut off keeps their room until its lease ends.
             let is_close = !plan.frameworks().is_empty()
-                && plan.run.until.time.saturating_sub(outcome.ended_at) < SECOND;
+                && plan.run.until.time.saturating_sub(outcome.ended_at) < SECOND + jobs::patience(plan, seed);
             let is_at_rest = (outcome.verdict == Verdict::Completed && !is_close) || outcome.messages == 0;
             let properties =
                 if section.has_jobs() { jobs::properties(plan, seed, found, is_at_rest) } else { Vec::new() };

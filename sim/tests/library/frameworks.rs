@@ -454,3 +454,28 @@ fn a_job_is_finished_if_a_host_crashes_in_the_moment_of_its_end() {
         under_both_strategies(&(framework_of(1, 3, "") + "events: [{at: 100s, crash: n-1, lasts: 10s}]"));
     assert_eq!(central.frameworks[0].jobs[0].ended, Some(100 * SECOND));
 }
+
+#[test]
+fn room_on_a_node_that_is_cut_off_is_no_leak_while_its_lease_lasts() {
+    let judged = |limit| {
+        let plan = plan_of_text("leak", &format!(
+            "version: 1
+name: leak
+container: {{nodes: {{a: {{type: t, cpu: 1}}, b: {{type: t, cpu: 1}}}}, edges: [[a, b]]}}
+resources: {{cpu: {{}}}}
+frameworks:
+  f:
+    workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100ms}}}}, arrivals: {{interval: 10ms}}, until: {{jobs: 3}}}}
+    host: {{cpu: 1}}
+    control: {{fixed: 2}}
+bidding: {{strategy: contract_net}}
+events: [{{at: 50ms, partition: a}}]
+run: {{until: {{time: {limit}}}}}
+"
+        ));
+        let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
+        let properties = summarise(&plan, 0, &outcome, Measured::default()).properties;
+        properties.iter().find(|property| property.name == "nothing_leaks").map(|property| property.ok)
+    };
+    assert_eq!(["2s", "10s", "2min"].map(judged), [None, None, Some(true)]);
+}

@@ -667,13 +667,17 @@ fn what_does_not_fit_is_reported_where_it_stands() {
     }
 }
 
-/// The straight drive with a recorded way in its place. The first file is the trace; `fields` are those of the trace and of the scenario.
+/// The straight drive with a recorded way in its place. The first file is the trace, and a second XML file that of a person.
+/// The texts are more fields of the trace and of the scenario.
 fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is room");
     files
         .iter()
         .for_each(|(name, text)| std::fs::write(folder.path().join(name), text).expect("there is room"));
-    let trace = format!("{{trace: {{file: {}, {own}}}}}", files[0].0);
+    let mut trace = format!("{{trace: {{file: {}, {own}}}}}", files[0].0);
+    for (name, _) in files[1..].iter().filter(|(name, _)| name.ends_with(".xml")) {
+        trace += &format!("\n  person: {{trace: {{file: {name}}}}}");
+    }
     let text = STRAIGHT_DRIVE
         .replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace)
         .replace("mast,", "mast, cpu: 1,")
@@ -708,6 +712,38 @@ fn times_of_sumo_count_from_its_first_step_even_if_that_is_empty() {
     assert_eq!(entities_in("a.xml", &export)[0].way[0].at, 5 * SECOND);
 }
 
+/// An export of SUMO with the vehicle `b` at some times, and with empty steps at those that begin with `-`.
+fn export(times: &[&str]) -> String {
+    let step = |time: &&str| match time.strip_prefix('-') {
+        Some(time) => format!("<timestep time='{time}'/>"),
+        None => format!("<timestep time='{time}'><vehicle id='b' x='1' y='0'/></timestep>"),
+    };
+    format!("<?xml version='1.0'?><fcd-export>{}</fcd-export>", times.iter().map(step).collect::<String>())
+}
+
+#[test]
+fn the_other_forms_of_sumos_export_give_the_same_ways() {
+    let plain = entities_in("a.xml", &export(&["86399", "86400.5"]));
+    assert_eq!(entities_in("a.out", &export(&["23:59:59", "1:00:00:00.50"])), plain);
+    assert_eq!(entities_in("a.csv", "time;entity;x;y\n86399;b;1;0\n86400.5;b;1;0\n86401;;;\n"), plain);
+}
+
+#[test]
+fn a_vehicle_that_leaves_and_returns_gets_a_notice_unless_there_is_a_gap() {
+    let notices = |times, own| traced(&[("a.xml", &export(times))], [own, ""]).unwrap().notices.join("\n");
+    assert!(notices(&["0", "1", "-2", "3"], "").contains("`b` is missing in some steps"));
+    assert_eq!(notices(&["0", "1", "-2", "3"], "gap: 1s"), "");
+    assert_eq!(notices(&["-0", "1", "2", "-3"], ""), "");
+}
+
+#[test]
+fn two_files_of_sumo_keep_their_common_clock() {
+    let files = [("a.xml", &*export(&["10", "11"])), ("b.xml", &export(&["110", "111"]))];
+    let plan = traced(&files, ["", ""]).unwrap();
+    let starts: Vec<_> = plan.mobility().unwrap().entities.iter().map(|it| it.way[0].at).collect();
+    assert_eq!(starts, [0, 100 * SECOND]);
+}
+
 const SAME_IDS: &str = "<fcd-export><timestep time='0'><vehicle id='0' x='0' y='0'/><person id='0' x='9' y='0'/></timestep></fcd-export>";
 
 #[test]
@@ -719,8 +755,12 @@ fn a_vehicle_and_a_person_with_the_same_id_are_two_entities() {
 #[test]
 fn a_trace_that_would_be_misread_is_refused() {
     let in_degrees = format!("<!-- <fcd-output.geo value=\"true\"/> -->{SAME_IDS}");
+    let with_metadata = SAME_IDS.replacen('>', "><metadata><fcd-output.geo value=\"True\"/></metadata>", 1);
+    let without_x = SAME_IDS.replace("x='0' ", "");
     for (file, own, message) in [
         (("a.xml", &*in_degrees), "", "the places are in degrees"),
+        (("a.xml", &with_metadata), "", "the places are in degrees"),
+        (("a.xml", &without_x), "", "<vehicle> has no `x`"),
         (("a.xml", SAME_IDS), "columns: {entity: type}", "has no columns"),
         (("a.csv", "time,entity,x,y\n0,a,0,0\n1,,0,0\n"), "", "a.csv:3:3"),
     ] {

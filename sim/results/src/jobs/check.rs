@@ -58,6 +58,11 @@ pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: boo
     verdicts.into_iter().map(|(name, verdict)| PropertySummary::new(name, verdict)).collect()
 }
 
+/// Within this time nodes notice what happened to others; 0 in a run without faults.
+pub fn patience(plan: &Plan, seed: u64) -> Nanos {
+    Network::new(plan, seed).patience
+}
+
 /// A time in whole milliseconds, for messages.
 fn ms(time: Nanos) -> u64 {
     time / 1_000_000

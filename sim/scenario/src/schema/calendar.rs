@@ -79,7 +79,7 @@ pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &F
         if delay > 0 {
             let later = milliseconds(delay as f64 / 1e6);
             findings
-                .notice(format!("{field}: by its dates, the file begins {later} after the start of the run"));
+                .notice(format!("{field}: by its times, the file begins {later} after the start of the run"));
         }
     }
 }

@@ -1,15 +1,17 @@
 //! Recorded ways: CSV tables, and the FCD export of SUMO (<https://sumo.dlr.de/docs/Simulation/Output/FCDOutput.html>).
 //!
-//! Times count from the first one in the file.
+//! Times count from the first one in the file. Files with dates keep their distance, and so do the files of SUMO.
 
 use std::cell::LazyCell;
 use std::collections::HashMap;
 use std::path::Path;
+use std::sync::LazyLock;
 
 use huddle_problem::diagnostic::{Finding, TextPosition};
 use huddle_problem::mobility::{Point, WayPoint};
 use huddle_problem::wording::{count, counted};
 use indexmap::{IndexMap, IndexSet};
+use regex::Regex;
 
 use super::{NamedWay, Plane};
 use crate::import::cells::{check_closed, has_values, rows};
@@ -67,8 +69,10 @@ const CENTURY: f64 = 3_155_760_000.0;
 /// A point is suspicious if its distance from the middle of all nodes exceeds their diagonal by this many metres.
 const FAR: f64 = 100_000.0;
 
-/// What SUMO writes into the comment at the top of a file that has degrees.
-const IN_DEGREES: &str = r#"<fcd-output.geo value="true""#;
+/// What SUMO writes at the top of a file that has degrees. It keeps the user's spelling of the value.
+static IN_DEGREES: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"<fcd-output\.geo value="(?i:1|yes|true|on|x|t)""#).expect("the pattern is correct")
+});
 
 /// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not set out yet.
 const NOWHERE: f64 = -1_073_741_824.0;
@@ -77,22 +81,34 @@ impl Trace {
     /// The way of each entity in the file; one without a name has an empty one. Also the date at which they begin, if there is one.
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let (path, file) = (at.findings.file(&self.file), at.get("file")?);
-        let is_fcd = self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml");
+        let text = source::read_text_up_to(&path, BYTES_MAX).map_err(|finding| file.report(finding)).ok()?;
+        let is_fcd =
+            self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml") || text.starts_with("<?xml");
         if let Some(columns) = at.get("columns").filter(|_| is_fcd) {
             return columns.on_key().fail("the FCD export of SUMO has no columns", "leave out `columns`");
         }
-        let mut stops =
-            Stops { path: &path, plane, first: None, by_entity: IndexMap::new(), likely_column: None };
-        let text = source::read_text_up_to(&path, BYTES_MAX);
-        let read = text.and_then(|text| {
-            let located = |mistake| Mistake::locate([mistake], &path, &text).remove(0);
-            if is_fcd {
-                stops.read_fcd(&text)
-            } else {
-                stops.read_table(&text, &self.columns).map_err(located)
-            }
-        });
+        let mut stops = Stops {
+            path: &path,
+            plane,
+            first: None,
+            by_entity: IndexMap::new(),
+            likely_column: None,
+            returning: None,
+        };
+        let located = |mistake| Mistake::locate([mistake], &path, &text).remove(0);
+        let read = if is_fcd {
+            stops.read_fcd(&text)
+        } else {
+            stops.read_table(&text, &self.columns).map_err(located)
+        };
         read.map_err(|finding| file.report(finding)).ok()?;
+        drop(text);
+        let returning = stops.returning.take().filter(|_| self.gap.is_none()).map(|name| {
+            format!(
+                "{} is missing in some steps, and goes straight on meanwhile; with `gap`, it is away",
+                quoted(&name)
+            )
+        });
         let (start, column) = (stops.start(), stops.likely_column.take());
         let (ways, dropped) = stops.ways(start);
         let column = column.map(|column| {
@@ -107,12 +123,13 @@ impl Trace {
         });
         let last = ways.iter().filter_map(|(_, way)| way.last()).map(|point| point.at).max().unwrap_or(0);
         let undated = lacks_date(last).map(str::to_owned);
-        for remark in
-            [column, dropped, undated, far_away(&ways, plane), self.never_there(&ways)].into_iter().flatten()
+        for remark in [column, dropped, returning, undated, far_away(&ways, plane), self.never_there(&ways)]
+            .into_iter()
+            .flatten()
         {
             at.findings.notice(format!("{}: {remark}", file.path()));
         }
-        Some((ways, Some(start).filter(|start| *start > CALENDAR)))
+        Some((ways, Some(start).filter(|start| is_fcd || *start > CALENDAR)))
     }
 
     /// Says so if entities never go from one point to the next.
@@ -146,6 +163,14 @@ fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
     number.ok_or_else(|| format!("expected a number from {least} to {most}"))
 }
 
+/// The seconds of a time as SUMO writes it with `--human-readable-time`: `07:30:00.50`, or `1:07:30:00` on the second day.
+fn by_the_clock(text: &str) -> Option<f64> {
+    let parts = text.rsplit(':').collect_vec();
+    let seconds = |(part, unit): (&&str, f64)| Some(parse(part, (0.0, 10_000.0)).ok()? * unit);
+    let sum = parts.iter().zip([1.0, 60.0, 3_600.0, 86_400.0]).map(seconds).sum::<Option<f64>>();
+    sum.filter(|_| (3..=4).contains(&parts.len()))
+}
+
 /// The metres of all ways, if each point belongs to the `entity` of its position in the list.
 fn length(points: &[(f64, Point)], entity: impl Fn(usize) -> usize) -> f64 {
     let mut last = HashMap::new();
@@ -165,6 +190,8 @@ struct Stops<'a> {
     by_entity: IndexMap<String, Vec<(f64, Point)>>,
     /// In a table without a column for entities, another one that looks as if it had their names.
     likely_column: Option<String>,
+    /// In an export of SUMO, the first entity that comes back after a step without it.
+    returning: Option<String>,
 }
 
 impl Stops<'_> {
@@ -250,6 +277,10 @@ impl Stops<'_> {
             };
             let time = number(time, &|cell| self.time(cell))?;
             self.first.get_or_insert(time);
+            // SUMO writes such a row for a step without vehicles.
+            if entity.is_some_and(|entity| [entity, one, other].iter().all(|it| row[*it].text.is_empty())) {
+                continue;
+            }
             let place = [
                 number(one, &|cell| self.coordinate(cell, 0))?,
                 number(other, &|cell| self.coordinate(cell, 1))?,
@@ -291,11 +322,18 @@ impl Stops<'_> {
             let value = node.attribute(name).unwrap_or_default();
             parse(value).map_err(|expected| {
                 let (place, tag) = (document.text_pos_at(node.range().start), node.tag_name().name());
-                let message = format!("`{name}` of <{tag}> is {}, {expected}", quoted(value));
+                let message = match node.has_attribute(name) {
+                    true => format!("`{name}` of <{tag}> is {}, {expected}", quoted(value)),
+                    false => {
+                        format!("<{tag}> has no `{name}`; `--fcd-output.attributes` must not leave it out")
+                    }
+                };
                 mistake((place.row as usize, place.col as usize, message))
             })
         };
-        if let Some(start) = text[..document.root_element().range().start].find(IN_DEGREES)
+        let steps = document.root_element().children().filter(|node| node.has_tag_name("timestep"));
+        let top = &text[..steps.clone().next().map_or(0, |step| step.range().start)];
+        if let Some(start) = IN_DEGREES.find(top).map(|found| found.start())
             && !self.plane.is_on_earth()
         {
             let (place, hint) = (
@@ -309,9 +347,10 @@ impl Stops<'_> {
             });
         }
         // A vehicle and a person can have the same id.
-        let mut first_tags = HashMap::new();
-        for step in document.root_element().children().filter(|node| node.has_tag_name("timestep")) {
-            let time = number(step, "time", &|value| self.time(value))?;
+        let (mut first_tags, mut before) = (HashMap::new(), f64::MIN);
+        for step in steps {
+            let time =
+                number(step, "time", &|value| by_the_clock(value).map_or_else(|| self.time(value), Ok))?;
             self.first.get_or_insert(time);
             for entity in step.children().filter(|node| node.is_element()) {
                 // With `--fcd-output.geo`, x is the longitude.
@@ -320,8 +359,14 @@ impl Stops<'_> {
                     [0, 1].map(|axis| number(entity, names[axis], &|value| self.coordinate(value, axis)));
                 let (id, tag) = (entity.attribute("id").unwrap_or_default(), entity.tag_name().name());
                 let apart = (*first_tags.entry(id).or_insert(tag) != tag).then(|| format!("{tag}-{id}"));
-                self.add(apart.as_deref().unwrap_or(id), time, [one?, other?]);
+                let name = apart.as_deref().unwrap_or(id);
+                if self.by_entity.get(name).and_then(|way| way.last()).is_some_and(|(last, _)| *last < before)
+                {
+                    self.returning.get_or_insert_with(|| name.to_owned());
+                }
+                self.add(name, time, [one?, other?]);
             }
+            before = time;
         }
         if self.by_entity.is_empty() {
             let hint = Some("SUMO writes it with `--fcd-output FILE`".to_owned());
