@@ -16,7 +16,7 @@ use huddle_sim::scenario::Overrides;
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::load::{load_all, refuse_clashes, report_all};
+use crate::load::{load_all, refusal, refuse_clashes, report_all};
 use crate::options::{Changes, Format, Printing, choice};
 use crate::own::registry;
 use crate::progress::ProgressLine;
@@ -65,7 +65,8 @@ Jobs:
   --losses, a message is lost or arrives very late. If a crash splits the
   network, each side may run a job until a lease after the sides are joined,
   unless it is at_most_once. A single crash may lose a job only at its entry,
-  before that has handed it over. Use few nodes and reach: 1.
+  before that has handed it over, or on a node without neighbours. A
+  counterexample is printed, but not saved. Use few nodes and reach: 1.
 
 Clusters:
   For entities among nodes that elect their leaders, the check explores the
@@ -128,6 +129,7 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     let schedules = random.unwrap_or(Settings::SCHEDULES);
     let (registry, control, overrides) = (registry(), Control::default(), Overrides::from(arguments.changes));
     let plans = load_all(&arguments.files, &overrides, &registry)?;
+    report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, &overrides)).map(Failure::from))?;
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
     let settings = Settings { order, faults, states, schedules, seed: 0, pruned: true, listener: None };

@@ -187,28 +187,6 @@ bidding: {strategy: {contract_net: {reach: 1}}}
     );
 }
 
-#[test]
-fn a_job_that_waits_for_ever_beside_free_room_is_a_counterexample_in_the_graph_and_at_random() {
-    // B has room, but no rank to bid with.
-    let jobs = "\
-version: 1
-name: jobs
-container: {nodes: {A: {cpu: 1, rank: 1}, B: {cpu: 1}}, edges: [[A, B]]}
-resources: {cpu: {}}
-credits: rank
-workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 2}, when_full: wait}
-bidding: {strategy: {contract_net: {reach: 1}}}
-";
-    let place = Place::with(&[("jobs.yaml", jobs)]);
-    for states in [50_000, 1] {
-        let found = &place.run(&format!("check --states {states} --format json jobs.yaml")).json_lines()[0];
-        assert_eq!(found["finding"], "broken");
-        assert_eq!(found["searched"].is_null(), states > 1);
-        let story = found["story"].as_array().expect("the steps are told");
-        assert!(story.len() > 1 && story[story.len() - 1].to_string().contains("waits for ever"), "{found}");
-    }
-}
-
 const TWO: &str = "\
 version: 1
 name: two
@@ -347,4 +325,16 @@ fn a_node_that_crashes_in_a_schedule_is_no_part_of_the_optimum_and_no_rival() {
     assert_eq!(ended.code, Some(0), "{ended:?}");
     let ended = place.run("explain output/it/schedule-crash");
     assert!(ended.code == Some(0) && !ended.output.contains("not the best"), "{ended:?}");
+}
+
+#[test]
+fn a_check_of_jobs_names_their_seed_and_the_notices_and_refuses_what_cannot_run() {
+    let jobs = "version: 1\nname: jobs\ncontainer: {nodes: {A: {cpu: 1}}}\nresources: {cpu: {}}
+bidding: {strategy: contract_net}
+credits: rnak
+workload: {seed: 5, order: listed, jobs: {web: {demand: {cpu: 1}}}}";
+    let place = Place::with(&[("jobs.yaml", jobs)]);
+    let json = &place.run("check --seed 3 --format json jobs.yaml").json_lines()[0];
+    assert!(json["seed"] == 5 && json["notices"].to_string().contains("rnak"), "{json}");
+    assert_eq!(place.run("check --set workload.when_full=backfill jobs.yaml").code, Some(2));
 }

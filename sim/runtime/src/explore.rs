@@ -40,6 +40,7 @@ mod table;
 mod tests;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use huddle_problem::model::{ContainerId, Stitching};
 
@@ -179,6 +180,8 @@ pub struct Searched {
     pub schedules: u64,
     /// How many of them reached the limit of steps without ending or repeating themselves.
     pub unfinished: u64,
+    /// How long they took, by the clock.
+    pub took: Duration,
 }
 
 /// How a run ends.

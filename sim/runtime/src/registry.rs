@@ -303,7 +303,7 @@ impl Registry {
         } else if settings.order == explore::LinkOrder::Fifo {
             "messages about jobs are explored in any order, which includes that of `--links fifo`".to_owned()
         } else if settings.faults.false_alarms > 0 {
-            "nodes that place jobs never take a neighbour for dead, so there are no false alarms to explore"
+            "false alarms are not explored for jobs; try `huddle run` with an event `partition` or `link_down`"
                 .to_owned()
         } else {
             return Ok(());

@@ -138,13 +138,13 @@ fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
 }
 
 #[test]
-fn false_alarms_are_refused_since_nodes_that_place_jobs_have_none() {
+fn false_alarms_are_refused_since_they_are_not_explored_for_jobs() {
     let faults = FaultBudget { false_alarms: 1, ..FaultBudget::default() };
     let settings = Settings { faults, ..Settings::default() };
     let plan = plan(container(3, &TRIANGLE), 1, 1);
     let error = Registry::default().check(&plan, &settings, &Control::default());
     let error = error.expect_err("it would prove nothing about false alarms");
-    assert!(error.to_string().contains("no false alarms to explore"), "{error}");
+    assert!(error.to_string().contains("not explored for jobs"), "{error}");
 }
 
 /// A node on which two jobs have swapped their holders once had the same hash.
@@ -156,4 +156,30 @@ workload: {jobs: {v: {demand: {cpu: 1}, lifetime: 1s, replicas: 2, together: tru
     let plan = crate::support::plan_of_text("shared", text);
     let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
     assert!(checked.expect("it can be checked").story.is_empty());
+}
+
+#[test]
+fn a_job_may_wait_if_the_only_room_is_out_of_reach_or_on_a_node_that_does_not_bid() {
+    let evicted =
+        "container: {nodes: {A: {cpu: 1}, B: {cpu: 0}, C: {cpu: 1, disk: ssd}}, edges: [[A, B], [B, C]]}
+workload:
+  order: listed
+  jobs: {low: {demand: {cpu: 1}, running: [C]}, high: {demand: {cpu: 1}, priority: 1, where: {disk: ssd}}}";
+    let without_rank =
+        "container: {nodes: {A: {cpu: 1, rank: 1}, B: {cpu: 1}}, edges: [[A, B]]}\ncredits: rank
+workload: {order: listed, when_full: wait, jobs: {web: {demand: {cpu: 1}, replicas: 2}}}";
+    let common =
+        "version: 1\nname: waits\nresources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}";
+    for own in [evicted, without_rank] {
+        let plan = crate::support::plan_of_text("waits", &format!("{common}\n{own}"));
+        for seed in 0..8 {
+            let checked = Registry::default().check(
+                &plan,
+                &Settings { seed, ..Settings::default() },
+                &Control::default(),
+            );
+            let checked = checked.expect("it can be checked");
+            assert_eq!(checked.finding, Finding::Holds, "seed {seed}: {:#?}", checked.story);
+        }
+    }
 }

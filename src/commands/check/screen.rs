@@ -58,6 +58,7 @@ impl Screen<'_> {
         let line = json!({
             "scenario": plan.name,
             "strategy": strategy(plan),
+            "seed": self.seed(),
             "links": match settings.order { LinkOrder::Any => "any", LinkOrder::Fifo => "fifo" },
             "losses": settings.faults.losses,
             "crashes": settings.faults.crashes,
@@ -79,14 +80,28 @@ impl Screen<'_> {
             "schedules": schedules,
             "story": checked.story,
             "decision_budget_exhausted": checked.budget_exhausted,
-            "notices": checked.notices,
+            "notices": self.notices().collect_vec(),
             "measured": {
                 "wall_seconds": seconds,
-                "states_per_second": explored.expanded as f64 / seconds.max(1e-9),
+                "states_per_second": explored.expanded as f64 / self.seconds_exploring(),
                 "bytes_per_state": self.bytes_per_state,
             },
         });
         format!("{line}\n")
+    }
+
+    /// The seed that has drawn the jobs and their entries; for a request, that of the run.
+    fn seed(&self) -> u64 {
+        self.plan.workload().and_then(|workload| workload.seed).unwrap_or(self.settings.seed)
+    }
+
+    /// The time without random schedules; above 0.
+    fn seconds_exploring(&self) -> f64 {
+        (self.seconds - self.checked.searched.map_or(0.0, |searched| searched.took.as_secs_f64())).max(1e-9)
+    }
+
+    fn notices(&self) -> impl Iterator<Item = &String> {
+        self.plan.notices.iter().chain(&self.checked.notices)
     }
 
     fn verdict(&self) -> String {
@@ -119,7 +134,7 @@ impl Screen<'_> {
 
     fn explored(&self) -> String {
         let Explored { states, expanded, transitions, whole, .. } = self.checked.explored;
-        let rate = (expanded as f64 / self.seconds.max(1e-9)) as u64;
+        let rate = (expanded as f64 / self.seconds_exploring()) as u64;
         let [states, expanded, transitions, rate] = [states, expanded, transitions, rate].map(count);
         let states = match whole {
             true => format!("{states} states (all of them)"),
@@ -129,7 +144,7 @@ impl Screen<'_> {
             self.bytes_per_state.map(|size| format!(", {} per state", bytes(size))).unwrap_or_default();
         format!(
             "{states}, {transitions} transitions in {} s, {rate} states/s{size}",
-            decimal(self.seconds, 2)
+            decimal(self.seconds_exploring(), 2)
         )
     }
 
@@ -138,7 +153,7 @@ impl Screen<'_> {
         let has_jobs = self.plan.workload().is_some() && self.plan.mobility().is_none();
         let jobs = format!(
             "the jobs and entries of seed {}, all arriving at the start; messages in any order",
-            self.settings.seed
+            self.seed()
         );
         let order = match self.settings.order {
             _ if has_jobs => &jobs,
@@ -219,7 +234,7 @@ impl fmt::Display for Screen<'_> {
         if self.checked.explored.states > 0 {
             row("explored", &self.explored())?;
         }
-        if let Some(Searched { seed, schedules, unfinished }) = self.checked.searched {
+        if let Some(Searched { seed, schedules, unfinished, .. }) = self.checked.searched {
             let unfinished = (unfinished > 0).then(|| format!("; {} of them did not end", count(unfinished)));
             let (schedules, unfinished) = (counted(schedules, "schedule"), unfinished.unwrap_or_default());
             row("searched", &format!("{schedules} from seed {seed}{unfinished}: a search, not a proof"))?;
@@ -231,7 +246,7 @@ impl fmt::Display for Screen<'_> {
                 row("not valid", &violation)?;
             }
         }
-        for notice in &self.checked.notices {
+        for notice in self.notices() {
             row("notice", notice)?;
         }
         if self.checked.budget_exhausted {

@@ -57,6 +57,11 @@ impl Rule {
         matches!(self, Self::LeastAllocated | Self::MostAllocated)
     }
 
+    /// Whether a node with room may give no bid.
+    pub fn may_decline(&self) -> bool {
+        matches!(self, Self::Formula(_) | Self::Learned(_))
+    }
+
     /// The names of the rules that have one.
     pub const NAMES: [&str; 6] =
         ["random", "best_fit", "spread", "least_allocated", "most_allocated", "fragmentation"];
@@ -212,7 +217,7 @@ impl Scorer {
 
     /// Whether a node with room may give no bid, as under a formula or a learned table.
     pub fn may_decline(&self) -> bool {
-        matches!(self.workload.rule, Rule::Formula(_) | Rule::Learned(_))
+        self.workload.rule.may_decline()
     }
 
     /// Whether the only task of a job fits into this room, and a formula or a learned table would give a bid there.

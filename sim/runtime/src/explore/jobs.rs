@@ -21,7 +21,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
 use huddle_problem::prefetch::prefetch;
 use huddle_problem::random::mix;
-use huddle_problem::workload::Job;
+use huddle_problem::workload::{Job, Workload};
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 use smallvec::SmallVec;
@@ -46,6 +46,11 @@ const LEASES_AFTER: u64 = 2;
 
 /// Explores all runs of a plan with a workload, moment by moment.
 pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
+    check_against(plan.workload().expect("the plan has a workload"), plan, settings, control)
+}
+
+/// As [`check`], where nodes are judged by what a workload has `promised`.
+fn check_against(promised: &Workload, plan: &Plan, settings: &Settings, control: &Control) -> Checked {
     let workload = plan.workload().expect("the plan has a workload");
     let container = &plan.instance.container;
     let jobs = workload.jobs(container, settings.seed).into_iter().map(|job| Job { arrives: 0, ..job });
@@ -71,7 +76,7 @@ pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
         ContractNet::new(workload, &problems, Arc::clone(&jobs), parameters, settings.seed, reliability);
     let (last_fault, last_arrival) =
         if budget.crashes > 0 { (lease / 2, lease) } else { (Nanos::MAX, Nanos::MAX) };
-    let mut promises = Promises::new(workload, container, &jobs, lease);
+    let mut promises = Promises::new(promised, container, &jobs, lease);
     net.settled().for_each(|(job, place)| promises.begin_with(job, place));
     let (nodes, promises) = (Nodes::new(net), Rc::new(promises));
     let last_restart = lease * LEASES_DOWN;
@@ -408,6 +413,46 @@ impl<'a> Model for Jobs<'a> {
             let position = source.random_range(0..events.len() as u32) as usize;
             way.push(position);
             broken = self.apply(&mut state, events[position]);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use huddle_problem::model::{ContainerBuilder, Expression, Instance};
+    use huddle_problem::workload::{Kind, Resource, Rule, Source, Until, WHOLE, WhenFull};
+
+    use super::*;
+
+    #[test]
+    fn a_job_that_waits_for_ever_beside_free_room_is_a_counterexample_in_the_graph_and_at_random() {
+        let mut builder = ContainerBuilder::default();
+        let [one, other] = ["A", "B"].map(|name| builder.node(name));
+        builder.attribute(one, "cpu", 1);
+        builder.attribute(other, "cpu", 1);
+        builder.attribute(one, "rank", 1);
+        builder.undirected(one, other);
+        let promised = Workload {
+            resources: vec![Resource { name: "cpu".into(), in_units: false }],
+            kinds: vec![Kind::single("web", [WHOLE])],
+            source: Source::Kinds,
+            until: Until { jobs: Some(2), ..Until::default() },
+            when_full: WhenFull::Wait,
+            ..Workload::default()
+        };
+        // B has room, but no rank to bid with. The promises do not know that it needs one.
+        let rule = Rule::Formula(Box::new(Expression::parse("rank").expect("it is a formula")));
+        let mut plan = Plan::new("jobs", Instance { container: builder.build(), ..Instance::default() });
+        plan.work = Workload { rule, ..promised.clone() }.into();
+        plan.bidding.parameters.insert("reach".to_owned(), 1.into());
+        for states in [50_000, 1] {
+            let settings = Settings { states, ..Settings::default() };
+            let found = check_against(&promised, &plan, &settings, &Control::default());
+            assert_eq!((found.finding, found.searched.is_none()), (Finding::Broken, states > 1));
+            assert!(
+                matches!(&found.story[..], [_, .., last] if last.contains("waits for ever")),
+                "{found:?}"
+            );
         }
     }
 }

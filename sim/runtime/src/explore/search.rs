@@ -1,5 +1,7 @@
 //! The search that all checks share: it builds the graph of a model, and tries random schedules if that decides nothing.
 
+use std::time::Instant;
+
 use huddle_problem::random::{Purpose, stream};
 use rand_chacha::ChaCha8Rng;
 
@@ -57,6 +59,7 @@ pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) ->
             break;
         }
     }
+    let started = Instant::now();
     for index in 0..settings.schedules {
         if checked.finding != Finding::Undecided || control.is_cancelled() {
             break;
@@ -66,6 +69,7 @@ pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) ->
         let searched =
             checked.searched.get_or_insert(Searched { seed: settings.seed, ..Searched::default() });
         searched.schedules += 1;
+        searched.took = started.elapsed();
         searched.unfinished += u64::from(!has_ended);
         checked.explored.schedules += 1;
         tell(&checked);

@@ -7,7 +7,8 @@
 //!
 //! Jobs that may run at most once get no such time, and must not have room on two sides either.
 //!
-//! A single crash may lose a job only if its entry crashes before it has handed the job over.
+//! A single crash may lose a job only if its entry crashes before it has handed the job over, or if it ran from the start on a node
+//! without neighbours.
 //!
 //! This is judged from outside, by what nodes report.
 
@@ -34,7 +35,8 @@ enum Stage {
     New,
     /// Some node has let go of it.
     HandedOver,
-    Ended,
+    /// It has ended, or no other node could know it.
+    MayBeLost,
 }
 
 /// What has become of the jobs and nodes of a run.
@@ -92,9 +94,8 @@ impl<'a> Promises<'a> {
     pub fn begin_with(&mut self, job: u32, place: &Place) {
         self.held.insert((job, place.node), std::iter::once((0, place.held.clone())).collect());
         self.fates[job as usize] = Fate::Runs;
-        if !self.container.neighbours(place.node).is_empty() {
-            self.stages[job as usize] = Stage::HandedOver;
-        }
+        let is_alone = self.container.neighbours(place.node).is_empty();
+        self.stages[job as usize] = if is_alone { Stage::MayBeLost } else { Stage::HandedOver };
     }
 
     pub fn is_down(&self, id: ContainerId) -> bool {
@@ -160,8 +161,10 @@ impl<'a> Promises<'a> {
                 }
             }
             JobEvent::Finished | JobEvent::Refused => {
-                (self.fates[job as usize], self.stages[job as usize]) = (Fate::IsOver, Stage::Ended)
+                (self.fates[job as usize], self.stages[job as usize]) = (Fate::IsOver, Stage::MayBeLost)
             }
+            // An entry does not look after a job that runs from the start.
+            JobEvent::Arrived if self.stages[job as usize] != Stage::New => {}
             JobEvent::Arrived | JobEvent::Waits if !self.keepers.contains(&(job, id)) => {
                 self.keepers.push((job, id))
             }
@@ -213,20 +216,22 @@ impl<'a> Promises<'a> {
         let must_be_kept = match self.stages[job as usize] {
             Stage::New => !self.has_crashed(self.jobs[job as usize].entry),
             Stage::HandedOver => true,
-            Stage::Ended => false,
+            Stage::MayBeLost => false,
         };
         must_be_kept && self.keepers.iter().all(|(other, _)| *other != job)
     }
 
-    /// Whether a job may wait for ever: the workload lets jobs wait or it was preempted, and it is not plain that its entry or a neighbour
-    /// of that has room.
+    /// Whether a job may wait for ever: the workload lets jobs wait or it was preempted, and it is not plain that the node where it
+    /// waits or a neighbour of that would take it.
     fn may_wait(&self, job: u32) -> bool {
-        let (kind, entry) = (self.kind(job), self.jobs[job as usize].entry);
+        let keeper = self.keepers.iter().find(|(other, _)| *other == job).map(|(_, node)| *node);
+        let (kind, keeper) = (self.kind(job), keeper.unwrap_or(self.jobs[job as usize].entry));
         let needs_units =
             |(number, resource): (usize, &Resource)| resource.in_units && kind.total(number) > 0;
         let is_plain = kind.conditions.is_empty()
             && kind.relations.is_empty()
             && kind.held.is_none()
+            && !self.workload.rule.may_decline()
             && !self.workload.resources.iter().enumerate().any(needs_units);
         let tasks = || 0..kind.demands.len() as u16;
         let has_room = |node: &ContainerId| {
@@ -235,7 +240,7 @@ impl<'a> Promises<'a> {
             tasks().all(|task| kind.request.fits_task(self.container, *node, RequestId(task.into())))
                 && with_job.too_much(*node).is_none()
         };
-        let mut near = self.container.neighbours(entry).iter().chain([&entry]);
+        let mut near = self.container.neighbours(keeper).iter().chain([&keeper]);
         (self.workload.when_full != WhenFull::Refuse || self.preempted.contains(&job))
             && !(is_plain && near.any(has_room))
     }
