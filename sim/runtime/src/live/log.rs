@@ -54,6 +54,12 @@ impl Log {
         self.state.lock().status.pending += arrivals;
     }
 
+    /// Counts off arrivals that a node no longer has to handle.
+    pub fn cancel(&self, arrivals: usize) {
+        self.state.lock().status.pending -= arrivals;
+        self.changed.notify_all();
+    }
+
     /// Enters what a node has done with an arrival, and how many events it has `scheduled`. Call this before these leave.
     pub fn enter(&self, report: Report, snapshot: Option<AnyValue>, scheduled: usize) {
         let mut state = self.state.lock();

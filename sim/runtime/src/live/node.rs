@@ -78,6 +78,7 @@ impl Node {
             return;
         }
         let Run { strategy, environment, log, .. } = &**run;
+        let goes_down = matches!(task, Task::Fault(Step::Down { .. }));
         let act = || {
             match task {
                 Task::Event(Scheduled { key, event }) => {
@@ -107,6 +108,24 @@ impl Node {
             } else {
                 run.send(receiver, Arrival(Some(scheduled)), due - at);
             }
+        }
+        if goes_down {
+            self.drop_timers();
+        }
+    }
+
+    /// Removes the timers of a node that is down, unless it returns with its memory. The run would wait for them, maybe for hours.
+    fn drop_timers(&mut self) {
+        let returns = self.agenda.iter().find_map(|(_, task)| match task {
+            Task::Fault(Step::Up { memory }) => Some(*memory),
+            _ => None,
+        });
+        if returns != Some(true) {
+            let tasks = self.agenda.len();
+            self.agenda.retain(|(_, task)| {
+                !matches!(task, Task::Event(Scheduled { event: Pending::Timer(..), .. }))
+            });
+            self.run.log.cancel(tasks - self.agenda.len());
         }
     }
 }
