@@ -303,6 +303,18 @@ fn a_relative_budget_refers_to_what_controllers_ask_for() {
 }
 
 #[test]
+fn the_pod_of_a_suspended_job_does_not_block_a_budget() {
+    use super::controllers::{job, pod, saved};
+    let running = pod("work-0", ("Job", "work"), (1, "a-0"), ["labels: {app: web},", "Running"]);
+    let dump = saved(&job(["", "", ""])) + &running + &budget_of_web("maxUnavailable: 1");
+    let blocks = |manifest: &str| {
+        let (text, _) = ask_about(one_on_each_node(), &(dump.clone() + manifest), "upgrade");
+        text.contains("allows no eviction")
+    };
+    assert!(blocks("") && !blocks(&job(["", "suspend: true", ""])));
+}
+
+#[test]
 fn a_budget_covers_pods_by_their_hash_but_no_cron_job_between_its_runs() {
     let budget = budget_of_web("minAvailable: 3");
     let by_hash = |hash| {

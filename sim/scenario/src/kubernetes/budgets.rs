@@ -31,7 +31,8 @@ pub(super) fn keep(
     fixed: &[(&Pod, Vec<usize>)],
     notices: &mut Vec<String>,
 ) {
-    let by_namespace = objects.pods.values().into_group_map_by(|pod| pod.metadata.namespace());
+    let staying = objects.pods.values().filter(|pod| !is_suspended(pod, objects));
+    let by_namespace = staying.into_group_map_by(|pod| pod.metadata.namespace());
     let replaced = kinds.iter().filter(|kind| kind.is_written).flat_map(|Kind { owner, .. }| {
         owner.pods.iter().filter_map(|name| objects.pods.get(&identity("Pod", &owner.namespace, name)))
     });
@@ -70,6 +71,14 @@ pub(super) fn keep(
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
     }
+}
+
+/// Whether a pod has not ended, and its Job is suspended. The Job then deletes it.
+fn is_suspended(pod: &Pod, objects: &Objects) -> bool {
+    let owner = pod.metadata.controller().filter(|owner| owner.kind == "Job" && !pod.has_ended());
+    let job =
+        owner.and_then(|it| objects.controllers.get(&identity("Job", pod.metadata.namespace(), &it.name)));
+    job.is_some_and(|job| job.spec.suspend == Some(true))
 }
 
 /// How many pods must stay up; `None` if the budget names no number.
