@@ -563,6 +563,24 @@ fn after_a_new_image_a_pod_keeps_its_node_only_if_affinities_still_allow_it() {
 }
 
 #[test]
+fn after_a_new_image_a_pod_may_need_one_that_is_replaced_and_keeps_its_sidecar_if_it_moves() {
+    let near = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+        [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}]}}";
+    let cache = |cores| controller("Deployment", "cache", &format!("cpu: {cores}"), ["", ""]);
+    let cache_on = |node| {
+        let pod = pod("cache", ("Deployment", "cache"), (2, node), ["labels: {app: cache},", "Running"]);
+        saved(&cache(2)) + &pod
+    };
+    assert_eq!(after_a_new_image(near, &(cache_on("a-0") + &cache(1))), [true, true, false]);
+    let web = controller("Deployment", "web", "cpu: 1", ["", near]);
+    let [saved, old] = rolled_out(&web);
+    let fits = |old: &str| {
+        all_fit(Cluster::with(&["a"], 2), &[&saved, old, &cache_on("a-1"), &with_new_image(&web)])
+    };
+    assert!(fits(&old) && !fits(&beside(&old, "proxy", 2)));
+}
+
+#[test]
 fn after_a_new_image_a_pod_waits_if_its_claim_is_being_deleted() {
     let volumes = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]";
     let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}");

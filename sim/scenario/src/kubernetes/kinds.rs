@@ -427,9 +427,10 @@ fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Clu
 /// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
 /// up to date and none is like that or like the template, it changes amounts too, and most of them show how.
 fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
-    let newest = family.pods.iter().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+    let pods = family.pods.iter().chain(&family.moved);
+    let newest = pods.clone().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
     let template = &family.model().spec;
-    let counts = family.pods.iter().map(|pod| pod.spec.renewed().requests()).counts();
+    let counts = pods.map(|pod| pod.spec.renewed().requests()).counts();
     let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
     let like = family.requests_like(newest).filter(is_known);

@@ -80,13 +80,6 @@ pub(super) struct Claimant<'c> {
     pub is_planned: bool,
 }
 
-impl<'c> Claimant<'c> {
-    /// The first pod of its controller, before it is made. Nothing is said about it in notices.
-    pub fn new(pod: &'c Pod, name: &'c str) -> Self {
-        Self { pod, name, place: "", runs: false, lacks_node: false, some_run: false, is_planned: false }
-    }
-}
-
 /// Resolves the claims of pods.
 #[derive(Default)]
 pub(super) struct Volumes {
@@ -171,9 +164,7 @@ impl Volumes {
                 (None, _) if !is_excused => {
                     reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"))
                 }
-                (Some(claim), _)
-                    if claim.metadata.deletion_timestamp.is_some() || claim.status.phase == "Lost" =>
-                {
+                (Some(claim), _) if is_gone(claim) => {
                     reach.held = Some(format!(
                         "the PersistentVolumeClaim {name} is being deleted, or has lost its volume"
                     ))
@@ -336,6 +327,20 @@ impl Volumes {
         }
         notices.extend(self.assumed.into_iter().map(|(what, place)| format!("{place}: {what}")));
     }
+}
+
+/// Whether a new pod could use the claims of this one on its node. What is in no file is taken to be as it was.
+pub(super) fn claims_allow(pod: &Pod, node: &Node, objects: &Objects) -> bool {
+    let claim = |name| objects.claims.get(&identity("PersistentVolumeClaim", pod.metadata.namespace(), name));
+    pod.spec.claims().filter_map(|name| claim(name)).all(|claim| {
+        let volume = objects.volumes.get(&identity("PersistentVolume", "default", &claim.spec.volume_name));
+        !is_gone(claim) && volume.is_none_or(|volume| reaches(node, volume))
+    })
+}
+
+/// Whether a claim is being deleted, or has lost its volume.
+fn is_gone(claim: &Claim) -> bool {
+    claim.metadata.deletion_timestamp.is_some() || claim.status.phase == "Lost"
 }
 
 /// Whether a volume is not in use, and not reserved for another claim.

@@ -55,7 +55,15 @@ pub(super) fn add_missing<'o>(
     let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
     let some_run = family.pods.iter().any(|pod| pod.spec.is_bound());
-    let claimant = Claimant { some_run, is_planned: true, ..Claimant::new(template, name) };
+    let claimant = Claimant {
+        pod: template,
+        name,
+        place: "",
+        runs: false,
+        lacks_node: false,
+        some_run,
+        is_planned: true,
+    };
     let reach = Volumes::new(&[], &family.pods, objects).reach(&claimant, &[], objects, cluster);
     let without_volume = reach.held.map(|why| format!("cannot start: {why}"));
     let rejection = held(&template.spec, None).or(template.spec.rejected.clone()).or(without_volume);
