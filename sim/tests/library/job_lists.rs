@@ -490,6 +490,24 @@ const PIECES: [&str; 26] = [
 ];
 
 #[test]
+fn tables_of_other_tools_are_read_or_get_a_word_on_what_may_be_wrong() {
+    let columns = "{demand: {cpu: cores / nodes}, parts: nodes, arrival: nodes, lifetime: time}";
+    let said = |rows: &str| {
+        let separator = if rows.contains('|') { "|" } else { ";" };
+        let table = format!("{}\n{rows}\n", ["cores", "nodes", "\"time\""].join(separator));
+        let found = plan_of(FOUR, &format!("{{file: jobs.txt, columns: {columns}}}"), ("jobs.txt", &table));
+        found.map(|plan| plan.notices.join("\n"))
+    };
+    assert_eq!(said("\"2\"|1|1.200").as_deref(), Ok(""));
+    assert_eq!(said("2;1;1.25").as_deref(), Ok(""));
+    assert!(said("2;1;1.200").is_ok_and(|notices| notices.contains("separates thousands")));
+    assert!(said("2|1|5\n0|0|Unknown").is_ok_and(|notices| notices.contains("left out")));
+    for (row, advice) in [("2;1;2,5", "decimal point"), ("16G|1|5", "/ 1048576"), ("2|1|-2400", "in UTC")] {
+        assert!(said(row).is_err_and(|error| error.contains(advice)), "{row}");
+    }
+}
+
+#[test]
 fn a_table_whose_jobs_are_all_left_out_is_refused() {
     let workload = "{file: jobs.txt, columns: {demand: {cpu: cores}, arrival: start, lifetime: end - start}}";
     let found = plan_of(FOUR, workload, ("jobs.txt", "start|end|cores\n0|Unknown|1\n"));

@@ -3,8 +3,15 @@
 //! The crate `csv` is not used here, since it says neither where cells start nor whether a quote is closed.
 
 use std::borrow::Cow;
+use std::sync::LazyLock;
+
+use regex::Regex;
 
 use super::scanner::{Mistake, NO_CLOSING_QUOTE, Scanner};
+
+/// A whole cell in quotes, within one line of a table with `|`.
+static QUOTED_BETWEEN_BARS: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r#"^"([^"\r\n]|"")*"([|\r\n]|$)"#).expect("the pattern is correct"));
 
 /// A value of a row.
 pub(crate) struct Cell<'t> {
@@ -56,8 +63,10 @@ fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> 
     while (cells.is_empty() && !scanner.rest().is_empty()) || scanner.take(separator) {
         let (at, mut text) = (scanner.at, Cow::Borrowed(""));
         scanner.take_while(|character| character == ' ');
-        // Slurm quotes nothing, and names of jobs can hold anything.
-        let is_quoted = separator != "|" && scanner.take("\"");
+        // Slurm quotes nothing, and names of jobs can hold anything. Other tools that write `|` quote whole cells.
+        let may_be_quoted = separator != "|"
+            || scanner.rest().starts_with('"') && QUOTED_BETWEEN_BARS.is_match(scanner.rest());
+        let is_quoted = may_be_quoted && scanner.take("\"");
         if is_quoted {
             text += scanner.take_while(|character| character != '"');
             while scanner.take("\"\"") {

@@ -68,6 +68,14 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let mut nodes = read_elements(nodes, "nodes", "a node is an object with an `id`", draft);
     let edges = read_elements(edges, key, "an edge is an object with `source` and `target`", draft);
     if nodes.iter().all(|node| node.get("id").or(node.get("key")).is_none()) {
+        let is_misleading = |(position, node): (usize, &Element)| {
+            let number = node.get("name").and_then(|name| name.name().ok()?.parse().ok());
+            number.is_some_and(|number: usize| number < count && number != position)
+        };
+        if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
+            let notice = "nodes have no `id`, so the ends of edges are read as positions in the list of nodes; if they are names, rename `name` to `id`";
+            draft.notices.push(notice.to_owned());
+        }
         for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
             let value = RawValue::Text(position.to_string().into());
             properties.push(Property { key: "id", at: *at, value, value_at: *at });

@@ -514,3 +514,18 @@ fn options_that_name_no_type_of_graph_do_not_make_it_directed() {
     let text = r#"{"options": {"physics": false}, "nodes": [{"id": 1}, {"id": 2}], "links": [{"source": 1, "target": 2}]}"#;
     assert!(!imported(text, Format::NodeLinkJson).edges()[0].directed);
 }
+
+#[test]
+fn a_notice_says_if_the_ends_of_edges_could_be_names_as_well_as_positions() {
+    let has_notice = |one, other| {
+        let text = format!(
+            r#"{{"nodes": [{{"name": {one}}}, {{"name": {other}}}], "links": [{{"source": 0, "target": 1}}]}}"#
+        );
+        parsed(&text, Format::NodeLinkJson)
+            .expect("it is valid")
+            .notices
+            .iter()
+            .any(|it| it.contains("as positions"))
+    };
+    assert!(has_notice(1, 0) && !has_notice(0, 1) && !has_notice(7, 8));
+}

@@ -267,6 +267,11 @@ impl Table<'_> {
             .collect_vec();
         let (times, mut short_time, mut size) =
             (self.names.iter().positions(|name| times.contains(&name)).collect_vec(), None, None);
+        // Spreadsheets write `;` where the comma is the decimal mark. There, a point separates thousands.
+        let demands = self.columns.demand.iter().flat_map(|(_, formula)| formula.attributes()).collect_vec();
+        let amounts =
+            self.names.iter().positions(|name| demands.contains(&name)).chain(times.iter().copied());
+        let (amounts, mut thousands) = (amounts.filter(|_| separator(text) == ";").collect_vec(), None);
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
@@ -296,6 +301,8 @@ impl Table<'_> {
                 Ok((job, arrives)) => {
                     jobs.push((job, arrives, line));
                     list.ids.extend(column.map(|_| id.into()));
+                    let mut amounts = amounts.iter().filter_map(|column| Some(&*row.get(*column)?.text));
+                    thousands = thousands.or_else(|| amounts.find(|it| may_be_thousands(it)).map(quoted));
                     size = size.or_else(|| time_cells().find(|time| cell_size(time).is_some()).map(quoted));
                     short_time =
                         short_time.or_else(|| time_cells().find(|time| is_short_time(time)).map(quoted));
@@ -330,6 +337,10 @@ impl Table<'_> {
             let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
             self.at.findings.notice(format!("{}: {time} {notice}", self.at.path()));
         }
+        if let Some(number) = thousands {
+            let notice = "is read with a decimal point; if that separates thousands, leave it out";
+            self.at.findings.notice(format!("{}: {number} {notice}", self.at.path()));
+        }
         // This is no mistake if the time is worked out from a size, as for a transfer.
         if let Some(size) = size {
             let notice = "in a time is read as a size in bytes; write 30 minutes as `00:30:00`";
@@ -351,10 +362,21 @@ impl Table<'_> {
         let optional = |formula: &Option<Expression>| {
             formula.as_ref().map(|formula| self.value(formula, row)).transpose()
         };
+        // A job that never ran may have no nodes, and so no demand for each.
+        let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
         let mut needs = Demand::from_elem(0, self.resources.len());
-        for (resource, formula) in &columns.demand {
-            needs[*resource] =
-                demand(self.value(formula, row)?, &self.resources[*resource]).map_err(Unfit::Wrong)?;
+        for (position, formula) in &columns.demand {
+            let (amount, resource) = (self.value(formula, row)?, &self.resources[*position]);
+            needs[*position] = demand(amount, resource).map_err(|why| {
+                let is_size =
+                    formula.attributes().iter().any(|name| cell_size(self.cell(name, row)).is_some());
+                let advice =
+                    if is_size { "; sizes are read as bytes, so write `/ 1048576` for MiB" } else { "" };
+                Unfit::Wrong(format!(
+                    "the job needs {amount} of {}, but {why}{advice}",
+                    quoted(&resource.name)
+                ))
+            })?;
         }
         let cells = columns.r#where.iter().zip(&self.labels).map(|((_, column), labels)| {
             let cell = row
@@ -382,7 +404,6 @@ impl Table<'_> {
                 "the weight is {weight:?}, expected a number from 0 to {WEIGHT_MAX:e}"
             )));
         }
-        let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
         if runs == Some(0) && needs.iter().all(|amount| *amount == 0) {
             return Err(Unfit::Idle);
         }
@@ -425,9 +446,14 @@ impl Table<'_> {
         Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) }
     }
 
+    /// The text in the column of that name; empty if the row is too short.
+    fn cell<'r>(&self, name: &str, row: &'r [Cell]) -> &'r str {
+        let column = self.names.iter().position(|known| known == name);
+        column.and_then(|column| row.get(column)).map_or("", |cell| &cell.text)
+    }
+
     fn value(&self, formula: &Expression, row: &[Cell]) -> Result<f64, Unfit> {
-        let column = |name: &str| self.names.iter().position(|known| known == name);
-        let cell = |name: &str| column(name).and_then(|column| row.get(column)).map_or("", |cell| &cell.text);
+        let cell = |name: &str| self.cell(name, row);
         let names = formula.attributes();
         let numbers = names.iter().map(|name| (name, cell_number(cell(name)))).collect_vec();
         let without = || numbers.iter().filter(|(_, number)| number.is_none()).map(|(name, _)| *name);
@@ -442,6 +468,11 @@ impl Table<'_> {
         value.ok_or_else(|| match unread.or_else(|| without().next()) {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
             Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
+            Some(name) if cell(name).replace(',', "").parse::<f64>().is_ok() => Unfit::Wrong(format!(
+                "{} is {}, expected a number with a decimal point and without commas",
+                quoted(name),
+                quoted(cell(name))
+            )),
             Some(name) => Unfit::Wrong(format!(
                 "{} is {}, expected a number, a size, a duration or a valid date such as `2024-05-01`",
                 quoted(name),
@@ -454,7 +485,9 @@ impl Table<'_> {
 
 /// A time of a job in nanoseconds.
 fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
-    let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years");
+    let advice = "; if clocks were set back meanwhile, export the times in UTC";
+    let advice = if (-3_600.0..0.0).contains(&seconds) { advice } else { "" };
+    let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years{advice}");
     in_nanos(seconds * SECOND as f64).ok_or_else(|| Unfit::Wrong(why()))
 }
 
@@ -507,6 +540,13 @@ fn time_spent(text: &str) -> Option<f64> {
 fn is_short_time(text: &str) -> bool {
     text.split_once(':')
         .is_some_and(|(one, other)| one.parse::<u32>().is_ok() && other.parse::<u32>().is_ok())
+}
+
+/// Whether a number looks like `1.200`, which is 1200 in many languages.
+fn may_be_thousands(text: &str) -> bool {
+    let is_short = |whole: &str| whole.parse().is_ok_and(|whole: u32| (1..1_000).contains(&whole));
+    text.split_once('.')
+        .is_some_and(|(whole, rest)| is_short(whole) && rest.len() == 3 && rest.parse::<u32>().is_ok())
 }
 
 /// The position of a column, or a finding.
