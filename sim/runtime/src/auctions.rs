@@ -104,21 +104,23 @@ pub fn run(
                 .inspect(|_| auctions.enter_rest())
         }
     }?;
+    // The return of a node causes no event.
+    let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
     // A framework that waited would have given up after the end of the run. If all is done, no limit was reached.
     let are_over = || {
         let mut job_tracker = auctions.job_tracker();
         job_tracker.follow(outcome.ended_at);
         outcome.delivered < plan.run.until.messages
+            && last_step <= plan.run.until.time
             && auctions.framework_tracker.lock().are_over()
             && job_tracker.load.running == 0
     };
-    // Jobs that no framework takes cause no event, but they still arrive.
+    // Jobs that no framework takes cause no event, and neither do those for a node that is down. But they still arrive.
     let last_arrival = auctions.frameworks.last_arrival();
     let is_complete = !outcome.partial
         && last_arrival <= plan.run.until.time
+        && jobs.last().filter(|_| is_listed).is_none_or(|job| job.arrives <= plan.run.until.time)
         && (outcome.verdict != Verdict::Exhausted || are_over());
-    // The return of a node causes no event either.
-    let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
     if is_complete {
         auctions.job_tracker().forget(plan.run.until.time, |_, _| true);
         // A framework that waits in vain does nothing to hosts, but the run lasts until it gives up, as under `central`.

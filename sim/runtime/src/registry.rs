@@ -219,11 +219,20 @@ impl Registry {
             let jobs = Jobs { workload: workload.into(), frameworks: Arc::clone(frameworks), mobility: None };
             let plan = Plan { work: Work::Jobs(jobs), ..plan.clone() };
             let mut found = self.run(&plan, seed, observer, control)?;
+            // Nobody knows what would have become of the jobs after that.
+            let is_stopped = found.partial
+                || found.verdict == Verdict::Exhausted && found.delivered >= plan.run.until.messages;
             if mobility.is_cut || found.partial {
                 found.verdict = Verdict::Exhausted;
             }
-            found.ended_at =
-                found.ended_at.max(if mobility.is_cut { plan.run.until.time } else { mobility.ends() });
+            let ways_end = if mobility.is_cut { plan.run.until.time } else { mobility.ends() };
+            if !is_stopped || plan.workload().is_none_or(|it| it.kinds.is_empty()) {
+                found.ended_at = found.ended_at.max(ways_end);
+            } else if found.ended_at < ways_end {
+                found.notices.push(
+                    "The jobs stopped early, so the figures of entities cover a longer time.".to_owned(),
+                );
+            }
             if let Placed::Jobs(jobs) = &mut found.placed {
                 jobs.extend_to(found.ended_at);
                 jobs.mobility = Some(MobilityOutcome { jobs_kept: kept, ..outcome });

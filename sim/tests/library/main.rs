@@ -17,6 +17,7 @@ mod job_lists;
 mod jobs;
 mod late_news;
 mod learning;
+mod limits_of_jobs;
 mod live;
 mod mobility;
 mod model;

@@ -37,15 +37,16 @@ type Supply = (ContainerId, usize, Option<u16>);
 pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: bool) -> Vec<PropertySummary> {
     let (workload, network) = (super::workload(plan), Network::new(plan, seed));
     let checker = Checker { plan, workload, outcome, reservations: outcome.all_reservations(), network };
+    let cut_at = if is_at_rest { Nanos::MAX } else { outcome.ended_at };
     let mut verdicts = vec![
         ("not_oversubscribed", checker.not_oversubscribed()),
         ("one_state", outcome.jobs.iter().enumerate().try_for_each(one_state)),
         ("nothing_leaks", checker.nothing_leaks()),
         ("placed_whole", checker.placed_whole()),
-        ("never_twice", checker.never_twice(if is_at_rest { Nanos::MAX } else { outcome.ended_at })),
+        ("never_twice", checker.never_twice(cut_at)),
         ("stays_put", checker.stays_put()),
         ("none_is_lost", checker.none_is_lost()),
-        ("fits_others", checker.fits_others()),
+        ("fits_others", checker.fits_others(cut_at)),
     ];
     if !plan.frameworks().is_empty() {
         // An entry notices late that a host is gone.
@@ -415,7 +416,7 @@ impl Checker<'_> {
         (plan.bidding.strategy == ContractNet::spec().name).then_some([news, award])
     }
 
-    fn fits_others(&self) -> Result<(), String> {
+    fn fits_others(&self, cut_at: Nanos) -> Result<(), String> {
         let kinds = &self.workload.kinds;
         if kinds.iter().all(|kind| kind.relations.is_empty()) {
             return Ok(());
@@ -494,7 +495,13 @@ impl Checker<'_> {
                 };
                 // Where orders get lost, the starts of jobs do not tell in which order a scheduler on a node counted them.
                 let is_blurred = self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0;
-                let mut judged = hard.iter().filter(|it| !is_blurred || it.composition.key() != "spread");
+                // Jobs that were counted before this one may start only after the run is cut.
+                let lacks_later = started.saturating_add(delay) > cut_at;
+                let mut judged = hard.iter().filter(|it| match it.composition.key() {
+                    "spread" => !is_blurred && !lacks_later,
+                    "same" | "share" => !lacks_later,
+                    _ => true,
+                });
                 if let Some(broken) = judged.find(|relation| !view.allows(relation, &hard)) {
                     let (name, key) = (self.name(view.node), broken.composition.key());
                     return Err(format!("job {job} starts on {name}, which `{key}` rules out"));
