@@ -501,7 +501,9 @@ fn tables_of_other_tools_are_read_or_get_a_word_on_what_may_be_wrong() {
     assert_eq!(said("\"2\"|1|1.200").as_deref(), Ok(""));
     assert_eq!(said("2;1;1.25").as_deref(), Ok(""));
     assert!(said("2;1;1.200").is_ok_and(|notices| notices.contains("separates thousands")));
-    assert!(said("2|1|5\n0|0|Unknown").is_ok_and(|notices| notices.contains("left out")));
+    for row in ["0|0|Unknown", "0|0|00:00:00", "None|1|"] {
+        assert!(said(&format!("2|1|5\n{row}")).is_ok_and(|notices| notices.contains("left out")), "{row}");
+    }
     for (row, advice) in [("2;1;2,5", "decimal point"), ("16G|1|5", "/ 1048576"), ("2|1|-2400", "in UTC")] {
         assert!(said(row).is_err_and(|error| error.contains(advice)), "{row}");
     }

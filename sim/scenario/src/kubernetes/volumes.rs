@@ -332,7 +332,7 @@ impl Volumes {
 /// Whether a new pod could use the claims of this one on its node. What is in no file is taken to be as it was.
 pub(super) fn claims_allow(pod: &Pod, node: &Node, objects: &Objects) -> bool {
     let claim = |name| objects.claims.get(&identity("PersistentVolumeClaim", pod.metadata.namespace(), name));
-    pod.spec.claims().filter_map(|name| claim(name)).all(|claim| {
+    pod.spec.claims().filter_map(claim).all(|claim| {
         let volume = objects.volumes.get(&identity("PersistentVolume", "default", &claim.spec.volume_name));
         !is_gone(claim) && volume.is_none_or(|volume| reaches(node, volume))
     })

@@ -363,7 +363,11 @@ impl Table<'_> {
             formula.as_ref().map(|formula| self.value(formula, row)).transpose()
         };
         // A job that never ran may have no nodes, and so no demand for each.
-        let runs = optional(&columns.lifetime)?.map(|runs| time(runs, "runs")).transpose()?;
+        let runs = match (optional(&columns.lifetime), optional(&columns.parts)) {
+            (Err(Unfit::Unknown), _) => return Err(Unfit::Unknown),
+            (Ok(Some(0.0)), Ok(Some(0.0))) => return Err(Unfit::Idle),
+            (runs, _) => runs,
+        };
         let mut needs = Demand::from_elem(0, self.resources.len());
         for (position, formula) in &columns.demand {
             let (amount, resource) = (self.value(formula, row)?, &self.resources[*position]);
@@ -404,6 +408,7 @@ impl Table<'_> {
                 "the weight is {weight:?}, expected a number from 0 to {WEIGHT_MAX:e}"
             )));
         }
+        let runs = runs?.map(|runs| time(runs, "runs")).transpose()?;
         if runs == Some(0) && needs.iter().all(|amount| *amount == 0) {
             return Err(Unfit::Idle);
         }
