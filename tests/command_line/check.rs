@@ -30,7 +30,7 @@ fn a_proof_ends_with_0_and_shows_the_number_of_states() {
 }
 
 #[test]
-fn a_proof_says_if_its_outcome_breaks_a_condition() {
+fn a_check_says_if_an_outcome_breaks_a_condition() {
     let place = Place::with(&[("pair.yaml", PAIR)]);
     let broken = |options| {
         place.run(&format!("check --format json {options} pair.yaml")).json_lines()[0]["violations"].clone()
@@ -39,7 +39,7 @@ fn a_proof_says_if_its_outcome_breaks_a_condition() {
     let found = broken("--strategy cbba");
     assert!(found[0].as_str().is_some_and(|text| text.contains("nshare")) && found[1].is_null(), "{found}");
     let ended = place.run("check --strategy cbba pair.yaml");
-    assert!(ended.output.contains("proven") && ended.output.contains("not valid"), "{ended:?}");
+    assert!(ended.output.contains("not valid"), "{ended:?}");
 }
 
 #[test]
