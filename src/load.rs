@@ -63,6 +63,13 @@ pub fn load_all(
     Ok(plans)
 }
 
+/// As [`load_all`], but a [`refusal`] is a mistake, too.
+pub fn load_runnable(files: &[PathBuf], overrides: &Overrides) -> Result<Vec<(PathBuf, Plan)>, Failure> {
+    let plans = load_all(files, overrides, &registry())?;
+    report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, overrides)).map(Failure::from))?;
+    Ok(plans)
+}
+
 /// Prints all failures but the last one, which is returned.
 pub fn report_all(failures: impl Iterator<Item = Failure>) -> Result<(), Failure> {
     let last = failures.reduce(|earlier, later| {

@@ -72,13 +72,14 @@ class File:
 
     def __init__(self, folder: Folder, path: Path, written: Mapping[str, Any] | None = None):
         """`written` is the JSON that a command has put there. Another process may have replaced it since."""
-        self._folder, self._name, self._digest = folder, path.relative_to(folder.path), _digest(path, written)
-        if written is not None and self._digest is None:
-            self._digest = b"replaced"
+        self._folder, self._name, content = folder, path.relative_to(folder.path), _content(path)
+        self._digest = _digest(content)
+        self._was_replaced = written is not None and (content is None or json.loads(content) != written)
 
     def check(self) -> None:
         """Raises `ValueError` if it is not the same any more."""
-        if _digest(path := self._folder.path / self._name) != self._digest:
+        path = self._folder.path / self._name
+        if self._was_replaced or _digest(_content(path)) != self._digest:
             raise ValueError(f"{path} has changed since this object was made from it")
 
     @contextmanager
@@ -96,15 +97,15 @@ class File:
         return self._folder.path / self._name
 
 
-def _digest(file: Path, written: Mapping[str, Any] | None = None) -> bytes | None:
-    """`None` if there is no such file, or if it has other JSON than was `written`."""
+def _content(file: Path) -> bytes | None:
     try:
-        content = file.read_bytes() if file.is_file() else None
-    except FileNotFoundError:
+        return file.read_bytes() if file.is_file() else None
+    except FileNotFoundError:  # Another process has just removed it.
         return None
-    if content is None or (written is not None and json.loads(content) != written):
-        return None
-    return hashlib.sha256(content).digest()
+
+
+def _digest(content: bytes | None) -> bytes | None:
+    return None if content is None else hashlib.sha256(content).digest()
 
 
 class Strategies:

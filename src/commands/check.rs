@@ -16,7 +16,7 @@ use huddle_sim::scenario::Overrides;
 
 use crate::console::Console;
 use crate::exit::{Exit, Failure};
-use crate::load::{load_all, refusal, refuse_clashes, report_all};
+use crate::load::{load_runnable, refuse_clashes, report_all};
 use crate::options::{Changes, Format, Printing, choice};
 use crate::own::registry;
 use crate::progress::ProgressLine;
@@ -128,8 +128,7 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     let faults = FaultBudget { losses, crashes, restarts, false_alarms };
     let schedules = random.unwrap_or(Settings::SCHEDULES);
     let (registry, control, overrides) = (registry(), Control::default(), Overrides::from(arguments.changes));
-    let plans = load_all(&arguments.files, &overrides, &registry)?;
-    report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, &overrides)).map(Failure::from))?;
+    let plans = load_runnable(&arguments.files, &overrides)?;
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
     let settings = Settings { order, faults, states, schedules, seed: 0, pruned: true, listener: None };

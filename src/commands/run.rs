@@ -24,9 +24,8 @@ use super::study;
 use crate::console::Console;
 use crate::exit::{Exit, Failure, bail, ensure};
 use crate::interrupt;
-use crate::load::{load_all, refusal, refuse_clashes, report_all};
+use crate::load::{load_runnable, refuse_clashes};
 use crate::options::{ResultOptions, RunChanges, choice, positive};
-use crate::own::registry;
 use crate::pipeline::{Pipeline, last_seed, threads};
 
 use processes::{Division, Team};
@@ -118,8 +117,7 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         ensure!(has_events, "--events, --events-of and --events-sample only work with --record events");
     }
     let overrides = arguments.changes.clone().into();
-    let mut plans = load_all(&arguments.files, &overrides, &registry())?;
-    report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, &overrides)).map(Failure::from))?;
+    let mut plans = load_runnable(&arguments.files, &overrides)?;
     refuse_clashes(&plans, share_a_folder, " and have the same seed, strategy and runtime")?;
     for (file, plan) in &plans {
         ensure!(

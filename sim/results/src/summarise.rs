@@ -7,7 +7,7 @@ use std::sync::Arc;
 use huddle_agent::strategy::QRouting;
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching, Violation};
 use huddle_problem::outcome::{ComponentOutcome, Cycle, Outcome, Placed, RequestOutcome, Verdict};
-use huddle_problem::plan::{Nanos, Plan, SECOND};
+use huddle_problem::plan::{Nanos, Plan};
 use huddle_record::*;
 use huddle_runtime::faults::{FaultTimeline, Step};
 use huddle_scenario::out_of_range;
@@ -35,14 +35,15 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         }
         Placed::Jobs(found) => {
             let section = jobs::summarise(plan, seed, found, outcome.messages, outcome.bytes);
-            // If a limit ends the run, messages about room may still be on their way.
-            // That is also so if frameworks give back their last hosts just before the limit, although their run counts as completed.
-            // A node that is cut off keeps their room until its lease ends.
-            let is_close = !plan.frameworks().is_empty()
-                && plan.run.until.time.saturating_sub(outcome.ended_at) < SECOND + jobs::patience(plan, seed);
-            let is_at_rest = (outcome.verdict == Verdict::Completed && !is_close) || outcome.messages == 0;
+            let quiet_for = match outcome.verdict {
+                _ if outcome.messages == 0 => Nanos::MAX,
+                Verdict::Completed if plan.frameworks().is_empty() => Nanos::MAX,
+                // Frameworks may give back their last hosts just before the limit, and their run still counts as completed.
+                Verdict::Completed => plan.run.until.time.saturating_sub(outcome.ended_at),
+                _ => 0,
+            };
             let properties =
-                if section.has_jobs() { jobs::properties(plan, seed, found, is_at_rest) } else { Vec::new() };
+                if section.has_jobs() { jobs::properties(plan, seed, found, quiet_for) } else { Vec::new() };
             let notices = jobs::notices(plan, outcome.verdict, found);
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }

@@ -215,14 +215,9 @@ impl Scorer {
         matches!(self.workload.rule, Rule::Random)
     }
 
-    /// Whether a node with room may give no bid, as under a formula or a learned table.
-    pub fn may_decline(&self) -> bool {
-        self.workload.rule.may_decline()
-    }
-
     /// Whether the only task of a job fits into this room, and a formula or a learned table would give a bid there.
     pub fn has_place(&self, kind: usize, node: ContainerId, room: &Room) -> bool {
-        match self.may_decline() {
+        match self.workload.rule.may_decline() {
             true => self.bid(0, kind, &[0], node, room).is_some(),
             false => room.fits(&self.workload.kinds[kind].demands[0]),
         }

@@ -33,9 +33,12 @@ use crate::frameworks::jobs_on_own_hosts;
 /// A node and a resource; for one unit its position, too.
 type Supply = (ContainerId, usize, Option<u16>);
 
-/// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is at rest.
-pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: bool) -> Vec<PropertySummary> {
+/// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is at rest. `quiet_for` is how long
+/// after its end nothing is known to have happened to jobs.
+pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, quiet_for: Nanos) -> Vec<PropertySummary> {
     let (workload, network) = (super::workload(plan), Network::new(plan, seed));
+    // Messages about room may still be on their way, and a node that is cut off keeps room until its lease ends.
+    let is_at_rest = quiet_for >= SECOND + network.patience;
     let checker = Checker { plan, workload, outcome, reservations: outcome.all_reservations(), network };
     let cut_at = if is_at_rest { Nanos::MAX } else { outcome.ended_at };
     let mut verdicts = vec![
@@ -57,11 +60,6 @@ pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, is_at_rest: boo
     }
     verdicts.retain(|(name, _)| is_at_rest || *name != "nothing_leaks");
     verdicts.into_iter().map(|(name, verdict)| PropertySummary::new(name, verdict)).collect()
-}
-
-/// Within this time nodes notice what happened to others; 0 in a run without faults.
-pub fn patience(plan: &Plan, seed: u64) -> Nanos {
-    Network::new(plan, seed).patience
 }
 
 /// A time in whole milliseconds, for messages.

@@ -61,7 +61,7 @@ impl Central {
             let is_open = is_up[node.index()] && self.scorer.may_run(number, 0, node) && room.fits(demand);
             if is_open { room.slots(demand).min(most as u64) as usize } else { 0 }
         };
-        (tasks == 1 || self.shapes[number].is_plain && !self.scorer.may_decline()).then_some(slots)
+        (tasks == 1 || self.shapes[number].is_plain && !self.workload.rule.may_decline()).then_some(slots)
     }
 
     /// The nodes that may run the first task of a kind, and have room for it.

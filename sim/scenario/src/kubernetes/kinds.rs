@@ -327,7 +327,7 @@ fn replicas<'o>(
 ) -> Vec<Replica<'o>> {
     let (pods, wanted, model) = (&family.pods, family.wanted, family.model());
     let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
-    let bound = pods.iter().chain(&family.moved).filter(|pod| pod.spec.is_bound());
+    let bound = family.all_pods().filter(|pod| pod.spec.is_bound());
     let some_run = bound.clone().next().is_some();
     let no_replacement = family.no_replacement(kind);
     let serving: BTreeSet<_> = bound.filter_map(|pod| pod.spec.other_scheduler()).collect();
@@ -427,10 +427,9 @@ fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Clu
 /// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
 /// up to date and none is like that or like the template, it changes amounts too, and most of them show how.
 fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
-    let pods = family.pods.iter().chain(&family.moved);
-    let newest = pods.clone().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+    let newest = family.all_pods().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
     let template = &family.model().spec;
-    let counts = pods.map(|pod| pod.spec.renewed().requests()).counts();
+    let counts = family.all_pods().map(|pod| pod.spec.renewed().requests()).counts();
     let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
     let like = family.requests_like(newest).filter(is_known);

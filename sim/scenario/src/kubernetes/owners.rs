@@ -42,6 +42,11 @@ impl<'o> Family<'o> {
         self.controller.map_or_else(|| self.pods[0], |controller| &controller.spec.template)
     }
 
+    /// Its pods, including those that have [`moved`](Self::moved). They all show what the cluster makes of its template.
+    pub fn all_pods(&self) -> impl Iterator<Item = &'o Pod> + Clone {
+        chain(&self.pods, &self.moved).copied()
+    }
+
     /// The template from which the cluster has made its latest pods.
     pub fn origin(&self) -> &'o Pod {
         self.saved.map_or_else(|| self.model(), |saved| &saved.spec.template)

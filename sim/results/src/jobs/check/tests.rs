@@ -36,7 +36,7 @@ fn broken(plan: &Plan, change: impl Fn(&mut JobsOutcome)) -> Vec<String> {
     let mut outcome =
         central::run(plan, 1, &Control::default()).expect("the faults are possible").into_jobs();
     change(&mut outcome);
-    let found = properties(plan, 1, &outcome, true).into_iter().filter(|property| !property.ok);
+    let found = properties(plan, 1, &outcome, Nanos::MAX).into_iter().filter(|property| !property.ok);
     found.map(|property| property.name).collect()
 }
 

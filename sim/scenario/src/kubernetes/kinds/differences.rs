@@ -139,9 +139,8 @@ pub(super) fn differences(
     let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
     let is_lowered = makes_pods
         && !family.is_replaced
-        && next_requests(family, kind).is_some_and(|next| {
-            family.pods.iter().chain(&family.moved).all(|pod| exceeds(&pod.spec.requests(), &next))
-        });
+        && next_requests(family, kind)
+            .is_some_and(|next| family.all_pods().all(|pod| exceeds(&pod.spec.requests(), &next)));
     let has_grown = |pod: &&Pod| {
         family.requests_like(pod).is_some_and(|like| exceeds(&pod.spec.renewed().requests(), &like))
     };

@@ -258,7 +258,8 @@ impl Table<'_> {
             ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
         let (ids, place): (HashSet<String>, _) = (ids.collect(), locator(text));
         let named = self.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
-        let is_of_slurm = separator(text) == "|";
+        let separator = separator(text);
+        let is_of_slurm = separator == "|";
         let Columns { arrival, lifetime, estimate, .. } = &self.columns;
         let times = [arrival, lifetime, estimate]
             .into_iter()
@@ -271,7 +272,7 @@ impl Table<'_> {
         let demands = self.columns.demand.iter().flat_map(|(_, formula)| formula.attributes()).collect_vec();
         let amounts =
             self.names.iter().positions(|name| demands.contains(&name)).chain(times.iter().copied());
-        let (amounts, mut thousands) = (amounts.filter(|_| separator(text) == ";").collect_vec(), None);
+        let (amounts, mut thousands) = (amounts.filter(|_| separator == ";").collect_vec(), None);
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
@@ -363,10 +364,10 @@ impl Table<'_> {
             formula.as_ref().map(|formula| self.value(formula, row)).transpose()
         };
         // A job that never ran may have no nodes, and so no demand for each.
-        let runs = match (optional(&columns.lifetime), optional(&columns.parts)) {
+        let (runs, tasks) = match (optional(&columns.lifetime), optional(&columns.parts)) {
             (Err(Unfit::Unknown), _) => return Err(Unfit::Unknown),
             (Ok(Some(0.0)), Ok(Some(0.0))) => return Err(Unfit::Idle),
-            (runs, _) => runs,
+            both => both,
         };
         let mut needs = Demand::from_elem(0, self.resources.len());
         for (position, formula) in &columns.demand {
@@ -395,7 +396,7 @@ impl Table<'_> {
                 "the job is worth {worth}, expected a number from 0 to {WORTH_MAX:e}"
             )));
         }
-        let tasks = optional(&columns.parts)?.unwrap_or(1.0);
+        let tasks = tasks?.unwrap_or(1.0);
         if !(1.0..=f64::from(u16::MAX)).contains(&tasks) || tasks.fract() != 0.0 {
             return Err(Unfit::Wrong(format!(
                 "the job has {tasks} tasks, expected a whole number from 1 to {}",
