@@ -9,6 +9,7 @@ use std::time::Instant;
 use huddle_sim::learning::{Evolution, Learner, Training, reward_in_words};
 use huddle_sim::metric::Unit;
 use huddle_sim::results::experiment::{Difference, change, holm};
+use huddle_sim::runtime::Control;
 use huddle_sim::scenario::learned::{self, TrainedOn};
 use huddle_sim::workload::{Learned, Rule, Source, Workload};
 use itertools::{Itertools, chain, izip};
@@ -215,19 +216,31 @@ impl Trainer<'_> {
             }
         }
         self.pipeline.progress.end();
-        // After an interrupt, the last check may be long ago.
-        Ok((if self.pipeline.is_interrupted() { learner.settings().to_vec() } else { best.1 }, rounds))
+        // The last check may be long ago. The pipeline takes no more work after an interrupt.
+        if self.pipeline.is_interrupted() && !rounds.is_empty() {
+            let episode = |(rule, draw)| self.training.episode(rule, draw, &Control::default());
+            let rewards: Vec<f64> = self.check(learner.settings()).map(episode).try_collect()?;
+            if mean(&rewards) > best.0 {
+                best.1 = learner.settings().to_vec();
+            }
+        }
+        Ok((best.1, rounds))
     }
 
     fn rule(&self, settings: &[f64]) -> Rule {
         Rule::Learned(Arc::new(self.training.table(settings)))
     }
 
-    /// Replaces the best settings and their mean reward if others do better on draws of jobs that are not learned from.
+    /// The episodes that check some settings. Nothing is learned from their draws of jobs.
+    fn check(&self, settings: &[f64]) -> impl Iterator<Item = (Rule, u64)> {
+        let rule = self.rule(settings);
+        (0..CHECK_DRAWS).map(move |draw| (rule.clone(), u64::MAX / 2 - draw))
+    }
+
+    /// Replaces the best settings and their mean reward if others do better in a whole check.
     fn keep_better(&self, best: &mut (f64, Vec<f64>), settings: &[f64]) -> Result<(), Failure> {
-        let reward =
-            mean(&self.rewards((0..CHECK_DRAWS).map(|draw| (self.rule(settings), u64::MAX / 2 - draw)))?);
-        if reward > best.0 {
+        let reward = mean(&self.rewards(self.check(settings))?);
+        if reward > best.0 && !self.pipeline.is_interrupted() {
             *best = (reward, settings.to_vec());
         }
         Ok(())
