@@ -56,6 +56,32 @@ fn no_figure_replaces_another_one_of_the_same_command() {
 }
 
 #[test]
+fn a_caption_names_missing_runs_stopped_runs_and_invalid_outcomes_whatever_is_shown() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    place.run("sweep two.yaml --vary network.latency=1ms,2ms --seeds 2 --no-charts --name it");
+    let study = fs::read_to_string(place.path("output/it/sweep/study.json")).unwrap();
+    let caption = |change: fn(&mut serde_json::Value)| {
+        let mut study = serde_json::from_str(&study).unwrap();
+        change(&mut study);
+        fs::write(place.path("study.json"), study.to_string()).unwrap();
+        format!("{:?}", place.run("figure --format markdown --metric converged_at_ms study.json"))
+    };
+    assert!(!caption(|_| ()).contains("caption"));
+    assert!(caption(|it| it["interrupted"] = 6.into()).contains("lacks 6 of 10 runs"));
+    assert!(caption(|it| it["variants"][0]["verdicts"]["exhausted"] = 1.into()).contains("limit with 1ms."));
+    let invalid = caption(|it| it["variants"][1]["metrics"]["valid"]["mean"] = 0.5.into());
+    assert!(invalid.contains("break conditions with 2ms."), "{invalid}");
+}
+
+#[test]
+fn numbers_on_an_axis_can_be_renamed() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    place.run("sweep two.yaml --vary network.latency=1ms,2ms --seeds 1 --no-charts --name it");
+    place.run("figure --metric messages --format svg --name 2ms=slow output/it/sweep/study.json");
+    assert!(fs::read_to_string(place.path("output/it/sweep/messages.svg")).unwrap().contains("slow"));
+}
+
+#[test]
 fn a_narrow_figure_has_a_scale_and_says_which_runs_stopped_at_a_limit() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     place.run("sweep two.yaml --vary network.bandwidth=11kB/s,19kB/s,15kB/s --set run.until.messages=5 --seeds 1 --no-charts --name it");

@@ -73,6 +73,8 @@ struct StudyFile {
     fields: IndexMap<String, serde_json::Value>,
     #[serde(default)]
     variants_total: usize,
+    #[serde(default)]
+    interrupted: u64,
     variants: Vec<VariantSummary>,
 }
 
@@ -82,7 +84,7 @@ impl Paper {
     /// # Errors
     /// When it is no study, or lacks something that should be renamed.
     pub fn read(text: &str, names: &[String]) -> Result<Self, PaperError> {
-        let StudyFile { fields, variants_total, variants } = serde_json::from_str(text)?;
+        let StudyFile { fields, variants_total, interrupted, variants } = serde_json::from_str(text)?;
         if variants.len() < variants_total {
             return Err(PaperError::TooLarge(variants.len(), variants_total));
         }
@@ -108,7 +110,7 @@ impl Paper {
         let factors =
             fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
         let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
-        let summary = StudySummary { variants, ..StudySummary::default() };
+        let summary = StudySummary { variants, interrupted, ..StudySummary::default() };
         Ok(Self { results: Results { study, summary, runs: Vec::new() }, names })
     }
 
@@ -188,8 +190,8 @@ impl Paper {
         Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
-    /// What the caption of a panel or a table of these metrics must say: which means are lower bounds, which leave out runs that do not have the
-    /// metric, and where a search reached its limit.
+    /// What the caption of a panel or a table of these metrics must say: which runs are missing, cut short or invalid, which means are lower
+    /// bounds or leave out runs, and where a search reached its limit.
     pub fn caveat(&self, metrics: &[String]) -> Option<String> {
         let summary = &self.results.summary;
         let caveats = caveats(&self.chosen(metrics).ok()?, summary);

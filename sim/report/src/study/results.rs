@@ -6,7 +6,7 @@ use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
 use huddle_results::experiment::{Design, Factor, Results, Run, SPENT, StudySummary, VariantSummary};
 use indexmap::IndexMap;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::lines::NAME_WIDTH;
 use super::{Grid, HeatMap, HeatMaps, Lines, Panel, Places, Point, Series, StudyChart, Words};
@@ -15,7 +15,7 @@ use crate::charts::{self, ChartError};
 use crate::geometry::{greatest, range};
 use crate::scene::Scene;
 use crate::style::{LABEL, MOST_SERIES};
-use crate::wording::{counted, time_unit};
+use crate::wording::{count, counted, time_unit};
 
 /// Maximum number of variants in a chart.
 const MOST_VARIANTS: u64 = 10_000;
@@ -275,7 +275,7 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     (differing, Words { title, which: which(summary), reading: reading.to_owned(), notes })
 }
 
-/// Which means are lower bounds, and which leave out runs.
+/// Which means are lower bounds, which leave out runs, and which are those of runs with a wrong outcome.
 pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
     let named = |is_meant: &dyn Fn(&&VariantSummary) -> bool| {
         let names = summary.variants.iter().filter(is_meant).map(|variant| &*variant.name).collect_vec();
@@ -288,13 +288,20 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
     let waiting = named(&|variant| columns.iter().any(|column| variant.has_waiting(column.key)));
     let waiting =
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
-    let has_traffic = columns.iter().any(|column| SPENT.contains(&column.key));
-    let cut = named(&|variant| has_traffic && variant.verdicts.contains_key("exhausted"));
-    let cut = cut.map(|it| {
-        format!("Runs stopped at a limit with {it}, so their messages and bytes are lower bounds.")
+    let shows = |keys: &[&str]| columns.iter().any(|column| keys.contains(&column.key));
+    let cut = named(&|variant| variant.verdicts.contains_key("exhausted")).map(|it| match shows(&SPENT) {
+        true => format!("Runs stopped at a limit with {it}, so their messages and bytes are lower bounds."),
+        false => format!("Runs stopped at a limit with {it}."),
+    });
+    let invalid = named(&|variant| !shows(&["valid"]) && mean(variant, "valid").is_some_and(|it| it < 1.0));
+    let invalid = invalid.map(|it| format!("Outcomes break conditions with {it}."));
+    let missing = (summary.interrupted > 0).then(|| {
+        let all =
+            counted(summary.variants.iter().map(|it| it.runs).sum::<u64>() + summary.interrupted, "run");
+        format!("The study was interrupted, and lacks {} of {all}.", count(summary.interrupted))
     });
     let partial = columns.iter().filter_map(|column| column.caveat(summary));
-    waiting.into_iter().chain(cut).chain(partial).collect()
+    chain!(missing, waiting, cut, invalid, partial).collect()
 }
 
 fn notes(results: &Results) -> Vec<String> {
@@ -322,7 +329,7 @@ pub(super) fn lines(
         let series = lines.iter().zip(&names).map(line).collect();
         Panel { name: column.title(), is_share: column.metric.unit == Unit::Truth, series }
     };
-    let (unit, places) = match factor.quantities() {
+    let (unit, places) = match factor.quantities().filter(|_| own.iter().all(|it| name(it) == *it)) {
         Some((numbers, unit)) => {
             let most = greatest(numbers.iter().copied());
             let (unit, each) = if unit == "ms" { time_unit(most) } else { (unit, 1.0) };
