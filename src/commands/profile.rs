@@ -91,7 +91,7 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     if prints {
         let (profile, mut json) = match &sources[0] {
             Source::Run { deliveries, .. } => (deliveries, json!({"idle": 0})),
-            Source::Trace { trace: Trace { profile, event, idle, others, .. }, .. } => {
+            Source::Trace { trace: Trace { profile, event, idle, lost, others }, .. } => {
                 if *folded && !others.is_empty() {
                     let others = others
                         .iter()
@@ -101,7 +101,7 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
                         "notice: only events {event:?} are printed; --event chooses others: {others}\n"
                     ));
                 }
-                (profile, json!({"idle": idle, "event": event, "other_events": others}))
+                (profile, json!({"idle": idle, "lost": lost, "event": event, "other_events": others}))
             }
         };
         if !folded {

@@ -46,7 +46,7 @@ fn a_trace_is_printed_as_folded_stacks_and_as_cells() {
     let place = Place::with(&[("trace.txt", TRACE)]);
     assert_eq!(place.run("profile --folded trace.txt").output, "fn;main;work 8\n");
     let cells = json!([{"second": 0, "row": 49, "samples": 1}, {"second": 1, "row": 0, "samples": 1}]);
-    let expected = json!({"samples": 2, "idle": 1, "event": "cycles", "other_events": {"page-faults": 1}, "cells": cells});
+    let expected = json!({"samples": 2, "idle": 1, "lost": 0, "event": "cycles", "other_events": {"page-faults": 1}, "cells": cells});
     assert_eq!(json_of(&place, "trace.txt"), expected);
     assert_eq!(place.run("profile --folded --event page-faults trace.txt").output, "fn 1\n");
 }

@@ -113,6 +113,8 @@ pub struct Trace {
     pub event: String,
     /// Number of events while a CPU had nothing to do.
     pub idle: u64,
+    /// Number of events that `perf` could not record. Only `perf script --show-lost-events` tells of them.
+    pub lost: u64,
     /// Kinds of events that are left out, since periods of different kinds cannot be added, with their numbers.
     pub others: IndexMap<String, u64>,
 }
@@ -230,6 +232,9 @@ impl Reader {
         let is_comment = line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
         self.is_in_command =
             line.starts_with("# cmdline :") || self.is_in_command && !line.starts_with("# event :");
+        if let Some((_, lost)) = line.split_once("PERF_RECORD_LOST lost ") {
+            self.trace.lost = self.trace.lost.saturating_add(lost.trim().parse().unwrap_or(0));
+        }
         // Records of processes and memory say nothing about where time goes.
         if line.trim_end().is_empty() || is_comment || line.contains(RECORD) && !line.starts_with('\t') {
             self.close();
@@ -538,6 +543,14 @@ mod tests {
         );
         assert_eq!(folded(&format!("{event} ilen: 3 insn: 48 89 c7\n{event} insn: c3 \n")), "app;f 6\n");
         assert!(read_text(&format!("# cmdline : perf record\n{event}\nimport os")).is_err());
+    }
+
+    #[test]
+    fn lost_events_are_added_up() {
+        let lost = |events| format!("   app 7 1.600000: PERF_RECORD_LOST lost {events}\n");
+        let trace =
+            read_text(&format!("{}app 7 1.700000: 3 cycles: 1f f (/a)\n{}", lost(13), lost(3))).unwrap();
+        assert_eq!((trace.lost, trace.profile.samples().len()), (16, 1));
     }
 
     #[test]

@@ -14,6 +14,7 @@ use itertools::Itertools;
 use serde::Serialize;
 
 use super::{Sheet, composed};
+use crate::wording::counted;
 
 const BODY: &str = include_str!("profile.html");
 /// The script of both views.
@@ -125,6 +126,9 @@ impl<'a> Shown<'a> {
         let mut notes = Vec::from_iter(named.map(|event| format!("Events {event}.")));
         if trace.idle > 0 {
             notes.push(format!("{} more while a CPU was idle are left out.", trace.idle));
+        }
+        if trace.lost > 0 {
+            notes.push(format!("perf lost {} while it recorded.", counted(trace.lost, "event")));
         }
         if !trace.others.is_empty() {
             let others: Vec<&str> = trace.others.keys().take(KINDS_LISTED_MAX).map(String::as_str).collect();
