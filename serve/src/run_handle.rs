@@ -123,7 +123,7 @@ impl RunHandle {
     fn run(&self, plan: &Plan, level: RecordLevel, output: &Path) -> io::Result<()> {
         let (registry, seed) = (Registry::default(), plan.run.seed);
         let judge = Arc::new(Judge::new(plan).until(self.control.cancel_flag()));
-        let finished = Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
+        let mut finished = Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
         if let Placed::Request(request) = &finished.outcome.placed {
             let hands = self.follower.hands(&finished.outcome);
             self.update(|status| status.finish(&finished.outcome, request, &hands));
@@ -132,6 +132,8 @@ impl RunHandle {
             let seen = JobsGlimpse { at: scene.seen.at.max(finished.outcome.ended_at), ..scene.seen.clone() };
             self.update(|status| status.show(Scene::new(&scene.stage, seen), false));
         }
+        self.update(|status| status.phase = Phase::Recording);
+        finished.charts = !self.control.is_cancelled();
         let saved = finished.save(plan, seed)?;
         self.update(|status| status.save(&saved.summary, run_list::id(output, &saved.folder)));
         Ok(())
@@ -279,7 +281,7 @@ network: {latency: 5ms}
     }
 
     #[test]
-    fn a_run_that_is_over_refuses_commands() {
+    fn a_stopped_run_has_no_charts_and_refuses_commands() {
         let place = tempfile::tempdir().unwrap();
         let run = start(place.path(), true);
         run.command(&Command::Pace { pace: Some(SECOND) }).unwrap();
@@ -289,6 +291,8 @@ network: {latency: 5ms}
         assert_eq!(run.status().pace, Some(SECOND));
         run.command(&Command::Stop).unwrap();
         run.wait();
+        let file = |name| place.path().join("ring/seed0-coalition-virtual").join(name).exists();
+        assert!(file("summary.json") && !file("report.html"));
         assert_eq!(run.command(&Command::Resume), Err(Refusal::busy("The run is over.")));
     }
 }

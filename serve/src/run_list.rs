@@ -85,7 +85,10 @@ impl RunList {
                 Ok(entry) if !entry.file_type().is_dir() => {}
                 Ok(entry) => {
                     let Some(listed) = self.read(entry.path(), cache.remove(entry.path())) else { continue };
-                    walk.skip_current_dir();
+                    // A file of that name may be somebody else's.
+                    if listed.wrong.is_none() {
+                        walk.skip_current_dir();
+                    }
                     found.insert(entry.into_path(), listed);
                 }
                 Err(error) if error.depth() == 0 && !self.folder.exists() => {}

@@ -322,6 +322,27 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
 }
 
 #[test]
+fn the_live_page_does_not_count_jobs_that_ran_again_if_it_has_missed_some() {
+    let Some(browser) = Browser::start() else { return };
+    // The second crash pushes jobs that still wait out of the 200 moves that the page is told of.
+    let zones = ZONES
+        .replace("cpu: 3", "cpu: 300")
+        .replace("1s}, until: {jobs: 12}", "10ms}, until: {jobs: 450}")
+        .replace("[{at: 60s,", "[{at: 10s, crash: {zone: b}}, {at: 12s,");
+    let place = Place::with(&[(
+        "zones.yaml",
+        &(zones + "bidding: {strategy: contract_net}\nrun: {until: {time: 30s}}\n"),
+    )]);
+    let serving = Serving::of(&place, "--scenario zones.yaml");
+    let run = serving.start(&json!({"scenario": "zones.yaml", "paused": true, "pace": 10_000_000_000_u64}));
+    let mut tab = browser.visit(&page(&serving, &format!("/live?run={run}")));
+    tab.wait_until("document.getElementById('phase').textContent === 'paused'");
+    tab.click("#pause");
+    wait_for_the_end(&mut tab);
+    assert_eq!(crate::jobs::numbers(&mut tab)[1], ("300".into(), "times a job lost its node".into()));
+}
+
+#[test]
 fn the_server_finds_out_the_auction_of_any_job() {
     let Some(browser) = Browser::start() else { return };
     let place = Place::with(&[("full.yaml", FULL)]);

@@ -75,6 +75,8 @@ fn all_runs_are_listed_newest_first_and_broken_ones_with_a_reason() {
     age(&place, &format!("output/{old}"), 0);
     assert_eq!(ids(&serving)[0], old, "changes appear without a restart");
     assert!(serving.get("/").body.contains(new));
+    fs::write(place.path("output/summary.json"), "{}").unwrap();
+    assert_eq!(ids(&serving).len(), 5, "a foreign summary hides no runs");
 }
 
 #[test]

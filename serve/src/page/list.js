@@ -46,7 +46,8 @@ function showRuns() {
   const fitting = wanted === "" ? LISTING.runs : LISTING.runs.filter(has);
   const shown = fitting.slice(0, MOST_ROWS), runs = byId("runs");
   if (shown.length === 0) {
-    const why = LISTING.runs.length > 0 ? "No run has this in its name, verdict, strategy or seed." : "No runs yet. Start one here, or with huddle run.";
+    const unsearched = LISTING.more > 0 ? ` Only the newest ${counted(LISTING.runs.length, "run")} were searched; for older ones, serve a smaller folder.` : "";
+    const why = LISTING.runs.length > 0 ? `No run has this in its name, verdict, strategy or seed.${unsearched}` : "No runs yet. Start one here, or with huddle run.";
     runs.replaceChildren(element("p", why, "muted"));
     return;
   }

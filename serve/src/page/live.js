@@ -93,11 +93,14 @@ function takeScene({ at, course, levels, moves }) {
   if (at === LEVELS.at(-1)?.[0]) LEVELS.pop();
   if (LEVELS.length >= MOMENTS_MAX) LEVELS.splice(0, LEVELS.length, ...LEVELS.filter((_, moment) => moment % 2 === 0));
   LEVELS.push([at, levels]);
+  // The server only tells of the latest moves. What became of an older one that was still open is not known.
+  MOVES.splice(0, MOVES.length, ...MOVES.filter(({ at }) => at < Infinity));
   for (const [job, lost, settled, from, to] of moves) {
     const known = MOVES.find((move) => move.job === job && move.lost === lost), found = { at: settled === null || to === null ? Infinity : settled, from, to: to ?? undefined };
     if (known) Object.assign(known, found);
     else MOVES.push({ job, lost, ...found });
   }
+  MOVES.sort((one, other) => one.lost - other.lost);
 }
 
 /** Covers a map that shows another moment, and says so. */

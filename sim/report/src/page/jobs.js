@@ -295,7 +295,7 @@ function inspectAll(time) {
   const isListed = !STAGE.more_news || time <= STAGE.news.at(-1).at, news = STAGE.news.filter(({ at }) => isListed && at <= time).slice(-MOST_LISTED).reverse();
   if (news.length > 0) parts.push(element("h3", "What happened"), table(["at", "event"], news.map(({ at, what }) => [momentCell(timeText(at, at, 4), at), what]), STAGE.news.filter(({ at }) => at <= time).length));
   const lost = MOVES.filter((move) => move.lost <= time), refused = upTo(REFUSED_AT, time);
-  if (lost.length > 0) parts.push(element("h3", MOVED), movesTable(lost.slice(-MOST_LISTED).reverse(), lost.length, time));
+  if (lost.length > 0) parts.push(element("h3", MOVED), movesTable(lost.slice(-MOST_LISTED).reverse(), Math.max(lost.length, outagesAt(time)), time));
   if (refused > 0 && FRAMEWORKS.length === 0) {
     const last = REFUSED.slice(Math.max(0, refused - MOST_LISTED), refused).reverse();
     parts.push(element("h3", "Refused last"), element("p", "Point at a job to see which nodes came nearest, and what they lacked.", "muted small hint"));
