@@ -166,7 +166,7 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     refuse_given(runner.first.jobs().is_some(), &[("--exact-limit", exact_limit.is_some())], NO_OPTIMUM)?;
     let (study, part, parts) = (&runner.study, shard.index + 1, shard.of);
     // Creates the folder of the study, and checks its name as for the results.
-    let name = format!("journal{}", only_if(shard != Shard::WHOLE, format!("-{part}of{parts}")));
+    let name = format!("journal{}", only_if(arguments.shard.is_some(), format!("-{part}of{parts}")));
     let folder = RunFolder::create(&results.output, &study.name, RESULTS)?.target().with_file_name(name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let path = folder.join(Journal::FILE_NAME);
@@ -188,13 +188,15 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     if done < all {
         let runs = format!("{} of {} runs", count(done), count(all));
         let without = only_if(arguments.fresh, " without --fresh".to_owned());
+        let earlier = folder.with_file_name(RESULTS);
+        let earlier = only_if(earlier.exists(), format!("; {} is from an earlier sweep", earlier.display()));
         console::message(&format!(
-            "{runs} are in {}; to resume, run the same command again{without}\n",
+            "{runs} are in {}; to resume, run the same command again{without}{earlier}\n",
             path.display()
         ));
         return Ok(Exit::Interrupted);
     }
-    if shard == Shard::WHOLE {
+    if arguments.shard.is_none() {
         // The lock keeps other sweeps from emptying the journal while it is read. On Windows, it would also keep out this reader.
         let _lock = cfg!(not(windows)).then_some(journal);
         return merge::finish(&[path], results, console);

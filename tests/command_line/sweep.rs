@@ -170,6 +170,16 @@ fn a_changed_study_does_not_reuse_old_runs() {
 }
 
 #[test]
+fn a_single_part_is_merged_like_several_and_a_part_keeps_its_number_of_seeds() {
+    let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
+    let sweep = |more| place.run(&format!("sweep two.yaml --vary network.loss=0 --name it {more}"));
+    assert_eq!(sweep("--shard 1/1").code, Some(0));
+    assert_eq!(place.run("merge --no-charts output/it/journal-1of1").code, Some(0));
+    assert_eq!(sweep("--shard 1/2 --seeds 2").code, Some(0));
+    assert!(sweep("--shard 1/2 --seeds 3").error.contains("use --seeds 2 to go on"));
+}
+
+#[test]
 fn more_seeds_extend_a_finished_sweep_to_the_tables_of_a_larger_one() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let sweep = |options: &str| place.run(&format!("sweep two.yaml {VARY} --quiet {options}"));

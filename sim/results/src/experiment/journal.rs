@@ -82,11 +82,10 @@ impl Heading {
         Self { huddle_sweep: VERSION, study, scenarios, about, problem, exact_limit_ms, shard }
     }
 
-    /// Whether this is the whole of a study of which the other has more seeds.
-    fn has_fewer_seeds_than(&self, other: &Self) -> bool {
+    /// Whether the two differ in their number of seeds, and in nothing else.
+    fn differs_in_seeds(&self, other: &Self) -> bool {
         let study = Study { seeds: other.study.seeds, ..self.study.clone() };
-        let with_more = Self { study, ..self.clone() };
-        self.shard == Shard::WHOLE && self.study.seeds < other.study.seeds && with_more == *other
+        self.study.seeds != other.study.seeds && Self { study, ..self.clone() } == *other
     }
 
     /// The heading of the whole sweep.
@@ -194,13 +193,14 @@ impl Journal {
         let reading = self.file.rewind().and_then(|()| self.file.try_clone());
         let mut lines = Lines::new(reading, &self.path)?;
         match lines.heading()? {
-            Some(found) if found.has_fewer_seeds_than(heading) => {
-                return self.add_seeds(lines, found.study.seeds, heading)?.resume(heading);
-            }
-            Some(found) if heading.has_fewer_seeds_than(&found) => {
+            Some(found) if found.differs_in_seeds(heading) => {
                 let (path, seeds) = (self.path.display(), found.study.seeds);
+                // With more seeds, the runs of one shard would belong to others.
+                if seeds < heading.study.seeds && heading.shard == Shard::WHOLE {
+                    return self.add_seeds(lines, seeds, heading)?.resume(heading);
+                }
                 return refuse(format!(
-                    "{path} has this study with {seeds} seeds; use --seeds {seeds} to go on, or --name or --fresh to start again with fewer"
+                    "{path} has this study with {seeds} seeds; use --seeds {seeds} to go on, or --name or --fresh to start again"
                 ));
             }
             Some(found) if found != *heading => {
