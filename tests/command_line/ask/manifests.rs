@@ -414,28 +414,34 @@ fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_la
         )
     };
     let defaults = scratch("fast", "volumeMode: Filesystem") + "schedulerName: default-scheduler";
-    let before =
-        rolled_out(&web(["annotations: {restartedAt: noon}, labels: {patched: in, ", &defaults, "old"]))
-            .concat();
-    let said = |parts: [&str; 3], cordoned: bool| {
+    let said = |saved: &str, parts: [&str; 3], cordoned: bool| {
+        let before =
+            rolled_out(&web(["annotations: {restartedAt: noon}, labels: {patched: in, ", saved, "old"]))
+                .concat();
         let mut cluster = Cluster::with(&["a"], 1);
         cluster.items[0]["spec"] = json!({"unschedulable": cordoned});
-        let (text, code) = ask_about(cluster, &(before.clone() + &web(parts)), "pending");
+        let (text, code) = ask_about(cluster, &(before + &web(parts)), "pending");
         (text.contains("changes the pods"), code == Some(1))
     };
     let (labels, fast) = ("labels: {", &*scratch("fast", ""));
-    assert_eq!(said([labels, fast, "old"], true), (false, false));
+    assert_eq!(said(&defaults, [labels, fast, "old"], true), (false, false));
     // Such pods can take the place of the old ones, unless their node is closed.
     let releases = [
-        [labels, fast, "new"],
-        ["labels: {version: two, ", fast, "old"],
-        ["annotations: {checksum: abc}, labels: {", fast, "old"],
+        [labels, "", "new"],
+        ["labels: {version: two, ", "", "old"],
+        ["annotations: {checksum: abc}, labels: {", "", "old"],
     ];
     for parts in releases {
-        assert_eq!([said(parts, false), said(parts, true)], [(false, false), (false, true)], "{parts:?}");
+        assert_eq!(
+            [said("", parts, false), said("", parts, true)],
+            [(false, false), (false, true)],
+            "{parts:?}"
+        );
     }
-    assert!(said([labels, &scratch("slow", ""), "old"], false).0);
-    assert!(said([labels, &format!("{fast} schedulerName: volcano"), "old"], false).0);
+    // New pods need new ephemeral volumes.
+    assert_eq!(said(&defaults, [labels, fast, "new"], false), (true, false));
+    assert!(said(&defaults, [labels, &scratch("slow", ""), "old"], false).0);
+    assert!(said(&defaults, [labels, &format!("{fast} schedulerName: volcano"), "old"], false).0);
 }
 
 #[test]
@@ -588,6 +594,19 @@ fn after_a_new_image_a_pod_waits_if_its_claim_is_being_deleted() {
     assert_eq!(after_a_new_image(volumes, ""), [true, true, false]);
     assert_eq!(after_a_new_image(volumes, &claim), [true, true, false]);
     assert_eq!(after_a_new_image(volumes, &deleted), [true, false, true]);
+}
+
+#[test]
+fn after_a_new_image_a_pod_waits_if_it_gets_no_new_ephemeral_volume() {
+    let volumes =
+        "volumes: [{name: data, ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}}]";
+    let fits = |provisioner| {
+        let class = format!("provisioner: {provisioner}");
+        let [before, after, _] =
+            after_a_new_image(volumes, &object("storage.k8s.io/v1", "StorageClass", "fast", &class));
+        [before, after]
+    };
+    assert_eq!([fits("disks.example"), fits("kubernetes.io/no-provisioner")], [[true, true], [true, false]]);
 }
 
 #[test]

@@ -214,6 +214,7 @@ impl<'o> Family<'o> {
             self.model().spec.rejected.is_some()
                 || self.pods.iter().any(is_renewed)
                 || ends_rollout()
+                || self.model().spec.volumes.iter().any(|volume| volume.ephemeral.is_some())
                 || self.asks_for_more() && !self.is_lowered()
         };
         !self.pods.is_empty()
