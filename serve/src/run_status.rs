@@ -120,7 +120,6 @@ impl RunStatus {
 
     /// The run has ended: from now on, agreement is measured against the final stitching.
     pub fn finish(&mut self, outcome: &Outcome, request: &RequestOutcome, reassignments: &Reassignments) {
-        self.phase = Phase::Recording;
         self.reassign(reassignments, &request.problem);
         let points = request.course.samples.iter();
         let points = points.map(|it| {

@@ -232,11 +232,11 @@ impl Reader {
         let is_comment = line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
         self.is_in_command =
             line.starts_with("# cmdline :") || self.is_in_command && !line.starts_with("# event :");
-        if let Some((_, lost)) = line.split_once("PERF_RECORD_LOST lost ") {
-            self.trace.lost = self.trace.lost.saturating_add(lost.trim().parse().unwrap_or(0));
-        }
         // Records of processes and memory say nothing about where time goes.
         if line.trim_end().is_empty() || is_comment || line.contains(RECORD) && !line.starts_with('\t') {
+            if let Some((_, lost)) = line.split_once("PERF_RECORD_LOST lost ") {
+                self.trace.lost = self.trace.lost.saturating_add(lost.trim().parse().unwrap_or(0));
+            }
             self.close();
             return Ok(());
         }

@@ -275,7 +275,7 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     (differing, Words { title, which: which(summary), reading: reading.to_owned(), notes })
 }
 
-/// Which means are lower bounds, which leave out runs, and which are those of runs with a wrong outcome.
+/// Which runs are missing, cut short or invalid, and which means are lower bounds or leave out runs.
 pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
     let named = |is_meant: &dyn Fn(&&VariantSummary) -> bool| {
         let names = summary.variants.iter().filter(is_meant).map(|variant| &*variant.name).collect_vec();
@@ -289,10 +289,9 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
     let waiting =
         waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
     let shows = |keys: &[&str]| columns.iter().any(|column| keys.contains(&column.key));
-    let cut = named(&|variant| variant.verdicts.contains_key("exhausted")).map(|it| match shows(&SPENT) {
-        true => format!("Runs stopped at a limit with {it}, so their messages and bytes are lower bounds."),
-        false => format!("Runs stopped at a limit with {it}."),
-    });
+    let bounds = if shows(&SPENT) { ", so their messages and bytes are lower bounds" } else { "" };
+    let cut = named(&|variant| variant.verdicts.contains_key("exhausted"));
+    let cut = cut.map(|it| format!("Runs stopped at a limit with {it}{bounds}."));
     let invalid = named(&|variant| !shows(&["valid"]) && mean(variant, "valid").is_some_and(|it| it < 1.0));
     let invalid = invalid.map(|it| format!("Outcomes break conditions with {it}."));
     let missing = (summary.interrupted > 0).then(|| {
