@@ -437,9 +437,10 @@ fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_la
             [(false, false), (false, true)],
             "{parts:?}"
         );
+        // New pods need new ephemeral volumes.
+        let answers = [false, true].map(|cordoned| said(&defaults, [parts[0], fast, parts[2]], cordoned));
+        assert_eq!(answers, [(true, false), (true, true)], "{parts:?}");
     }
-    // New pods need new ephemeral volumes.
-    assert_eq!(said(&defaults, [labels, fast, "new"], false), (true, false));
     assert!(said(&defaults, [labels, &scratch("slow", ""), "old"], false).0);
     assert!(said(&defaults, [labels, &format!("{fast} schedulerName: volcano"), "old"], false).0);
 }
