@@ -77,7 +77,8 @@ fn random_runs_with_faults_end_alike_with_several_processes() {
             continue;
         }
         plan.bidding.strategy = strategies[seed as usize % strategies.len()].to_owned();
-        plan.run.until.messages = 2_000;
+        // Every third run is stopped early, so that all must find the same last message.
+        plan.run.until.messages = if seed % 3 == 0 { 1 + seed % 100 } else { 2_000 };
         compare(&plan, seed, &format!("{} in case {seed}", plan.bidding.strategy));
     }
 }
@@ -103,6 +104,18 @@ impl Peers for Mortal {
             _ => self.process.exchange(given),
         }
     }
+}
+
+#[test]
+fn near_the_limit_processes_need_fewer_exchanges_than_messages() {
+    let smaller = [("container.generate.nodes", "500"), ("expect", "{}"), ("run.until.messages", "3000")];
+    let plan = plan_with(&shipped_file("ten-thousand"), &smaller);
+    let ends = Threads::run(2, |process| {
+        let peers = Arc::new(Mortal { process, left: AtomicU64::new(300) });
+        run(&plan, 1, &Control::default().among(peers), true).expect("300 exchanges are enough")
+    });
+    assert!(ends[0].0.contains("delivered: 3000,"));
+    assert!(ends[0] == run_alone(&plan, 1));
 }
 
 #[test]

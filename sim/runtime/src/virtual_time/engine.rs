@@ -157,11 +157,11 @@ impl Engine<'_> {
             }
             let reports = match (fault, self.division.windows) {
                 (Some(fault), _) => self.apply(*fault),
-                (None, None) => self.advance(self.turn(next)),
+                (None, None) => self.advance(self.turn(next)?),
                 (None, Some(windows)) => {
                     let end = next.at + windows.width;
                     is_cut_short = limits.time < end;
-                    let turn = self.window(Key::last_at(limits.time.min(end - 1)))?;
+                    let turn = self.turn_until(Key::last_at(limits.time.min(end - 1)))?;
                     let (began, reports) = (Instant::now(), self.advance(turn));
                     self.last_window = began.elapsed();
                     reports
@@ -189,13 +189,13 @@ impl Engine<'_> {
     }
 
     /// How far shards in time order may go from the next event.
-    fn turn(&self, next: Key) -> Turn {
+    fn turn(&self, next: Key) -> io::Result<Turn> {
         let (plan, (left, is_limit_near)) = (&self.environment.plan, self.messages_left());
-        let (lookahead, events_max) = match &self.team {
-            None => (Nanos::MAX, left.min(EVENTS_PER_TURN)),
-            Some(team) if team.lookahead == 0 || is_limit_near => return Turn { last: next, events_max: 1 },
-            Some(team) => (team.lookahead, u64::MAX),
-        };
+        let lookahead = self.team.as_ref().map_or(Nanos::MAX, |team| team.lookahead);
+        // A message counts once it is processed. If that takes time, the queue does not tell which will be the last.
+        if self.team.is_some() && (lookahead == 0 || is_limit_near && plan.network.has_processing()) {
+            return Ok(Turn { last: next, events_max: 1 });
+        }
         let is_sampled = !self.reports_moments && plan.workload().is_none();
         let ends = [
             is_sampled.then(|| self.tracker.next_due(next.at)),
@@ -204,11 +204,15 @@ impl Engine<'_> {
             self.faults.first().map(|fault| fault.at),
         ];
         let last = ends.into_iter().flatten().fold(next.at.saturating_add(lookahead), Nanos::min) - 1;
-        Turn { last: Key::last_at(last.clamp(next.at, plan.run.until.time)), events_max }
+        let last = Key::last_at(last.clamp(next.at, plan.run.until.time));
+        match self.team {
+            Some(_) => self.turn_until(last),
+            None => Ok(Turn { last, events_max: left.min(EVENTS_PER_TURN) }),
+        }
     }
 
-    /// The turn for a window that ends at `last`, or earlier with the last message that may be delivered.
-    fn window(&self, mut last: Key) -> io::Result<Turn> {
+    /// The turn that ends at `last`, or earlier with the last message that may be delivered. It must not be longer than the least latency.
+    fn turn_until(&self, mut last: Key) -> io::Result<Turn> {
         if let (left, true) = self.messages_left() {
             let own = || self.simulation.deliveries(last);
             let mut keys = match self.control.peers() {

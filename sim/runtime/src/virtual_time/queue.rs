@@ -178,20 +178,14 @@ impl<M> Queue<M> {
         ranks.iter().filter_map(|rank| self.event(rank))
     }
 
-    /// The events in the bucket of a moment, which is not open yet.
-    pub fn bucket(&self, at: Nanos) -> impl Iterator<Item = &Scheduled<M>> {
-        self.buckets.get(&(at >> self.shift)).into_iter().flatten().flatten()
-    }
-
-    /// All events, in no particular order.
-    pub fn iter(&self) -> impl Iterator<Item = (Key, &Pending<M>)> {
-        let late = self.late.iter().map(|Reverse((key, number))| (*key, &self.late_events[number]));
-        self.events
-            .iter()
-            .chain(self.buckets.values().flatten())
-            .flatten()
-            .map(|it| (it.key, &it.event))
-            .chain(late)
+    /// All events up to the `last` one, in no particular order. In node order, the open bucket must be empty.
+    pub fn until(&self, last: Key) -> impl Iterator<Item = (Key, &Pending<M>)> {
+        let open = self.sorted.iter().rev().filter_map(|rank| self.event(rank));
+        let buckets = self.buckets.iter().filter(move |(number, _)| **number <= last.at >> self.shift);
+        let later = buckets.flat_map(|(_, bucket)| bucket).flatten().filter(move |it| it.key <= last);
+        let late = self.late.iter().filter(move |Reverse((key, _))| *key <= last);
+        let late = late.map(|Reverse((key, number))| (*key, &self.late_events[number]));
+        open.take_while(move |it| it.key <= last).chain(later).map(|it| (it.key, &it.event)).chain(late)
     }
 }
 
@@ -252,7 +246,10 @@ mod tests {
                     now = popped.map_or(now, |key| key.at);
                 }
             }
-            prop_assert_eq!(queue.iter().count(), model.len());
+            for last in model.iter().step_by(10).copied().chain([Key::last_at(Nanos::MAX)]) {
+                let found = BTreeSet::from_iter(queue.until(last).map(|(key, _)| key));
+                prop_assert!(found.iter().eq(model.range(..=last)));
+            }
             while let Some(expected) = model.pop_first() {
                 prop_assert_eq!(next(&mut queue), Some(expected));
             }

@@ -56,7 +56,7 @@ pub trait Simulation: Sync {
     /// What has happened in a shard since the last call.
     fn take_report(&self, shard: usize) -> Report;
 
-    /// The messages that arrive in the next window, up to `last`.
+    /// The messages in flight that arrive up to `last`.
     fn deliveries(&self, last: Key) -> Vec<Key>;
 
     /// The view of a node.
@@ -246,7 +246,7 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// See [`Simulation::state`].
     fn state_of(&self, shards: &[&Shard<S>], now: Nanos) -> Option<(u64, usize)> {
         let agents: Vec<_> = shards.iter().flat_map(|shard| shard.nodes.agents()).collect();
-        let pending = shards.iter().flat_map(|shard| shard.queue.iter());
+        let pending = shards.iter().flat_map(|shard| shard.queue.until(Key::last_at(Nanos::MAX)));
         let pending: Vec<_> = pending.ordered_by_key(|(key, _)| *key).collect();
         let received = shards.iter().flat_map(|shard| shard.nodes.received()).map(|it| (it.key, &it.event));
         let (mut messages, mut rest) = (Vec::new(), Vec::new());
@@ -319,11 +319,9 @@ impl<S: Speed> Simulation for Shards<'_, S> {
 
     fn deliveries(&self, last: Key) -> Vec<Key> {
         let mut keys = Vec::new();
-        let is_due = |it: &&Scheduled<_>| it.key <= last && matches!(it.event, Pending::Delivery { .. });
+        let key = |(key, event): (Key, &Pending<_>)| matches!(event, Pending::Delivery { .. }).then_some(key);
         for shard in self.division.own.clone() {
-            self.visit(shard, |shard| {
-                keys.extend(shard.queue.bucket(last.at).filter(is_due).map(|it| it.key))
-            });
+            self.visit(shard, |shard| keys.extend(shard.queue.until(last).filter_map(key)));
         }
         keys
     }
