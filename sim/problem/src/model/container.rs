@@ -16,6 +16,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
+use std::fmt;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
@@ -75,7 +76,7 @@ impl Deref for EdgeAttributes {
 }
 
 /// The container graph.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct Container {
     names: NodeNames,
     columns: IndexMap<String, Column, FxBuildHasher>,
@@ -90,12 +91,31 @@ pub struct Container {
 }
 
 /// The latencies between container nodes.
-#[derive(Debug)]
 struct Latencies {
     /// Of each directed link; `None` if nothing but gossip takes it.
     links: Box<[Option<Nanos>]>,
     /// From each node to all others, once someone asks; `Nanos::MAX` without a way.
     from: Box<[OnceLock<Box<[Nanos]>>]>,
+}
+
+/// Problems are compared by a [fingerprint](crate::random::fingerprint) of this text. So it is short, and leaves out what follows from the
+/// rest, such as links and the latencies that were asked for.
+impl fmt::Debug for Container {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { names, columns, edges, components, latencies, .. } = self;
+        write!(formatter, "nodes {names:?} {columns:?}, edges")?;
+        for Edge { from, to, directed, attributes } in edges {
+            write!(formatter, " {}{}{}", from.0, if *directed { '>' } else { '-' }, to.0)?;
+            attributes.0.iter().try_for_each(|attributes| attributes.fmt(formatter))?;
+        }
+        let (shortcuts, latencies) =
+            (Vec::from_iter(self.shortcuts()), latencies.as_ref().map(|it| &it.links));
+        write!(
+            formatter,
+            ", shortcuts {shortcuts:?}, latencies {latencies:?}, components {:?}",
+            components.all()
+        )
+    }
 }
 
 impl Container {
@@ -419,5 +439,54 @@ impl Deref for ContainerBuilder {
 
     fn deref(&self) -> &Container {
         &self.0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use itertools::Itertools;
+
+    use super::*;
+    use crate::random::fingerprint;
+
+    /// A path of three nodes, which is changed before it is built.
+    fn path(change: impl FnOnce(&mut Container)) -> Container {
+        let mut builder = ContainerBuilder::default();
+        let [a, b, c] = ["A", "B", "C"].map(|name| builder.node(name));
+        builder.undirected(a, b);
+        builder.undirected(b, c);
+        change(&mut builder.0);
+        builder.build()
+    }
+
+    fn path_with_latency(latency: Nanos) -> Container {
+        let mut path = path(|_| ());
+        path.set_latencies(|_| latency);
+        path
+    }
+
+    #[test]
+    fn containers_that_differ_in_anything_have_different_fingerprints() {
+        let (first, last) = (ContainerId(0), ContainerId(2));
+        let all = [
+            path(|_| ()),
+            path(|it| _ = it.names.push("D")),
+            path(|it| it.set_attribute(first, "rank", Some(Value::Integer(1)))),
+            path(|it| it.edges[0].to = last),
+            path(|it| it.edges[0].directed = true),
+            path(|it| it.edges[0].attributes = [("weight".to_owned(), Value::Integer(1))].into()),
+            path(|_| ()).with_shortcuts([(first, last)]),
+            path(|_| ()).reduced_to(Components::default()),
+            path_with_latency(1),
+            path_with_latency(2),
+        ];
+        assert!(all.iter().map(fingerprint).all_unique(), "{all:#?}");
+    }
+
+    #[test]
+    fn asking_for_a_latency_does_not_change_the_fingerprint() {
+        let asked = path_with_latency(1);
+        assert_eq!(asked.latency(ContainerId(0), ContainerId(2)), Some(2));
+        assert_eq!(fingerprint(&asked), fingerprint(&path_with_latency(1)));
     }
 }
