@@ -304,6 +304,9 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     tab.wait_until(&format!("{told}?.includes('by zone, 0 down')"));
     tab.click("#step");
     tab.wait_until(&format!("{told}.includes('0 down; 5.6 % of cpu in use')"));
+    // The page only gets rounded levels, which are exact for empty nodes.
+    let zones = tab.value(told).to_string();
+    assert_eq!([": ≈ 17 %", ": 0 %"].map(|share| zones.matches(share).count()), [1, 2], "{zones}");
     tab.choose("#by", "disk");
     tab.wait_until(&format!("{told}.includes('by disk')"));
     is_for_everybody(&mut tab);

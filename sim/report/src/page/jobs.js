@@ -270,7 +270,7 @@ function otherAuction(job) {
 function inspectTile(tile, time) {
   const scene = sceneAt(time), state = { u: "up", d: "down", c: "drained" }[scene.states[tile]];
   const parts = [element("h3", STAGE.each === 1 ? `Node ${STAGE.names[tile]}` : `${STAGE.names[tile]} and ${counted(STAGE.each - 1, "other node")}`), element("p", `At ${momentText(time)}:`, "muted small")];
-  const uses = RESOURCES.map((resource, position) => [resource, `${rounded(scene.used[position][tile], 4)} of ${trimmed(scene.has[tile][position], 2)} in use`]);
+  const uses = RESOURCES.map((resource, position) => [resource, useText(scene, tile, position)]);
   parts.push(facts([["state", state], ...(state === "down" ? [] : uses), ...STAGE.attributes.map(({ name, values, of }) => [name, of[tile] === null ? "–" : values[of[tile]]])]));
   if (JOBS.length === 0) return parts;
   const here = STAYS.filter(({ from, to, places }) => from <= time && to > time && places.some(([on]) => on === tile));

@@ -304,6 +304,15 @@ function paintMoves(context, time, span) {
   context.globalAlpha = 1;
 }
 
+/** Whether what jobs hold on a tile is only known as a level, as in large and live runs. Levels are exact for empty and for full tiles. */
+const isRounded = ({ used, has }, tile, resource) => JOBS.length === 0 && used[resource][tile] > 0 && used[resource][tile] < has[tile][resource];
+
+/** "12 of 16 in use" */
+function useText(scene, tile, resource) {
+  const used = scene.used[resource][tile];
+  return `${isRounded(scene, tile, resource) ? `≈ ${rounded(used, 2)}` : rounded(used, 4)} of ${trimmed(scene.has[tile][resource], 2)} in use`;
+}
+
 /** What is in use on the nodes of a group: the share of the most that they have, and how many are down. */
 function groupUse({ tiles }, { used, states }) {
   const has = sumOf(tiles.map((tile) => MOST[tile][MAP.resource])), share = has > 0 ? sumOf(tiles.map((tile) => used[MAP.resource][tile])) / has : null;
@@ -313,7 +322,8 @@ function groupUse({ tiles }, { used, states }) {
 
 const groupText = (group, scene) => {
   const { share, down, drained } = groupUse(group, scene), closed = down > 0 ? `${tilesText(down)} down` : drained > 0 ? `${tilesText(drained)} drained` : null;
-  return down === group.tiles.length ? "down" : [share === null ? null : percent(share), closed].filter(Boolean).join(", ");
+  const isRough = group.tiles.some((tile) => isRounded(scene, tile, MAP.resource));
+  return down === group.tiles.length ? "down" : [share === null ? null : isRough ? `≈ ${Math.round(share * 100)} %` : percent(share), closed].filter(Boolean).join(", ");
 };
 
 function paintTiles(canvas, time, span) {
@@ -348,8 +358,8 @@ function tileAt(x, y) {
 }
 
 function tileHint({ node }) {
-  const { used, has, states } = sceneAt(CLOCK.time), state = { u: "", d: "down", c: "drained" }[states[node]];
+  const scene = sceneAt(CLOCK.time), { has, states } = scene, state = { u: "", d: "down", c: "drained" }[states[node]];
   const name = STAGE.each === 1 ? STAGE.names[node] : `${STAGE.names[node]} and ${counted(STAGE.each - 1, "other")}`;
-  const uses = RESOURCES.map((resource, position) => (has[node][position] > 0 ? `${resource}: ${trimmed(used[position][node], 2)} of ${trimmed(has[node][position], 2)} in use` : null));
+  const uses = RESOURCES.map((resource, position) => (has[node][position] > 0 ? `${resource}: ${useText(scene, node, position)}` : null));
   return [name, state, ...(state === "down" ? [] : uses), ...STAGE.attributes.map(({ name, values, of }) => (of[node] === null ? null : `${name}: ${values[of[node]]}`))].filter(Boolean).join("\n");
 }
