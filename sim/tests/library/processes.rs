@@ -77,9 +77,15 @@ fn random_runs_with_faults_end_alike_with_several_processes() {
             continue;
         }
         plan.bidding.strategy = strategies[seed as usize % strategies.len()].to_owned();
-        // Every third run is stopped early, so that all must find the same last message.
-        plan.run.until.messages = if seed % 3 == 0 { 1 + seed % 100 } else { 2_000 };
-        compare(&plan, seed, &format!("{} in case {seed}", plan.bidding.strategy));
+        // The low limit stops runs early, so that all processes must find the same last message.
+        for limit in [2_000, 1 + seed % 100] {
+            plan.run.until.messages = limit;
+            compare(
+                &plan,
+                seed,
+                &format!("{} in case {seed}, up to {limit} messages", plan.bidding.strategy),
+            );
+        }
     }
 }
 
