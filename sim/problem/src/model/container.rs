@@ -102,7 +102,19 @@ struct Latencies {
 /// rest, such as links and the latencies that were asked for.
 impl fmt::Debug for Container {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { names, columns, edges, components, latencies, .. } = self;
+        // All fields are named, so that a new one cannot be forgotten here.
+        let Self {
+            names,
+            columns,
+            edges,
+            components,
+            latencies,
+            shortcut: _,
+            offsets: _,
+            neighbours: _,
+            reverse: _,
+            incoming: _,
+        } = self;
         write!(formatter, "nodes {names:?} {columns:?}, edges")?;
         for Edge { from, to, directed, attributes } in edges {
             write!(formatter, " {}{}{}", from.0, if *directed { '>' } else { '-' }, to.0)?;

@@ -191,11 +191,14 @@ impl Engine<'_> {
     /// How far shards in time order may go from the next event.
     fn turn(&self, next: Key) -> io::Result<Turn> {
         let (plan, (left, is_limit_near)) = (&self.environment.plan, self.messages_left());
-        let lookahead = self.team.as_ref().map_or(Nanos::MAX, |team| team.lookahead);
-        // A message counts once it is processed. If that takes time, the queue does not tell which will be the last.
-        if self.team.is_some() && (lookahead == 0 || is_limit_near && plan.network.has_processing()) {
-            return Ok(Turn { last: next, events_max: 1 });
-        }
+        let lookahead = match &self.team {
+            None => Nanos::MAX,
+            // A message counts once it is processed. If that takes time, the queue does not tell which will be the last.
+            Some(team) if team.lookahead == 0 || is_limit_near && plan.network.has_processing() => {
+                return Ok(Turn { last: next, events_max: 1 });
+            }
+            Some(team) => team.lookahead,
+        };
         let is_sampled = !self.reports_moments && plan.workload().is_none();
         let ends = [
             is_sampled.then(|| self.tracker.next_due(next.at)),
