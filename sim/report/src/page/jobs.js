@@ -449,7 +449,7 @@ const VIEWER = {
       VIEWER.legend();
     });
     const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`, COPIES.length > 0 && "The map and the share in use above it include second copies of jobs; the charts and figures below count each job once.", IS_FEW && STAGE.cuts.length > 0 && "Links that are down are red and dashed."];
-    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Numbers with ≈ are from one of ${trimmed(COURSE.at.length)} states, or are means until the next one.`);
+    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Numbers with ≈ are from one of ${trimmed(COURSE.at.length)} states, or are means until the next one. On the map, they are rounded.`);
     notes.push(STAGE.more_news > 0 && `Only the events until ${timeText(STAGE.news.at(-1).at)} are marked and listed; ${trimmed(STAGE.more_news)} more follow.`);
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();

@@ -322,8 +322,8 @@ function groupUse({ tiles }, { used, states }) {
 
 const groupText = (group, scene) => {
   const { share, down, drained } = groupUse(group, scene), closed = down > 0 ? `${tilesText(down)} down` : drained > 0 ? `${tilesText(drained)} drained` : null;
-  const isRough = group.tiles.some((tile) => isRounded(scene, tile, MAP.resource));
-  return down === group.tiles.length ? "down" : [share === null ? null : isRough ? `≈ ${Math.round(share * 100)} %` : percent(share), closed].filter(Boolean).join(", ");
+  const shareText = () => (group.tiles.some((tile) => isRounded(scene, tile, MAP.resource)) ? `≈ ${Math.round(share * 100)} %` : percent(share));
+  return down === group.tiles.length ? "down" : [share === null ? null : shareText(), closed].filter(Boolean).join(", ");
 };
 
 function paintTiles(canvas, time, span) {
