@@ -103,8 +103,17 @@ impl<T: Portable> Value for T {
     }
 
     fn write(&self) -> Vec<u8> {
-        sets_once(|| postcard::to_extend(self, Vec::new())).expect("memory takes every value")
+        to_bytes(self).expect("memory takes every value")
     }
+}
+
+/// Writes a value in the format of postcard, with each set of bids [only once](sets_once). All callers share it, so that each serializer is
+/// compiled only once.
+///
+/// # Errors
+/// If the value refuses to be serialized.
+pub fn to_bytes<T: Serialize>(value: &T) -> postcard::Result<Vec<u8>> {
+    sets_once(|| postcard::to_extend(value, Vec::new()))
 }
 
 /// A value that was written down. It is read when its strategy needs it, since nobody else knows its type.

@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use huddle_problem::random::mix;
 use serde::Serialize;
 
-use crate::strategy::coalition::sets_once;
+use crate::to_bytes;
 
 /// Part of a state, written word by word in a fixed order.
 #[derive(Clone, Debug)]
@@ -59,7 +59,7 @@ impl Description {
     /// Writes all of a value. One that cannot be serialized equals no other.
     pub(crate) fn serialized(&mut self, value: &impl Serialize) {
         static FAILURES: AtomicU64 = AtomicU64::new(0);
-        match sets_once(|| postcard::to_extend(value, Vec::new())) {
+        match to_bytes(value) {
             Ok(bytes) => {
                 self.word(bytes.len() as u64);
                 self.words(bytes);

@@ -17,7 +17,7 @@ pub mod obey;
 pub mod resilient;
 pub mod strategy;
 
-pub use any::{AnyStrategy, AnyValue};
+pub use any::{AnyStrategy, AnyValue, to_bytes};
 pub use clock::DutchClock;
 pub use description::{Description, Reading};
 pub use link::{Link, Stamp};

@@ -14,6 +14,7 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::{io, thread};
 
 use huddle_agent::strategy::coalition::sets_once;
+use huddle_agent::to_bytes;
 use parking_lot::Mutex;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -66,9 +67,9 @@ pub(crate) fn gather<T: Serialize + DeserializeOwned>(
     told.iter().map(|bytes| read(&mut &bytes[..])).collect()
 }
 
-/// Writes something down for another process. `AnyValue` uses the same function of postcard, so each serializer is compiled only once.
+/// Writes something down for another process.
 pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
-    sets_once(|| postcard::to_extend(value, Vec::new())).expect("memory takes every value")
+    to_bytes(value).expect("memory takes every value")
 }
 
 /// Reads what another process wrote, from the front of these bytes.
