@@ -241,8 +241,8 @@ impl<S: Insight> Insight for Erased<S> {
         self.0.is_spent(receiver.get(), neighbour, message.get())
     }
 
-    fn absorb(&self, receiver: &mut AnyValue, neighbour: usize, message: &AnyValue) -> bool {
-        self.0.absorb(receiver.get_mut(), neighbour, message.get())
+    fn absorb(&self, receiver: &mut AnyValue, neighbour: usize, message: &AnyValue) {
+        self.0.absorb(receiver.get_mut(), neighbour, message.get());
     }
 
     fn notes_assignments(&self) -> bool {
@@ -370,8 +370,8 @@ impl Insight for AnyStrategy {
         self.0.is_spent(receiver, neighbour, message)
     }
 
-    fn absorb(&self, receiver: &mut AnyValue, neighbour: usize, message: &AnyValue) -> bool {
-        self.0.absorb(receiver, neighbour, message)
+    fn absorb(&self, receiver: &mut AnyValue, neighbour: usize, message: &AnyValue) {
+        self.0.absorb(receiver, neighbour, message);
     }
 
     fn notes_assignments(&self) -> bool {

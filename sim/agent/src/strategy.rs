@@ -279,10 +279,9 @@ pub trait Insight: Strategy {
         false
     }
 
-    /// Applies a message that can only change the agent's own bookkeeping. Returns whether it was one, so that the exploration
-    /// can drop it.
-    fn absorb(&self, receiver: &mut Self::Agent, neighbour: usize, message: &Self::Message) -> bool {
-        self.is_spent(receiver, neighbour, message)
+    /// Enters a [spent](Self::is_spent) message in the agent's own bookkeeping, before the exploration drops it.
+    fn absorb(&self, receiver: &mut Self::Agent, neighbour: usize, message: &Self::Message) {
+        let _ = (receiver, neighbour, message);
     }
 
     /// Whether agents note [`EventKind::Assigned`] whenever they name another holder, so that views can be read off a recording.

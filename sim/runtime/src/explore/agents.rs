@@ -199,10 +199,13 @@ impl<'a> Agents<'a> {
         let (id, key) = (agent.id as usize, in_flight.message.id as u32);
         let (strategy, message) = (self.rules.strategy, &in_flight.message.value);
         let (node, neighbour) = (in_flight.arrival.node, in_flight.neighbour());
-        let mut after = self.pruned.then(|| agent.value.clone());
-        let effect = match after.take_if(|after| strategy.absorb(after, neighbour, message)) {
-            Some(after) => Effect::Absorbed(self.agent(node, after)),
-            None => {
+        let effect = match self.pruned && strategy.is_spent(&agent.value, neighbour, message) {
+            true => {
+                let mut after = agent.value.clone();
+                strategy.absorb(&mut after, neighbour, message);
+                Effect::Absorbed(self.agent(node, after))
+            }
+            false => {
                 let mut effect = Description::default();
                 effect.word(in_flight.channel());
                 // Without a description of the agent, its states are never compared.

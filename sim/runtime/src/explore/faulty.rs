@@ -248,14 +248,12 @@ impl Insight for Faulty {
         }
     }
 
-    fn absorb(&self, receiver: &mut Agent, neighbour: usize, message: &Wire) -> bool {
-        let is_spent = self.is_spent(receiver, neighbour, message);
+    fn absorb(&self, receiver: &mut Agent, neighbour: usize, message: &Wire) {
         match message {
-            Wire::Packet(packet) if is_spent => receiver.note_number(neighbour, packet),
-            Wire::Crashed(_) if is_spent => receiver.note_crash(neighbour, self.crashes_last),
+            Wire::Packet(packet) => receiver.note_number(neighbour, packet),
+            Wire::Crashed(_) => receiver.note_crash(neighbour, self.crashes_last),
             _ => {}
         }
-        is_spent
     }
 
     fn views_are_local(&self) -> bool {
