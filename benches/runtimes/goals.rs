@@ -385,6 +385,6 @@ fn others(rounds: &[Round]) -> Section {
         simulates the messages between its scheduler and the hosts; `central` sends none, but Huddle reads a scenario and writes its \
         results. [stateright](https://github.com/stateright/stateright) checks the model in `benches/rivals/stateright`, and Huddle \
         checks `benches/check.yaml`, with the same nodes, links and bids. stateright finds far more states there, since it tries all \
-        orders of events that commute, and is stopped early. So only rates are compared. Huddle checks on one thread.";
+        orders of events that commute, and is stopped early. So only rates are compared. Huddle uses two threads in both rows.";
     Section { title: "Other simulators", reading, table }
 }

@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use huddle_agent::Insight;
 use huddle_problem::order::Order;
+use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
@@ -25,23 +26,24 @@ pub type MessageId = u32;
 pub type Arrival = (u32, MessageId);
 
 /// What becomes of a message in flight to a bare node.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Fate {
     /// It has no effect any more.
     Spent,
-    /// It waits in the inbox. This is the position of its arrival among the events.
-    Awaited(u32),
+    /// It waits in the inbox.
+    Awaited,
     /// It only changes the node's bookkeeping. This is the node afterwards.
     Absorbed(BareId),
 }
+
+/// Only so many messages have [short fates](Bare::short_fates). For all, these could take more memory than the nodes.
+const SHORT_FATES_MAX: usize = 2_048;
 
 /// Something that can happen to a bare node.
 pub struct Event {
     pub kind: StepKind,
     /// The message that arrives.
     pub awaited: Option<Awaited>,
-    /// What it does, once it has been tried.
-    pub known: Option<BareMove>,
 }
 
 /// What an event does to a bare node.
@@ -49,18 +51,36 @@ pub struct Event {
 pub struct BareMove {
     pub action: u32,
     pub after: BareId,
-    /// Events that send the same messages and have the same faults have the same number here; `None` if the burst goes on.
-    pub output: Option<u32>,
+    pub output: Output,
 }
 
-/// A bare node, and what is known of it. What every step reads comes first, in one cache line.
+/// What other nodes notice of an event.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Output {
+    /// Nothing, so the burst goes on.
+    Silent,
+    /// The same, and the event is a timer.
+    Tick,
+    /// The burst ends. Events that send the same messages and have the same faults have the same number here.
+    Sent(u32),
+}
+
+/// A bare node, and what is known of it. Finding bursts mostly waits for this memory, so what every step reads is small, comes first, and
+/// is prefetched. That saves about a tenth of the time for a triangle with a loss and a crash.
 #[repr(C, align(64))]
 pub struct Bare {
     /// The key of its local state with an empty inbox.
     key: Key,
-    pub fates: FxHashMap<MessageId, Fate>,
-    /// The positions of the arrivals among the events. They are in the order of [`Local::inbox`].
+    /// Two bits for each message: 1 if it is spent, 2 if it is awaited, and else 0.
+    short_fates: Vec<u8>,
+    /// By event, what it does, once it has been tried.
+    pub moves: Vec<Option<BareMove>>,
+    /// By awaited message, the position of its arrival among the events.
+    positions: FxHashMap<MessageId, u32>,
+    /// The positions of all arrivals. They are in the order of [`Local::inbox`].
     pub arrivals: Range<usize>,
+    pub is_down: bool,
+    other_fates: FxHashMap<MessageId, Fate>,
     /// In the order in which they are tried: its start and timers, arrivals, and wrong suspicions.
     pub events: Vec<Event>,
     /// Why its agent cannot go on.
@@ -73,24 +93,47 @@ impl Bare {
         local.inbox = Vec::new();
         let own = local.events(rules, rules.order);
         let (arrivals, kinds) = (own.len()..own.len(), own.into_iter().chain(local.suspicions(rules)));
-        let events = kinds.map(|kind| Event { kind, awaited: None, known: None }).collect();
+        let events = Vec::from_iter(kinds.map(|kind| Event { kind, awaited: None }));
         let failure = rules.strategy.failure(&local.agent.value).map(Box::from);
-        Self { key, fates: FxHashMap::default(), arrivals, events, failure, local }
+        let (moves, is_down) = (vec![None; events.len()], local.is_down);
+        let (short_fates, positions, other_fates) = Default::default();
+        Self { key, short_fates, moves, positions, arrivals, is_down, other_fates, events, failure, local }
     }
 
-    /// Adds the arrival of a message to the events, and returns its position.
-    pub fn add_arrival(&mut self, awaited: Awaited) -> u32 {
+    /// Starts to load what it takes to try the events.
+    #[inline]
+    pub fn prefetch(&self) {
+        prefetch(&self.positions);
+        prefetch_bytes(self.moves.as_ptr(), 128);
+    }
+
+    /// What becomes of a message; `None` if that is not known yet.
+    #[inline(always)]
+    pub fn fate(&self, message: MessageId) -> Option<Fate> {
+        match self.short_fates.get(message as usize / 4).map_or(0, |four| four >> (message % 4 * 2) & 3) {
+            0 => self.other_fates.get(&message).copied(),
+            bits => Some(select_unpredictable(bits == 1, Fate::Spent, Fate::Awaited)),
+        }
+    }
+
+    pub fn add_fate(&mut self, message: MessageId, fate: Fate) {
+        if let (index @ ..SHORT_FATES_MAX, Fate::Spent | Fate::Awaited) = (message as usize, fate) {
+            self.short_fates.resize(self.short_fates.len().max(index / 4 + 1), 0);
+            self.short_fates[index / 4] |= if fate == Fate::Spent { 1 } else { 2 } << (index % 4 * 2);
+        } else {
+            self.other_fates.insert(message, fate);
+        }
+    }
+
+    /// Adds the arrival of a message to the events.
+    pub fn add_arrival(&mut self, awaited: Awaited) {
         let is_before = |other: &Event| other.awaited.as_ref().is_some_and(|it| it.compare(&awaited).is_le());
         let position = self.arrivals.start + self.events[self.arrivals.clone()].partition_point(is_before);
-        let kind = awaited.in_flight.arrival.kind;
-        self.events.insert(position, Event { kind, awaited: Some(awaited), known: None });
+        self.positions.values_mut().for_each(|other| *other += u32::from(*other as usize >= position));
+        self.positions.insert(awaited.in_flight.id as MessageId, position as u32);
+        self.events.insert(position, Event { kind: awaited.in_flight.arrival.kind, awaited: Some(awaited) });
+        self.moves.insert(position, None);
         self.arrivals.end += 1;
-        for fate in self.fates.values_mut() {
-            if let Fate::Awaited(other) = fate {
-                *other += u32::from(*other as usize >= position);
-            }
-        }
-        position as u32
     }
 
     /// Lists the arrivals of those messages that are not spent, in the order of the events. The fates of all must be known.
@@ -98,8 +141,8 @@ impl Bare {
     pub fn list_arrivals(&self, inbox: &[MessageId], arrivals: &mut Vec<Arrival>) {
         arrivals.clear();
         for message in inbox {
-            if let Fate::Awaited(position) = self.fates[message] {
-                arrivals.push((position, *message));
+            if let Some(position) = self.positions.get(message) {
+                arrivals.push((*position, *message));
             }
         }
         arrivals.order_by_key(|(position, _)| *position);
@@ -114,13 +157,10 @@ impl Bare {
     #[inline(always)]
     pub fn key_with(&self, inbox: &[MessageId], keys: &[Key]) -> Option<Key> {
         let mut sum = self.key;
-        for message in inbox {
-            let fate = self.fates.get(message).filter(|fate| !matches!(fate, Fate::Absorbed(_)))?;
-            sum = sum.wrapping_add(select_unpredictable(
-                matches!(fate, Fate::Spent),
-                0,
-                keys[*message as usize],
-            ));
+        for &message in inbox {
+            let fate = self.fate(message).filter(|fate| !matches!(fate, Fate::Absorbed(_)))?;
+            // With a mask, there is no branch to mispredict.
+            sum = sum.wrapping_add(keys[message as usize] & Key::from(fate == Fate::Awaited).wrapping_neg());
         }
         Some(sum)
     }

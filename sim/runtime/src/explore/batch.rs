@@ -1,25 +1,36 @@
 //! The successors of several states, worked out together.
 //!
 //! ```text
-//! bursts ──▶ changes of nodes ──▶ their new local states ──▶ signatures ──▶ keys
+//! bursts ──▶ changes of nodes ──▶ their new local states ──▶ signatures ──▶ keys ──▶ graph
+//! └──────────── with the pool, on one thread ──────────┘     └─── without it, on another ──┘
 //! ```
 //!
 //! Each step reads a large table. A batch takes one step for all successors before it takes the next, so that the waits for memory
 //! overlap. Nine in ten successors are known to the graph already, so only their keys are made. Together with the drafts of the
-//! [pool](super::pool), that saves more than a third of the time for a triangle with a loss and a crash.
+//! [pool](super::pool), that saves more than a third of the time for a triangle with a loss and a crash. The second thread saves a quarter
+//! of the rest. It enters the batches in their order, so the graph is the same as without it.
 
-use std::rc::Rc;
+use std::mem::take;
+use std::sync::Arc;
+use std::sync::mpsc::sync_channel;
+use std::thread;
 
+use huddle_problem::prefetch::{BATCH, prefetch};
 use smallvec::SmallVec;
 
 use super::bare::MessageId;
 use super::faults::FaultCount;
-use super::graph::Reached;
-use super::key::Signature;
+use super::graph::{Graph, Reached, StateId};
+use super::key::{Described, Keys, Signature};
 use super::pool::{Action, Burst, Bursts, LocalId, Pool};
 use crate::schedule::Step;
 
+/// The most strides that wait for the second thread, times the number of nodes, since their memory grows with both. The thread falls
+/// behind whenever one of its tables grows.
+const WAITING_MAX: usize = 100;
+
 /// The state of all nodes.
+#[derive(Clone)]
 pub struct State {
     pub locals: SmallVec<[LocalId; 4]>,
     /// Number of events on the way to it.
@@ -52,33 +63,35 @@ impl State {
     }
 }
 
-/// A state that waits to be expanded. There can be millions, so it shares the nodes of the state before it.
-#[derive(Clone)]
-pub struct Open {
-    pub before: Rc<State>,
-    /// `None` if it is that state itself.
-    pub burst: Option<Burst>,
+/// A state that waits to be expanded. There can be millions.
+pub enum Open {
+    Whole(State),
+    /// A state of many nodes shares them with the state before it.
+    After(Arc<State>, Burst),
 }
 
 impl Open {
-    pub fn state(&self, pool: &mut Pool<'_>) -> Rc<State> {
-        self.burst.map_or_else(|| Rc::clone(&self.before), |burst| Rc::new(self.before.after(burst, pool)))
-    }
-
-    /// Starts to load what [`Self::state`] looks up.
-    pub fn prefetch(&self, pool: &Pool<'_>) {
-        let Some((_, last)) = self.burst else { return };
-        for (to, message) in &pool.action(last).sent {
-            pool.prefetch_expected(self.before.locals[to.index()], *message);
-        }
+    /// These states in full.
+    pub fn states(open: Vec<(StateId, Self)>, pool: &mut Pool<'_>) -> Vec<(StateId, State)> {
+        let shared = open
+            .iter()
+            .filter_map(|(_, open)| if let Self::After(before, _) = open { Some(&**before) } else { None });
+        shared.clone().for_each(prefetch);
+        shared.for_each(|before| prefetch(&before.locals[..]));
+        let state = |(id, open)| match open {
+            Self::Whole(state) => (id, state),
+            Self::After(before, burst) => (id, before.after(burst, pool)),
+        };
+        open.into_iter().map(state).collect()
     }
 }
 
-struct Successor<'s> {
-    before: &'s Rc<State>,
-    burst: &'s Burst,
-    /// The local state that the burst begins in.
-    old: LocalId,
+struct Successor {
+    /// The position of the state before it in the batch.
+    before: u32,
+    burst: Burst,
+    /// The node of the burst.
+    node: u32,
     events: u32,
     faults: FaultCount,
 }
@@ -94,92 +107,158 @@ struct Change {
 
 /// Successors whose keys are made together.
 #[derive(Default)]
-pub struct Batch<'s> {
-    successors: Vec<Successor<'s>>,
-    /// By successor. At first, that of the state before it.
-    sums: Vec<Signature>,
+struct Batch {
+    states: Vec<State>,
+    /// By state, its position in the graph, and where its successors end.
+    ends: Vec<(StateId, usize)>,
+    successors: Vec<Successor>,
     changes: Vec<Change>,
 }
 
-impl<'s> Batch<'s> {
-    pub fn len(&self) -> usize {
-        self.successors.len()
+/// The successors of a stride of states, with all that it takes to enter them without the pool.
+pub struct Batches {
+    batches: Vec<Batch>,
+    new_locals: Described,
+}
+
+impl Batches {
+    /// The successors of these states. Each state comes with the bursts of its nodes.
+    pub fn of<'s>(
+        states: impl Iterator<Item = ((StateId, State), &'s [Bursts])>,
+        pool: &mut Pool<'_>,
+    ) -> Self {
+        let (mut states, mut batch, mut batches) = (states.peekable(), Batch::default(), Vec::new());
+        while let Some(((id, state), nodes)) = states.next() {
+            states.peek().iter().flat_map(|(_, nodes)| *nodes).for_each(|node| prefetch(&*node.bursts));
+            batch.add(&state, nodes, pool);
+            batch.states.push(state);
+            batch.ends.push((id, batch.successors.len()));
+            if batch.successors.len() >= 2 * BATCH || states.peek().is_none() {
+                batches.push(batch.finish(pool));
+            }
+        }
+        Self { batches, new_locals: take(&mut pool.described) }
     }
 
-    pub fn clear(&mut self) {
-        self.successors.clear();
-        self.sums.clear();
-        self.changes.clear();
+    pub fn successors(&self) -> u64 {
+        self.batches.iter().map(|batch| batch.successors.len() as u64).sum()
     }
 
+    /// Makes the keys of the successors, and enters them. All earlier batches of the pool must be entered.
+    pub fn enter(self, keys: &mut Keys, graph: &mut Graph<Open>) {
+        keys.add(self.new_locals);
+        self.batches.iter().for_each(|batch| batch.enter(keys, graph));
+    }
+}
+
+/// Enters batches while this thread makes the next ones. If the system refuses a thread, it takes none of them.
+pub fn enter_on_second_thread(
+    mut work: impl Iterator<Item = Batches>,
+    nodes: usize,
+    keys: &mut Keys,
+    graph: &mut Graph<Open>,
+) {
+    thread::scope(|scope| {
+        let (sender, receiver) = sync_channel::<Batches>(WAITING_MAX.div_ceil(nodes));
+        let enter = || receiver.into_iter().for_each(|batches| batches.enter(keys, graph));
+        if thread::Builder::new().spawn_scoped(scope, enter).is_ok() {
+            // This only fails if the thread has panicked, and then the scope panics too.
+            _ = work.try_for_each(|batches| sender.send(batches));
+        }
+    });
+}
+
+impl Batch {
     /// Adds the successors of a state whose nodes have these bursts.
-    pub fn add(&mut self, before: &'s Rc<State>, nodes: &'s [Bursts], pool: &Pool<'_>) {
+    fn add(&mut self, before: &State, nodes: &[Bursts], pool: &Pool<'_>) {
         let locals = &before.locals[..];
-        for (own, (node, &old)) in nodes.iter().zip(locals).enumerate() {
-            for burst @ (silent, last) in &*node.bursts {
-                let action @ Action { steps, faults, sent } = pool.action(*last);
+        for (node, own) in nodes.iter().zip(0..) {
+            for &burst @ (silent, last) in &*node.bursts {
+                let action @ Action { steps, faults, sent } = pool.action(last);
                 if !before.allows(action, pool) {
                     continue;
                 }
-                pool.keys.prefetch(last.after);
+                let successor = self.successors.len() as u32;
                 for &(to, message) in sent {
-                    let old = if to.index() == own { last.after } else { locals[to.index()] };
+                    let old = if to.0 == own { last.after } else { locals[to.index()] };
                     pool.prefetch_expected(old, message);
-                    self.changes.push(Change {
-                        successor: self.len() as u32,
-                        node: to.0,
-                        message,
-                        old,
-                        new: old,
-                    });
+                    self.changes.push(Change { successor, node: to.0, message, old, new: old });
                 }
-                let events = before.events + silent.length + steps.len() as u32;
+                let (events, faults) =
+                    (before.events + silent.length + steps.len() as u32, before.faults.plus(*faults));
                 self.successors.push(Successor {
-                    before,
+                    before: self.states.len() as u32,
                     burst,
-                    old,
+                    node: own,
                     events,
-                    faults: before.faults.plus(*faults),
+                    faults,
                 });
             }
         }
-        self.sums.resize(self.len(), pool.keys.signature(locals));
     }
 
-    /// The keys and distances of all successors. Call it once, when all are added.
-    pub fn reached(&mut self, pool: &mut Pool<'_>) -> Vec<Reached> {
+    /// Finds the new local states of the receivers, and moves everything to another batch.
+    fn finish(&mut self, pool: &mut Pool<'_>) -> Self {
+        let Self { states, ends, successors, changes } = self;
         // A burst can send several messages to one node. So for each node, this has the last successor that changed it, and how.
         let mut latest = vec![(u32::MAX, 0); pool.agents.rules.container().len()];
-        for change in &mut self.changes {
+        for change in &mut *changes {
             let latest = &mut latest[change.node as usize];
             if latest.0 == change.successor {
                 std::hint::cold_path();
                 change.old = latest.1;
             }
             change.new = pool.expect(change.old, change.message);
-            pool.keys.prefetch(change.new);
             *latest = (change.successor, change.new);
         }
-        for Change { successor, old, new, .. } in &self.changes {
-            pool.keys.replace(&mut self.sums[*successor as usize], *old, *new);
+        // This batch keeps its memory. Memory that the other core has read is slow to write piece by piece.
+        Self {
+            states: states.split_off(0),
+            ends: ends.split_off(0),
+            successors: successors.split_off(0),
+            changes: changes.split_off(0),
         }
-        for (Successor { burst: (_, last), old, .. }, sum) in self.successors.iter().zip(&mut self.sums) {
-            pool.keys.replace(sum, *old, last.after);
-            pool.keys.prefetch_key(*sum);
-        }
-        let reached = |(next, sum): (&Successor<'_>, &Signature)| {
-            let key = pool.keys.known_key(*sum).unwrap_or_else(|| {
-                let state = next.before.after(*next.burst, pool);
-                pool.keys.key(&state.locals)
-            });
-            Reached { key: next.faults.key_of(key), distance: next.events.into() }
-        };
-        self.successors.iter().zip(&self.sums).map(reached).collect()
     }
 
-    /// The successor at this position.
-    pub fn open(&self, position: usize) -> Open {
-        let Successor { before, burst, .. } = self.successors[position];
-        Open { before: Rc::clone(before), burst: Some(*burst) }
+    fn enter(&self, keys: &mut Keys, graph: &mut Graph<Open>) {
+        self.states.iter().flat_map(|state| &state.locals).for_each(|local| keys.prefetch(*local));
+        self.successors.iter().for_each(|next| keys.prefetch(next.burst.1.after));
+        self.changes.iter().for_each(|change| keys.prefetch(change.new));
+        let before = Vec::from_iter(self.states.iter().map(|state| keys.signature(&state.locals)));
+        let mut sums = Vec::from_iter(self.successors.iter().map(|next| before[next.before as usize]));
+        for Change { successor, old, new, .. } in &self.changes {
+            keys.replace(&mut sums[*successor as usize], *old, *new);
+        }
+        for (Successor { before, burst: (_, last), node, .. }, sum) in self.successors.iter().zip(&mut sums) {
+            keys.replace(sum, self.states[*before as usize].locals[*node as usize], last.after);
+            keys.prefetch_key(*sum);
+        }
+        let reached = |(position, (next, sum)): (usize, (&Successor, &Signature))| {
+            let key = keys.known_key(*sum).unwrap_or_else(|| keys.key(&self.successor(position).locals));
+            Reached { key: next.faults.key_of(key), distance: next.events.into() }
+        };
+        let reached = Vec::from_iter(self.successors.iter().zip(&sums).enumerate().map(reached));
+        let mut shared = vec![None; self.states.len()];
+        graph.enter(&reached, &self.ends, |position| {
+            let Successor { before, burst, .. } = self.successors[position];
+            let (state, shared) = (&self.states[before as usize], &mut shared[before as usize]);
+            match state.locals.spilled() {
+                true => Open::After(Arc::clone(shared.get_or_insert_with(|| Arc::new(state.clone()))), burst),
+                false => Open::Whole(self.successor(position)),
+            }
+        });
+    }
+
+    /// The successor at this position in full.
+    fn successor(&self, position: usize) -> State {
+        let Successor { before, burst: (_, last), node, events, faults } = self.successors[position];
+        let mut locals = SmallVec::from_slice(&self.states[before as usize].locals);
+        locals[node as usize] = last.after;
+        let first = self.changes.partition_point(|change| (change.successor as usize) < position);
+        for change in self.changes[first..].iter().take_while(|change| change.successor as usize == position)
+        {
+            locals[change.node as usize] = change.new;
+        }
+        State { locals, events, faults }
     }
 }

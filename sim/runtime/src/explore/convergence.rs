@@ -4,26 +4,27 @@
 //! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
 //! can repeat for ever although every message arrives. The module `fairness` tries to prove that there is no such cycle.
 
-use std::rc::Rc;
+use std::iter;
+use std::mem::take;
 
 use huddle_agent::{AnyStrategy, Insight};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
-use huddle_problem::prefetch::{BATCH, prefetch};
 use huddle_problem::random::{Purpose, stream};
 use huddle_problem::wording::counted;
 use rand_chacha::ChaCha8Rng;
 use rustc_hash::FxHashMap;
 
 use super::agents::{Agents, Rules};
-use super::batch::{Batch, Open, State};
+use super::batch::{Batches, Open, State, enter_on_second_thread};
 use super::cycle::{Cycles, components, shortest_cycle};
 use super::endings::{Ending, Endings, Views};
 use super::fairness::{Transition, may_be_fair};
 use super::faults::Faults;
-use super::graph::{Graph, Reached, StateId};
+use super::graph::{Graph, Reached, StateId, Strides};
+use super::key::Keys;
 use super::local::Local;
-use super::pool::{Bursts, MOST_SILENT, Pool, Silent};
+use super::pool::{Bursts, MOST_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -68,9 +69,14 @@ pub fn check(
 pub struct Convergence<'a> {
     rules: &'a Rules<'a>,
     pool: Pool<'a>,
+    keys: Keys,
     /// The state after the common start.
-    start: Rc<State>,
+    start: State,
     pub endings: Endings,
+    /// Whether the latest strides had a new end, or a shorter run to one.
+    has_new_end: bool,
+    /// The state in which an agent cannot go on, and why.
+    failed: Option<(StateId, String)>,
     /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a shorter counterexample.
     next_look: u64,
     patience_ends: Option<u64>,
@@ -82,21 +88,24 @@ impl<'a> Convergence<'a> {
         let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
-        let start = Rc::new(State { locals, events: steps.len() as u32, faults });
+        let start = State { locals, events: steps.len() as u32, faults };
         Self {
             rules,
             pool,
+            keys: Keys::default(),
             start,
             endings: Endings::default(),
+            has_new_end: false,
+            failed: None,
             next_look: FIRST_LOOK,
             patience_ends: None,
             cycles: Cycles::default(),
         }
     }
 
-    fn reached(&mut self, open: &Open) -> Reached {
-        let state = open.state(&mut self.pool);
-        Reached { key: state.faults.key_of(self.pool.keys.key(&state.locals)), distance: state.events.into() }
+    fn reached(&mut self, state: &State) -> Reached {
+        self.keys.add(take(&mut self.pool.described));
+        Reached { key: state.faults.key_of(self.keys.key(&state.locals)), distance: state.events.into() }
     }
 
     /// What can happen next at each node.
@@ -109,28 +118,26 @@ impl<'a> Convergence<'a> {
         state.locals.iter().map(|local| self.pool.all_bursts(*local, state.faults)).collect()
     }
 
-    /// The successors of a state whose nodes have these bursts, each with the steps to it. A [`Batch`] has the same order.
-    fn successors(&mut self, state: &Rc<State>, nodes: &[Bursts]) -> Vec<(Open, Vec<Step>)> {
+    /// The successors of a state whose nodes have these bursts, each with the steps to it, and the last move of its burst.
+    /// [`Batches`] have the same order.
+    fn successors(&mut self, state: &State, nodes: &[Bursts]) -> Vec<(State, Vec<Step>, Option<Move>)> {
         let mut found = Vec::new();
         for &(silent, last) in nodes.iter().flat_map(|node| &*node.bursts) {
             if state.allows(self.pool.action(last), &self.pool) {
-                let next = Open { before: Rc::clone(state), burst: Some((silent, last)) };
-                found.push((next, self.pool.steps(silent, Some(last))));
+                let next = state.after((silent, last), &mut self.pool);
+                found.push((next, self.pool.steps(silent, Some(last)), Some(last)));
             }
         }
         if state.events == self.start.events && self.rules.budget().losses > 0 {
             found.extend(
-                self.first_losses(state)
-                    .into_iter()
-                    .skip(1)
-                    .map(|(before, losses)| (Open { before, burst: None }, losses)),
+                self.first_losses(state).into_iter().skip(1).map(|(next, losses)| (next, losses, None)),
             );
         }
         found
     }
 
     /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
-    fn first_losses(&mut self, start: &Rc<State>) -> Vec<(Rc<State>, Vec<Step>)> {
+    fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
         let locals: Vec<_> = start.locals.iter().map(|local| self.pool.local(*local)).collect();
         let mut found = vec![(start.clone(), Vec::new())];
         for losses in locals.iter().flat_map(Local::inbox).map(|in_flight| in_flight.losses()) {
@@ -139,7 +146,7 @@ impl<'a> Convergence<'a> {
                     let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
                     let is_allowed = state.allows(self.pool.action(lost), &self.pool);
                     let next = is_allowed.then(|| state.after((Silent::default(), lost), &mut self.pool))?;
-                    Some((Rc::new(next), [&before[..], &[loss]].concat()))
+                    Some((next, [&before[..], &[loss]].concat()))
                 }));
             }
         }
@@ -147,31 +154,34 @@ impl<'a> Convergence<'a> {
     }
 
     /// Enters the successors of the start. A batch cannot do that, since the first losses are not bursts.
-    fn enter_start(&mut self, start: &Rc<State>, nodes: &[Bursts], graph: &mut Graph<Open>) {
+    fn enter_start(&mut self, start: &State, nodes: &[Bursts], graph: &mut Graph<Open>) {
         let found = self.successors(start, nodes);
-        let reached = Vec::from_iter(found.iter().map(|(next, _)| self.reached(next)));
-        graph.enter(&reached, &[(0, found.len())], |position| found[position].0.clone());
+        let reached = Vec::from_iter(found.iter().map(|(next, ..)| self.reached(next)));
+        graph.enter(&reached, &[(0, found.len())], |position| Open::Whole(found[position].0.clone()));
     }
 
-    /// Enters the successors of as many of these states as there are bursts for. The bursts are listed by state, and then by node.
-    fn enter_in_batches(
-        &mut self,
-        states: &[(StateId, Rc<State>)],
-        bursts: &[Bursts],
-        graph: &mut Graph<Open>,
-    ) {
-        let (pool, mut batch, mut ends) = (&mut self.pool, Batch::default(), Vec::new());
-        let mut states = states.iter().zip(bursts.chunks(self.start.locals.len())).peekable();
-        while let Some(((id, state), nodes)) = states.next() {
-            states.peek().iter().flat_map(|(_, nodes)| *nodes).for_each(|node| prefetch(&*node.bursts));
-            batch.add(state, nodes, pool);
-            ends.push((*id, batch.len()));
-            if batch.len() >= 2 * BATCH || states.peek().is_none() {
-                graph.enter(&batch.reached(pool), &ends, |position| batch.open(position));
-                batch.clear();
-                ends.clear();
+    /// Records the ends of these states, up to the first in which an agent cannot go on. Returns their bursts, by state and then by node.
+    fn visit(&mut self, states: &[(StateId, State)]) -> Vec<Bursts> {
+        self.pool.prefetch(states.iter().flat_map(|(_, state)| &state.locals));
+        let mut bursts = Vec::with_capacity(states.len() * self.start.locals.len());
+        for (id, state) in states {
+            let first = bursts.len();
+            bursts.extend(state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)));
+            if let Some(reason) = self.failure(state, &bursts[first..]) {
+                self.failed = Some((*id, reason));
+                bursts.truncate(first);
+                break;
             }
+            self.end(*id, state, &bursts[first..]);
         }
+        bursts
+    }
+
+    /// Whether nothing new can be concluded with so many expanded states.
+    fn is_uneventful(&self, expanded: u64) -> bool {
+        let is_due = expanded >= self.next_look || self.patience_ends.is_some_and(|end| expanded >= end);
+        !(is_due || self.has_new_end || self.failed.is_some() || self.pool.is_too_large)
+            && self.pool.is_described
     }
 
     /// Why an agent cannot go on in a state whose nodes have these bursts.
@@ -198,18 +208,18 @@ impl<'a> Convergence<'a> {
                 steps.extend(self.pool.steps(*silent, None));
             }
             let cost = u64::from(state.events) + steps.len() as u64;
-            self.endings.enter(Ending { views, cost, state: id, steps });
+            self.has_new_end |= self.endings.enter(Ending { views, cost, state: id, steps });
         }
     }
 
     /// Follows a way through the graph with real agents.
-    pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, Rc<State>) {
+    pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
         let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
         for position in way {
             let nodes = self.bursts(&state);
-            let (next, steps) = self.successors(&state, &nodes).swap_remove(*position);
+            let (next, steps, _) = self.successors(&state, &nodes).swap_remove(*position);
             run.follow(&self.pool.agents, &steps);
-            state = next.state(&mut self.pool);
+            state = next;
         }
         (run, state)
     }
@@ -252,13 +262,14 @@ impl<'a> Convergence<'a> {
             for target in &cycle {
                 let nodes = self.all_bursts(&state);
                 let mut ways = self.successors(&state, &nodes);
-                ways.retain(|(next, _)| graph.find(self.reached(next).key) == Some(*target));
+                ways.retain(|(next, ..)| graph.find(self.reached(next).key) == Some(*target));
                 // The least steps are those that take the oldest messages.
                 let numbered = |step: &Step| run.numbered(&self.pool.agents, *step);
-                let (next, steps) =
-                    ways.into_iter().min_by_key(|(_, steps)| Vec::from_iter(steps.iter().map(numbered)))?;
+                let (next, steps, _) = ways
+                    .into_iter()
+                    .min_by_key(|(_, steps, _)| Vec::from_iter(steps.iter().map(numbered)))?;
                 run.follow(&self.pool.agents, &steps);
-                state = next.state(&mut self.pool);
+                state = next;
             }
             rounds.push(run.steps.len());
             if round >= ROUNDS_SHOWN && all_happen(&pending, &run.steps[rounds[0]..]) {
@@ -276,11 +287,10 @@ impl<'a> Convergence<'a> {
         is_reached[0] = true;
         while let Some((from, state)) = open.pop() {
             let nodes = self.all_bursts(&state);
-            for (next, steps) in self.successors(&state, &nodes) {
+            for (next, steps, last) in self.successors(&state, &nodes) {
                 // States with equal keys have the same successors, unless a strategy leaves too much out of its descriptions.
                 let Some(target) = graph.find(self.reached(&next).key) else { return true };
-                let (Some(&to), Some((_, last))) = (positions.get(&target), next.burst) else { continue };
-                let next = next.state(&mut self.pool);
+                let (Some(&to), Some(last)) = (positions.get(&target), last) else { continue };
                 let mut one = Transition {
                     states: (from, to),
                     node: steps[0].node,
@@ -348,32 +358,42 @@ impl Model for Convergence<'_> {
     type Violation = String;
 
     fn start(&mut self) -> (Reached, Open) {
-        let start = Open { before: Rc::clone(&self.start), burst: None };
-        (self.reached(&start), start)
+        let start = self.start.clone();
+        (self.reached(&start), Open::Whole(start))
     }
 
-    fn expand(&mut self, states: Vec<(StateId, Open)>, graph: &mut Graph<Open>) -> Option<(StateId, String)> {
-        states.iter().for_each(|(_, open)| prefetch(&*open.before));
-        states.iter().for_each(|(_, open)| open.prefetch(&self.pool));
-        let states = Vec::from_iter(states.into_iter().map(|(id, open)| (id, open.state(&mut self.pool))));
-        self.pool.prefetch(states.iter().flat_map(|(_, state)| &state.locals));
-        let count = self.start.locals.len();
-        let (mut bursts, mut failure) = (Vec::with_capacity(states.len() * count), None);
-        for (id, state) in &states {
-            let first = bursts.len();
-            bursts.extend(state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)));
-            failure = self.failure(state, &bursts[first..]).map(|reason| (*id, reason));
-            if failure.is_some() {
-                bursts.truncate(first);
-                break;
+    fn expand(
+        &mut self,
+        strides: &mut Strides<Open>,
+        graph: &mut Graph<Open>,
+        may_go_on: impl Fn(u64) -> bool,
+    ) -> Option<(StateId, String)> {
+        self.has_new_end = false;
+        if strides.pop_front_if(|_| graph.expanded.is_empty()).is_some() {
+            let states = [(0, self.start.clone())];
+            let nodes = self.visit(&states);
+            if self.failed.is_none() {
+                self.enter_start(&states[0].1, &nodes, graph);
             }
-            self.end(*id, state, &bursts[first..]);
+            return self.failed.take();
         }
-        match &states[..] {
-            [(0, start)] if failure.is_none() => self.enter_start(start, &bursts, graph),
-            _ => self.enter_in_batches(&states, &bursts, graph),
+        let (mut keys, mut expanded, mut successors) = (take(&mut self.keys), graph.expanded.len() as u64, 0);
+        let (nodes, has_several, mut goes_on) = (self.start.locals.len(), strides.len() > 1, true);
+        let mut work = iter::from_fn(|| {
+            let states = Open::states(strides.pop_front_if(|_| goes_on)?, &mut self.pool);
+            expanded += states.len() as u64;
+            let bursts = self.visit(&states);
+            let batches = Batches::of(states.into_iter().zip(bursts.chunks(nodes)), &mut self.pool);
+            successors += batches.successors();
+            goes_on = self.is_uneventful(expanded) && may_go_on(successors);
+            Some(batches)
+        });
+        if has_several {
+            enter_on_second_thread(&mut work, nodes, &mut keys, graph);
         }
-        failure
+        work.for_each(|batches| batches.enter(&mut keys, graph));
+        self.keys = keys;
+        self.failed.take()
     }
 
     fn refute(&mut self, way: &[usize], reason: Self::Violation, checked: &mut Checked) {
@@ -460,6 +480,6 @@ impl Convergence<'_> {
     pub fn keys_after(&mut self, way: &[usize]) -> Vec<super::Key> {
         let (_, state) = self.follow(way);
         let nodes = self.all_bursts(&state);
-        self.successors(&state, &nodes).iter().map(|(next, _)| self.reached(next).key).collect()
+        self.successors(&state, &nodes).iter().map(|(next, ..)| self.reached(next).key).collect()
     }
 }

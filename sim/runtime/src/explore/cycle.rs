@@ -123,7 +123,7 @@ mod tests {
     use super::*;
     use crate::control::Control;
     use crate::explore::Checked;
-    use crate::explore::graph::Reached;
+    use crate::explore::graph::{Reached, Strides};
     use crate::explore::search::Model;
 
     /// A model whose transitions are listed.
@@ -152,8 +152,13 @@ mod tests {
             (Reached { key: 0, distance: 0 }, 0)
         }
 
-        fn expand(&mut self, states: Vec<(StateId, u8)>, graph: &mut Graph<u8>) -> Option<(StateId, ())> {
-            for (id, state) in states {
+        fn expand(
+            &mut self,
+            strides: &mut Strides<u8>,
+            graph: &mut Graph<u8>,
+            _: impl Fn(u64) -> bool,
+        ) -> Option<(StateId, ())> {
+            for (id, state) in strides.pop_front()? {
                 let found =
                     Vec::from_iter(self.after(state).map(|next| Reached { key: next.into(), distance: 0 }));
                 graph.enter(&found, &[(id, found.len())], |position| found[position].key as u8);
@@ -183,7 +188,7 @@ mod tests {
             let (mut graph, mut known) = (Graph::new(model.start()), Cycles::default());
             while !graph.explored().whole {
                 on_or_behind_cycles(&graph, &mut known);
-                graph.expand(&mut model, stride);
+                graph.expand(&mut model, stride, |_| false);
             }
             let on_cycles = model.behind(0).into_iter().filter(|state| model.behind(*state).contains(state));
             let expected = on_cycles.flat_map(|state| model.behind(state)).filter(|it| model.after(*it).count() > 0);

@@ -53,11 +53,13 @@ impl Endings {
         }))
     }
 
-    /// Records an end, and keeps the shortest run to it.
-    pub fn enter(&mut self, ending: Ending) {
-        if self.found.get(&ending.views).is_none_or(|known| ending.cost < known.cost) {
+    /// Records an end, and keeps the shortest run to it. Returns whether that is this one.
+    pub fn enter(&mut self, ending: Ending) -> bool {
+        let is_best = self.found.get(&ending.views).is_none_or(|known| ending.cost < known.cost);
+        if is_best {
             self.found.insert(ending.views.clone(), ending);
         }
+        is_best
     }
 
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that differ although the same nodes remain.

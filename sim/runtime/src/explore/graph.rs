@@ -15,6 +15,12 @@ use super::table::Table;
 /// Position of a state in the graph; the start is 0.
 pub type StateId = u32;
 
+/// Groups of states that are expanded together, in their order.
+pub type Strides<T> = VecDeque<Vec<(StateId, T)>>;
+
+/// The most strides that a model is offered at once.
+const STRIDES_MAX: usize = 128;
+
 /// What the graph must know of a state to find out whether it is new.
 #[derive(Clone, Copy)]
 pub struct Reached {
@@ -47,14 +53,18 @@ pub struct Graph<T> {
     edges: Vec<StateId>,
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
+    /// The states to expand before those, and their distance.
+    strides: Strides<T>,
+    stride_distance: u64,
     /// The states that were expanded, in that order.
     pub expanded: Vec<StateId>,
 }
 
 impl<T> Graph<T> {
     pub fn new((start, state): (Reached, T)) -> Self {
-        let (vertices, ids, origins, outgoing, edges, open, expanded) = Default::default();
-        let mut graph = Self { vertices, ids, origins, outgoing, edges, open, expanded };
+        let (vertices, ids, origins, outgoing, edges, open, strides, expanded) = Default::default();
+        let mut graph =
+            Self { vertices, ids, origins, outgoing, edges, open, strides, stride_distance: 0, expanded };
         let id = graph.add(start);
         graph.open(id, start.distance, (0, 0), state);
         graph
@@ -65,7 +75,7 @@ impl<T> Graph<T> {
             states: self.vertices.len() as u64,
             expanded: self.expanded.len() as u64,
             transitions: self.edges.len() as u64,
-            whole: self.open.is_empty(),
+            whole: self.next_distance().is_none(),
             ..Explored::default()
         }
     }
@@ -80,7 +90,7 @@ impl<T> Graph<T> {
 
     /// The distance of the next state to expand; `None` if all are expanded.
     pub fn next_distance(&self) -> Option<u64> {
-        self.open.keys().next().copied()
+        if self.strides.is_empty() { self.open.keys().next().copied() } else { Some(self.stride_distance) }
     }
 
     /// The known successors of a state, each once.
@@ -101,22 +111,34 @@ impl<T> Graph<T> {
         way
     }
 
-    /// Expands up to `most` open states of the least distance. Stops at the first violation, and returns it with its state.
+    /// Lets a model [expand](Model::expand) open states of the least distance, in strides of up to `length` states. Stops at the first
+    /// violation, and returns it with its state.
     pub fn expand<M: Model<State = T>>(
         &mut self,
         model: &mut M,
-        most: usize,
+        length: usize,
+        may_go_on: impl Fn(u64) -> bool,
     ) -> Option<(StateId, M::Violation)> {
-        let mut nearest = self.open.first_entry()?;
-        let (distance, count) = (*nearest.key(), most.min(nearest.get().len()));
-        let mut states = Vec::from_iter(nearest.get_mut().drain(..count));
-        if nearest.get().is_empty() {
-            nearest.remove();
+        if self.strides.is_empty() {
+            let mut nearest = self.open.first_entry()?;
+            self.stride_distance = *nearest.key();
+            let states = nearest.get_mut();
+            // The rest waits, since the strides before it may lead to more states of this distance.
+            for _ in 0..(states.len() / length).clamp(1, STRIDES_MAX) {
+                let mut stride = Vec::from_iter(states.drain(..length.min(states.len())));
+                stride.iter().for_each(|(id, _)| prefetch(&self.vertices[*id as usize].distance));
+                // A state that was reached again on a shorter way is already expanded.
+                stride.retain(|(id, _)| self.vertices[*id as usize].distance == self.stride_distance);
+                self.strides.push_back(stride);
+            }
+            if states.is_empty() {
+                nearest.remove();
+            }
         }
-        states.iter().for_each(|(id, _)| prefetch(&self.vertices[*id as usize].distance));
-        // A state that was reached again on a shorter way is already expanded.
-        states.retain(|(id, _)| self.distance(*id) == distance);
-        model.expand(states, self)
+        let mut strides = std::mem::take(&mut self.strides);
+        let violation = model.expand(&mut strides, self, may_go_on);
+        self.strides = strides;
+        violation
     }
 
     /// Enters the successors of some states. `ends` says where those of each state end. `state` makes the successor at a position, which

@@ -27,7 +27,7 @@ use rand_chacha::ChaCha8Rng;
 use smallvec::SmallVec;
 
 use super::faults::FaultCount;
-use super::graph::{Graph, Reached, StateId};
+use super::graph::{Graph, Reached, StateId, Strides};
 use super::local::other_end;
 use super::search::{Model, STEPS_MAX, search};
 use super::{Checked, FaultBudget, Finding, Settings};
@@ -345,10 +345,11 @@ impl<'a> Model for Jobs<'a> {
 
     fn expand(
         &mut self,
-        states: Vec<(StateId, Self::State)>,
+        strides: &mut Strides<Self::State>,
         graph: &mut Graph<Self::State>,
+        _: impl Fn(u64) -> bool,
     ) -> Option<(StateId, Self::Violation)> {
-        let (mut states, mut violation) = (states.into_iter(), None);
+        let (mut states, mut violation) = (strides.pop_front()?.into_iter(), None);
         let (mut reached, mut found, mut ends) = (Vec::new(), Vec::new(), Vec::new());
         while violation.is_none()
             && let Some((id, state)) = states.next()

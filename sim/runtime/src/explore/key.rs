@@ -29,6 +29,21 @@ pub fn key(nodes: &[Description]) -> Key {
     nodes.iter().map(Description::plain).fold(order, u128::wrapping_add)
 }
 
+/// Descriptions of local states on their way to [`Keys`].
+#[derive(Default)]
+pub struct Described {
+    /// The node, the plain hash, and the number of readings.
+    locals: Vec<(ContainerId, Key, usize)>,
+    readings: Vec<Reading>,
+}
+
+impl Described {
+    pub fn push(&mut self, node: ContainerId, local: &Description) {
+        self.locals.push((node, local.plain(), local.readings().len()));
+        self.readings.extend_from_slice(local.readings());
+    }
+}
+
 /// Sums of hashes over some nodes. If one node changes, the others need not be read again.
 #[derive(Clone, Copy, Default)]
 #[repr(align(32))]
@@ -54,15 +69,20 @@ pub struct Keys {
 }
 
 impl Keys {
-    /// Adds the description of the next local state, which belongs to this node.
-    pub fn add(&mut self, node: ContainerId, local: &Description) {
-        let positions: Box<[u32]> =
-            local.readings().iter().map(|reading| self.distinct.insert_full(*reading).0 as u32).collect();
-        let mut hash = Description::default();
-        hash.words([&node.0].into_iter().chain(&positions).copied());
-        let readings = Wrapping(if positions.is_empty() { 0 } else { hash.plain() });
-        self.readings.entry(readings).or_insert(positions);
-        self.signatures.push(Signature { plain: Wrapping(local.plain()), readings });
+    /// Adds the next local states.
+    pub fn add(&mut self, new: Described) {
+        let (mut readings, mut positions) = (new.readings.into_iter(), Vec::new());
+        for (node, plain, count) in new.locals {
+            positions.clear();
+            positions.extend(
+                readings.by_ref().take(count).map(|reading| self.distinct.insert_full(reading).0 as u32),
+            );
+            let mut hash = Description::default();
+            hash.words([&node.0].into_iter().chain(&positions).copied());
+            let readings = Wrapping(if positions.is_empty() { 0 } else { hash.plain() });
+            self.readings.entry(readings).or_insert_with(|| positions[..].into());
+            self.signatures.push(Signature { plain: Wrapping(plain), readings });
+        }
     }
 
     /// The signature of these local states together.
@@ -176,7 +196,9 @@ mod tests {
                     }
                 }
                 let locals: Vec<_> = (keys.signatures.len() as LocalId..).take(nodes.len()).collect();
-                nodes.iter().zip(0..).for_each(|(local, node)| keys.add(ContainerId(node), local));
+                let mut described = Described::default();
+                nodes.iter().zip(0..).for_each(|(local, node)| described.push(ContainerId(node), local));
+                keys.add(described);
                 prop_assert_eq!(keys.key(&locals), super::key(&nodes));
                 let mut sum = keys.signature(&vec![0; locals.len()]);
                 locals.iter().for_each(|local| keys.replace(&mut sum, 0, *local));

@@ -12,7 +12,7 @@ use std::rc::Rc;
 use huddle_agent::Description;
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
-use huddle_problem::prefetch::prefetch;
+use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::{SmallVec, smallvec};
@@ -20,10 +20,10 @@ use smallvec::{SmallVec, smallvec};
 pub use self::bursts::{Burst, Bursts, MOST_SILENT, Silent};
 use self::bursts::{Loss, Walk};
 use super::agents::Agents;
-use super::bare::{Bare, BareId, Fate, MessageId};
+use super::bare::{Arrival, Bare, BareId, Fate, MessageId};
 use super::fairness::Alike;
 use super::faults::FaultCount;
-use super::key::{Key, Keys};
+use super::key::{Described, Key};
 use super::local::{Awaited, Local, Packed};
 use super::table::Table;
 use crate::schedule::{Step, StepKind};
@@ -73,7 +73,8 @@ pub struct Pool<'a> {
     message_keys: Vec<Key>,
     pub locals: Vec<(BareId, SmallVec<[MessageId; 6]>)>,
     ids: Table<Key, LocalId>,
-    pub keys: Keys,
+    /// The local states that the [keys](super::key::Keys) do not know yet.
+    pub described: Described,
     /// By local state and message, the local state with that message in flight to it, too.
     expected: Table<u64, LocalId>,
     /// By local state.
@@ -89,6 +90,8 @@ pub struct Pool<'a> {
     outputs: IndexSet<(FaultCount, Sent), FxBuildHasher>,
     /// The messages of drafts.
     inboxes: Vec<MessageId>,
+    /// Those of the last local state that was added. The next one reuses the memory.
+    arrivals: Vec<Arrival>,
     walk: Option<Box<Walk>>,
 }
 
@@ -107,7 +110,7 @@ fn pair(id: LocalId, message: MessageId) -> u64 {
 
 impl<'a> Pool<'a> {
     pub fn new(agents: Agents<'a>) -> Self {
-        let (bare, bare_ids, message_keys, locals, ids, keys, expected) = Default::default();
+        let (bare, bare_ids, message_keys, locals, ids, described, expected) = Default::default();
         let (bursts, rests, actions, trails, losses, outputs, inboxes) = Default::default();
         Self {
             agents,
@@ -118,7 +121,7 @@ impl<'a> Pool<'a> {
             message_keys,
             locals,
             ids,
-            keys,
+            described,
             expected,
             bursts,
             rests,
@@ -127,6 +130,7 @@ impl<'a> Pool<'a> {
             losses,
             outputs,
             inboxes,
+            arrivals: Vec::new(),
             walk: None,
         }
     }
@@ -155,15 +159,15 @@ impl<'a> Pool<'a> {
 
     /// Starts to load what it takes to find the bursts of these local states.
     pub fn prefetch<'l>(&self, locals: impl Iterator<Item = &'l LocalId> + Clone) {
+        locals.clone().for_each(|local| prefetch(&self.bursts[*local as usize]));
         for local in locals.clone() {
-            prefetch(&self.bursts[*local as usize]);
-            self.keys.prefetch(*local);
-        }
-        for local in locals {
             match &self.bursts[*local as usize] {
                 Some(known) => known.prefetch(),
                 None => prefetch(&self.locals[*local as usize]),
             }
+        }
+        for local in locals.filter(|local| self.bursts[**local as usize].is_none()) {
+            prefetch_bytes(&self.bare[self.locals[*local as usize].0 as usize], 128);
         }
     }
 
@@ -192,11 +196,11 @@ impl<'a> Pool<'a> {
 
     #[inline(never)]
     fn add(&mut self, Draft { key, bare, inbox }: Draft) -> LocalId {
-        let (node, mut arrivals) = (&self.bare[bare as usize], Vec::with_capacity(inbox.len()));
-        node.list_arrivals(&self.inboxes[inbox], &mut arrivals);
-        let description = node.local.describe(node.awaited(&arrivals), self.agents.rules);
+        let (node, arrivals) = (&self.bare[bare as usize], &mut self.arrivals);
+        node.list_arrivals(&self.inboxes[inbox], arrivals);
+        let description = node.local.describe(node.awaited(arrivals), self.agents.rules);
         self.is_described &= description.is_some();
-        self.keys.add(node.local.node, &description.unwrap_or_default());
+        self.described.push(node.local.node, &description.unwrap_or_default());
         self.ids.add(key, self.locals.len() as LocalId);
         self.locals.push((bare, arrivals.iter().map(|(_, message)| *message).collect()));
         self.bursts.push(None);
@@ -229,11 +233,11 @@ impl<'a> Pool<'a> {
         self.inboxes[first..].order();
         let mut position = first;
         while let Some(&message) = self.inboxes.get(position) {
-            match self.bare[bare as usize].fates.get(&message) {
+            match self.bare[bare as usize].fate(message) {
                 None => self.find_fate(bare, message),
-                Some(Fate::Awaited(_)) => position += 1,
+                Some(Fate::Awaited) => position += 1,
                 Some(Fate::Spent) => _ = self.inboxes.remove(position),
-                Some(&Fate::Absorbed(after)) => {
+                Some(Fate::Absorbed(after)) => {
                     self.inboxes.remove(position);
                     // The other messages may have another fate at a changed node.
                     (bare, position) = (after, first);
@@ -249,10 +253,13 @@ impl<'a> Pool<'a> {
         let in_flight = Rc::clone(&self.agents.in_flight[message]);
         local.expect(&mut self.agents, in_flight);
         let fate = match local.inbox.pop() {
-            Some(awaited) => Fate::Awaited(self.bare[bare as usize].add_arrival(awaited)),
+            Some(awaited) => {
+                self.bare[bare as usize].add_arrival(awaited);
+                Fate::Awaited
+            }
             None => Some(self.bare(local)).filter(|after| *after != bare).map_or(Fate::Spent, Fate::Absorbed),
         };
-        self.bare[bare as usize].fates.insert(message, fate);
+        self.bare[bare as usize].add_fate(message, fate);
     }
 
     #[inline]

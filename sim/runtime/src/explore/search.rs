@@ -1,16 +1,19 @@
 //! The search that all checks share: it builds the graph of a model, and tries random schedules if that decides nothing.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use huddle_problem::random::{Purpose, stream};
 use rand_chacha::ChaCha8Rng;
 
-use super::graph::{Graph, Reached, StateId};
+use super::graph::{Graph, Reached, StateId, Strides};
 use super::{Checked, Explored, Finding, Searched, Settings};
 use crate::control::Control;
 
-/// States to expand between two looks at results, limits and cancellation.
+/// States to expand between two looks at results and limits.
 const STRIDE: usize = 256;
+
+/// After this time, a model that expands several strides in one go stops for progress and cancellation. No result depends on it.
+const TURN: Duration = Duration::from_millis(100);
 
 /// Most steps of a random schedule.
 pub const STEPS_MAX: usize = 20_000;
@@ -23,11 +26,15 @@ pub trait Model {
 
     fn start(&mut self) -> (Reached, Self::State);
 
-    /// [Enters](Graph::enter) the successors of these states, always in the same order. Stops before the first state with a violation.
+    /// Takes the first stride, and [enters](Graph::enter) the successors of its states, always in the same order. Stops before the first
+    /// state with a violation.
+    ///
+    /// It may take further strides as long as it has nothing new to conclude, and `may_go_on` is true for its number of successors so far.
     fn expand(
         &mut self,
-        states: Vec<(StateId, Self::State)>,
+        strides: &mut Strides<Self::State>,
         graph: &mut Graph<Self::State>,
+        may_go_on: impl Fn(u64) -> bool,
     ) -> Option<(StateId, Self::Violation)>;
 
     /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads to.
@@ -53,7 +60,9 @@ pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) ->
         if model.conclude(&graph, is_last, &mut checked) || is_last {
             break;
         }
-        if let Some((state, violation)) = graph.expand(model, STRIDE) {
+        let started = Instant::now();
+        let may_go_on = |successors| states + successors < settings.states && started.elapsed() < TURN;
+        if let Some((state, violation)) = graph.expand(model, STRIDE, may_go_on) {
             checked.explored = Explored { whole: false, ..graph.explored() };
             model.refute(&graph.way_to(state), violation, &mut checked);
             break;

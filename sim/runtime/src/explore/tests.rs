@@ -12,6 +12,7 @@ use itertools::{Itertools, iproduct};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::agents::Rules;
+use super::bare::{Bare, Fate};
 use super::convergence::{Convergence, check};
 use super::cycle::components;
 use super::endings::agree;
@@ -22,7 +23,7 @@ use super::key::Key;
 use super::local::Local;
 use super::run::Run;
 use super::search::Model;
-use super::{Finding, LinkOrder, Settings};
+use super::{Checked, Explored, Finding, LinkOrder, Settings};
 use crate::control::Control;
 use crate::peers::write;
 use crate::schedule::{Step, StepKind};
@@ -186,7 +187,7 @@ fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64)
     let mut model = Convergence::new(&rules, true);
     let mut graph = Graph::new(model.start());
     while !graph.explored().whole && graph.explored().expanded < states {
-        assert!(graph.expand(&mut model, 256).is_none());
+        assert!(graph.expand(&mut model, 256, |_| false).is_none());
     }
     let found = model.endings.found.clone();
     for ending in found.values() {
@@ -231,7 +232,7 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
         let mut model = Convergence::new(&rules, pruned);
         let mut graph = Graph::new(model.start());
         while !graph.explored().whole && graph.explored().states < 1_000 {
-            assert!(graph.expand(&mut model, 16).is_none());
+            assert!(graph.expand(&mut model, 16, |_| false).is_none());
         }
         for state in 0..graph.explored().states as StateId {
             // This panics if a step cannot happen.
@@ -254,7 +255,7 @@ fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to(
         let mut model = Convergence::new(&rules, true);
         let mut graph = Graph::new(model.start());
         while !graph.explored().whole && graph.explored().expanded < 300 {
-            assert!(graph.expand(&mut model, 256).is_none());
+            assert!(graph.expand(&mut model, 256, |_| false).is_none());
         }
         for state in &graph.expanded {
             let expected = model.keys_after(&graph.way_to(*state)).into_iter().map(|key| graph.find(key));
@@ -275,7 +276,7 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
         let mut model = Convergence::new(&rules, pruned);
         let mut graph = Graph::new(model.start());
         while !graph.explored().whole && graph.explored().states < 1_000 {
-            assert!(graph.expand(&mut model, 64).is_none());
+            assert!(graph.expand(&mut model, 64, |_| false).is_none());
         }
         for component in components(&graph, &mut Default::default()).iter().filter(|_| graph.explored().whole)
         {
@@ -287,4 +288,50 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
         }
     }
     assert!(fair >= 3 && ruled_out >= 10, "only {fair} were fair, and {ruled_out} were ruled out");
+}
+
+#[test]
+fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
+    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
+    let plans = (0..12).map(tiny).chain([path(3, 2), path(4, 2), path(5, 1), path(6, 2)]);
+    let (mut turns, mut findings) = ([0, 0], BTreeSet::new());
+    for (plan, budget, make) in iproduct!(plans, [FaultBudget::default(), lasting], [coalition, classic]) {
+        let [alone, together] = [false, true].map(|has_thread| {
+            let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
+            let (strategy, faults) =
+                if budget.is_empty() { (make(&plan), None) } else { (strategy, Some(faults)) };
+            let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults };
+            let (mut model, mut checked) = (Convergence::new(&rules, true), Checked::default());
+            let mut graph = Graph::new(model.start());
+            loop {
+                checked.explored = graph.explored();
+                let Explored { states, whole, .. } = checked.explored;
+                let is_last = whole || states >= 8_000;
+                if model.conclude(&graph, is_last, &mut checked) || is_last {
+                    break;
+                }
+                graph.expand(&mut model, 8, |successors| has_thread && states + successors < 8_000);
+                turns[usize::from(has_thread)] += 1;
+            }
+            findings.insert(checked.finding.name());
+            let state = |state: &StateId| (*state, graph.successors(*state).to_vec(), graph.way_to(*state));
+            (format!("{checked:?}"), Vec::from_iter(graph.expanded.iter().map(state)))
+        });
+        assert_eq!(alone.0, together.0, "{budget:?}");
+        assert!(alone.1 == together.1, "the graphs differ with {budget:?}");
+    }
+    assert!(turns[0] > 3 * turns[1], "the second thread was hardly used: {turns:?}");
+    assert!(findings.len() >= 3, "only {findings:?}");
+}
+
+#[test]
+fn a_bare_node_remembers_the_fates_of_early_and_of_late_messages() {
+    let plan = tiny(0);
+    let rules = Rules { strategy: &coalition(&plan), plan: &plan, order: LinkOrder::Any, faults: None };
+    let mut bare = Bare::new(Run::new(&rules).locals[0].clone(), 0, &rules);
+    let fates = [Some(Fate::Spent), None, Some(Fate::Awaited), Some(Fate::Absorbed(7)), None];
+    let fate = |message: u32| fates[message as usize % fates.len()];
+    (0..5_000).rev().for_each(|message| fate(message).into_iter().for_each(|it| bare.add_fate(message, it)));
+    assert!((0..5_000).all(|message| bare.fate(message) == fate(message)));
+    assert!(bare.fate(5_000).is_none());
 }

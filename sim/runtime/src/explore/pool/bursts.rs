@@ -23,7 +23,7 @@ use huddle_problem::prefetch::prefetch_bytes;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Draft, LocalId, Move, Pool};
-use crate::explore::bare::{Arrival, Bare, BareId, BareMove, Event, MessageId};
+use crate::explore::bare::{Arrival, Bare, BareId, BareMove, Event, MessageId, Output};
 use crate::explore::cycle::on_cycles;
 use crate::explore::faults::FaultCount;
 use crate::explore::key::Key;
@@ -179,17 +179,23 @@ impl Pool<'_> {
         for _ in 0..2 {
             self.inboxes.extend(walk.arrivals.iter().map(|(_, message)| *message));
         }
+        // Start to load the nodes that the events lead to.
+        let node = &self.bare[bare];
+        let events = (0..node.arrivals.start).chain(walk.arrivals.iter().map(|(event, _)| *event as usize));
+        for known in events.filter_map(|event| node.moves[event].as_ref()) {
+            prefetch_bytes(&self.bare[known.after as usize], 1);
+        }
         for own in 0..self.bare[bare].arrivals.start {
             self.try_event(from, own, first..first + count, walk);
         }
-        for taken in 0..if self.bare[bare].local.is_down { 0 } else { count } {
+        for taken in 0..if self.bare[bare].is_down { 0 } else { count } {
             let (event, message) = walk.arrivals[taken];
             let inbox = self.bare[bare].awaited(&walk.arrivals);
             if self.agents.in_flight[message].may_arrive(inbox, self.agents.rules.order) {
                 self.try_event(from, event as usize, first + taken + 1..first + taken + count, walk);
             }
         }
-        for suspicion in self.bare[bare].arrivals.end..self.bare[bare].events.len() {
+        for suspicion in self.bare[bare].arrivals.end..self.bare[bare].moves.len() {
             self.try_event(from, suspicion, first..first + count, walk);
         }
     }
@@ -198,10 +204,10 @@ impl Pool<'_> {
     #[inline(always)]
     fn try_event(&mut self, from: usize, event: usize, inbox: Range<usize>, walk: &mut Walk) {
         let (silent, Draft { bare, .. }) = walk.states[from];
-        let Event { kind, known, .. } = self.bare[bare as usize].events[event];
+        let known = self.bare[bare as usize].moves[event];
         let BareMove { action, after, output } = known.unwrap_or_else(|| self.react(bare, event));
         let after = self.draft(after, inbox);
-        if let Some(output) = output {
+        if let Output::Sent(output) = output {
             // More than half of all bursts end like a shorter one.
             if walk.keeps_all || walk.end_keys.insert(after.key ^ Key::from(output)) {
                 self.ids.prefetch(after.key);
@@ -210,11 +216,12 @@ impl Pool<'_> {
             return;
         }
         let to = *walk.positions.entry(after.key).or_insert_with(|| {
+            self.bare[after.bare as usize].prefetch();
             walk.states.push((Silent { length: silent.length + 1, last: self.trails.len() as u32 }, after));
             self.trails.push((action, silent.last));
             walk.states.len() as u32 - 1
         });
-        if matches!(kind, StepKind::Timer(_)) {
+        if output == Output::Tick {
             walk.ticks.push(((from as u32, to), action));
         }
     }
@@ -230,8 +237,14 @@ impl Pool<'_> {
         // A failure ends a burst, so that the search comes to the nearest one first.
         let ends_burst =
             !self.agents.pruned || !done.sent.is_empty() || self.bare[after as usize].failure.is_some();
-        let output = ends_burst.then(|| self.outputs.insert_full((done.faults, done.sent.clone())).0 as u32);
-        *self.bare[bare as usize].events[event].known.insert(BareMove { action, after, output })
+        let output = match done.steps[0].kind {
+            _ if ends_burst => {
+                Output::Sent(self.outputs.insert_full((done.faults, done.sent.clone())).0 as u32)
+            }
+            StepKind::Timer(_) => Output::Tick,
+            _ => Output::Silent,
+        };
+        *self.bare[bare as usize].moves[event].insert(BareMove { action, after, output })
     }
 
     /// Adds a burst, and the same with every choice of losses that a run can still afford. A message that will be lost is lost when it is
