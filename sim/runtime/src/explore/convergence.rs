@@ -378,7 +378,8 @@ impl Model for Convergence<'_> {
             return self.failed.take();
         }
         let (mut keys, mut expanded, mut successors) = (take(&mut self.keys), graph.expanded.len() as u64, 0);
-        let (nodes, has_several, mut goes_on) = (self.start.locals.len(), strides.len() > 1, true);
+        let (nodes, mut goes_on) = (self.start.locals.len(), true);
+        let takes_several = strides.len() > 1 && may_go_on(0);
         let mut work = iter::from_fn(|| {
             let states = Open::states(strides.pop_front_if(|_| goes_on)?, &mut self.pool);
             expanded += states.len() as u64;
@@ -388,7 +389,7 @@ impl Model for Convergence<'_> {
             goes_on = self.is_uneventful(expanded) && may_go_on(successors);
             Some(batches)
         });
-        if has_several {
+        if takes_several {
             enter_on_second_thread(&mut work, nodes, &mut keys, graph);
         }
         work.for_each(|batches| batches.enter(&mut keys, graph));

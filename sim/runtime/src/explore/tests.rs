@@ -248,8 +248,9 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
 fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to() {
     let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
     let budgets = [lasting, FaultBudget { restarts: true, false_alarms: 1, ..lasting }];
-    for (seed, budget, make) in iproduct!(0..4, budgets, [coalition, classic]) {
-        let plan = tiny(seed);
+    // States of five nodes share them with the state before.
+    let plans = (0..4).map(tiny).chain([path(5, 1)]).enumerate();
+    for ((number, plan), budget, make) in iproduct!(plans, budgets, [coalition, classic]) {
         let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
         let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults: Some(faults) };
         let mut model = Convergence::new(&rules, true);
@@ -260,7 +261,7 @@ fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to(
         for state in &graph.expanded {
             let expected = model.keys_after(&graph.way_to(*state)).into_iter().map(|key| graph.find(key));
             let edges = graph.successors(*state).iter().copied().map(Some);
-            assert!(edges.eq(expected.unique()), "seed {seed}, {budget:?}, state {state}");
+            assert!(edges.eq(expected.unique()), "plan {number}, {budget:?}, state {state}");
         }
     }
 }
