@@ -36,7 +36,7 @@ pub enum Fate {
     Absorbed(BareId),
 }
 
-/// Only so many messages have [short fates](Bare::short_fates). For all, these could take more memory than the nodes.
+/// Only the first messages get [short fates](Bare::short_fates). Without a limit, these could take more memory than the nodes.
 const SHORT_FATES_MAX: usize = 2_048;
 
 /// Something that can happen to a bare node.
@@ -51,15 +51,15 @@ pub struct Event {
 pub struct BareMove {
     pub action: u32,
     pub after: BareId,
-    pub output: Output,
+    pub kind: MoveKind,
 }
 
-/// What other nodes notice of an event.
+/// Whether an event ends a burst.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Output {
-    /// Nothing, so the burst goes on.
+pub enum MoveKind {
+    /// Other nodes notice nothing, so the burst goes on.
     Silent,
-    /// The same, and the event is a timer.
+    /// A silent timer. It can be part of a cycle.
     Tick,
     /// The burst ends. Events that send the same messages and have the same faults have the same number here.
     Sent(u32),
@@ -79,7 +79,9 @@ pub struct Bare {
     positions: FxHashMap<MessageId, u32>,
     /// The positions of all arrivals. They are in the order of [`Local::inbox`].
     pub arrivals: Range<usize>,
+    /// A copy from `local`, which lies in another cache line.
     pub is_down: bool,
+    /// The fates that are not among the short ones.
     other_fates: FxHashMap<MessageId, Fate>,
     /// In the order in which they are tried: its start and timers, arrivals, and wrong suspicions.
     pub events: Vec<Event>,

@@ -25,8 +25,8 @@ use super::key::{Described, Keys, Signature};
 use super::pool::{Action, Burst, Bursts, LocalId, Pool};
 use crate::schedule::Step;
 
-/// The most strides that wait for the second thread, times the number of nodes, since their memory grows with both. The thread falls
-/// behind whenever one of its tables grows.
+/// The second thread falls behind whenever one of its tables grows. Then this many strides, divided by the number of nodes, may wait for
+/// it. With more nodes, a stride takes more memory.
 const WAITING_MAX: usize = 100;
 
 /// The state of all nodes.
@@ -66,7 +66,7 @@ impl State {
 /// A state that waits to be expanded. There can be millions.
 pub enum Open {
     Whole(State),
-    /// A state of many nodes shares them with the state before it.
+    /// A state of many nodes is kept as the state before it and a burst, which saves memory.
     After(Arc<State>, Burst),
 }
 
@@ -151,7 +151,7 @@ impl Batches {
     }
 }
 
-/// Enters batches while this thread makes the next ones. If the system refuses a thread, it takes none of them.
+/// Enters batches while this thread makes the next ones. If the system refuses a thread, all the work is left to the caller.
 pub fn enter_on_second_thread(
     mut work: impl Iterator<Item = Batches>,
     nodes: usize,

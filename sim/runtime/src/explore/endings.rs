@@ -53,7 +53,7 @@ impl Endings {
         }))
     }
 
-    /// Records an end, and keeps the shortest run to it. Returns whether that is this one.
+    /// Records an end, and keeps the shortest run to it. Returns whether this run was kept.
     pub fn enter(&mut self, ending: Ending) -> bool {
         let is_best = self.found.get(&ending.views).is_none_or(|known| ending.cost < known.cost);
         if is_best {

@@ -53,7 +53,7 @@ pub struct Graph<T> {
     edges: Vec<StateId>,
     /// The states to expand, by distance.
     open: BTreeMap<u64, VecDeque<(StateId, T)>>,
-    /// The states to expand before those, and their distance.
+    /// The next states to expand, which have left `open` already, and their distance.
     strides: Strides<T>,
     stride_distance: u64,
     /// The states that were expanded, in that order.

@@ -90,7 +90,7 @@ pub struct Pool<'a> {
     outputs: IndexSet<(FaultCount, Sent), FxBuildHasher>,
     /// The messages of drafts.
     inboxes: Vec<MessageId>,
-    /// Those of the last local state that was added. The next one reuses the memory.
+    /// The arrivals of the local state that was added last. The next one reuses the memory.
     arrivals: Vec<Arrival>,
     walk: Option<Box<Walk>>,
 }

@@ -248,7 +248,7 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
 fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to() {
     let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
     let budgets = [lasting, FaultBudget { restarts: true, false_alarms: 1, ..lasting }];
-    // States of five nodes share them with the state before.
+    // Open states of five nodes are kept in another form than smaller ones.
     let plans = (0..4).map(tiny).chain([path(5, 1)]).enumerate();
     for ((number, plan), budget, make) in iproduct!(plans, budgets, [coalition, classic]) {
         let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);

@@ -23,7 +23,7 @@ use huddle_problem::prefetch::prefetch_bytes;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Draft, LocalId, Move, Pool};
-use crate::explore::bare::{Arrival, Bare, BareId, BareMove, Event, MessageId, Output};
+use crate::explore::bare::{Arrival, Bare, BareId, BareMove, Event, MessageId, MoveKind};
 use crate::explore::cycle::on_cycles;
 use crate::explore::faults::FaultCount;
 use crate::explore::key::Key;
@@ -205,9 +205,9 @@ impl Pool<'_> {
     fn try_event(&mut self, from: usize, event: usize, inbox: Range<usize>, walk: &mut Walk) {
         let (silent, Draft { bare, .. }) = walk.states[from];
         let known = self.bare[bare as usize].moves[event];
-        let BareMove { action, after, output } = known.unwrap_or_else(|| self.react(bare, event));
+        let BareMove { action, after, kind } = known.unwrap_or_else(|| self.react(bare, event));
         let after = self.draft(after, inbox);
-        if let Output::Sent(output) = output {
+        if let MoveKind::Sent(output) = kind {
             // More than half of all bursts end like a shorter one.
             if walk.keeps_all || walk.end_keys.insert(after.key ^ Key::from(output)) {
                 self.ids.prefetch(after.key);
@@ -221,7 +221,7 @@ impl Pool<'_> {
             self.trails.push((action, silent.last));
             walk.states.len() as u32 - 1
         });
-        if output == Output::Tick {
+        if kind == MoveKind::Tick {
             walk.ticks.push(((from as u32, to), action));
         }
     }
@@ -237,14 +237,14 @@ impl Pool<'_> {
         // A failure ends a burst, so that the search comes to the nearest one first.
         let ends_burst =
             !self.agents.pruned || !done.sent.is_empty() || self.bare[after as usize].failure.is_some();
-        let output = match done.steps[0].kind {
+        let kind = match done.steps[0].kind {
             _ if ends_burst => {
-                Output::Sent(self.outputs.insert_full((done.faults, done.sent.clone())).0 as u32)
+                MoveKind::Sent(self.outputs.insert_full((done.faults, done.sent.clone())).0 as u32)
             }
-            StepKind::Timer(_) => Output::Tick,
-            _ => Output::Silent,
+            StepKind::Timer(_) => MoveKind::Tick,
+            _ => MoveKind::Silent,
         };
-        *self.bare[bare as usize].moves[event].insert(BareMove { action, after, output })
+        *self.bare[bare as usize].moves[event].insert(BareMove { action, after, kind })
     }
 
     /// Adds a burst, and the same with every choice of losses that a run can still afford. A message that will be lost is lost when it is
