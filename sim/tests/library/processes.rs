@@ -113,6 +113,25 @@ impl Peers for Mortal {
 }
 
 #[test]
+fn nodes_that_are_not_watched_count_with_several_processes_too() {
+    // The first run ends before most nodes agree, and so before any sample has looked at all of them.
+    for (time, verdict) in [("15ms", "Exhausted"), ("1s", "Converged")] {
+        let settings = [
+            ("container.generate.nodes", "17000"),
+            ("request", "{nodes: {front: {type: task}}}"),
+            ("conditions", "[]"),
+            ("run.until.time", time),
+            ("expect", "{}"),
+        ];
+        let plan = plan_with(&shipped_file("ten-thousand"), &settings);
+        let (outcome, _) = run(&plan, 1, &Control::default(), false).expect("the run is possible");
+        assert!(outcome.contains(verdict) && outcome.contains("watched: Some("), "{time}");
+        compare(&plan, 1, time);
+        compare_stopped(&plan, time);
+    }
+}
+
+#[test]
 fn near_the_limit_processes_need_fewer_exchanges_than_messages() {
     let smaller = [("container.generate.nodes", "500"), ("expect", "{}"), ("run.until.messages", "3000")];
     let plan = plan_with(&shipped_file("ten-thousand"), &smaller);
@@ -122,6 +141,32 @@ fn near_the_limit_processes_need_fewer_exchanges_than_messages() {
     });
     assert!(ends[0].0.contains("delivered: 3000,"));
     assert!(ends[0] == run_alone(&plan, 1));
+}
+
+/// Compares a run without other processes with one of two processes that are stopped and resumed again and again.
+fn compare_stopped(plan: &Plan, name: &str) {
+    let alone = run_alone(plan, 1);
+    let folder = tempfile::tempdir().expect("there is room");
+    let attempt = |exchanges: u64| {
+        Threads::run(2, |process| {
+            let own = process.own();
+            // The second process is lost first.
+            let peers = Arc::new(Mortal { process, left: AtomicU64::new(exchanges + 1 - own as u64) });
+            let checkpoints =
+                Checkpoints::open(&folder.path().join(own.to_string()), Duration::ZERO, &*peers)?;
+            let control = Control::default().among(Arc::new(Saved { peers, checkpoints }));
+            run(plan, 1, &control, own == 0)
+        })
+    };
+    let mut attempts = (2..).map(|number| attempt(number * number * 4));
+    let (mut stops, mut ends) = (0, Vec::new());
+    while ends.len() < 2 {
+        ends = attempts.next().into_iter().flatten().filter_map(Result::ok).collect();
+        stops += 1;
+    }
+    assert!(stops > 2, "{name}: it was hardly ever stopped");
+    assert!(ends.iter().all(|(outcome, _)| *outcome == alone.0), "{name}: another outcome");
+    assert!(ends[0].1 == alone.1, "{name}: other events");
 }
 
 #[test]
@@ -137,28 +182,7 @@ fn a_run_that_is_stopped_again_and_again_ends_as_if_it_never_was() {
         ),
         ("a cycle", plan_with(&shipped_file("never-settles"), &[])),
     ] {
-        let alone = run_alone(&plan, 1);
-        let folder = tempfile::tempdir().expect("there is room");
-        let attempt = |exchanges: u64| {
-            Threads::run(2, |process| {
-                let own = process.own();
-                // The second process is lost first.
-                let peers = Arc::new(Mortal { process, left: AtomicU64::new(exchanges + 1 - own as u64) });
-                let checkpoints =
-                    Checkpoints::open(&folder.path().join(own.to_string()), Duration::ZERO, &*peers)?;
-                let control = Control::default().among(Arc::new(Saved { peers, checkpoints }));
-                run(&plan, 1, &control, own == 0)
-            })
-        };
-        let mut attempts = (2..).map(|number| attempt(number * number * 4));
-        let (mut stops, mut ends) = (0, Vec::new());
-        while ends.len() < 2 {
-            ends = attempts.next().into_iter().flatten().filter_map(Result::ok).collect();
-            stops += 1;
-        }
-        assert!(stops > 2, "{name}: it was hardly ever stopped");
-        assert!(ends.iter().all(|(outcome, _)| *outcome == alone.0), "{name}: another outcome");
-        assert!(ends[0].1 == alone.1, "{name}: other events");
+        compare_stopped(&plan, name);
     }
 }
 
