@@ -18,7 +18,9 @@ pub fn install_hook() {
 
 fn report(panic: &PanicHookInfo<'_>) -> String {
     let message = panic.payload_as_str().unwrap_or("no message");
-    let place = panic.location().map_or_else(String::new, |place| format!(" at {place}"));
+    let place = panic
+        .location()
+        .map_or_else(String::new, |place| format!(" at {place}"));
     format!(
         "\nThis is a bug in huddle {version}, not a mistake of yours:\n  {message}{place}\n\
          Please report it with these lines, the command, and the scenario file. RUST_BACKTRACE=1 also shows a \
@@ -44,7 +46,12 @@ mod tests {
         panic::set_hook(before);
         assert!(result.is_err());
         let reported = reported.lock();
-        for part in ["bug in huddle", env!("CARGO_PKG_VERSION"), "links are made in pairs at src", "report"] {
+        for part in [
+            "bug in huddle",
+            env!("CARGO_PKG_VERSION"),
+            "links are made in pairs at src",
+            "report",
+        ] {
             assert!(reported.contains(part), "{part} is missing from {reported}");
         }
     }

@@ -138,7 +138,10 @@ fn with_exit_codes(help: &str) -> String {
 /// Why it failed, which is not printed yet.
 pub fn dispatch(Cli { verbosity, command }: Cli) -> Result<Exit, Failure> {
     log::start(verbosity);
-    command.run(&mut Console { verbosity, ..Console::default() })
+    command.run(&mut Console {
+        verbosity,
+        ..Console::default()
+    })
 }
 
 /// Runs a command line for a caller in this process. Returns what it would print.
@@ -147,7 +150,11 @@ pub fn dispatch(Cli { verbosity, command }: Cli) -> Result<Exit, Failure> {
 /// Why it failed. Nothing is printed.
 pub fn call(arguments: &[OsString]) -> Result<(Exit, String), Failure> {
     let Cli { verbosity, command } = Cli::try_parse_from(arguments).map_err(Failure::input)?;
-    let mut console = Console { kept: Some(String::new()), is_muted: false, verbosity };
+    let mut console = Console {
+        kept: Some(String::new()),
+        is_muted: false,
+        verbosity,
+    };
     let exit = command.run(&mut console)?;
     Ok((exit, console.kept.unwrap_or_default()))
 }

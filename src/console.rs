@@ -63,7 +63,10 @@ pub fn json_line_with_folder(result: &impl Serialize, folder: &Path) -> String {
         result: T,
         output: &'a str,
     }
-    json_line(&Line { result, output: &folder.to_string_lossy() })
+    json_line(&Line {
+        result,
+        output: &folder.to_string_lossy(),
+    })
 }
 
 /// Where the results of a command go.
@@ -88,11 +91,16 @@ impl Console {
         match &mut self.kept {
             _ if self.is_muted => {}
             Some(kept) => kept.push_str(text),
-            None => match output.write_all(escaped_json(text).as_bytes()).and_then(|()| output.flush()) {
+            None => match output
+                .write_all(escaped_json(text).as_bytes())
+                .and_then(|()| output.flush())
+            {
                 Ok(()) => {}
                 Err(error) if error.kind() == io::ErrorKind::BrokenPipe => self.is_muted = true,
                 Err(error) => {
-                    return Err(Failure::System(format!("cannot write to standard output: {error}")));
+                    return Err(Failure::System(format!(
+                        "cannot write to standard output: {error}"
+                    )));
                 }
             },
         }
@@ -104,7 +112,11 @@ impl Console {
     /// # Errors
     /// The same.
     pub fn note(&mut self, text: &str) -> Result<(), Failure> {
-        if self.verbosity.quiet { Ok(()) } else { self.result(text) }
+        if self.verbosity.quiet {
+            Ok(())
+        } else {
+            self.result(text)
+        }
     }
 
     /// Whether to show progress, which would disturb log lines.
@@ -129,8 +141,11 @@ impl Console {
 
 /// The width of the terminal, or what `COLUMNS` says; `None` if results go elsewhere.
 pub fn width() -> Option<usize> {
-    let told = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
-    let seen = || terminal_size::terminal_size_of(io::stdout()).map(|(columns, _)| usize::from(columns.0));
+    let told = std::env::var("COLUMNS")
+        .ok()
+        .and_then(|columns| columns.parse().ok());
+    let seen =
+        || terminal_size::terminal_size_of(io::stdout()).map(|(columns, _)| usize::from(columns.0));
     told.or_else(seen).filter(|columns| *columns >= NARROWEST)
 }
 
@@ -150,7 +165,10 @@ mod tests {
 
     #[test]
     fn names_cannot_control_a_terminal() {
-        assert_eq!(printable("a\u{1b}[31mb\u{202e}c\u{9b}é\nd"), "a\\u{1b}[31mb\\u{202e}c\\u{9b}é\\nd");
+        assert_eq!(
+            printable("a\u{1b}[31mb\u{202e}c\u{9b}é\nd"),
+            "a\\u{1b}[31mb\\u{202e}c\\u{9b}é\\nd"
+        );
         assert_eq!(printable_lines("a\n\tb"), "a\n\\tb");
     }
 }

@@ -36,12 +36,18 @@ impl ScenarioOutput {
             (name, _) => name.as_deref().unwrap_or(usual).to_owned(),
         };
         ensure!(
-            (1..=NAME_MAX).contains(&name.len()) && !name.starts_with('.') && name.chars().all(is_allowed),
+            (1..=NAME_MAX).contains(&name.len())
+                && !name.starts_with('.')
+                && name.chars().all(is_allowed),
             "--name: `{name}` cannot be the name of a scenario; use at most 100 letters, digits, `.`, `_` and `-`, \
              and do not start with `.`"
         );
         if let Some(file) = &self.output {
-            files::check_new(file, self.force, "omit --output to print to standard output")?;
+            files::check_new(
+                file,
+                self.force,
+                "omit --output to print to standard output",
+            )?;
         }
         Ok(name)
     }
@@ -51,20 +57,41 @@ impl ScenarioOutput {
     /// # Errors
     /// When the file exists by now and must not be replaced, or the system refuses; nothing is changed then.
     pub fn write(&self, text: &str, console: &mut Console) -> Result<Exit, Failure> {
-        let Some(file) = &self.output else { return console.result(text).map(|()| Exit::Done) };
+        let Some(file) = &self.output else {
+            return console.result(text).map(|()| Exit::Done);
+        };
         files::write_new(file, text, self.force)?;
-        console.note(&format!("wrote {}; try: huddle run {}\n", printable_path(file), shell::path(file)))?;
+        console.note(&format!(
+            "wrote {}; try: huddle run {}\n",
+            printable_path(file),
+            shell::path(file)
+        ))?;
         Ok(Exit::Done)
     }
 }
 
 /// Derives the name of a scenario from its file: without the extension, and with `-` for characters that a name cannot have.
 pub fn name_of(file: &Path) -> Result<String, Failure> {
-    let (stem, file) = (file.file_stem().unwrap_or_default().to_string_lossy(), file.display());
-    let allowed = |character| if is_allowed(character) { character } else { '-' };
-    let name: String = stem.trim_start_matches('.').chars().map(allowed).take(NAME_MAX).collect();
+    let (stem, file) = (
+        file.file_stem().unwrap_or_default().to_string_lossy(),
+        file.display(),
+    );
+    let allowed = |character| {
+        if is_allowed(character) {
+            character
+        } else {
+            '-'
+        }
+    };
+    let name: String = stem
+        .trim_start_matches('.')
+        .chars()
+        .map(allowed)
+        .take(NAME_MAX)
+        .collect();
     ensure!(
-        name.chars().any(|character| character.is_ascii_alphanumeric()),
+        name.chars()
+            .any(|character| character.is_ascii_alphanumeric()),
         "cannot derive the name of the scenario from {file}; use letters or digits in the name of the file"
     );
     Ok(name)
@@ -91,7 +118,9 @@ pub struct PageOutput {
 impl PageOutput {
     /// Refuses an existing file before the page is made, unless it may be replaced. `alternative` says what else to do.
     pub fn check(&self, alternative: &str) -> Result<(), Failure> {
-        self.file.as_ref().map_or(Ok(()), |file| files::check_new(file, self.force, alternative))
+        self.file.as_ref().map_or(Ok(()), |file| {
+            files::check_new(file, self.force, alternative)
+        })
     }
 
     /// Writes the page to the file that the user named, or else over the `usual` one. Returns the file.
@@ -122,9 +151,15 @@ pub fn open_in_browser(page: &OsStr) -> Result<(), Failure> {
         "windows" => "explorer",
         _ => "xdg-open",
     };
-    let started = Command::new(opener).arg(page).stdin(Stdio::null()).stdout(Stdio::null()).spawn();
+    let started = Command::new(opener)
+        .arg(page)
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .spawn();
     let (page, hint) = (page.display(), "open it in a browser yourself");
-    started.map_err(|error| Failure::System(format!("cannot open {page} with {opener}: {error}; {hint}")))?;
+    started.map_err(|error| {
+        Failure::System(format!("cannot open {page} with {opener}: {error}; {hint}"))
+    })?;
     Ok(())
 }
 

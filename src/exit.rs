@@ -29,8 +29,16 @@ pub enum Exit {
 impl Exit {
     /// The exit of a process with this code, as far as this program has one.
     pub fn of(code: u8) -> Self {
-        let all = [Self::Done, Self::Unmet, Self::BadInput, Self::Refused, Self::Interrupted];
-        all.into_iter().find(|exit| exit.code() == code).unwrap_or(Self::Refused)
+        let all = [
+            Self::Done,
+            Self::Unmet,
+            Self::BadInput,
+            Self::Refused,
+            Self::Interrupted,
+        ];
+        all.into_iter()
+            .find(|exit| exit.code() == code)
+            .unwrap_or(Self::Refused)
     }
 
     /// The exit code.
@@ -69,7 +77,10 @@ pub enum Failure {
 }
 
 fn replay(schedule: &Path) -> String {
-    format!("\nTo replay it, add to the options of `huddle run`: --schedule {}", shell::path(schedule))
+    format!(
+        "\nTo replay it, add to the options of `huddle run`: --schedule {}",
+        shell::path(schedule)
+    )
 }
 
 impl Failure {
@@ -106,13 +117,19 @@ impl Failure {
     pub fn print(&self) {
         console::message(&match self {
             Self::Findings(findings) => findings.render(console::is_error_coloured()),
-            other => format!("{}: {}\n", styled(WRONG, "error"), printable_lines(&other.to_string())),
+            other => format!(
+                "{}: {}\n",
+                styled(WRONG, "error"),
+                printable_lines(&other.to_string())
+            ),
         });
     }
 
     /// Writes the schedule that leads to a failure of a strategy to a file in the folder for results.
     pub fn keep_schedule(self, output: &Path) -> Self {
-        let Self::Strategy(failure, None) = self else { return self };
+        let Self::Strategy(failure, None) = self else {
+            return self;
+        };
         let folder = output.join(&failure.scenario);
         let file = folder.join(format!("failed-{}.yaml", in_a_name(&failure.strategy)));
         let write = |text| crate::files::write(&file, text).ok();

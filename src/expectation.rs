@@ -27,12 +27,22 @@ pub fn rows(expectation: &ExpectationSummary) -> Vec<String> {
 pub fn described(expectation: &ExpectationSummary) -> String {
     let (expected, found) = match (nearest(expectation), &expectation.found) {
         ((Json::Object(wanted), note), Json::Object(found)) => {
-            let differs = |key: &String| wanted.contains_key(key) && wanted.get(key) != found.get(key);
-            let differing =
-                |all: &Map<_, _>| all.clone().into_iter().filter(|(key, _)| differs(key)).collect();
-            (in_words(&Json::Object(differing(wanted))) + &note, in_words(&Json::Object(differing(found))))
+            let differs =
+                |key: &String| wanted.contains_key(key) && wanted.get(key) != found.get(key);
+            let differing = |all: &Map<_, _>| {
+                all.clone()
+                    .into_iter()
+                    .filter(|(key, _)| differs(key))
+                    .collect()
+            };
+            (
+                in_words(&Json::Object(differing(wanted))) + &note,
+                in_words(&Json::Object(differing(found))),
+            )
         }
-        ((wanted @ Json::Object(bounds), note), found) => (in_words(wanted) + &note, rounded(found, bounds)),
+        ((wanted @ Json::Object(bounds), note), found) => {
+            (in_words(wanted) + &note, rounded(found, bounds))
+        }
         (_, found) => (in_words(&expectation.expected), in_words(found)),
     };
     printable(&format!("expected {expected}, found {found}"))
@@ -40,19 +50,42 @@ pub fn described(expectation: &ExpectationSummary) -> String {
 
 /// A figure with four decimals, unless it takes more to see that it is out of bounds.
 fn rounded(found: &Json, bounds: &Map<String, Json>) -> String {
-    let is_far = |found: &f64| bounds.values().filter_map(Json::as_f64).all(|it| (it - found).abs() > 1e-2);
-    found.as_f64().filter(is_far).map_or_else(|| in_words(found), |found| decimal(found, 4))
+    let is_far = |found: &f64| {
+        bounds
+            .values()
+            .filter_map(Json::as_f64)
+            .all(|it| (it - found).abs() > 1e-2)
+    };
+    found
+        .as_f64()
+        .filter(is_far)
+        .map_or_else(|| in_words(found), |found| decimal(found, 4))
 }
 
 /// The choice with the fewest differences, and a note on it if there are several.
-fn nearest(ExpectationSummary { expected, found, .. }: &ExpectationSummary) -> (&Json, String) {
-    let Json::Array(choices) = expected else { return (expected, String::new()) };
+fn nearest(
+    ExpectationSummary {
+        expected, found, ..
+    }: &ExpectationSummary,
+) -> (&Json, String) {
+    let Json::Array(choices) = expected else {
+        return (expected, String::new());
+    };
     let differences = |choice: &&Json| match choice {
-        Json::Object(wanted) => wanted.iter().filter(|(key, value)| found.get(key) != Some(value)).count(),
+        Json::Object(wanted) => wanted
+            .iter()
+            .filter(|(key, value)| found.get(key) != Some(value))
+            .count(),
         _ => usize::MAX,
     };
-    let note = only_if(choices.len() > 1, format!(" (the nearest of {})", choices.len()));
-    (choices.iter().min_by_key(differences).unwrap_or(expected), note)
+    let note = only_if(
+        choices.len() > 1,
+        format!(" (the nearest of {})", choices.len()),
+    );
+    (
+        choices.iter().min_by_key(differences).unwrap_or(expected),
+        note,
+    )
 }
 
 fn stitching(wanted: &Map<String, Json>, found: &Map<String, Json>, note: &str) -> Vec<String> {
@@ -64,7 +97,10 @@ fn stitching(wanted: &Map<String, Json>, found: &Map<String, Json>, note: &str) 
             differing += 1;
             if differing <= ROWS_MAX {
                 rows.push(styled(WRONG, format!("- {}", stitch(node))));
-                rows.push(styled(GOOD, format!("+ {}", stitch(found.get(request).unwrap_or(&Json::Null)))));
+                rows.push(styled(
+                    GOOD,
+                    format!("+ {}", stitch(found.get(request).unwrap_or(&Json::Null))),
+                ));
             }
         } else if wanted.len() > COMPLETE_MAX {
             hidden += 1;
@@ -103,49 +139,90 @@ mod tests {
     use super::*;
 
     fn unmet(name: &str, expected: Json, found: Json) -> ExpectationSummary {
-        ExpectationSummary { name: name.to_owned(), ok: false, expected, found }
+        ExpectationSummary {
+            name: name.to_owned(),
+            ok: false,
+            expected,
+            found,
+        }
     }
 
     fn plain(rows: &[String]) -> Vec<String> {
-        rows.iter().map(|row| anstream::adapter::strip_str(row).to_string()).collect()
+        rows.iter()
+            .map(|row| anstream::adapter::strip_str(row).to_string())
+            .collect()
     }
 
     #[test]
     fn the_sentence_on_an_unmet_stitching_contains_only_stitches_that_differ() {
-        let expectation = unmet("stitching", json!({"x": "A", "y": "B"}), json!({"x": "A", "y": null}));
+        let expectation = unmet(
+            "stitching",
+            json!({"x": "A", "y": "B"}),
+            json!({"x": "A", "y": null}),
+        );
         assert_eq!(described(&expectation), "expected y → B, found y → none");
-        assert_eq!(plain(&rows(&expectation)), ["- expected, + found", "  x → A", "- y → B", "+ y → none"]);
+        assert_eq!(
+            plain(&rows(&expectation)),
+            ["- expected, + found", "  x → A", "- y → B", "+ y → none"]
+        );
     }
 
     #[test]
     fn the_nearest_of_several_stitchings_is_compared() {
         let choices = json!([{"x": "B", "y": "A"}, {"x": "A", "y": "C"}]);
         let expectation = unmet("stitching", choices, json!({"x": "A", "y": "B"}));
-        assert_eq!(described(&expectation), "expected y → C (the nearest of 2), found y → B");
+        assert_eq!(
+            described(&expectation),
+            "expected y → C (the nearest of 2), found y → B"
+        );
         let head = "- expected (the nearest of 2), + found";
-        assert_eq!(plain(&rows(&expectation)), [head, "  x → A", "- y → C", "+ y → B"]);
+        assert_eq!(
+            plain(&rows(&expectation)),
+            [head, "  x → A", "- y → C", "+ y → B"]
+        );
     }
 
     #[test]
     fn a_large_stitching_shows_differences_and_counts_the_rest() {
         let stitches = |offset: usize| {
             let node = |at: usize| if at < 30 { at + offset } else { at };
-            (0..100).map(|at| (format!("r{at:03}"), json!(format!("n{}", node(at))))).collect::<Map<_, _>>()
+            (0..100)
+                .map(|at| (format!("r{at:03}"), json!(format!("n{}", node(at)))))
+                .collect::<Map<_, _>>()
         };
-        let rows = plain(&rows(&unmet("stitching", Json::Object(stitches(0)), Json::Object(stitches(1)))));
+        let rows = plain(&rows(&unmet(
+            "stitching",
+            Json::Object(stitches(0)),
+            Json::Object(stitches(1)),
+        )));
         assert_eq!(rows.len(), 1 + 2 * ROWS_MAX + 2);
-        assert_eq!(rows[41..], ["  and 10 more that differ", "  70 stitches as expected"]);
+        assert_eq!(
+            rows[41..],
+            ["  and 10 more that differ", "  70 stitches as expected"]
+        );
     }
 
     #[test]
     fn unmet_bounds_are_described_in_words() {
-        let text = described(&unmet("welfare", json!({"at_least": 9, "at_most": 12}), json!(8.5)));
+        let text = described(&unmet(
+            "welfare",
+            json!({"at_least": 9, "at_most": 12}),
+            json!(8.5),
+        ));
         assert_eq!(text, "expected at least 9, at most 12, found 8.5");
-        let text = described(&unmet("welfare", json!({"at_least": 9, "at_most": 9}), json!(8.5)));
+        let text = described(&unmet(
+            "welfare",
+            json!({"at_least": 9, "at_most": 9}),
+            json!(8.5),
+        ));
         assert_eq!(text, "expected 9, found 8.5");
         let text = described(&unmet("flips", json!({"at_most": 3}), Json::Null));
         assert_eq!(text, "expected at most 3, found none");
-        let text = described(&unmet("verdict", json!(["converged", "oscillating"]), json!("exhausted")));
+        let text = described(&unmet(
+            "verdict",
+            json!(["converged", "oscillating"]),
+            json!("exhausted"),
+        ));
         assert_eq!(text, "expected converged or oscillating, found exhausted");
         let text = described(&unmet(
             "validators",

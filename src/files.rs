@@ -19,11 +19,22 @@ pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Fail
     refuse_folder(file)?;
     let Ok(metadata) = file.metadata() else {
         // The folders that are missing would be made in the nearest one that exists.
-        let mut folders = file.ancestors().skip(1).map(|folder| Path::new(".").join(folder));
-        let probe = folders.find(|folder| folder.exists()).map(tempfile::tempfile_in).transpose();
-        return probe.map(drop).map_err(|error| Failure::cannot("write", file, &error));
+        let mut folders = file
+            .ancestors()
+            .skip(1)
+            .map(|folder| Path::new(".").join(folder));
+        let probe = folders
+            .find(|folder| folder.exists())
+            .map(tempfile::tempfile_in)
+            .transpose();
+        return probe
+            .map(drop)
+            .map_err(|error| Failure::cannot("write", file, &error));
     };
-    ensure!(metadata.is_file(), "{shown} is not a regular file; {alternative}");
+    ensure!(
+        metadata.is_file(),
+        "{shown} is not a regular file; {alternative}"
+    );
     ensure!(force, "{shown} already exists; --force replaces it");
     Ok(())
 }
@@ -41,18 +52,28 @@ pub fn check_replaces(file: &Path, mark: &str, what: &str) -> Result<(), Failure
         read.map_err(|error| Failure::cannot("read", file, &error))?;
     }
     let fits = beginning.is_empty() || String::from_utf8_lossy(&beginning).contains(mark);
-    ensure!(fits, "{} exists, and is not {what}; name another file, or remove it", file.display());
+    ensure!(
+        fits,
+        "{} exists, and is not {what}; name another file, or remove it",
+        file.display()
+    );
     Ok(())
 }
 
 fn refuse_folder(file: &Path) -> Result<(), Failure> {
     let is_folder = file.is_dir() || file.to_string_lossy().ends_with(std::path::is_separator);
-    ensure!(!is_folder, "{} is a folder; name a file in it", file.display());
+    ensure!(
+        !is_folder,
+        "{} is a folder; name a file in it",
+        file.display()
+    );
     Ok(())
 }
 
 fn is_stream(path: &Path) -> bool {
-    ["/dev/stdout", "/dev/stderr", "/dev/fd"].iter().any(|stream| path.starts_with(stream))
+    ["/dev/stdout", "/dev/stderr", "/dev/fd"]
+        .iter()
+        .any(|stream| path.starts_with(stream))
 }
 
 /// Writes a new file and, if necessary, its folder; or replaces an existing one if `force` is set.
@@ -63,9 +84,12 @@ pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
     if force && path.is_file() {
         return replace(path, text);
     }
-    let created = temporary(path, text.as_bytes(), None).and_then(|file| Ok(file.persist_noclobber(path)?));
+    let created =
+        temporary(path, text.as_bytes(), None).and_then(|file| Ok(file.persist_noclobber(path)?));
     created.map(drop).map_err(|error| match error.kind() {
-        io::ErrorKind::AlreadyExists => Failure::Input(format!("{} already exists", path.display())),
+        io::ErrorKind::AlreadyExists => {
+            Failure::Input(format!("{} already exists", path.display()))
+        }
         _ => Failure::cannot("write", path, &error),
     })
 }
@@ -77,8 +101,14 @@ pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
 pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
     // Renaming ignores whether the old file is writable, so this is checked here. Root may write despite the mode.
     let replaced = fs::metadata(path).and_then(|old| match old.permissions().readonly() {
-        true => Err(io::Error::new(io::ErrorKind::PermissionDenied, "the file is read-only")),
-        false => OpenOptions::new().write(true).open(path).and_then(|_| swap(path, text.as_bytes(), &old)),
+        true => Err(io::Error::new(
+            io::ErrorKind::PermissionDenied,
+            "the file is read-only",
+        )),
+        false => OpenOptions::new()
+            .write(true)
+            .open(path)
+            .and_then(|_| swap(path, text.as_bytes(), &old)),
     });
     replaced.map_err(|error| Failure::cannot("write", path, &error))
 }
@@ -92,8 +122,12 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), Failure> {
     let contents = contents.as_ref();
     let written = match fs::metadata(path) {
         Ok(old) if old.is_file() && !is_stream(path) => swap(path, contents, &old),
-        Ok(_) => OpenOptions::new().append(true).open(path).and_then(|mut file| file.write_all(contents)),
-        Err(_) => temporary(path, contents, None).and_then(|file| Ok(file.into_temp_path().persist(path)?)),
+        Ok(_) => OpenOptions::new()
+            .append(true)
+            .open(path)
+            .and_then(|mut file| file.write_all(contents)),
+        Err(_) => temporary(path, contents, None)
+            .and_then(|file| Ok(file.into_temp_path().persist(path)?)),
     };
     written.map_err(|error| Failure::cannot("write", path, &error))
 }
@@ -101,20 +135,30 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), Failure> {
 /// Puts new contents in place of a file. A symbolic link to it stays a link; hard links keep the old text.
 fn swap(path: &Path, contents: &[u8], old: &Metadata) -> io::Result<()> {
     let path = fs::canonicalize(path)?;
-    Ok(temporary(&path, contents, Some(old))?.into_temp_path().persist(&path)?)
+    Ok(temporary(&path, contents, Some(old))?
+        .into_temp_path()
+        .persist(&path)?)
 }
 
 /// A temporary file in the folder of `path` with these contents, synced to disk. It has the permissions and, if the system
 /// allows, the owner of the `old` file; without one, those of any new file.
 fn temporary(path: &Path, contents: &[u8], old: Option<&Metadata>) -> io::Result<NamedTempFile> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let folder = path
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty())
+        .unwrap_or(Path::new("."));
     if folder.is_file() {
-        return Err(io::Error::new(io::ErrorKind::NotADirectory, format!("{} is a file", folder.display())));
+        return Err(io::Error::new(
+            io::ErrorKind::NotADirectory,
+            format!("{} is a file", folder.display()),
+        ));
     }
     fs::create_dir_all(folder)?;
     let mut builder = Builder::new();
     #[cfg(unix)]
-    builder.permissions(fs::Permissions::from_mode(old.map_or(0o666, MetadataExt::mode)));
+    builder.permissions(fs::Permissions::from_mode(
+        old.map_or(0o666, MetadataExt::mode),
+    ));
     let mut file = builder.prefix(".huddle-").tempfile_in(folder)?;
     file.write_all(contents)?;
     if let Some(old) = old {
@@ -143,9 +187,16 @@ mod tests {
         symlink("a.yaml", &link).unwrap();
         replace(&link, "new").unwrap();
         assert_eq!(fs::read_to_string(&file).unwrap(), "new");
-        assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o640);
+        assert_eq!(
+            fs::metadata(&file).unwrap().permissions().mode() & 0o777,
+            0o640
+        );
         assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
-        assert_eq!(fs::read_dir(place.path()).unwrap().count(), 2, "no temporary file is left");
+        assert_eq!(
+            fs::read_dir(place.path()).unwrap().count(),
+            2,
+            "no temporary file is left"
+        );
     }
 
     #[test]
@@ -157,7 +208,12 @@ mod tests {
         permissions.set_readonly(true);
         fs::set_permissions(&file, permissions).unwrap();
         let failure = replace(&file, "new").unwrap_err();
-        assert!(failure.to_string().ends_with("a.yaml: the file is read-only"), "{failure}");
+        assert!(
+            failure
+                .to_string()
+                .ends_with("a.yaml: the file is read-only"),
+            "{failure}"
+        );
         assert_eq!(fs::read_to_string(&file).unwrap(), "old");
     }
 
@@ -167,10 +223,17 @@ mod tests {
         let file = place.path().join("deep/a.yaml");
         write_new(&file, "first", false).unwrap();
         let failure = write_new(&file, "second", false).unwrap_err();
-        assert!(failure.to_string().ends_with("a.yaml already exists"), "{failure}");
+        assert!(
+            failure.to_string().ends_with("a.yaml already exists"),
+            "{failure}"
+        );
         assert_eq!(failure.exit().code(), 2);
         assert_eq!(fs::read_to_string(&file).unwrap(), "first");
-        assert_eq!(fs::read_dir(place.path().join("deep")).unwrap().count(), 1, "no temporary file is left");
+        assert_eq!(
+            fs::read_dir(place.path().join("deep")).unwrap().count(),
+            1,
+            "no temporary file is left"
+        );
     }
 
     #[cfg(unix)]
@@ -181,7 +244,8 @@ mod tests {
         let [ours, usual] = ["new/ours.xml", "usual.xml"].map(|name| place.path().join(name));
         write(&ours, "text").unwrap();
         fs::write(&usual, "text").unwrap();
-        let [ours, usual] = [ours, usual].map(|file| fs::metadata(file).unwrap().permissions().mode());
+        let [ours, usual] =
+            [ours, usual].map(|file| fs::metadata(file).unwrap().permissions().mode());
         assert_eq!(ours, usual);
     }
 }

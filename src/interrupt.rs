@@ -49,7 +49,8 @@ pub fn watch(flag: Arc<AtomicBool>) -> Result<(), Failure> {
             }
             std::process::exit(Exit::Interrupted.code().into());
         }
-        let text = "\ninterrupted: saving the partial result; press Ctrl-C again to exit immediately\n";
+        let text =
+            "\ninterrupted: saving the partial result; press Ctrl-C again to exit immediately\n";
         console::message(text);
         std::thread::spawn(end_long_steps);
     };
@@ -58,7 +59,9 @@ pub fn watch(flag: Arc<AtomicBool>) -> Result<(), Failure> {
 
 /// Calls a function at each signal, on a thread of its own.
 fn on_signals(handler: impl Fn() + Send + 'static) -> io::Result<()> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()?;
     let mut signals = runtime.block_on(async { signals() })?;
     let wait = std::future::poll_fn(move |context| {
         for signal in &mut signals {
@@ -68,7 +71,10 @@ fn on_signals(handler: impl Fn() + Send + 'static) -> io::Result<()> {
         }
         Poll::<()>::Pending
     });
-    std::thread::Builder::new().name("signals".to_owned()).spawn(move || runtime.block_on(wait)).map(drop)
+    std::thread::Builder::new()
+        .name("signals".to_owned())
+        .spawn(move || runtime.block_on(wait))
+        .map(drop)
 }
 
 #[cfg(unix)]
@@ -76,10 +82,17 @@ fn signals() -> io::Result<Vec<tokio::signal::unix::Signal>> {
     use tokio::signal::unix::{SignalKind, signal};
     // The lowest bit of this mask stands for SIGHUP. Where it cannot be read, that signal is left alone.
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let ignored =
-        status.lines().find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
-    let hangup = ignored.is_some_and(|mask| mask & 1 == 0).then(SignalKind::hangup);
-    [SignalKind::interrupt(), SignalKind::terminate()].into_iter().chain(hangup).map(signal).collect()
+    let ignored = status
+        .lines()
+        .find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    let hangup = ignored
+        .is_some_and(|mask| mask & 1 == 0)
+        .then(SignalKind::hangup);
+    [SignalKind::interrupt(), SignalKind::terminate()]
+        .into_iter()
+        .chain(hangup)
+        .map(signal)
+        .collect()
 }
 
 #[cfg(windows)]
@@ -94,6 +107,8 @@ fn end_long_steps() {
         drop(SAVING.write());
         std::thread::sleep(PATIENCE);
     }
-    console::message("the step under way takes too long: it is given up, and nothing more is saved\n");
+    console::message(
+        "the step under way takes too long: it is given up, and nothing more is saved\n",
+    );
     std::process::exit(Exit::Interrupted.code().into());
 }

@@ -69,6 +69,9 @@ pub fn call(
 /// All findings, or what is wrong with a strategy that it names.
 pub fn read(file: &Path, set: Vec<(String, String)>) -> Result<Plan, Failure> {
     let values = set.iter().map(|(_, value)| value.into());
-    let arguments: Vec<OsString> = [OsString::new(), file.into()].into_iter().chain(values).collect();
+    let arguments: Vec<OsString> = [OsString::new(), file.into()]
+        .into_iter()
+        .chain(values)
+        .collect();
     own::with_strategies(Vec::new(), &arguments, || load::load_one(file, None, set))
 }

@@ -25,7 +25,8 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     let mut plan = scenario::load(file, overrides, &registry.specs())?;
     tracing::info!(file = %file.display(), took = ?started.elapsed(), "scenario read");
     if plan.run.threads > 1 && plan.jobs().is_some() {
-        plan.notices.push("more threads have no effect here: one thread simulates jobs".to_owned());
+        plan.notices
+            .push("more threads have no effect here: one thread simulates jobs".to_owned());
     }
     Ok(plan)
 }
@@ -33,16 +34,36 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
 /// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in their order.
 pub fn refusal(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
     let of_faults = || {
-        let error = plan.needs_resilience().then(|| FaultTimeline::new(plan, plan.run.seed))?.err()?;
+        let error = plan
+            .needs_resilience()
+            .then(|| FaultTimeline::new(plan, plan.run.seed))?
+            .err()?;
         Some(("events", error.to_string()))
     };
     let refusal = Registry::refusal(plan).or_else(of_faults)?;
-    Some(scenario::refuse(file, overrides, &registry().specs(), refusal))
+    Some(scenario::refuse(
+        file,
+        overrides,
+        &registry().specs(),
+        refusal,
+    ))
 }
 
 /// The plan of a file, with this seed and these values in place of its own.
-pub fn load_one(file: &Path, seed: Option<u64>, set: Vec<(String, String)>) -> Result<Plan, Failure> {
-    Ok(load(file, &Overrides { seed, set, ..Overrides::default() }, &registry())?)
+pub fn load_one(
+    file: &Path,
+    seed: Option<u64>,
+    set: Vec<(String, String)>,
+) -> Result<Plan, Failure> {
+    Ok(load(
+        file,
+        &Overrides {
+            seed,
+            set,
+            ..Overrides::default()
+        },
+        &registry(),
+    )?)
 }
 
 /// The plans of all files.
@@ -54,7 +75,9 @@ pub fn load_all(
     overrides: &Overrides,
     registry: &Registry,
 ) -> Result<Vec<(PathBuf, Plan)>, Failure> {
-    let loaded = files.iter().map(|file| Ok((file.clone(), load(file, overrides, registry)?)));
+    let loaded = files
+        .iter()
+        .map(|file| Ok((file.clone(), load(file, overrides, registry)?)));
     let (plans, invalid): (Vec<_>, Vec<Diagnostics>) = loaded.partition_result();
     let (wrong, all) = (invalid.len(), files.len());
     let mixed = format!("{wrong} of {all} scenarios cannot be run, so none was run");
@@ -64,9 +87,17 @@ pub fn load_all(
 }
 
 /// As [`load_all`], but a [`refusal`] is a mistake, too.
-pub fn load_runnable(files: &[PathBuf], overrides: &Overrides) -> Result<Vec<(PathBuf, Plan)>, Failure> {
+pub fn load_runnable(
+    files: &[PathBuf],
+    overrides: &Overrides,
+) -> Result<Vec<(PathBuf, Plan)>, Failure> {
     let plans = load_all(files, overrides, &registry())?;
-    report_all(plans.iter().filter_map(|(file, plan)| refusal(file, plan, overrides)).map(Failure::from))?;
+    report_all(
+        plans
+            .iter()
+            .filter_map(|(file, plan)| refusal(file, plan, overrides))
+            .map(Failure::from),
+    )?;
     Ok(plans)
 }
 
@@ -114,20 +145,38 @@ pub fn finding_json(finding: &Finding) -> Json {
 /// # Errors
 /// When there is no run, or more than one.
 pub fn run_folder(path: &Path) -> Result<PathBuf, Failure> {
-    let (is_run, shown) = (|folder: &Path| folder.join(Summary::FILE_NAME).is_file(), path.display());
+    let (is_run, shown) = (
+        |folder: &Path| folder.join(Summary::FILE_NAME).is_file(),
+        path.display(),
+    );
     let folder = path.parent().filter(|_| path.is_file()).unwrap_or(path);
     if is_run(folder) {
         return Ok(folder.to_owned());
     }
-    ensure!(!path.is_file(), "{shown} is not a run; run the scenario first, then name the folder of the run");
+    ensure!(
+        !path.is_file(),
+        "{shown} is not a run; run the scenario first, then name the folder of the run"
+    );
     let hint = "name the folder of a run, such as output/NAME";
-    let entries = path.read_dir().map_err(|error| Failure::unreadable(path, format!("{error}; {hint}")))?;
-    let mut runs = entries.flatten().map(|entry| entry.path()).filter(|folder| is_run(folder)).sorted();
+    let entries = path
+        .read_dir()
+        .map_err(|error| Failure::unreadable(path, format!("{error}; {hint}")))?;
+    let mut runs = entries
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|folder| is_run(folder))
+        .sorted();
     if runs.len() > 1 {
         let names = runs.map(|run| run.display().to_string());
         let names = at_most(LISTED_MAX, names, |more| format!("and {more} more"));
-        bail!("{shown} contains several runs; name one of them:\n  {}", names.join("\n  "));
+        bail!(
+            "{shown} contains several runs; name one of them:\n  {}",
+            names.join("\n  ")
+        );
     }
-    let missing = format!("{shown} is not the folder of a run: it has no {}", Summary::FILE_NAME);
+    let missing = format!(
+        "{shown} is not the folder of a run: it has no {}",
+        Summary::FILE_NAME
+    );
     runs.next().ok_or(Failure::Input(missing))
 }

@@ -20,13 +20,19 @@ pub fn start(Verbosity { verbose, quiet }: Verbosity) {
         2 => LevelFilter::DEBUG,
         _ => LevelFilter::TRACE,
     };
-    let builder = tracing_subscriber::fmt().with_writer(io::stderr).with_ansi(console::is_error_coloured());
+    let builder = tracing_subscriber::fmt()
+        .with_writer(io::stderr)
+        .with_ansi(console::is_error_coloured());
     // Saying on standard error that it cannot be written to would panic.
     let builder = builder.log_internal_errors(false);
     if std::env::var_os(EnvFilter::DEFAULT_ENV).is_some_and(|filter| !filter.is_empty()) {
-        builder.with_env_filter(EnvFilter::from_default_env()).init();
+        builder
+            .with_env_filter(EnvFilter::from_default_env())
+            .init();
     } else if verbose == 0 {
-        builder.with_env_filter(EnvFilter::new(format!("{level},{MALFORMED_REQUESTS}=off"))).init();
+        builder
+            .with_env_filter(EnvFilter::new(format!("{level},{MALFORMED_REQUESTS}=off")))
+            .init();
     } else {
         builder.with_max_level(level).init();
     }

@@ -93,19 +93,46 @@ pub struct RunChanges {
 }
 
 impl From<Changes> for Overrides {
-    fn from(Changes { seed, strategy, assignments: set }: Changes) -> Self {
-        Self { seed, strategy, set, ..Self::default() }
+    fn from(
+        Changes {
+            seed,
+            strategy,
+            assignments: set,
+        }: Changes,
+    ) -> Self {
+        Self {
+            seed,
+            strategy,
+            set,
+            ..Self::default()
+        }
     }
 }
 
 impl From<RunChanges> for Overrides {
-    fn from(RunChanges { changes, runtime, threads, repeat }: RunChanges) -> Self {
-        Self { runtime: runtime.map(|runtime| runtime.name().to_owned()), threads, repeat, ..changes.into() }
+    fn from(
+        RunChanges {
+            changes,
+            runtime,
+            threads,
+            repeat,
+        }: RunChanges,
+    ) -> Self {
+        Self {
+            runtime: runtime.map(|runtime| runtime.name().to_owned()),
+            threads,
+            repeat,
+            ..changes.into()
+        }
     }
 }
 
 /// If these options would have no effect, refuses the first one that is given.
-pub fn refuse_given(are_unused: bool, options: &[(&str, bool)], reason: &str) -> Result<(), Failure> {
+pub fn refuse_given(
+    are_unused: bool,
+    options: &[(&str, bool)],
+    reason: &str,
+) -> Result<(), Failure> {
     let Some((option, _)) = options.iter().find(|(_, is_given)| are_unused && *is_given) else {
         return Ok(());
     };
@@ -121,7 +148,9 @@ pub fn positive() -> impl TypedValueParser<Value = u32> {
 pub fn choice<T: Clone + Send + Sync + 'static, const N: usize>(
     choices: [(&'static str, &'static str, T); N],
 ) -> impl TypedValueParser<Value = T> {
-    let names = choices.iter().map(|(name, help, _)| PossibleValue::new(*name).help(*help));
+    let names = choices
+        .iter()
+        .map(|(name, help, _)| PossibleValue::new(*name).help(*help));
     PossibleValuesParser::new(names.collect::<Vec<_>>()).map(move |found| {
         let choice = choices.iter().find(|(name, ..)| *name == found);
         choice.expect("clap accepts only these names").2.clone()
@@ -130,20 +159,28 @@ pub fn choice<T: Clone + Send + Sync + 'static, const N: usize>(
 
 fn strategy_names() -> PossibleValuesParser {
     let specs = registry().specs();
-    PossibleValuesParser::new(specs.into_iter().map(|spec| PossibleValue::new(spec.name).help(spec.summary)))
+    PossibleValuesParser::new(
+        specs
+            .into_iter()
+            .map(|spec| PossibleValue::new(spec.name).help(spec.summary)),
+    )
 }
 
 /// Splits `field=value`. Whether the field exists is checked when the scenario is read.
 pub fn assignment(text: &str) -> Result<(String, String), String> {
     match text.split_once('=') {
-        Some((field, value)) if !field.trim().is_empty() => Ok((field.trim().to_owned(), value.to_owned())),
+        Some((field, value)) if !field.trim().is_empty() => {
+            Ok((field.trim().to_owned(), value.to_owned()))
+        }
         _ => Err("expected a field and its value, such as run.until.time=5s".to_owned()),
     }
 }
 
 /// Parses a wall-clock time such as `10s`.
 pub fn duration(text: &str) -> Result<Duration, String> {
-    parse_duration(text).map(Duration::from_nanos).map_err(|error| error.to_string())
+    parse_duration(text)
+        .map(Duration::from_nanos)
+        .map_err(|error| error.to_string())
 }
 
 #[cfg(test)]

@@ -69,8 +69,16 @@ pub fn is_any() -> bool {
 
 /// A checksum of the files that the strategies of this registry come from; 0 if there are none.
 pub fn checksum(registry: &Registry) -> u64 {
-    let text = |spec: StrategySpec| std::fs::read(format!("{}.py", spec.name.split_once(FILE_END)?.0)).ok();
-    registry.specs().into_iter().filter_map(text).flatten().map(u64::from).fold(0, combine)
+    let text = |spec: StrategySpec| {
+        std::fs::read(format!("{}.py", spec.name.split_once(FILE_END)?.0)).ok()
+    };
+    registry
+        .specs()
+        .into_iter()
+        .filter_map(text)
+        .flatten()
+        .map(u64::from)
+        .fold(0, combine)
 }
 
 /// The program of this process and its first arguments, and the file with its code.
@@ -115,9 +123,17 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
         names.extend(names_in(&argument.to_string_lossy()));
         let text = scenario(Path::new(argument)).unwrap_or_default();
         // Large scenarios are not read as studies.
-        let study = text.contains("vary").then(|| read_study(Path::new(argument)).ok()).flatten();
-        let of_study = study.iter().flat_map(|study| &study.scenarios).filter_map(|file| scenario(file));
-        of_study.chain([text]).for_each(|text| names.extend(about_strategies(&text).flat_map(names_in)));
+        let study = text
+            .contains("vary")
+            .then(|| read_study(Path::new(argument)).ok())
+            .flatten();
+        let of_study = study
+            .iter()
+            .flat_map(|study| &study.scenarios)
+            .filter_map(|file| scenario(file));
+        of_study
+            .chain([text])
+            .for_each(|text| names.extend(about_strategies(&text).flat_map(names_in)));
     }
     names
 }
@@ -125,15 +141,17 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
 /// The lines of YAML that mention a strategy or a contender, and those that belong to such a line. Descriptions and comments may name other classes.
 fn about_strategies(text: &str) -> impl Iterator<Item = &str> {
     let mut outer = None;
-    text.lines().filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#')).filter(
-        move |line| {
+    text.lines()
+        .filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#'))
+        .filter(move |line| {
             // The items of a list may start in the column of its key.
             let indent = line.len() - line.trim_start_matches([' ', '-']).len();
             let is_about = line.contains("strategy") || line.contains(CONTENDER);
-            outer = outer.filter(|outer| indent > *outer).or(is_about.then_some(indent));
+            outer = outer
+                .filter(|outer| indent > *outer)
+                .or(is_about.then_some(indent));
             outer.is_some()
-        },
-    )
+        })
 }
 
 fn names_in(text: &str) -> Vec<String> {
@@ -141,7 +159,9 @@ fn names_in(text: &str) -> Vec<String> {
     let name = |word: &str| {
         let class = word.find(FILE_END)? + FILE_END.len();
         let is_part = |character: char| character.is_alphanumeric() || character == '_';
-        let end = word[class..].find(|character| !is_part(character)).unwrap_or(word.len() - class);
+        let end = word[class..]
+            .find(|character| !is_part(character))
+            .unwrap_or(word.len() - class);
         (end > 0).then(|| word[..class + end].to_owned())
     };
     text.split(separates).filter_map(name).collect()
@@ -150,7 +170,11 @@ fn names_in(text: &str) -> Vec<String> {
 /// The text of the scenario that an argument names: its file, or the folder of a recorded run.
 fn scenario(path: &Path) -> Option<String> {
     let is_run = path.is_dir() && PYTHON.get().is_some();
-    let file = if is_run { &path.join("scenario.yaml") } else { path };
+    let file = if is_run {
+        &path.join("scenario.yaml")
+    } else {
+        path
+    };
     let is_scenario = is_yaml(file) && file.is_file();
     // What cannot be read here is reported where it is needed.
     is_scenario.then(|| std::fs::read_to_string(file).ok())?
@@ -163,10 +187,23 @@ mod tests {
     #[test]
     fn names_are_found_in_lists_settings_and_yaml() {
         let found = |text| names_in(text);
-        assert_eq!(found("coalition,a/mine.py:Loudest:patience=2,cbba"), ["a/mine.py:Loudest"]);
-        assert_eq!(found("bidding.strategy=mine.py:A,other.py:B"), ["mine.py:A", "other.py:B"]);
-        assert_eq!(found("bidding: {strategy: {\"mine.py:Loudest\": {patience: 2}}}"), ["mine.py:Loudest"]);
-        assert!(found("mine.py").is_empty() && found("a.yaml:b").is_empty() && found("x.py:").is_empty());
+        assert_eq!(
+            found("coalition,a/mine.py:Loudest:patience=2,cbba"),
+            ["a/mine.py:Loudest"]
+        );
+        assert_eq!(
+            found("bidding.strategy=mine.py:A,other.py:B"),
+            ["mine.py:A", "other.py:B"]
+        );
+        assert_eq!(
+            found("bidding: {strategy: {\"mine.py:Loudest\": {patience: 2}}}"),
+            ["mine.py:Loudest"]
+        );
+        assert!(
+            found("mine.py").is_empty()
+                && found("a.yaml:b").is_empty()
+                && found("x.py:").is_empty()
+        );
     }
 
     #[test]
@@ -174,7 +211,9 @@ mod tests {
         let text = "# strategy: a.py:A\nbidding:\n  strategy:\n\n    b.py:B:\n      patience: 2\n  start: 0s\ndescription: c.py:C\n\
             vary:\n  bidding.strategy:\n  - d.py:D\n  contender: [e.py:E]\n";
         assert_eq!(
-            about_strategies(text).flat_map(names_in).collect::<Vec<_>>(),
+            about_strategies(text)
+                .flat_map(names_in)
+                .collect::<Vec<_>>(),
             ["b.py:B", "d.py:D", "e.py:E"]
         );
     }
@@ -182,7 +221,9 @@ mod tests {
     #[test]
     fn a_program_without_python_refuses_a_class_and_says_why() {
         let arguments = ["huddle", "compare", "--with", "mine.py:Loudest,cbba"].map(OsString::from);
-        let refused = with_strategies(Vec::new(), &arguments, || Ok(())).unwrap_err().to_string();
+        let refused = with_strategies(Vec::new(), &arguments, || Ok(()))
+            .unwrap_err()
+            .to_string();
         assert!(
             refused.contains("`mine.py:Loudest` is written in Python, and this program has none"),
             "{refused}"

@@ -28,9 +28,17 @@ impl Pipeline {
     /// From now on, Ctrl-C cancels runs. With `shows_messages`, runs tell the line of progress how far they are.
     pub fn start(shows_messages: bool) -> Result<Self, Failure> {
         let progress = ProgressLine::new();
-        let control = if shows_messages { Control::watched(progress.watcher()) } else { Control::default() };
+        let control = if shows_messages {
+            Control::watched(progress.watcher())
+        } else {
+            Control::default()
+        };
         interrupt::watch(control.cancel_flag())?;
-        Ok(Self { registry: own::registry(), control, progress })
+        Ok(Self {
+            registry: own::registry(),
+            control,
+            progress,
+        })
     }
 
     /// Whether the user has stopped the command.
@@ -41,12 +49,18 @@ impl Pipeline {
     /// Whether no more runs begin. Several processes agree on it, so all must ask.
     pub fn is_over(&self) -> bool {
         // If a process is lost, the next run says so.
-        self.control.cancel_together().unwrap_or_else(|_| self.is_interrupted())
+        self.control
+            .cancel_together()
+            .unwrap_or_else(|_| self.is_interrupted())
     }
 
     /// The exit of the command, unless it was interrupted.
     pub fn exit(&self, exit: Exit) -> Exit {
-        if self.is_interrupted() { Exit::Interrupted } else { exit }
+        if self.is_interrupted() {
+            Exit::Interrupted
+        } else {
+            exit
+        }
     }
 
     /// Calls `work` with 0, 1, ... below `count` on several threads, and `take` with the results in this order. No more work
@@ -61,7 +75,11 @@ impl Pipeline {
         let mut ended = Ok(());
         let take = |result: Result<T, Failure>| {
             ended = result.and_then(&mut take);
-            if ended.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            if ended.is_ok() {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
         };
         in_order(count, threads, || self.is_over(), work, take);
         if ended.is_err() {
@@ -73,7 +91,10 @@ impl Pipeline {
 
 /// The seed of the last of some runs.
 pub fn last_seed(first: u64, runs: u64) -> Result<u64, Failure> {
-    let refusal = format!("{runs} runs from seed {first} exceed the largest seed, {}", u64::MAX);
+    let refusal = format!(
+        "{runs} runs from seed {first} exceed the largest seed, {}",
+        u64::MAX
+    );
     first.checked_add(runs - 1).ok_or(Failure::Input(refusal))
 }
 
@@ -84,7 +105,15 @@ pub fn threads(plan: &Plan, runs: u64, parallel: Option<u32>) -> usize {
         _ => PARALLEL_NODES_MAX / plan.instance.container.len().max(1),
     };
     // Python runs one thread at a time.
-    let cores = if own::is_any() { 1 } else { std::thread::available_parallelism().map_or(1, usize::from) };
+    let cores = if own::is_any() {
+        1
+    } else {
+        std::thread::available_parallelism().map_or(1, usize::from)
+    };
     let runs = usize::try_from(runs).unwrap_or(usize::MAX);
-    parallel.map_or(cores, |parallel| parallel as usize).min(runs).min(most).max(1)
+    parallel
+        .map_or(cores, |parallel| parallel as usize)
+        .min(runs)
+        .min(most)
+        .max(1)
 }

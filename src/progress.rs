@@ -33,7 +33,12 @@ impl ProgressLine {
     /// A line that is not shown yet.
     pub fn new() -> Self {
         let (due, caller) = (Instant::now() + PATIENCE, Caller::current());
-        Self(Arc::new(Mutex::new(LineState { due, label: String::new(), bar: None, caller })))
+        Self(Arc::new(Mutex::new(LineState {
+            due,
+            label: String::new(),
+            bar: None,
+            caller,
+        })))
     }
 
     /// Begins a new run.
@@ -44,16 +49,28 @@ impl ProgressLine {
 
     /// Says that so many runs are done; the first call begins them. A single run keeps its `name` as the label.
     pub fn count(&self, name: &str, done: u64, all: u64) {
-        let label = if all > 1 { format!("{name}, {done} of {all} runs done") } else { name.to_owned() };
+        let label = if all > 1 {
+            format!("{name}, {done} of {all} runs done")
+        } else {
+            name.to_owned()
+        };
         if let Some(caller) = Caller::current() {
             caller.tell(Some((done, all)), label.clone());
         }
-        if done == 0 { self.begin(label) } else { self.0.lock().label = label }
+        if done == 0 {
+            self.begin(label)
+        } else {
+            self.0.lock().label = label
+        }
     }
 
     /// Removes the line.
     pub fn end(&self) {
-        self.0.lock().bar.take().inspect(|bar| bar.finish_and_clear());
+        self.0
+            .lock()
+            .bar
+            .take()
+            .inspect(|bar| bar.finish_and_clear());
     }
 
     /// Updates this line with the progress of a run.
@@ -106,8 +123,19 @@ pub fn style(template: &'static str) -> ProgressStyle {
     ProgressStyle::with_template(template).expect("the templates of this program are valid")
 }
 
-fn describe(label: &str, Progress { at, delivered, in_flight }: Progress) -> String {
-    let (delivered, in_flight, seconds) = (count(delivered), count(in_flight), at as f64 / SECOND as f64);
+fn describe(
+    label: &str,
+    Progress {
+        at,
+        delivered,
+        in_flight,
+    }: Progress,
+) -> String {
+    let (delivered, in_flight, seconds) = (
+        count(delivered),
+        count(in_flight),
+        at as f64 / SECOND as f64,
+    );
     format!("{label}: {delivered} messages delivered, {in_flight} in flight, at {seconds:.3} s")
 }
 
@@ -117,16 +145,27 @@ mod tests {
 
     #[test]
     fn the_line_shows_messages_and_simulated_time() {
-        let progress = Progress { at: 1_250_000_000, delivered: 1_234_567, in_flight: 89 };
+        let progress = Progress {
+            at: 1_250_000_000,
+            delivered: 1_234_567,
+            in_flight: 89,
+        };
         let line = describe("pair", progress);
-        assert_eq!(line, "pair: 1,234,567 messages delivered, 89 in flight, at 1.250 s");
+        assert_eq!(
+            line,
+            "pair: 1,234,567 messages delivered, 89 in flight, at 1.250 s"
+        );
     }
 
     #[test]
     fn a_short_run_shows_no_progress() {
         let line = ProgressLine::new();
         line.begin("pair".to_owned());
-        line.watcher()(Progress { at: 0, delivered: 1, in_flight: 1 });
+        line.watcher()(Progress {
+            at: 0,
+            delivered: 1,
+            in_flight: 1,
+        });
         assert!(line.0.lock().bar.is_none());
     }
 }

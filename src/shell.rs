@@ -9,7 +9,8 @@ use itertools::Itertools;
 /// Quotes a word for a shell. Control characters, which must not reach the screen, are escaped in `$'...'`, which bash, zsh and
 /// POSIX 2024 support.
 pub fn word(text: &str) -> String {
-    let is_plain = |character: char| character.is_ascii_alphanumeric() || "_-./=:,+@%".contains(character);
+    let is_plain =
+        |character: char| character.is_ascii_alphanumeric() || "_-./=:,+@%".contains(character);
     if !text.is_empty() && text.chars().all(is_plain) {
         return text.to_owned();
     }
@@ -44,12 +45,19 @@ pub fn options(overrides: &Overrides) -> String {
         ("strategy", overrides.strategy.clone()),
         ("runtime", overrides.runtime.clone()),
         ("seed", overrides.seed.map(|seed| seed.to_string())),
-        ("threads", overrides.threads.map(|threads| threads.to_string())),
+        (
+            "threads",
+            overrides.threads.map(|threads| threads.to_string()),
+        ),
         ("repeat", overrides.repeat.map(|runs| runs.to_string())),
     ];
-    let set = overrides.set.iter().map(|(field, value)| ("set", Some(format!("{field}={value}"))));
+    let set = overrides
+        .set
+        .iter()
+        .map(|(field, value)| ("set", Some(format!("{field}={value}"))));
     let all = named.into_iter().chain(set);
-    all.filter_map(|(name, value)| Some(format!(" --{name} {}", word(&value?)))).collect()
+    all.filter_map(|(name, value)| Some(format!(" --{name} {}", word(&value?))))
+        .collect()
 }
 
 #[cfg(test)]
@@ -58,11 +66,21 @@ mod tests {
 
     #[test]
     fn a_shell_reads_a_quoted_word_unchanged() {
-        let texts =
-            ["a b", "it's", "$(rm -rf x)", "", "plain/path-1.yaml", "\u{1b}[31m\n", "\\x41", "a\u{202e}'b\\"];
+        let texts = [
+            "a b",
+            "it's",
+            "$(rm -rf x)",
+            "",
+            "plain/path-1.yaml",
+            "\u{1b}[31m\n",
+            "\\x41",
+            "a\u{202e}'b\\",
+        ];
         for text in texts {
             let script = format!("printf %s {}", word(text));
-            let output = std::process::Command::new("bash").args(["-c", &script]).output();
+            let output = std::process::Command::new("bash")
+                .args(["-c", &script])
+                .output();
             // Skipped without bash.
             if let Ok(output) = output {
                 assert_eq!(String::from_utf8_lossy(&output.stdout), text, "{script}");

@@ -22,10 +22,17 @@ pub struct Rows {
 impl Rows {
     /// Adds rows with one label; without rows, adds nothing. Rows that are too long for the terminal are broken.
     pub fn add(&mut self, label: &str, rows: impl IntoIterator<Item = String>) {
-        for (position, row) in rows.into_iter().flat_map(|row| broken(&row, room_for_rows())).enumerate() {
+        for (position, row) in rows
+            .into_iter()
+            .flat_map(|row| broken(&row, room_for_rows()))
+            .enumerate()
+        {
             let label = if position == 0 { label } else { "" };
             let gap = if label.len() < LABEL_WIDTH { "" } else { " " };
-            self.text += &format!("  {}{row}\n", styled(FAINT, format!("{label:<LABEL_WIDTH$}{gap}")));
+            self.text += &format!(
+                "  {}{row}\n",
+                styled(FAINT, format!("{label:<LABEL_WIDTH$}{gap}"))
+            );
         }
     }
 }
@@ -42,18 +49,35 @@ pub fn heads(names: &[&str]) -> Vec<String> {
 
 /// Aligns cells in columns: the first `left` columns to the left, the others to the right. The first row is the head.
 pub fn aligned(table: &[Vec<String>], left: usize) -> String {
-    aligned_within(table, left, console::width().map_or(usize::MAX, |width| width - INDENT))
+    aligned_within(
+        table,
+        left,
+        console::width().map_or(usize::MAX, |width| width - INDENT),
+    )
 }
 
 /// As [`aligned`], in `room` columns of the screen: leaves out the last numbers, or breaks texts at the end of rows.
 pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String {
-    let Some(head) = table.first() else { return String::new() };
-    let width = |column: usize| table.iter().map(|row| columns(&row[column])).max().unwrap_or(0);
+    let Some(head) = table.first() else {
+        return String::new();
+    };
+    let width = |column: usize| {
+        table
+            .iter()
+            .map(|row| columns(&row[column]))
+            .max()
+            .unwrap_or(0)
+    };
     let mut widths: Vec<usize> = (0..head.len()).map(width).collect();
-    while widths.len() > left.max(1) && widths.iter().sum::<usize>() + GAP.len() * (widths.len() - 1) > room {
+    while widths.len() > left.max(1)
+        && widths.iter().sum::<usize>() + GAP.len() * (widths.len() - 1) > room
+    {
         widths.pop();
     }
-    let before = widths[..widths.len() - 1].iter().map(|width| width + GAP.len()).sum::<usize>();
+    let before = widths[..widths.len() - 1]
+        .iter()
+        .map(|width| width + GAP.len())
+        .sum::<usize>();
     let ends_with_text = widths.len() <= left && room > before + LABEL_WIDTH;
     let mut text = String::new();
     for (position, row) in table.iter().enumerate() {
@@ -63,11 +87,30 @@ pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String
         };
         let mut cells: Vec<String> = row.iter().zip(&widths).enumerate().map(cell).collect();
         let last = cells.pop().unwrap_or_default();
-        let mut lines = broken(last.trim_end(), if ends_with_text { room - before } else { usize::MAX });
+        let mut lines = broken(
+            last.trim_end(),
+            if ends_with_text {
+                room - before
+            } else {
+                usize::MAX
+            },
+        );
         cells.push(lines.remove(0));
         let first = cells.join(GAP).trim_end().to_owned();
-        text += &format!("{:INDENT$}{}\n", "", if position == 0 { styled(FAINT, first) } else { first });
-        text.extend(lines.iter().map(|line| format!("{:INDENT$}{:before$}{line}\n", "", "")));
+        text += &format!(
+            "{:INDENT$}{}\n",
+            "",
+            if position == 0 {
+                styled(FAINT, first)
+            } else {
+                first
+            }
+        );
+        text.extend(
+            lines
+                .iter()
+                .map(|line| format!("{:INDENT$}{:before$}{line}\n", "", "")),
+        );
     }
     text
 }

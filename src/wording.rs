@@ -11,7 +11,11 @@ const ROW_WIDTH: usize = 86;
 
 /// A piece of a sentence that is only there if a condition holds.
 pub fn only_if(condition: bool, text: impl Into<String>) -> String {
-    if condition { text.into() } else { String::new() }
+    if condition {
+        text.into()
+    } else {
+        String::new()
+    }
 }
 
 /// The first `most` items. If there are more, what `rest` says about their number follows.
@@ -21,7 +25,10 @@ pub fn at_most(
     rest: impl FnOnce(u64) -> String,
 ) -> Vec<String> {
     let more = items.len().saturating_sub(most) as u64;
-    items.take(most).chain((more > 0).then(|| rest(more))).collect()
+    items
+        .take(most)
+        .chain((more > 0).then(|| rest(more)))
+        .collect()
 }
 
 /// Breaks a text into lines that fit the screen beside the labels of rows. All but the first line are indented.
@@ -64,6 +71,9 @@ mod tests {
     #[test]
     fn notices_fit_the_width_of_the_screen() {
         let lines = wrapped(&"a notice of many words ".repeat(20));
-        assert!(lines.len() > 3 && lines.iter().all(|line| line.chars().count() <= ROW_WIDTH), "{lines:?}");
+        assert!(
+            lines.len() > 3 && lines.iter().all(|line| line.chars().count() <= ROW_WIDTH),
+            "{lines:?}"
+        );
     }
 }

@@ -75,7 +75,8 @@ impl Hubs {
             // Types alternate, so leaves are assigned in pairs: both hubs get both types.
             builder.undirected(hubs[leaf as usize / 2 % 2], node);
         }
-        let instance = problem::instance(&mut builder, problem_named(problem)).expect("it is well formed");
+        let instance =
+            problem::instance(&mut builder, problem_named(problem)).expect("it is well formed");
         let instance = Arc::new(instance);
         let strategy = Coalition::new(&instance, &Bidding::default());
         let container = &instance.container;
@@ -84,22 +85,51 @@ impl Hubs {
         for (hub, agent) in hubs.iter().zip(&mut agents) {
             let mut world = Kept::default();
             strategy.step(agent, Input::Start, 0, &mut world);
-            for (position, leaf) in container.neighbours(*hub).iter().enumerate().skip(OTHER_HUB + 1) {
+            for (position, leaf) in container
+                .neighbours(*hub)
+                .iter()
+                .enumerate()
+                .skip(OTHER_HUB + 1)
+            {
                 let message = first_message(&strategy, *leaf);
-                strategy.step(agent, Input::Message { neighbour: position, message }, 0, &mut world);
+                strategy.step(
+                    agent,
+                    Input::Message {
+                        neighbour: position,
+                        message,
+                    },
+                    0,
+                    &mut world,
+                );
             }
             run_out(&strategy, agent, &mut world);
-            told = world.sent.into_iter().rev().find(|(neighbour, _)| *neighbour == OTHER_HUB);
+            told = world
+                .sent
+                .into_iter()
+                .rev()
+                .find(|(neighbour, _)| *neighbour == OTHER_HUB);
         }
         let (_, news) = told.expect("a hub tells the other what it knows");
-        Self { strategy, hubs: agents, news }
+        Self {
+            strategy,
+            hubs: agents,
+            news,
+        }
     }
 
     /// The first hub merges the bids of the second.
     fn merge(&self, agent: &mut CoalitionAgent) {
         let mut world = Kept::default();
         let message = self.news.clone();
-        self.strategy.step(agent, Input::Message { neighbour: OTHER_HUB, message }, SECOND, &mut world);
+        self.strategy.step(
+            agent,
+            Input::Message {
+                neighbour: OTHER_HUB,
+                message,
+            },
+            SECOND,
+            &mut world,
+        );
         run_out(&self.strategy, agent, &mut world);
     }
 }
@@ -125,11 +155,17 @@ fn merge_of_two_sets(bencher: Bencher, problem: &str) {
     let before = hubs.strategy.fingerprint(&hubs.hubs[0]);
     let mut merged = hubs.hubs[0].clone();
     hubs.merge(&mut merged);
-    assert_ne!(hubs.strategy.fingerprint(&merged), before, "there is something to merge");
-    bencher.with_inputs(|| hubs.hubs[0].clone()).bench_values(|mut agent| {
-        hubs.merge(&mut agent);
-        agent
-    });
+    assert_ne!(
+        hubs.strategy.fingerprint(&merged),
+        before,
+        "there is something to merge"
+    );
+    bencher
+        .with_inputs(|| hubs.hubs[0].clone())
+        .bench_values(|mut agent| {
+            hubs.merge(&mut agent);
+            agent
+        });
 }
 
 /// A node decides from the bids that it keeps from 1,000 bidders.

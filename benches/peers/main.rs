@@ -17,8 +17,12 @@ use huddle_runtime::Peers;
 const SECOND: &str = "HUDDLE_BENCH_PEERS";
 
 /// How many bytes each process gives to the other, how often in a turn, and how many turns there are.
-const CASES: [(usize, usize, usize); 4] =
-    [(8, 200, 50), (4 << 10, 200, 50), (1 << 20, 20, 20), (256 << 20, 1, 11)];
+const CASES: [(usize, usize, usize); 4] = [
+    (8, 200, 50),
+    (4 << 10, 200, 50),
+    (1 << 20, 20, 20),
+    (256 << 20, 1, 11),
+];
 
 fn main() {
     match env::var(SECOND) {
@@ -45,7 +49,8 @@ fn meet(own: usize, first: &str, listener: Option<&TcpListener>) -> Connection {
 
 fn first() {
     let [listener, bare] = [(); 2].map(|()| Meeting::listen_here().expect("there is a free port"));
-    let [address, bare_address] = [&listener, &bare].map(|socket| socket.local_addr().unwrap().to_string());
+    let [address, bare_address] =
+        [&listener, &bare].map(|socket| socket.local_addr().unwrap().to_string());
     let program = env::current_exe().expect("this program has a path");
     let second: Child = Command::new(program)
         .env(SECOND, format!("{address} {bare_address}"))
@@ -53,10 +58,18 @@ fn first() {
         .expect("the second process starts");
     let connection = meet(0, &address, Some(&listener));
     let (socket, _) = bare.accept().expect("the second process connects");
-    println!("{:>12}  {:>32}  {:>32}  ratio", "bytes", "exchange", "bare sockets");
+    println!(
+        "{:>12}  {:>32}  {:>32}  ratio",
+        "bytes", "exchange", "bare sockets"
+    );
     measure(&connection, &socket, true);
     connection.part(0).expect("both processes end");
-    assert!({ second }.wait().expect("the second process ends").success());
+    assert!(
+        { second }
+            .wait()
+            .expect("the second process ends")
+            .success()
+    );
 }
 
 fn second(first: &str) {
@@ -76,7 +89,9 @@ fn measure(connection: &Connection, socket: &TcpStream, prints: bool) {
                 times,
                 || vec![vec![1; bytes], vec![1; bytes]],
                 |given| {
-                    let got = connection.exchange(given).expect("the other process is there");
+                    let got = connection
+                        .exchange(given)
+                        .expect("the other process is there");
                     assert!(got.iter().all(|got| got.len() == bytes));
                 },
             ));
@@ -84,7 +99,11 @@ fn measure(connection: &Connection, socket: &TcpStream, prints: bool) {
         }
         let ratio = middle(&mut exchanges).as_secs_f64() / middle(&mut bare).as_secs_f64();
         if prints {
-            println!("{bytes:>12}  {:>32}  {:>32}  {ratio:.1}", spread(&exchanges), spread(&bare));
+            println!(
+                "{bytes:>12}  {:>32}  {:>32}  {ratio:.1}",
+                spread(&exchanges),
+                spread(&bare)
+            );
         }
     }
 }
@@ -111,7 +130,9 @@ fn swap(mut socket: &TcpStream, given: &[u8]) {
             send();
         }
         let mut got = vec![0; given.len()];
-        socket.read_exact(&mut got).expect("the other process writes");
+        socket
+            .read_exact(&mut got)
+            .expect("the other process writes");
     });
 }
 

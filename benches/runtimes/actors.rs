@@ -31,13 +31,21 @@ struct Passed {
 impl Passed {
     /// A message to forward this many times.
     fn first(times: u32) -> Self {
-        Self { load: 1, left: times, number: 1 }
+        Self {
+            load: 1,
+            left: times,
+            number: 1,
+        }
     }
 
     /// The forwarded message; `None` after the last hop.
     fn next(&self) -> Option<Self> {
         let left = self.left.checked_sub(1)?;
-        Some(Self { load: self.load.wrapping_mul(3), left, number: self.number + 1 })
+        Some(Self {
+            load: self.load.wrapping_mul(3),
+            left,
+            number: self.number + 1,
+        })
     }
 }
 
@@ -50,7 +58,10 @@ struct Counter {
 
 impl Counter {
     fn new(instance: &Instance, node: ContainerId) -> Self {
-        Self { neighbours: instance.container.links(node).len(), received: 0 }
+        Self {
+            neighbours: instance.container.links(node).len(),
+            received: 0,
+        }
     }
 
     fn neighbours(&self) -> usize {
@@ -69,7 +80,10 @@ impl Forward {
     /// Spreads about this many deliveries over the graph of an instance.
     pub fn spread(instance: &Arc<Instance>, deliveries: u64) -> Self {
         let links = instance.container.directed_links().max(1) as u64;
-        Self { instance: Arc::clone(instance), times: (deliveries / links).max(1) as u32 - 1 }
+        Self {
+            instance: Arc::clone(instance),
+            times: (deliveries / links).max(1) as u32 - 1,
+        }
     }
 
     fn instance(&self) -> &Arc<Instance> {
@@ -126,8 +140,15 @@ impl Node {
         let link = container.links(self.id).start + neighbour as u32;
         let target = container.target(link);
         let back = container.reverse(link) - container.links(target).start;
-        let addresses = self.shared.addresses.get().expect("set before the first message");
-        addresses[target.index()].do_send(Delivery { envelope: [back, 0, 0], message });
+        let addresses = self
+            .shared
+            .addresses
+            .get()
+            .expect("set before the first message");
+        addresses[target.index()].do_send(Delivery {
+            envelope: [back, 0, 0],
+            message,
+        });
     }
 }
 
@@ -147,7 +168,10 @@ impl Handler<Delivery> for Node {
         match self.counter.receive(&delivery.message) {
             Some((to, next)) => self.send(to, next),
             None if self.shared.under_way.fetch_sub(1, Ordering::Relaxed) == 1 => {
-                self.shared.resting.send(()).expect("somebody waits for the last message");
+                self.shared
+                    .resting
+                    .send(())
+                    .expect("somebody waits for the last message");
             }
             None => {}
         }
@@ -176,8 +200,13 @@ impl Bare {
                 let container = &shared.forward.instance().container;
                 for id in container.nodes().skip(arbiter).step_by(count) {
                     let counter = Counter::new(shared.forward.instance(), id);
-                    let node = Node { id, counter, shared: Arc::clone(&shared) };
-                    made.send((id, node.start())).expect("the actors are gathered");
+                    let node = Node {
+                        id,
+                        counter,
+                        shared: Arc::clone(&shared),
+                    };
+                    made.send((id, node.start()))
+                        .expect("the actors are gathered");
                 }
                 // This task runs after the first turn of every actor. When all senders are dropped, no further actor is expected.
                 actix::spawn(async move { drop(made) });
@@ -186,9 +215,17 @@ impl Bare {
         drop(made);
         let mut actors: Vec<(ContainerId, Addr<Node>)> = actors.iter().collect();
         actors.sort_unstable_by_key(|(id, _)| *id);
-        let set = shared.addresses.set(actors.into_iter().map(|(_, address)| address).collect());
+        let set = shared
+            .addresses
+            .set(actors.into_iter().map(|(_, address)| address).collect());
         assert!(set.is_ok(), "addresses are set once");
-        Self { shared, arbiters, rested, dismiss: Some(dismiss), system: Some(system) }
+        Self {
+            shared,
+            arbiters,
+            rested,
+            dismiss: Some(dismiss),
+            system: Some(system),
+        }
     }
 
     /// Forwards all messages until they stop. Returns seconds and the number of deliveries.
@@ -197,13 +234,23 @@ impl Bare {
         for (arbiter, handle) in self.arbiters.iter().enumerate() {
             let (shared, count) = (Arc::clone(&self.shared), self.arbiters.len());
             handle.spawn_fn(move || {
-                let addresses = shared.addresses.get().expect("set when the actors were made");
-                addresses.iter().skip(arbiter).step_by(count).for_each(|address| address.do_send(Begin));
+                let addresses = shared
+                    .addresses
+                    .get()
+                    .expect("set when the actors were made");
+                addresses
+                    .iter()
+                    .skip(arbiter)
+                    .step_by(count)
+                    .for_each(|address| address.do_send(Begin));
             });
         }
         self.rested.recv().expect("the last message stops");
         let links = self.shared.forward.instance().container.directed_links() as u64;
-        (begun.elapsed().as_secs_f64(), links * (u64::from(self.shared.forward.times) + 1))
+        (
+            begun.elapsed().as_secs_f64(),
+            links * (u64::from(self.shared.forward.times) + 1),
+        )
     }
 }
 
@@ -220,7 +267,9 @@ fn host(ready: &Sender<Vec<ArbiterHandle>>, dismissed: oneshot::Receiver<()>) {
     let system = System::new();
     let cores = available_parallelism().map_or(1, usize::from);
     let arbiters: Vec<Arbiter> = (0..cores).map(|_| Arbiter::new()).collect();
-    ready.send(arbiters.iter().map(Arbiter::handle).collect()).expect("somebody waits for the arbiters");
+    ready
+        .send(arbiters.iter().map(Arbiter::handle).collect())
+        .expect("somebody waits for the arbiters");
     let _ = system.block_on(dismissed);
     for arbiter in arbiters {
         arbiter.stop();

@@ -99,10 +99,22 @@ impl Arguments {
         if !narrowed {
             let topology = *self.topologies.first().unwrap_or(&Topology::BarabasiAlbert);
             for strategy in ["cbba", "classic"] {
-                self.add(&mut settings, topology, Problem::Groups30, strategy, STRATEGY_SIZE);
+                self.add(
+                    &mut settings,
+                    topology,
+                    Problem::Groups30,
+                    strategy,
+                    STRATEGY_SIZE,
+                );
             }
             for strategy in ["central", "contract_net"] {
-                self.add(&mut settings, Topology::RandomRegular, Problem::Jobs, strategy, JOBS_SIZE);
+                self.add(
+                    &mut settings,
+                    Topology::RandomRegular,
+                    Problem::Jobs,
+                    strategy,
+                    JOBS_SIZE,
+                );
             }
         }
         settings.sort_by_key(|setting| setting.nodes);
@@ -123,9 +135,18 @@ impl Arguments {
             Some(size) => vec![size],
             None => or(&self.nodes, sizes),
         };
-        let most = if self.nodes.is_empty() { most } else { u32::MAX };
+        let most = if self.nodes.is_empty() {
+            most
+        } else {
+            u32::MAX
+        };
         for nodes in sizes.into_iter().filter(|nodes| *nodes <= most) {
-            settings.push(Setting { topology, nodes, problem, strategy: strategy.to_owned() });
+            settings.push(Setting {
+                topology,
+                nodes,
+                problem,
+                strategy: strategy.to_owned(),
+            });
         }
     }
 
@@ -142,10 +163,16 @@ impl Arguments {
             Subject::Live | Subject::Actix => live,
         };
         let asked = |subject: &Subject| self.only.is_empty() || self.only.contains(subject);
-        let asked: Vec<Subject> =
-            Subject::ALL.into_iter().filter(by_default).filter(|subject| asked(subject)).collect();
+        let asked: Vec<Subject> = Subject::ALL
+            .into_iter()
+            .filter(by_default)
+            .filter(|subject| asked(subject))
+            .collect();
         // Subjects that others follow must be measured too.
-        let followed: Vec<Subject> = asked.iter().filter_map(|subject| subject.follows()).collect();
+        let followed: Vec<Subject> = asked
+            .iter()
+            .filter_map(|subject| subject.follows())
+            .collect();
         Subject::ALL
             .into_iter()
             .filter(|subject| asked.contains(subject) || followed.contains(subject))
@@ -156,18 +183,31 @@ impl Arguments {
     pub fn told(&self) -> String {
         // An absolute path says nothing to readers on other machines.
         let shown = |word: String| match Path::new(&word) {
-            path if path.is_absolute() => path.file_name().unwrap_or_default().display().to_string(),
+            path if path.is_absolute() => {
+                path.file_name().unwrap_or_default().display().to_string()
+            }
             _ => word,
         };
-        let words: Vec<String> =
-            std::env::args().skip(1).filter(|word| word != "--bench").map(shown).collect();
-        if words.is_empty() { "just bench".to_owned() } else { format!("just bench {}", words.join(" ")) }
+        let words: Vec<String> = std::env::args()
+            .skip(1)
+            .filter(|word| word != "--bench")
+            .map(shown)
+            .collect();
+        if words.is_empty() {
+            "just bench".to_owned()
+        } else {
+            format!("just bench {}", words.join(" "))
+        }
     }
 }
 
 /// The given values, or else the defaults.
 fn or<T: Clone>(asked: &[T], own: &[T]) -> Vec<T> {
-    if asked.is_empty() { own.to_vec() } else { asked.to_vec() }
+    if asked.is_empty() {
+        own.to_vec()
+    } else {
+        asked.to_vec()
+    }
 }
 
 fn positive(text: &str) -> Result<f64, String> {

@@ -19,21 +19,39 @@ impl Spread {
         numbers.sort_unstable_by(f64::total_cmp);
         let (least, most) = (*numbers.first()?, *numbers.last()?);
         let middle = numbers.len() / 2;
-        let lower = if numbers.len().is_multiple_of(2) { numbers[middle - 1] } else { numbers[middle] };
-        Some(Self { least, median: (lower + numbers[middle]) / 2.0, most, count: numbers.len() })
+        let lower = if numbers.len().is_multiple_of(2) {
+            numbers[middle - 1]
+        } else {
+            numbers[middle]
+        };
+        Some(Self {
+            least,
+            median: (lower + numbers[middle]) / 2.0,
+            most,
+            count: numbers.len(),
+        })
     }
 
     /// As text: `0.52 (0.50–0.61)`, or without the range if there is only one number.
     pub fn told(&self, number: impl Fn(f64) -> String) -> String {
         match self.count {
             1 => number(self.median),
-            _ => format!("{} ({}–{})", number(self.median), number(self.least), number(self.most)),
+            _ => format!(
+                "{} ({}–{})",
+                number(self.median),
+                number(self.least),
+                number(self.most)
+            ),
         }
     }
 }
 
 /// Median and range of a figure over all measurements of a subject.
-pub fn spread(cell: &Cell, subject: Subject, figure: impl Fn(&Measurement) -> f64) -> Option<Spread> {
+pub fn spread(
+    cell: &Cell,
+    subject: Subject,
+    figure: impl Fn(&Measurement) -> f64,
+) -> Option<Spread> {
     Spread::of(cell.of(subject).iter().map(figure))
 }
 
@@ -57,7 +75,9 @@ pub fn digits(number: f64) -> String {
         _ => 3,
     };
     let text = format!("{number:.decimals$}");
-    let (whole, fraction) = text.split_once('.').map_or((&*text, None), |(whole, rest)| (whole, Some(rest)));
+    let (whole, fraction) = text
+        .split_once('.')
+        .map_or((&*text, None), |(whole, rest)| (whole, Some(rest)));
     let mut apart = String::new();
     for (position, digit) in whole.chars().enumerate() {
         if position > 0
@@ -74,5 +94,9 @@ pub fn digits(number: f64) -> String {
 
 /// A rate in thousands or millions.
 pub fn rate(number: f64) -> String {
-    if number >= 1e6 { format!("{} M", digits(number / 1e6)) } else { format!("{} k", digits(number / 1e3)) }
+    if number >= 1e6 {
+        format!("{} M", digits(number / 1e6))
+    } else {
+        format!("{} k", digits(number / 1e3))
+    }
 }

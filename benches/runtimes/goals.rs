@@ -164,14 +164,20 @@ impl Unit {
 impl Work {
     /// The figure of a program in the unit of this work, and its time.
     fn measure(&self, program: &Path) -> Result<(f64, Timed), String> {
-        let run = |options: &str| Ok::<_, String>(run(program, &format!("{}{options}", self.words))?.0);
+        let run =
+            |options: &str| Ok::<_, String>(run(program, &format!("{}{options}", self.words))?.0);
         let timed = match self.unit {
-            Unit::ThousandStatesPerSecond => huddle(program, &format!("check {}", self.words), "states")?.0,
+            Unit::ThousandStatesPerSecond => {
+                huddle(program, &format!("check {}", self.words), "states")?.0
+            }
             Unit::OfTwoThreads => run(" --threads 1 --processes 2")?,
             Unit::SecondsToAnswer => ask(program, self.words)?,
             Unit::SecondsToPage => {
-                let (timed, seconds) =
-                    huddle(program, &format!("run --record events {}", self.words), "messages")?;
+                let (timed, seconds) = huddle(
+                    program,
+                    &format!("run --record events {}", self.words),
+                    "messages",
+                )?;
                 Timed { seconds, ..timed }
             }
             _ => run("")?,
@@ -234,13 +240,18 @@ pub fn measure(arguments: &Arguments) -> Result<[Section; 2], String> {
         eprintln!("goals and other simulators, round {number}");
         Round::measure(arguments)
     };
-    let rounds: Vec<Round> = (1..=arguments.repetitions).map(round).collect::<Result<_, _>>()?;
+    let rounds: Vec<Round> = (1..=arguments.repetitions)
+        .map(round)
+        .collect::<Result<_, _>>()?;
     Ok([goals(&rounds, arguments.before.is_some()), others(&rounds)])
 }
 
 impl Round {
     fn measure(arguments: &Arguments) -> Result<Self, String> {
-        let program = arguments.program.as_deref().unwrap_or(Path::new(env!("CARGO_BIN_EXE_huddle")));
+        let program = arguments
+            .program
+            .as_deref()
+            .unwrap_or(Path::new(env!("CARGO_BIN_EXE_huddle")));
         let measure = |work: &Work| {
             let warm = |program: &Path| {
                 if work.is_large {
@@ -250,7 +261,10 @@ impl Round {
             };
             let (own, timed) = warm(program)?;
             let before = arguments.before.as_deref().map(warm).transpose()?;
-            let floor = work.has_floor.then(|| work.floor(timed.count as u64)).transpose()?;
+            let floor = work
+                .has_floor
+                .then(|| work.floor(timed.count as u64))
+                .transpose()?;
             Ok(Figures {
                 own,
                 before: before.map(|(figure, earlier)| (figure, earlier.seconds / timed.seconds)),
@@ -273,7 +287,8 @@ impl Round {
 
 /// Programs are started in other folders, where a relative path would be wrong.
 fn absolute(path: &Path) -> Result<PathBuf, String> {
-    path.canonicalize().map_err(|error| format!("{}: {error}", path.display()))
+    path.canonicalize()
+        .map_err(|error| format!("{}: {error}", path.display()))
 }
 
 /// What a program prints, and the seconds from its start to its end.
@@ -282,7 +297,10 @@ fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
     let ended = ended.map_err(|error| format!("{command:?}: {error}"))?;
     match ended.status.success() {
         true => Ok((ended.stdout, seconds)),
-        false => Err(format!("{command:?} failed: {}", String::from_utf8_lossy(&ended.stderr))),
+        false => Err(format!(
+            "{command:?} failed: {}",
+            String::from_utf8_lossy(&ended.stderr)
+        )),
     }
 }
 
@@ -290,32 +308,63 @@ fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
 fn huddle(program: &Path, words: &str, counted: &str) -> Result<(Timed, f64), String> {
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
     let mut command = Command::new(absolute(program)?);
-    command.args(words.split(' ')).args(["--format", "json", "--output"]).arg(folder.path());
+    command
+        .args(words.split(' '))
+        .args(["--format", "json", "--output"])
+        .arg(folder.path());
     let (printed, whole) = output(command.current_dir(ROOT))?;
-    let summary: Value = serde_json::from_slice(&printed).map_err(|error| format!("{words}: {error}"))?;
-    let found = summary["measured"]["wall_seconds"].as_f64().zip(summary[counted].as_f64());
+    let summary: Value =
+        serde_json::from_slice(&printed).map_err(|error| format!("{words}: {error}"))?;
+    let found = summary["measured"]["wall_seconds"]
+        .as_f64()
+        .zip(summary[counted].as_f64());
     let (seconds, count) = found.ok_or_else(|| format!("{words}: no time, or no {counted}"))?;
     Ok((Timed { seconds, count }, whole))
 }
 
 fn run(program: &Path, words: &str) -> Result<(Timed, f64), String> {
-    huddle(program, &format!("run --no-charts --record summary {words}"), "messages")
+    huddle(
+        program,
+        &format!("run --no-charts --record summary {words}"),
+        "messages",
+    )
 }
 
 fn ask(program: &Path, words: &str) -> Result<Timed, String> {
     let mut command = Command::new(absolute(program)?);
-    let (_, seconds) = output(command.args(["ask", "--file"]).args(words.split(' ')).current_dir(ROOT))?;
-    Ok(Timed { seconds, count: 1.0 })
+    let (_, seconds) = output(
+        command
+            .args(["ask", "--file"])
+            .args(words.split(' '))
+            .current_dir(ROOT),
+    )?;
+    Ok(Timed {
+        seconds,
+        count: 1.0,
+    })
 }
 
 /// `None` if it cannot be built, for example without a network.
 fn stateright(threads: u32) -> Option<Timed> {
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["run", "--quiet", "--release", "--manifest-path", "benches/rivals/stateright/Cargo.toml"]);
-    cargo.args(["--target-dir", "target/rivals", "--", &threads.to_string()]).current_dir(ROOT);
-    let (printed, _) = output(&mut cargo).inspect_err(|reason| eprintln!("{reason}")).ok()?;
+    cargo.args([
+        "run",
+        "--quiet",
+        "--release",
+        "--manifest-path",
+        "benches/rivals/stateright/Cargo.toml",
+    ]);
+    cargo
+        .args(["--target-dir", "target/rivals", "--", &threads.to_string()])
+        .current_dir(ROOT);
+    let (printed, _) = output(&mut cargo)
+        .inspect_err(|reason| eprintln!("{reason}"))
+        .ok()?;
     let found: Value = serde_json::from_slice(&printed).ok()?;
-    Some(Timed { seconds: found["seconds"].as_f64()?, count: found["states"].as_f64()? })
+    Some(Timed {
+        seconds: found["seconds"].as_f64()?,
+        count: found["states"].as_f64()?,
+    })
 }
 
 fn dslab(folder: &Path) -> Result<f64, String> {
@@ -331,7 +380,16 @@ fn told(rounds: &[Round], figure: impl Fn(&Round) -> Option<f64>) -> Option<Stri
 }
 
 fn goals(rounds: &[Round], has_before: bool) -> Section {
-    let head = ["work", "unit", "measured", "goal", "reached", "× floor", "before", "times as fast"];
+    let head = [
+        "work",
+        "unit",
+        "measured",
+        "goal",
+        "reached",
+        "× floor",
+        "before",
+        "times as fast",
+    ];
     let columns = head.len() - if has_before { 0 } else { 2 };
     let mut table = Table::new(&head[..columns], 2);
     for (position, work) in WORK.iter().enumerate() {
@@ -341,17 +399,23 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         let own = Spread::of(rounds.iter().map(|round| round.figures[position].own));
         let median = own.map_or(f64::NAN, |spread| spread.median);
         let (sign, is_reached) = match work.unit {
-            Unit::MicrosecondsPerMessage | Unit::Seconds | Unit::SecondsToAnswer | Unit::SecondsToPage => {
-                ("≤", work.goal.map(|goal| median <= goal))
+            Unit::MicrosecondsPerMessage
+            | Unit::Seconds
+            | Unit::SecondsToAnswer
+            | Unit::SecondsToPage => ("≤", work.goal.map(|goal| median <= goal)),
+            Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => {
+                ("≥", work.goal.map(|goal| median >= goal))
             }
-            Unit::OfTwoThreads | Unit::ThousandStatesPerSecond => ("≥", work.goal.map(|goal| median >= goal)),
         };
         let row = [
             work.name.to_owned(),
             work.unit.name().to_owned(),
             told(|figures| Some(figures.own)),
-            work.goal.map_or("–".to_owned(), |goal| format!("{sign} {goal}")),
-            is_reached.map_or("–", |is_reached| if is_reached { "yes" } else { "no" }).to_owned(),
+            work.goal
+                .map_or("–".to_owned(), |goal| format!("{sign} {goal}")),
+            is_reached
+                .map_or("–", |is_reached| if is_reached { "yes" } else { "no" })
+                .to_owned(),
             told(|figures| figures.floors),
             told(|figures| Some(figures.before?.0)),
             told(|figures| Some(figures.before?.1)),
@@ -363,22 +427,56 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         The floor is a bare event loop on one thread that delivers as many messages over the same graph. `before` is an earlier build \
         of Huddle, if one was given; it does the same work in the same rounds. A check takes each step of a node only once, so it is \
         fast where many nodes have few states each, as in the ring, and slow where a few nodes have many.";
-    Section { title: "Goals", reading, table }
+    Section {
+        title: "Goals",
+        reading,
+        table,
+    }
 }
 
 fn others(rounds: &[Round]) -> Section {
-    let mut table = Table::new(&["work", "other", "unit", "Huddle", "the other", "Huddle ÷ the other"], 3);
-    let mut row = |words: [&str; 3], own: fn(&Round) -> f64, other: &dyn Fn(&Round) -> Option<f64>| {
-        let ratio = told(rounds, |round| Some(own(round) / other(round)?));
-        let figures = [told(rounds, |round| Some(own(round))), told(rounds, other), ratio];
-        let figures = figures.map(|figure| figure.unwrap_or("not installed".to_owned()));
-        table.row(words.map(str::to_owned).into_iter().chain(figures).collect());
-    };
-    let first_fit = ["first fit, 10,000 machines on 1,000 hosts", "DSLab", "s, whole process"];
+    let mut table = Table::new(
+        &[
+            "work",
+            "other",
+            "unit",
+            "Huddle",
+            "the other",
+            "Huddle ÷ the other",
+        ],
+        3,
+    );
+    let mut row =
+        |words: [&str; 3], own: fn(&Round) -> f64, other: &dyn Fn(&Round) -> Option<f64>| {
+            let ratio = told(rounds, |round| Some(own(round) / other(round)?));
+            let figures = [
+                told(rounds, |round| Some(own(round))),
+                told(rounds, other),
+                ratio,
+            ];
+            let figures = figures.map(|figure| figure.unwrap_or("not installed".to_owned()));
+            table.row(
+                words
+                    .map(str::to_owned)
+                    .into_iter()
+                    .chain(figures)
+                    .collect(),
+            );
+        };
+    let first_fit = [
+        "first fit, 10,000 machines on 1,000 hosts",
+        "DSLab",
+        "s, whole process",
+    ];
     row(first_fit, |round| round.first_fit, &|round| round.dslab);
-    for (position, other) in ["stateright, one thread", "stateright, two threads"].into_iter().enumerate() {
+    for (position, other) in ["stateright, one thread", "stateright, two threads"]
+        .into_iter()
+        .enumerate()
+    {
         let words = ["all orders of messages", other, "1,000 states/s"];
-        row(words, Round::ring, &|round| Some(round.stateright?[position].rate() / 1e3));
+        row(words, Round::ring, &|round| {
+            Some(round.stateright?[position].rate() / 1e3)
+        });
     }
     let reading = "All ran on this machine, in the same rounds. [DSLab](https://github.com/osukhoroslov/dslab) runs its example \
         `iaas-benchmark`, and Huddle runs `benches/first-fit.yaml`, with the same hosts and the same mix of machines. DSLab also \
@@ -386,5 +484,9 @@ fn others(rounds: &[Round]) -> Section {
         results. [stateright](https://github.com/stateright/stateright) checks the model in `benches/rivals/stateright`, and Huddle \
         checks `benches/check.yaml`, with the same nodes, links and bids. stateright finds far more states there, since it tries all \
         orders of events that commute, and is stopped early. So only rates are compared. Huddle uses two threads in both rows.";
-    Section { title: "Other simulators", reading, table }
+    Section {
+        title: "Other simulators",
+        reading,
+        table,
+    }
 }

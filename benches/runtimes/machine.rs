@@ -9,7 +9,8 @@ pub fn describe() -> Vec<String> {
     let processor =
         line_of("/proc/cpuinfo", "model name").unwrap_or_else(|| std::env::consts::ARCH.to_owned());
     let memory = line_of("/proc/meminfo", "MemTotal").and_then(|text| mebibytes(&text));
-    let system = line_of("/etc/os-release", "PRETTY_NAME").map(|name| name.trim_matches('"').to_owned());
+    let system =
+        line_of("/etc/os-release", "PRETTY_NAME").map(|name| name.trim_matches('"').to_owned());
     let kernel = std::fs::read_to_string("/proc/sys/kernel/osrelease").ok();
     let system = match (system, kernel) {
         (Some(system), Some(kernel)) => format!("{system}, Linux {}", kernel.trim()),

@@ -67,7 +67,10 @@ fn measure_one(arguments: &Arguments) -> Result<(), String> {
     let setting = settings.first().ok_or("there is no such setting")?;
     let subject = arguments.measure.ok_or("there is nothing to measure")?;
     let measurement = measure::measure(setting, subject, arguments.deliveries)?;
-    println!("{}", serde_json::to_string(&measurement).map_err(|error| error.to_string())?);
+    println!(
+        "{}",
+        serde_json::to_string(&measurement).map_err(|error| error.to_string())?
+    );
     Ok(())
 }
 
@@ -78,18 +81,30 @@ fn measure_all(arguments: &Arguments) -> Result<(), String> {
     if arguments.goals || arguments.write {
         sections.extend(goals::measure(arguments)?);
     }
-    let cells = if arguments.goals { Vec::new() } else { session::measure(arguments) };
+    let cells = if arguments.goals {
+        Vec::new()
+    } else {
+        session::measure(arguments)
+    };
     let minutes = begun.elapsed().as_secs_f64() / 60.0;
     sections.extend(tables::sections(&cells));
     for line in &machine {
         println!("{line}");
     }
     for section in &sections {
-        println!("\n{}\n\n{}", section.title, section.table.markdown().trim_end());
+        println!(
+            "\n{}\n\n{}",
+            section.title,
+            section.table.markdown().trim_end()
+        );
     }
     if arguments.write {
         let chart = growth::chart(&cells, &machine[0]);
-        let circumstances = Circumstances { machine, load, minutes };
+        let circumstances = Circumstances {
+            machine,
+            load,
+            minutes,
+        };
         page::write(arguments, &circumstances, &sections, chart.as_ref())
             .map_err(|error| format!("{}: {error}", arguments.output.display()))?;
     }

@@ -21,7 +21,11 @@ const LEAST_FORWARDED: u64 = 1_000_000;
 ///
 /// # Errors
 /// If the graph cannot be read or the run fails.
-pub fn measure(setting: &Setting, subject: Subject, deliveries: u64) -> Result<Measurement, String> {
+pub fn measure(
+    setting: &Setting,
+    subject: Subject,
+    deliveries: u64,
+) -> Result<Measurement, String> {
     let runtime = match subject.kind() {
         Kind::Live => RuntimeKind::Live,
         Kind::Virtual => RuntimeKind::Virtual,
@@ -33,16 +37,29 @@ pub fn measure(setting: &Setting, subject: Subject, deliveries: u64) -> Result<M
         Subject::Virtual1 | Subject::Virtual2 | Subject::Live => run(&plan)?,
         Subject::Floor => {
             let (seconds, _) = timed(|| floor::run(container, deliveries));
-            Measurement { seconds, deliveries, ..Measurement::default() }
+            Measurement {
+                seconds,
+                deliveries,
+                ..Measurement::default()
+            }
         }
         Subject::Actix => {
             let forward = Forward::spread(&plan.instance, deliveries.max(LEAST_FORWARDED));
             let (seconds, deliveries) = Bare::assemble(forward).run();
-            Measurement { seconds, deliveries, ..Measurement::default() }
+            Measurement {
+                seconds,
+                deliveries,
+                ..Measurement::default()
+            }
         }
     };
     let peak_bytes = machine::peak_bytes();
-    Ok(Measurement { nodes: container.len(), links: container.link_pairs(), peak_bytes, ..found })
+    Ok(Measurement {
+        nodes: container.len(),
+        links: container.link_pairs(),
+        peak_bytes,
+        ..found
+    })
 }
 
 /// A run as the command line does it, including the creation of the strategy.
@@ -77,7 +94,10 @@ fn of_outcome(seconds: f64, outcome: &Outcome, plan: &Plan) -> Measurement {
         },
         deliveries: outcome.messages,
         verdict: outcome.verdict.name().to_owned(),
-        agreed_ms: outcome.request().converged_at.map(|at| at as f64 / MILLISECOND as f64),
+        agreed_ms: outcome
+            .request()
+            .converged_at
+            .map(|at| at as f64 / MILLISECOND as f64),
         ..Measurement::default()
     }
 }

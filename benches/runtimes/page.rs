@@ -33,7 +33,10 @@ pub fn write(
         let svg = chart.svg("performance").map_err(io::Error::other)?;
         replace(&images.join("performance.svg"), &svg)?;
     }
-    replace(&arguments.output.join("performance.md"), &text(arguments, circumstances, sections, chart))
+    replace(
+        &arguments.output.join("performance.md"),
+        &text(arguments, circumstances, sections, chart),
+    )
 }
 
 /// Replaces a file in one step, so that it is never incomplete.
@@ -44,7 +47,8 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt;
-        file.as_file().set_permissions(std::fs::Permissions::from_mode(0o644))?;
+        file.as_file()
+            .set_permissions(std::fs::Permissions::from_mode(0o644))?;
     }
     file.persist(path).map_err(|error| error.error)?;
     Ok(())
@@ -80,8 +84,16 @@ fn text(
         let _ = writeln!(page, "\n![{}](images/performance.svg)", chart.words.title);
     }
     for section in sections {
-        let Section { title, reading, table } = section;
-        let _ = writeln!(page, "\n## {title}\n\n{reading}\n\n{}", table.markdown().trim_end());
+        let Section {
+            title,
+            reading,
+            table,
+        } = section;
+        let _ = writeln!(
+            page,
+            "\n## {title}\n\n{reading}\n\n{}",
+            table.markdown().trim_end()
+        );
     }
     page += OTHERS;
     page += "\n## How it was measured\n\n";
@@ -91,7 +103,12 @@ fn text(
     if let Some(load) = &circumstances.load {
         let _ = writeln!(page, "- Load average at the start: {load}");
     }
-    let _ = writeln!(page, "- Command: `{}`, {:.0} minutes", arguments.told(), circumstances.minutes);
+    let _ = writeln!(
+        page,
+        "- Command: `{}`, {:.0} minutes",
+        arguments.told(),
+        circumstances.minutes
+    );
     page + &method(arguments)
 }
 

@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use huddle_sim::Registry;
 use huddle_sim::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, ContainerBuilder, Credits, Enforce,
-    Instance, Ordering, Request, RequestId, RequestNode, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, ContainerBuilder, Credits,
+    Enforce, Instance, Ordering, Request, RequestId, RequestNode, Test, Value,
 };
-use huddle_sim::plan::{Bidding, Distribution, Latency, Limits, MILLISECOND, Plan, RuntimeKind, SECOND};
+use huddle_sim::plan::{
+    Bidding, Distribution, Latency, Limits, MILLISECOND, Plan, RuntimeKind, SECOND,
+};
 use huddle_sim::scenario::attributes::{Overlay, lay};
 use huddle_sim::scenario::{Overrides, load};
 
@@ -28,16 +30,28 @@ pub fn plan(setting: &Setting, runtime: RuntimeKind, threads: u32) -> Result<Pla
     }
     let mut builder = topology::build(setting.topology, setting.nodes)?;
     let mut plan = Plan::new("bench", instance(&mut builder, setting.problem)?);
-    plan.bidding = Bidding { strategy: setting.strategy.clone(), ..Bidding::default() };
+    plan.bidding = Bidding {
+        strategy: setting.strategy.clone(),
+        ..Bidding::default()
+    };
     if setting.strategy == "contract_net" {
-        plan.bidding.parameters.insert("reach".to_owned(), Value::text("all"));
+        plan.bidding
+            .parameters
+            .insert("reach".to_owned(), Value::text("all"));
     }
     plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 10 * MILLISECOND));
     plan.run.runtime = runtime;
     plan.run.threads = threads;
     let may_not_settle = ["classic", "cbba"].contains(&&*setting.strategy);
-    let messages = if may_not_settle { MOST_MESSAGES } else { u64::MAX };
-    plan.run.until = Limits { time: 3_600 * SECOND, messages };
+    let messages = if may_not_settle {
+        MOST_MESSAGES
+    } else {
+        u64::MAX
+    };
+    plan.run.until = Limits {
+        time: 3_600 * SECOND,
+        messages,
+    };
     Ok(plan)
 }
 
@@ -50,11 +64,20 @@ fn jobs(setting: &Setting) -> Result<Plan, String> {
     let set = [
         ("bidding.strategy", strategy.to_owned()),
         ("container.pools.host.count", nodes.to_string()),
-        ("workload.arrivals.rate", (f64::from(nodes) / 10.0).to_string()),
+        (
+            "workload.arrivals.rate",
+            (f64::from(nodes) / 10.0).to_string(),
+        ),
         ("workload.until.jobs", (10 * u64::from(nodes)).to_string()),
     ];
     let set = set.map(|(field, value)| (field.to_owned(), value)).into();
-    read("benches/jobs.yaml", &Overrides { set, ..Overrides::default() })
+    read(
+        "benches/jobs.yaml",
+        &Overrides {
+            set,
+            ..Overrides::default()
+        },
+    )
 }
 
 /// The plan of a scenario in this repository.
@@ -71,7 +94,11 @@ pub fn read(scenario: &str, overrides: &Overrides) -> Result<Plan, String> {
 /// # Errors
 /// If attributes cannot be assigned to the nodes.
 pub fn instance(builder: &mut ContainerBuilder, problem: Problem) -> Result<Instance, String> {
-    let groups = if problem == Problem::Groups1000 { 1_000 } else { 30 };
+    let groups = if problem == Problem::Groups1000 {
+        1_000
+    } else {
+        30
+    };
     for (attribute, overlay) in [
         ("type", Overlay::Cycle(["a", "b"].map(Value::text).to_vec())),
         ("group", Overlay::UniformInt(0, groups - 1)),
@@ -81,11 +108,18 @@ pub fn instance(builder: &mut ContainerBuilder, problem: Problem) -> Result<Inst
         lay(builder, attribute, &overlay, SEED).map_err(|error| error.to_string())?;
     }
     let listed = |positions: &[u32]| positions.iter().copied().map(RequestId).collect::<Vec<_>>();
-    let different = if problem == Problem::Overlapping { listed(&[0, 1, 2]) } else { listed(&[0, 1]) };
+    let different = if problem == Problem::Overlapping {
+        listed(&[0, 1, 2])
+    } else {
+        listed(&[0, 1])
+    };
     let mut conditions: Vec<Condition> = (0..5).map(soft_threshold).collect();
     conditions.push(composition(Composition::Diff, different));
     if problem != Problem::NoShare {
-        conditions.push(composition(Composition::Share("group".to_owned()), listed(&[2, 3, 4])));
+        conditions.push(composition(
+            Composition::Share("group".to_owned()),
+            listed(&[2, 3, 4]),
+        ));
     }
     Ok(Instance {
         container: std::mem::take(builder).build(),
@@ -102,14 +136,22 @@ fn request() -> Request {
         fits: vec![Value::text(["a", "b"][position % 2])],
         ..RequestNode::default()
     };
-    let edges = (1..5).map(|position| (RequestId(position - 1), RequestId(position))).collect();
-    Request { nodes: (0..5).map(node).collect(), edges }
+    let edges = (1..5)
+        .map(|position| (RequestId(position - 1), RequestId(position)))
+        .collect();
+    Request {
+        nodes: (0..5).map(node).collect(),
+        edges,
+    }
 }
 
 /// Credits come from `rank` for the first three request nodes, from `cpu` for the others.
 fn soft_threshold(request: u32) -> Condition {
     let attribute = if request < 3 { "rank" } else { "cpu" };
-    let test = Test::Compare { ordering: Ordering::Gte, threshold: 0.0 };
+    let test = Test::Compare {
+        ordering: Ordering::Gte,
+        threshold: 0.0,
+    };
     Condition::Attribute(AttributeCondition {
         node: RequestId(request),
         attribute: attribute.to_owned(),
@@ -119,5 +161,9 @@ fn soft_threshold(request: u32) -> Condition {
 }
 
 fn composition(composition: Composition, nodes: Vec<RequestId>) -> Condition {
-    Condition::Composition(CompositionCondition { nodes, composition, enforce: Enforce::Hard })
+    Condition::Composition(CompositionCondition {
+        nodes,
+        composition,
+        enforce: Enforce::Hard,
+    })
 }

@@ -38,7 +38,10 @@ pub struct Cell {
 impl Cell {
     /// The measurements of a subject; empty if there are none.
     pub fn of(&self, subject: Subject) -> &[Measurement] {
-        let found = self.measured.iter().find(|(measured, _)| *measured == subject);
+        let found = self
+            .measured
+            .iter()
+            .find(|(measured, _)| *measured == subject);
         found.map_or(&[], |(_, measurements)| measurements)
     }
 }
@@ -69,13 +72,31 @@ pub fn measure(arguments: &Arguments) -> Vec<Cell> {
         let subjects = arguments.subjects(&setting);
         for kind in [Kind::Virtual, Kind::Live] {
             if subjects.iter().any(|subject| subject.kind() == kind) {
-                turns.push(Turn { cell: cells.len(), kind, rounds: 0, seconds: None, over: false });
+                turns.push(Turn {
+                    cell: cells.len(),
+                    kind,
+                    rounds: 0,
+                    seconds: None,
+                    over: false,
+                });
             }
         }
-        let measured = subjects.into_iter().map(|subject| (subject, Vec::new())).collect();
-        cells.push(Cell { setting, measured, shortfalls: Vec::new() });
+        let measured = subjects
+            .into_iter()
+            .map(|subject| (subject, Vec::new()))
+            .collect();
+        cells.push(Cell {
+            setting,
+            measured,
+            shortfalls: Vec::new(),
+        });
     }
-    let mut session = Session { arguments, begun: Instant::now(), cells, turns };
+    let mut session = Session {
+        arguments,
+        begun: Instant::now(),
+        cells,
+        turns,
+    };
     session.run();
     session.cells
 }
@@ -113,8 +134,8 @@ impl Session<'_> {
     /// The quickest turn that has no measurements yet and can end in time. Its time helps to estimate larger graphs.
     fn quickest_left(&self) -> Option<usize> {
         let left = self.arguments.seconds() - self.begun.elapsed().as_secs_f64();
-        let unmeasured =
-            (0..self.turns.len()).filter(|turn| self.turns[*turn].rounds == 0 && !self.turns[*turn].over);
+        let unmeasured = (0..self.turns.len())
+            .filter(|turn| self.turns[*turn].rounds == 0 && !self.turns[*turn].over);
         let expected = unmeasured.map(|turn| (self.expected_seconds(turn), turn));
         let (expected, turn) = expected.min_by(|(one, _), (other, _)| one.total_cmp(other))?;
         (expected <= left).then_some(turn)
@@ -129,7 +150,8 @@ impl Session<'_> {
         let setting = &self.cells[self.turns[position].cell].setting;
         self.smaller(position)
             .and_then(|smaller| {
-                let times = f64::from(setting.nodes) / f64::from(self.cells[smaller.cell].setting.nodes);
+                let times =
+                    f64::from(setting.nodes) / f64::from(self.cells[smaller.cell].setting.nodes);
                 Some(smaller.seconds? * times.max(1.0).powf(GROWTH))
             })
             .unwrap_or(0.0)
@@ -142,7 +164,9 @@ impl Session<'_> {
         let nodes = |turn: &&Turn| self.cells[turn.cell].setting.nodes;
         self.turns
             .iter()
-            .filter(|turn| turn.kind == kind && turn.seconds.is_some() && nodes(turn) < setting.nodes)
+            .filter(|turn| {
+                turn.kind == kind && turn.seconds.is_some() && nodes(turn) < setting.nodes
+            })
             .filter(|turn| self.cells[turn.cell].setting.is_alike(setting))
             .max_by_key(nodes)
     }
@@ -152,35 +176,58 @@ impl Session<'_> {
         let turn = &mut self.turns[position];
         if turn.rounds == 0 && !turn.over {
             turn.over = true;
-            let told = format!("{}: no time, it would take about {expected:.0} s", turn.kind.name());
+            let told = format!(
+                "{}: no time, it would take about {expected:.0} s",
+                turn.kind.name()
+            );
             self.cells[turn.cell].shortfalls.push(told);
         }
     }
 
     /// One measurement of each subject.
     fn take_round(&mut self, position: usize) {
-        let (begun, Turn { cell, kind, rounds, .. }) = (Instant::now(), self.turns[position]);
+        let (
+            begun,
+            Turn {
+                cell, kind, rounds, ..
+            },
+        ) = (Instant::now(), self.turns[position]);
         let setting = self.cells[cell].setting.clone();
         let elapsed = self.begun.elapsed().as_secs_f64();
-        eprintln!("[{elapsed:5.0} s] {}, {} runtime, round {}", setting.describe(), kind.name(), rounds + 1);
-        for subject in self.arguments.subjects(&setting).into_iter().filter(|subject| subject.kind() == kind)
+        eprintln!(
+            "[{elapsed:5.0} s] {}, {} runtime, round {}",
+            setting.describe(),
+            kind.name(),
+            rounds + 1
+        );
+        for subject in self
+            .arguments
+            .subjects(&setting)
+            .into_iter()
+            .filter(|subject| subject.kind() == kind)
         {
             let measured = &self.cells[cell];
-            let followed = subject.follows().map(|followed| measured.of(followed).get(rounds));
+            let followed = subject
+                .follows()
+                .map(|followed| measured.of(followed).get(rounds));
             let deliveries = match followed {
                 Some(None) => continue,
                 Some(Some(followed)) => followed.deliveries,
                 None => 0,
             };
             if !self.fits_into_memory(position, subject) {
-                self.cells[cell].shortfalls.push(format!("{}: there is not enough memory", subject.name()));
+                self.cells[cell]
+                    .shortfalls
+                    .push(format!("{}: there is not enough memory", subject.name()));
                 self.turns[position].over = true;
                 continue;
             }
             match in_own_process(&setting, subject, deliveries, self.limit(position)) {
                 Ok(found) => {
-                    let place =
-                        self.cells[cell].measured.iter_mut().find(|(measured, _)| *measured == subject);
+                    let place = self.cells[cell]
+                        .measured
+                        .iter_mut()
+                        .find(|(measured, _)| *measured == subject);
                     place.expect("it is one of the subjects").1.push(found);
                 }
                 Err(reason) => {
@@ -209,9 +256,16 @@ impl Session<'_> {
     /// Whether memory suffices, estimated from the next smaller graph. `true` if nothing is known.
     fn fits_into_memory(&self, position: usize, subject: Subject) -> bool {
         let setting = &self.cells[self.turns[position].cell].setting;
-        let Some((smaller, free)) = self.smaller(position).zip(machine::free_bytes()) else { return true };
+        let Some((smaller, free)) = self.smaller(position).zip(machine::free_bytes()) else {
+            return true;
+        };
         let smaller = &self.cells[smaller.cell];
-        let most = smaller.of(subject).iter().map(|found| found.peak_bytes).max().unwrap_or(0);
+        let most = smaller
+            .of(subject)
+            .iter()
+            .map(|found| found.peak_bytes)
+            .max()
+            .unwrap_or(0);
         let times = f64::from(setting.nodes) / f64::from(smaller.setting.nodes);
         most as f64 * times <= free as f64 * MEMORY_SHARE
     }
@@ -227,15 +281,34 @@ fn in_own_process(
     let program = std::env::current_exe().map_err(|error| error.to_string())?;
     let begun = Instant::now();
     let mut child = Command::new(program)
-        .args(["--measure", &value(subject), "--deliveries", &deliveries.to_string()])
-        .args(["--topologies", &value(setting.topology), "--nodes", &setting.nodes.to_string()])
-        .args(["--problems", &value(setting.problem), "--strategies", &setting.strategy])
+        .args([
+            "--measure",
+            &value(subject),
+            "--deliveries",
+            &deliveries.to_string(),
+        ])
+        .args([
+            "--topologies",
+            &value(setting.topology),
+            "--nodes",
+            &setting.nodes.to_string(),
+        ])
+        .args([
+            "--problems",
+            &value(setting.problem),
+            "--strategies",
+            &setting.strategy,
+        ])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .map_err(|error| error.to_string())?;
-    while child.try_wait().map_err(|error| error.to_string())?.is_none() {
+    while child
+        .try_wait()
+        .map_err(|error| error.to_string())?
+        .is_none()
+    {
         if begun.elapsed() > limit {
             // The process may have ended in the meantime.
             let _ = child.kill();
@@ -244,15 +317,24 @@ fn in_own_process(
         }
         std::thread::sleep(Duration::from_millis(5));
     }
-    let output = child.wait_with_output().map_err(|error| error.to_string())?;
+    let output = child
+        .wait_with_output()
+        .map_err(|error| error.to_string())?;
     if !output.status.success() {
         let told = String::from_utf8_lossy(&output.stderr);
-        let last = told.trim().lines().last().map(|line| line.trim_start_matches("error: ").to_owned());
+        let last = told
+            .trim()
+            .lines()
+            .last()
+            .map(|line| line.trim_start_matches("error: ").to_owned());
         return Err(last.unwrap_or_else(|| output.status.to_string()));
     }
-    serde_json::from_slice(&output.stdout).map_err(|error| format!("it reported no measurement: {error}"))
+    serde_json::from_slice(&output.stdout)
+        .map_err(|error| format!("it reported no measurement: {error}"))
 }
 
 fn value(named: impl ValueEnum) -> String {
-    named.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
+    named
+        .to_possible_value()
+        .map_or_else(String::new, |value| value.get_name().to_owned())
 }

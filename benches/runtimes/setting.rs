@@ -101,7 +101,13 @@ pub enum Subject {
 
 impl Subject {
     /// All subjects. Each comes after the one that it follows.
-    pub const ALL: [Self; 5] = [Self::Virtual1, Self::Virtual2, Self::Floor, Self::Live, Self::Actix];
+    pub const ALL: [Self; 5] = [
+        Self::Virtual1,
+        Self::Virtual2,
+        Self::Floor,
+        Self::Live,
+        Self::Actix,
+    ];
 
     /// The runtime that it belongs to.
     pub fn kind(self) -> Kind {
@@ -153,12 +159,21 @@ impl Setting {
     /// The setting in one line.
     pub fn describe(&self) -> String {
         let (topology, problem) = (self.topology.name(), self.problem.name());
-        format!("{topology}, {} nodes, {problem}, {}", self.nodes, self.strategy)
+        format!(
+            "{topology}, {} nodes, {problem}, {}",
+            self.nodes, self.strategy
+        )
     }
 
     /// Whether both differ at most in size.
     pub fn is_alike(&self, other: &Self) -> bool {
-        Self { nodes: 0, ..self.clone() } == Self { nodes: 0, ..other.clone() }
+        Self {
+            nodes: 0,
+            ..self.clone()
+        } == Self {
+            nodes: 0,
+            ..other.clone()
+        }
     }
 }
 

@@ -16,8 +16,16 @@ pub struct Section {
 
 /// All tables that are not empty.
 pub fn sections(cells: &[Cell]) -> Vec<Section> {
-    let sections = [one_request(cells), jobs(cells), live(cells), left_out(cells)];
-    sections.into_iter().filter(|section| !section.table.is_empty()).collect()
+    let sections = [
+        one_request(cells),
+        jobs(cells),
+        live(cells),
+        left_out(cells),
+    ];
+    sections
+        .into_iter()
+        .filter(|section| !section.table.is_empty())
+        .collect()
 }
 
 /// The columns that name a setting.
@@ -58,7 +66,9 @@ fn median(cell: &Cell, subject: Subject, figure: impl Fn(&Measurement) -> f64) -
 
 fn per_second(cell: &Cell, subject: Subject, figure: impl Fn(&Measurement) -> f64) -> String {
     let found = spread(cell, subject, |found| figure(found) / found.seconds);
-    found.filter(|spread| spread.median > 0.0).map_or(NONE.to_owned(), |spread| rate(spread.median))
+    found
+        .filter(|spread| spread.median > 0.0)
+        .map_or(NONE.to_owned(), |spread| rate(spread.median))
 }
 
 fn seconds(measurement: &Measurement) -> f64 {
@@ -110,7 +120,11 @@ fn one_request(cells: &[Cell]) -> Section {
         every node knew the outcome. The floor is a bare event loop that delivers as many events of the same size over the same \
         graph to a handler that does almost nothing. `× floor` is the time per message on one thread as a multiple of the floor's \
         in the same round. `MiB` is the peak of the process, with the graph.";
-    Section { title: "One request", reading, table }
+    Section {
+        title: "One request",
+        reading,
+        table,
+    }
 }
 
 fn jobs(cells: &[Cell]) -> Section {
@@ -128,7 +142,9 @@ fn jobs(cells: &[Cell]) -> Section {
         let mut row = named(cell);
         row.extend([
             median(cell, Subject::Virtual1, |found| found.jobs as f64),
-            median(cell, Subject::Virtual1, |found| messages(found) / found.jobs as f64),
+            median(cell, Subject::Virtual1, |found| {
+                messages(found) / found.jobs as f64
+            }),
             median(cell, Subject::Virtual1, agreed),
             told(spread(cell, Subject::Virtual1, seconds)),
             per_second(cell, Subject::Virtual1, |found| found.jobs as f64),
@@ -141,12 +157,21 @@ fn jobs(cells: &[Cell]) -> Section {
     let reading = "Ten jobs for each node arrive within 100 s and run for 50 s on average. They need 1 or 8 of the 16 CPUs of a \
         node. `central` is one scheduler that sees all nodes, so it takes no messages; `contract_net` announces each job up to two \
         hops. Half of the jobs start within the time `to place`.";
-    Section { title: "Jobs that come and go", reading, table }
+    Section {
+        title: "Jobs that come and go",
+        reading,
+        table,
+    }
 }
 
 fn live(cells: &[Cell]) -> Section {
-    let mut table =
-        table(&["messages per link", "live, s", "messages/s", "bare actix, messages/s", "× floor"]);
+    let mut table = table(&[
+        "messages per link",
+        "live, s",
+        "messages/s",
+        "bare actix, messages/s",
+        "× floor",
+    ]);
     for cell in measured(cells, Subject::Live, false) {
         let mut row = named(cell);
         row.extend([
@@ -160,7 +185,11 @@ fn live(cells: &[Cell]) -> Section {
     }
     let reading = "The first problems again, with one actor per node and one thread per core, from the first message to the last. \
         The floor is bare actix actors that forward as many messages, but at least a million.";
-    Section { title: "The live runtime", reading, table }
+    Section {
+        title: "The live runtime",
+        reading,
+        table,
+    }
 }
 
 fn left_out(cells: &[Cell]) -> Section {
@@ -172,5 +201,9 @@ fn left_out(cells: &[Cell]) -> Section {
             table.row(row);
         }
     }
-    Section { title: "Not measured", reading: "Skipped for lack of time, or failed.", table }
+    Section {
+        title: "Not measured",
+        reading: "Skipped for lack of time, or failed.",
+        table,
+    }
 }

@@ -36,7 +36,10 @@ pub fn build(topology: Topology, nodes: u32) -> Result<ContainerBuilder, String>
         Topology::RandomRegular => random_regular(nodes),
         Topology::Grid => {
             let rows = f64::from(nodes).sqrt().round().max(1.0) as u32;
-            made(generate::Topology::Grid { rows, columns: nodes.div_ceil(rows) })
+            made(generate::Topology::Grid {
+                rows,
+                columns: nodes.div_ceil(rows),
+            })
         }
         Topology::Kdl => match std::env::var_os(KDL_VARIABLE) {
             None => kdl_sized(),
@@ -47,10 +50,14 @@ pub fn build(topology: Topology, nodes: u32) -> Result<ContainerBuilder, String>
 
 fn from_file(file: &Path) -> Result<ContainerBuilder, String> {
     let told = |findings: Vec<Finding>| {
-        let first = findings.first().map_or("", |finding| finding.message.as_str());
+        let first = findings
+            .first()
+            .map_or("", |finding| finding.message.as_str());
         format!("{KDL_VARIABLE}: {} cannot be read: {first}", file.display())
     };
-    import::read(file, None, false).map(|imported| imported.builder).map_err(told)
+    import::read(file, None, false)
+        .map(|imported| imported.builder)
+        .map_err(told)
 }
 
 /// Degree 4: two random cycles through all nodes, drawn like the shortcuts of an overlay. A few edges coincide.
@@ -72,7 +79,8 @@ fn nodes_alone(nodes: u32) -> ContainerBuilder {
 /// A network like those of providers: places connected with as little cable as possible, and rings closed where a short cable
 /// avoids a long detour.
 fn kdl_sized() -> ContainerBuilder {
-    let place = |node: u32| [0, 1].map(|axis| unit(draw(SEED, Purpose::Topology, node.into(), axis)));
+    let place =
+        |node: u32| [0, 1].map(|axis| unit(draw(SEED, Purpose::Topology, node.into(), axis)));
     let places: Vec<[f64; 2]> = (0..KDL_NODES).map(place).collect();
     let length = |from: usize, to: usize| {
         let [dx, dy] = [0, 1].map(|axis| places[from][axis] - places[to][axis]);
@@ -100,8 +108,9 @@ fn kdl_sized() -> ContainerBuilder {
             }
         }
     }
-    let mut pairs: Vec<(usize, usize)> =
-        (0..places.len()).flat_map(|to| (0..to).map(move |from| (from, to))).collect();
+    let mut pairs: Vec<(usize, usize)> = (0..places.len())
+        .flat_map(|to| (0..to).map(move |from| (from, to)))
+        .collect();
     pairs.sort_by(|left, right| length(left.0, left.1).total_cmp(&length(right.0, right.1)));
     let mut missing = KDL_LINKS - (places.len() - 1);
     for (from, to) in pairs {

@@ -73,12 +73,19 @@ impl Compared {
     fn of(runs: &[Vec<Metrics>]) -> Self {
         let means = |way: usize, less: Option<usize>| -> Figures {
             let keys = runs[0][way].keys();
-            let value = |draw: &Vec<Metrics>, way: usize, key: &str| draw[way].get(key).copied().flatten();
+            let value =
+                |draw: &Vec<Metrics>, way: usize, key: &str| draw[way].get(key).copied().flatten();
             let difference = |draw: &Vec<Metrics>, key: &str| {
-                Some(value(draw, way, key)? - less.map_or(Some(0.0), |less| value(draw, less, key))?)
+                Some(
+                    value(draw, way, key)?
+                        - less.map_or(Some(0.0), |less| value(draw, less, key))?,
+                )
             };
             let mean = |key: &String| {
-                let values: Vec<f64> = runs.iter().filter_map(|draw| difference(draw, key)).collect();
+                let values: Vec<f64> = runs
+                    .iter()
+                    .filter_map(|draw| difference(draw, key))
+                    .collect();
                 Some((key.clone(), Estimate::mean(&values, true)?))
             };
             keys.filter_map(mean).collect()
@@ -112,7 +119,10 @@ fn run(arguments: &Arguments) -> Result<(), Box<dyn Error>> {
         kept: std::path::absolute("target/placement")?,
     };
     std::fs::create_dir_all(&study.kept)?;
-    let lists = LISTS.iter().map(|list| study.list(list)).collect::<Result<Vec<_>, _>>()?;
+    let lists = LISTS
+        .iter()
+        .map(|list| study.list(list))
+        .collect::<Result<Vec<_>, _>>()?;
     let page = arguments.output.join("placement.md");
     let price = if arguments.lists_only {
         page::price_in(&std::fs::read_to_string(&page)?)
@@ -121,7 +131,10 @@ fn run(arguments: &Arguments) -> Result<(), Box<dyn Error>> {
         let price = study.price()?;
         let images = arguments.output.join("images");
         std::fs::create_dir_all(&images)?;
-        std::fs::write(images.join("placement.svg"), chart(&price).svg("placement")?)?;
+        std::fs::write(
+            images.join("placement.svg"),
+            chart(&price).svg("placement")?,
+        )?;
         page::price(&price)
     };
     std::fs::write(page, page::write(&lists, &price))?;
@@ -163,22 +176,46 @@ pub struct Price {
 
 impl Study {
     /// Places the same jobs in several ways, which differ from the scenario by these changes.
-    fn compare(&self, name: &str, draws: u64, ways: Vec<Changes>) -> Result<Compared, Box<dyn Error>> {
+    fn compare(
+        &self,
+        name: &str,
+        draws: u64,
+        ways: Vec<Changes>,
+    ) -> Result<Compared, Box<dyn Error>> {
         let file = self.kept.join(format!("{name}.json"));
         if let Ok(known) = std::fs::read(&file) {
-            return Ok(Compared::of(&serde_json::from_slice::<Vec<Vec<Metrics>>>(&known)?));
+            return Ok(Compared::of(&serde_json::from_slice::<Vec<Vec<Metrics>>>(
+                &known,
+            )?));
         }
         let registry = Registry::default();
         let plan = |changes: &Changes| {
-            let set = changes.iter().map(|(field, value)| ((*field).to_owned(), value.clone())).collect();
-            load(Path::new(SCENARIO), &Overrides { set, ..Overrides::default() }, &registry.specs())
+            let set = changes
+                .iter()
+                .map(|(field, value)| ((*field).to_owned(), value.clone()))
+                .collect();
+            load(
+                Path::new(SCENARIO),
+                &Overrides {
+                    set,
+                    ..Overrides::default()
+                },
+                &registry.specs(),
+            )
         };
         let plans = ways.iter().map(plan).collect::<Result<Vec<Plan>, _>>()?;
         let run = |seed| {
-            let each = plans
-                .iter()
-                .map(|plan| summary(&registry, plan, seed, &Judge::new(plan), &Control::default()));
-            each.map(|found| Ok(metric::read(&found?))).collect::<io::Result<Vec<Metrics>>>()
+            let each = plans.iter().map(|plan| {
+                summary(
+                    &registry,
+                    plan,
+                    seed,
+                    &Judge::new(plan),
+                    &Control::default(),
+                )
+            });
+            each.map(|found| Ok(metric::read(&found?)))
+                .collect::<io::Result<Vec<Metrics>>>()
         };
         let runs = in_parallel(draws, run)?;
         std::fs::write(&file, serde_json::to_vec(&runs)?)?;
@@ -193,7 +230,10 @@ impl Study {
         let set = vec![("workload".to_owned(), workload.to_owned())];
         let plan = load(
             Path::new(SCENARIO),
-            &Overrides { set, ..Overrides::default() },
+            &Overrides {
+                set,
+                ..Overrides::default()
+            },
             &Registry::default().specs(),
         )?;
         let workload = plan.workload().ok_or("the scenario has no workload")?;
@@ -214,14 +254,21 @@ impl Study {
             reward: String::new(),
             nodes: learned::largest(workload, &plan.instance.container),
         };
-        Ok(std::fs::write(file, learned::write(&training.table(learner.settings()), workload, trained_on))?)
+        Ok(std::fs::write(
+            file,
+            learned::write(&training.table(learner.settings()), workload, trained_on),
+        )?)
     }
 
     /// Places the jobs of a published list by published rules and by a table that is learned for them.
     fn list(&self, list: &str) -> Result<List, Box<dyn Error>> {
         let file = self.folder.join(format!("openb_pod_list_{list}.csv"));
         // The jobs of this list accept any model of GPU.
-        let models = if list == "multigpu50" { "" } else { ", where: {model: gpu_spec}" };
+        let models = if list == "multigpu50" {
+            ""
+        } else {
+            ", where: {model: gpu_spec}"
+        };
         let workload = format!(
             "{{file: {file:?}, columns: {{demand: {{cpu: cpu_milli / 1000, gpu: num_gpu * gpu_milli / 1000}}{models}}}, order: \
              shuffled, arrivals: {{rate: 100}}, until: {{requested: {{gpu: 130 %}}}}}}"
@@ -239,11 +286,23 @@ impl Study {
                     ("credits", (*rule).to_owned()),
                 ]
             };
-            self.compare(&format!("{list}-{name}"), self.draws, rules.iter().map(way).collect())
+            self.compare(
+                &format!("{list}-{name}"),
+                self.draws,
+                rules.iter().map(way).collect(),
+            )
         };
         Ok(List {
-            central: compare("central", "central", &["fragmentation", &learned, "random", "best_fit"])?,
-            auctions: compare("auctions", "{contract_net: {reach: 3}}", &["fragmentation", &learned])?,
+            central: compare(
+                "central",
+                "central",
+                &["fragmentation", &learned, "random", "best_fit"],
+            )?,
+            auctions: compare(
+                "auctions",
+                "{contract_net: {reach: 3}}",
+                &["fragmentation", &learned],
+            )?,
         })
     }
 
@@ -254,19 +313,33 @@ impl Study {
             Ok::<_, Box<dyn Error>>(self.compare(name, draws, vec![changes])?.ways.remove(0))
         };
         let central = |rule: &str| {
-            let changes = vec![("bidding.strategy", "central".to_owned()), ("credits", rule.to_owned())];
+            let changes = vec![
+                ("bidding.strategy", "central".to_owned()),
+                ("credits", rule.to_owned()),
+            ];
             figures(&format!("central-{rule}"), changes)
         };
         let vary = |name: &'static str, field: &'static str, values: &[(&str, &str)]| {
             let row = |(position, (value, setting)): (usize, &(&str, &str))| {
-                let figures = figures(&format!("{name}-{position}"), vec![(field, (*setting).to_owned())])?;
+                let figures = figures(
+                    &format!("{name}-{position}"),
+                    vec![(field, (*setting).to_owned())],
+                )?;
                 Ok::<_, Box<dyn Error>>(((*value).to_owned(), figures))
             };
-            let rows = values.iter().enumerate().map(row).collect::<Result<_, _>>()?;
+            let rows = values
+                .iter()
+                .enumerate()
+                .map(row)
+                .collect::<Result<_, _>>()?;
             Ok::<_, Box<dyn Error>>(Variation { name, rows })
         };
-        let reach = ["1", "2", "3", "4"].map(|hops| (hops, format!("{{contract_net: {{reach: {hops}}}}}")));
-        let reach: Vec<(&str, &str)> = reach.iter().map(|(hops, value)| (*hops, value.as_str())).collect();
+        let reach =
+            ["1", "2", "3", "4"].map(|hops| (hops, format!("{{contract_net: {{reach: {hops}}}}}")));
+        let reach: Vec<(&str, &str)> = reach
+            .iter()
+            .map(|(hops, value)| (*hops, value.as_str()))
+            .collect();
         Ok(Price {
             draws,
             central: [central("fragmentation")?, central("best_fit")?],
@@ -275,21 +348,37 @@ impl Study {
                 vary(
                     "jobs per second",
                     "workload.arrivals.rate",
-                    &[("10", "10"), ("100", "100"), ("1,000", "1000"), ("10,000", "10000")],
+                    &[
+                        ("10", "10"),
+                        ("100", "100"),
+                        ("1,000", "1000"),
+                        ("10,000", "10000"),
+                    ],
                 )?,
                 vary(
                     "latency of a link",
                     "network.latency",
-                    &[("1 ms", "1ms"), ("1 to 10 ms", "{uniform: [1ms, 10ms]}"), ("100 ms", "100ms")],
+                    &[
+                        ("1 ms", "1ms"),
+                        ("1 to 10 ms", "{uniform: [1ms, 10ms]}"),
+                        ("100 ms", "100ms"),
+                    ],
                 )?,
-                vary("messages lost", "network.loss", &[("none", "0"), ("1 %", "0.01"), ("10 %", "0.1")])?,
+                vary(
+                    "messages lost",
+                    "network.loss",
+                    &[("none", "0"), ("1 %", "0.01"), ("10 %", "0.1")],
+                )?,
                 vary(
                     "links between nodes",
                     "container.generate",
                     &[
                         ("4 each, at random", "{topology: random_regular, degree: 4}"),
                         ("8 each, at random", "{topology: random_regular, degree: 8}"),
-                        ("few hubs (Barabási–Albert, m = 2)", "{topology: barabasi_albert, m: 2}"),
+                        (
+                            "few hubs (Barabási–Albert, m = 2)",
+                            "{topology: barabasi_albert, m: 2}",
+                        ),
                         (
                             "ring with shortcuts (Watts–Strogatz, k = 4)",
                             "{topology: watts_strogatz, k: 4, rewire: 0.1}",
@@ -302,7 +391,10 @@ impl Study {
 }
 
 /// The results of so many runs, on all cores, in their order.
-fn in_parallel<T: Send>(runs: u64, run: impl Fn(u64) -> io::Result<T> + Sync) -> io::Result<Vec<T>> {
+fn in_parallel<T: Send>(
+    runs: u64,
+    run: impl Fn(u64) -> io::Result<T> + Sync,
+) -> io::Result<Vec<T>> {
     let threads = std::thread::available_parallelism()?.get();
     let mut results = Vec::new();
     parallel::in_order(
@@ -322,13 +414,23 @@ fn in_parallel<T: Send>(runs: u64, run: impl Fn(u64) -> io::Result<T> + Sync) ->
 fn chart(price: &Price) -> Lines {
     let rows = &price.variations[0].rows;
     let idle = |figures: &Figures| {
-        let Estimate { mean, low, high, .. } = figures[ALLOCATED];
+        let Estimate {
+            mean, low, high, ..
+        } = figures[ALLOCATED];
         let idle = |share: f64| (1.0 - share) * 100.0;
-        Some(Point { mean: idle(mean), interval: high.map(idle).zip(low.map(idle)) })
+        Some(Point {
+            mean: idle(mean),
+            interval: high.map(idle).zip(low.map(idle)),
+        })
     };
     let messages = |figures: &Figures| {
-        let Estimate { mean, low, high, .. } = figures[MESSAGES];
-        Some(Point { mean, interval: low.zip(high) })
+        let Estimate {
+            mean, low, high, ..
+        } = figures[MESSAGES];
+        Some(Point {
+            mean,
+            interval: low.zip(high),
+        })
     };
     let own = |name: &str, of: &dyn Fn(&Figures) -> Option<Point>| Series {
         name: name.to_owned(),
@@ -336,7 +438,15 @@ fn chart(price: &Price) -> Lines {
     };
     let flat = |name: &str, figures: &Figures| Series {
         name: name.to_owned(),
-        points: rows.iter().map(|_| idle(figures).map(|point| Point { interval: None, ..point })).collect(),
+        points: rows
+            .iter()
+            .map(|_| {
+                idle(figures).map(|point| Point {
+                    interval: None,
+                    ..point
+                })
+            })
+            .collect(),
     };
     Lines {
         words: Words {
@@ -349,7 +459,11 @@ fn chart(price: &Price) -> Lines {
             notes: Vec::new(),
         },
         parameter: "hops that a job is announced".to_owned(),
-        places: Places::Numbers(rows.iter().filter_map(|(hops, _)| hops.parse().ok()).collect()),
+        places: Places::Numbers(
+            rows.iter()
+                .filter_map(|(hops, _)| hops.parse().ok())
+                .collect(),
+        ),
         panels: vec![
             Panel {
                 name: "GPUs that no job gets, %".to_owned(),

@@ -32,23 +32,42 @@ mod rule {
 /// The page as Markdown.
 pub fn write(lists: &[List], price: &str) -> String {
     let row = |name: &str, mark: &str, of: &dyn Fn(&List) -> &Figures| {
-        let cells = lists.iter().map(|list| format!(" {mark}{}{mark} |", percent(of(list))));
+        let cells = lists
+            .iter()
+            .map(|list| format!(" {mark}{}{mark} |", percent(of(list))));
         format!("| {mark}{name}{mark} |{}\n", cells.collect::<String>())
     };
-    let mut table = format!("| GPUs allocated, % | {} |\n|---|---|---|---|---|\n", LISTS.join(" | "));
-    for ((name, published), rule) in PUBLISHED.iter().zip([rule::RANDOM, rule::BEST_FIT, rule::FRAGMENTATION])
+    let mut table = format!(
+        "| GPUs allocated, % | {} |\n|---|---|---|---|---|\n",
+        LISTS.join(" | ")
+    );
+    for ((name, published), rule) in
+        PUBLISHED
+            .iter()
+            .zip([rule::RANDOM, rule::BEST_FIT, rule::FRAGMENTATION])
     {
         let published = published.map(|share| format!("{share:.1}")).join(" | ");
         table += &format!("| published, central: {name} | {published} |\n");
-        table += &row(&format!("Huddle, central: {name}"), "", &|list| &list.central.ways[rule]);
+        table += &row(&format!("Huddle, central: {name}"), "", &|list| {
+            &list.central.ways[rule]
+        });
     }
-    table += &row("Huddle, central: learned", "", &|list| &list.central.ways[rule::LEARNED]);
-    for (rule, name) in [(rule::FRAGMENTATION, "least fragmentation"), (rule::LEARNED, "learned")] {
+    table += &row("Huddle, central: learned", "", &|list| {
+        &list.central.ways[rule::LEARNED]
+    });
+    for (rule, name) in [
+        (rule::FRAGMENTATION, "least fragmentation"),
+        (rule::LEARNED, "learned"),
+    ] {
         let name = format!("Huddle, no scheduler, three hops: {name}");
         table += &row(&name, "**", &|list| &list.auctions.ways[rule]);
     }
     let draws = lists[0].central.draws;
-    let learned: String = LISTS.iter().zip(lists).map(|(name, list)| against_published(name, list)).collect();
+    let learned: String = LISTS
+        .iter()
+        .zip(lists)
+        .map(|(name, list)| against_published(name, list))
+        .collect();
     let cost = &lists[0].auctions.ways[rule::FRAGMENTATION];
     let (messages, median) = (cost[MESSAGES].mean, cost[MEDIAN].mean);
     let one_in = 1.0 / refused(cost).max(1e-9);
@@ -134,13 +153,27 @@ fn against_published(name: &str, list: &List) -> String {
             difference(differences[PLACED], 1.0, 0),
         )
     };
-    [("one scheduler", &list.central), ("auctions", &list.auctions)].into_iter().map(row).collect()
+    [
+        ("one scheduler", &list.central),
+        ("auctions", &list.auctions),
+    ]
+    .into_iter()
+    .map(row)
+    .collect()
 }
 
 /// A difference and its interval, such as `+0.31 (+0.25 to +0.37)`.
-fn difference(Estimate { mean, low, high, .. }: Estimate, times: f64, digits: usize) -> String {
+fn difference(
+    Estimate {
+        mean, low, high, ..
+    }: Estimate,
+    times: f64,
+    digits: usize,
+) -> String {
     let signed = |figure: f64| format!("{:+.digits$}", figure * times).replace('-', "−");
-    let interval = low.zip(high).map(|(low, high)| format!(" ({} to {})", signed(low), signed(high)));
+    let interval = low
+        .zip(high)
+        .map(|(low, high)| format!(" ({} to {})", signed(low), signed(high)));
     signed(mean) + &interval.unwrap_or_default()
 }
 

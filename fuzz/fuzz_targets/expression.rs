@@ -22,7 +22,12 @@ fuzz_target!(|text: &str| {
         }
         Err(error) => {
             assert!(!error.message.is_empty());
-            assert!(error.offset.is_none_or(|offset| text.is_char_boundary(offset)), "{error:?}");
+            assert!(
+                error
+                    .offset
+                    .is_none_or(|offset| text.is_char_boundary(offset)),
+                "{error:?}"
+            );
         }
     }
 });

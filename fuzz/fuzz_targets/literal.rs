@@ -12,7 +12,9 @@ use libfuzzer_sys::fuzz_target;
 static PROBLEM: LazyLock<Instance> = LazyLock::new(instance);
 
 fuzz_target!(|text: &str| {
-    if let Err(found) = parse_conditions(text, Path::new(FILE), &PROBLEM.request, &PROBLEM.container) {
+    if let Err(found) =
+        parse_conditions(text, Path::new(FILE), &PROBLEM.request, &PROBLEM.container)
+    {
         refused(found, text);
     }
 });

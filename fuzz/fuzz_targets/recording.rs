@@ -16,9 +16,16 @@ use huddle_sim::results::{RunWriter, summarise};
 use huddle_sim::runtime::Control;
 use libfuzzer_sys::fuzz_target;
 
-const FILES: [&str; 5] = ["summary.json", "graph.json", "timeline.csv", "events.csv", "events.parquet"];
+const FILES: [&str; 5] = [
+    "summary.json",
+    "graph.json",
+    "timeline.csv",
+    "events.csv",
+    "events.parquet",
+];
 
-static PLAN: LazyLock<Plan> = LazyLock::new(|| shipped(include_str!("../../scenarios/path-of-four.yaml")));
+static PLAN: LazyLock<Plan> =
+    LazyLock::new(|| shipped(include_str!("../../scenarios/path-of-four.yaml")));
 
 /// For each file, a folder with copies of all other files of the recorded run.
 static FOLDERS: LazyLock<[PathBuf; 5]> = LazyLock::new(record);
@@ -36,8 +43,12 @@ fuzz_target!(init: start(), |data: &[u8]| {
 
 /// Explains the run, as `huddle explain` does.
 fn explain(recording: &Recording) {
-    let Ok(explainer) = Explainer::new(&PLAN, recording, Settings::default()) else { return };
-    explainer.requests().for_each(|request| drop(explainer.explain(request)));
+    let Ok(explainer) = Explainer::new(&PLAN, recording, Settings::default()) else {
+        return;
+    };
+    explainer
+        .requests()
+        .for_each(|request| drop(explainer.explain(request)));
 }
 
 fn start() {
@@ -59,7 +70,11 @@ fn expect_panics_of_parquet() {
 
 fn record() -> [PathBuf; 5] {
     let memory = Path::new("/dev/shm");
-    let parent = if memory.is_dir() { memory.to_owned() } else { std::env::temp_dir() };
+    let parent = if memory.is_dir() {
+        memory.to_owned()
+    } else {
+        std::env::temp_dir()
+    };
     let place = parent.join(format!("huddle-fuzz-recording-{}", std::process::id()));
     let recorded = [EventFormat::Csv, EventFormat::Parquet].map(|format| record_as(format, &place));
     FILES.map(|left_out| {
@@ -68,7 +83,10 @@ fn record() -> [PathBuf; 5] {
         seed_file(left_out, &recorded);
         // If there are two event files, the Parquet file is read.
         let source = &recorded[usize::from(left_out == "events.parquet")];
-        for name in FILES.iter().filter(|name| **name != left_out && source.join(name).is_file()) {
+        for name in FILES
+            .iter()
+            .filter(|name| **name != left_out && source.join(name).is_file())
+        {
             fs::copy(source.join(name), folder.join(name)).expect("files can be copied");
         }
         folder
@@ -77,21 +95,31 @@ fn record() -> [PathBuf; 5] {
 
 fn record_as(format: EventFormat, place: &Path) -> PathBuf {
     let plan = &*PLAN;
-    let folder = RunFolder::create(place, "recorded", format.file_name()).expect("folders can be made");
-    let mut writer = RunWriter::begin(folder.path(), RecordLevel::Events, format).expect("files can be made");
+    let folder =
+        RunFolder::create(place, "recorded", format.file_name()).expect("folders can be made");
+    let mut writer =
+        RunWriter::begin(folder.path(), RecordLevel::Events, format).expect("files can be made");
     let outcome = Registry::default()
         .run(plan, plan.run.seed, Some(&mut writer), &Control::default())
         .expect("shipped scenarios run");
     let summary = summarise(plan, plan.run.seed, &outcome, Measured::default());
-    writer.finish(plan, &outcome, summary).expect("files can be written");
+    writer
+        .finish(plan, &outcome, summary)
+        .expect("files can be written");
     folder.commit().expect("folders can be moved")
 }
 
 /// Adds the recorded file as a seed. Event files are also added without a valid seal, so that damage reaches the parser behind
 /// it.
 fn seed_file(name: &str, recorded: &[PathBuf; 2]) {
-    let choice = FILES.iter().position(|file| *file == name).expect("it is one of them") as u8;
-    let source = recorded.iter().find(|folder| folder.join(name).is_file()).expect("it was recorded");
+    let choice = FILES
+        .iter()
+        .position(|file| *file == name)
+        .expect("it is one of them") as u8;
+    let source = recorded
+        .iter()
+        .find(|folder| folder.join(name).is_file())
+        .expect("it was recorded");
     let mut bytes = vec![choice];
     bytes.extend(fs::read(source.join(name)).expect("it can be read"));
     seed(name, &bytes);

@@ -30,7 +30,10 @@ fuzz_target!(|text: &str| {
         Err(diagnostics) => return shown(&diagnostics, text),
     };
     if let Err(diagnostics) = load(&plan.source) {
-        panic!("the recorded scenario is invalid:\n{diagnostics}\n{}", plan.source);
+        panic!(
+            "the recorded scenario is invalid:\n{diagnostics}\n{}",
+            plan.source
+        );
     }
     let instance = &plan.instance;
     let is_small = instance.container.len() <= NODES_MAX
@@ -46,15 +49,22 @@ fn run(text: &str, mut plan: Plan) {
     plan.run.threads = 1;
     plan.run.until.messages = plan.run.until.messages.min(MESSAGES_MAX);
     plan.run.until.time = plan.run.until.time.min(5 * SECOND);
-    let Ok(outcome) = REGISTRY.run(&plan, plan.run.seed, None, &Control::default()) else { return };
+    let Ok(outcome) = REGISTRY.run(&plan, plan.run.seed, None, &Control::default()) else {
+        return;
+    };
     let summary = judged(&plan, &outcome);
     let mut tally = Tally::default();
     tally.add(&summary);
     if let Ok(Some(blessed)) = bless(text, &plan, &tally) {
-        let again = load(&blessed).unwrap_or_else(|found| panic!("blessing broke it:\n{found}\n{blessed}"));
+        let again =
+            load(&blessed).unwrap_or_else(|found| panic!("blessing broke it:\n{found}\n{blessed}"));
         plan.expect = again.expect;
         let summary = judged(&plan, &outcome);
-        assert!(summary.meets_expectations(), "{:?}\n{blessed}", summary.expectations);
+        assert!(
+            summary.meets_expectations(),
+            "{:?}\n{blessed}",
+            summary.expectations
+        );
     }
 }
 

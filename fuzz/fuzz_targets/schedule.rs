@@ -12,7 +12,8 @@ use huddle_sim::runtime::schedule::Replay;
 use libfuzzer_sys::fuzz_target;
 
 static REGISTRY: LazyLock<Registry> = LazyLock::new(Registry::default);
-static PLAN: LazyLock<Plan> = LazyLock::new(|| shipped(include_str!("../../scenarios/never-settles.yaml")));
+static PLAN: LazyLock<Plan> =
+    LazyLock::new(|| shipped(include_str!("../../scenarios/never-settles.yaml")));
 
 fuzz_target!(init: seed_counterexamples(), |text: &str| {
     match Replay::read(text, &PLAN) {
@@ -28,10 +29,20 @@ fuzz_target!(init: seed_counterexamples(), |text: &str| {
 /// Adds the counterexamples of `huddle check` as seeds, without faults and with one loss and one crash.
 fn seed_counterexamples() {
     for (losses, crashes) in [(0, 0), (1, 1)] {
-        let faults = FaultBudget { losses, crashes, restarts: crashes > 0, ..FaultBudget::default() };
-        let settings = Settings { faults, states: 20_000, ..Settings::default() };
-        let checked =
-            REGISTRY.check(&PLAN, &settings, &Control::default()).expect("it has no faults of its own");
+        let faults = FaultBudget {
+            losses,
+            crashes,
+            restarts: crashes > 0,
+            ..FaultBudget::default()
+        };
+        let settings = Settings {
+            faults,
+            states: 20_000,
+            ..Settings::default()
+        };
+        let checked = REGISTRY
+            .check(&PLAN, &settings, &Control::default())
+            .expect("it has no faults of its own");
         for (number, schedule) in checked.schedules.iter().enumerate() {
             let text = schedule.write(&PLAN.instance.container, "found");
             seed(&format!("found-{losses}-{number}"), text.as_bytes());

@@ -14,12 +14,23 @@ use huddle_sim::scenario::{self, Overrides};
 pub const FILE: &str = "input";
 
 /// Scenarios may generate small containers only, so that inputs stay fast.
-pub const GENERATED: Limits = Limits { nodes: 300, edges: 3_000 };
+pub const GENERATED: Limits = Limits {
+    nodes: 300,
+    edges: 3_000,
+};
 
 /// Reads a scenario as every command does.
 pub fn load(text: &str) -> Result<Plan, Diagnostics> {
-    let overrides = Overrides { generated: GENERATED, ..Overrides::default() };
-    scenario::load_text(text, Path::new(FILE), &overrides, &Registry::default().specs())
+    let overrides = Overrides {
+        generated: GENERATED,
+        ..Overrides::default()
+    };
+    scenario::load_text(
+        text,
+        Path::new(FILE),
+        &overrides,
+        &Registry::default().specs(),
+    )
 }
 
 /// The plan of a shipped scenario.
@@ -35,7 +46,11 @@ pub fn graph(text: &str, format: Format) {
             let parts = container.components().iter().map(Vec::len).sum::<usize>();
             assert_eq!(parts, container.len(), "every node is in one part");
             container.nodes().for_each(|node| {
-                assert_eq!(container.find(container.name(node)), Some(node), "names are unique");
+                assert_eq!(
+                    container.find(container.name(node)),
+                    Some(node),
+                    "names are unique"
+                );
             });
         }
         Err(found) => refused(found, text),
@@ -55,14 +70,27 @@ pub fn shown(diagnostics: &Diagnostics, text: &str) {
     let found = diagnostics.findings();
     assert!(!found.is_empty(), "there is a reason");
     // Parsers disagree on what ends a line, but none counts more lines than this.
-    let ends = |character: &char| matches!(character, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}');
+    let ends =
+        |character: &char| matches!(character, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}');
     let lines = text.chars().filter(ends).count() + 1;
-    for finding in found.iter().filter(|finding| finding.file == Path::new(FILE)) {
-        assert!(finding.place.is_none_or(|place| (1..=lines).contains(&place.line)), "{finding:?}");
+    for finding in found
+        .iter()
+        .filter(|finding| finding.file == Path::new(FILE))
+    {
+        assert!(
+            finding
+                .place
+                .is_none_or(|place| (1..=lines).contains(&place.line)),
+            "{finding:?}"
+        );
     }
     harmless(&diagnostics.to_string());
     let first = found.iter().take(DRAWN_MAX).cloned().collect();
-    harmless(&Diagnostics::new(first).with_source(Path::new(FILE), text).render(false));
+    harmless(
+        &Diagnostics::new(first)
+            .with_source(Path::new(FILE), text)
+            .render(false),
+    );
 }
 
 /// Checks that a text has no control characters for terminals, bidirectional ones included.

@@ -43,7 +43,11 @@ fn _huddle(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_function(wrap_pyfunction!(call, module)?)?;
     module.add_function(wrap_pyfunction!(read, module)?)?;
     let py = module.py();
-    let interpreter: PathBuf = py.import("sys")?.getattr("executable")?.extract().unwrap_or_default();
+    let interpreter: PathBuf = py
+        .import("sys")?
+        .getattr("executable")?
+        .extract()
+        .unwrap_or_default();
     huddle::set_python(huddle::Python {
         load,
         command: [interpreter.into(), "-m".into(), "huddle".into()].into(),
@@ -68,11 +72,17 @@ fn call(
 ) -> PyResult<(u8, String)> {
     let (caller, raised) = (Caller::default(), Raised::default());
     let built_in = Registry::default().specs();
-    let is_taken = |name: &str| built_in.iter().any(|it| it.name == name) || solver::by_name(name).is_some();
+    let is_taken =
+        |name: &str| built_in.iter().any(|it| it.name == name) || solver::by_name(name).is_some();
     if let Some((name, _)) = strategies.iter().find(|(name, _)| is_taken(name)) {
-        return Err(PyValueError::new_err(format!("`{name}` is built in; give your strategy another name")));
+        return Err(PyValueError::new_err(format!(
+            "`{name}` is built in; give your strategy another name"
+        )));
     }
-    let own = strategies.into_iter().map(|named| registration_of(named, &raised)).collect();
+    let own = strategies
+        .into_iter()
+        .map(|named| registration_of(named, &raised))
+        .collect();
     let (sender, mut receiver) = channel();
     let called = caller.clone();
     std::thread::Builder::new().spawn(move || {
@@ -100,7 +110,8 @@ fn call(
         if signalled.is_err() && interrupt.is_some() {
             // A strategy in an endless loop never lets the run stop. One that waits outside of Python is left behind after a second.
             for _ in 0..20 {
-                py.import("huddle.command")?.call_method0("interrupt_nodes")?;
+                py.import("huddle.command")?
+                    .call_method0("interrupt_nodes")?;
                 if wait().is_ok() {
                     break;
                 }
@@ -146,32 +157,57 @@ fn exception(py: Python<'_>, failure: &Failure, raised: &Raised) -> PyErr {
     let made = match failure {
         Failure::Findings(findings) => {
             let each = findings.findings().iter().map(|finding| {
-                let (line, column) = finding.place.map(|place| (place.line, place.column)).unzip();
+                let (line, column) = finding
+                    .place
+                    .map(|place| (place.line, place.column))
+                    .unzip();
                 let file = finding.file.display().to_string();
-                (file, line, column, &finding.field, &finding.message, &finding.hint)
+                (
+                    file,
+                    line,
+                    column,
+                    &finding.field,
+                    &finding.message,
+                    &finding.hint,
+                )
             });
-            error_of(py, "ScenarioError", (findings.render(false), each.collect::<Vec<_>>()))
+            error_of(
+                py,
+                "ScenarioError",
+                (findings.render(false), each.collect::<Vec<_>>()),
+            )
         }
         Failure::Strategy(found, _) => {
             let seconds = found.at as f64 / SECOND as f64;
-            error_of(py, "StrategyError", (found.to_string(), &found.node, seconds, &found.schedule))
+            error_of(
+                py,
+                "StrategyError",
+                (found.to_string(), &found.node, seconds, &found.schedule),
+            )
         }
         Failure::Input(_) => Ok(PyValueError::new_err(text)),
         Failure::System(_) => Ok(PyOSError::new_err(text)),
     };
     let error = made.unwrap_or_else(|error| error);
-    error.set_cause(py, raised.lock().unwrap_or_else(PoisonError::into_inner).take());
+    error.set_cause(
+        py,
+        raised.lock().unwrap_or_else(PoisonError::into_inner).take(),
+    );
     error
 }
 
 fn error_of<'py>(py: Python<'py>, class: &str, arguments: impl PyCallArgs<'py>) -> PyResult<PyErr> {
-    Ok(PyErr::from_value(py.import("huddle.errors")?.call_method1(class, arguments)?))
+    Ok(PyErr::from_value(
+        py.import("huddle.errors")?.call_method1(class, arguments)?,
+    ))
 }
 
 /// A strategy that is an object.
 fn registration_of((name, prototype): Named, raised: &Raised) -> Registration {
     let spec = spec(name, "a strategy in Python".to_owned(), Vec::new());
-    registration(spec, Arc::clone(raised), move |py, _| Ok(prototype.clone_ref(py)))
+    registration(spec, Arc::clone(raised), move |py, _| {
+        Ok(prototype.clone_ref(py))
+    })
 }
 
 /// A strategy whose nodes are copies of the object that `prototype` makes from its parameters.
@@ -197,36 +233,70 @@ fn registration(
 }
 
 fn spec(name: String, summary: String, parameters: Vec<ParameterSpec>) -> StrategySpec {
-    StrategySpec { name, summary, parameters, one_outcome: false, takes: Takes::Request }
+    StrategySpec {
+        name,
+        summary,
+        parameters,
+        one_outcome: false,
+        takes: Takes::Request,
+    }
 }
 
 /// Loads a strategy from its name, such as `mine.py:Loudest`. The arguments of the class are its parameters.
 fn load(name: &str) -> Result<Registration, String> {
     Python::attach(|py| {
-        let loaded = py.import("huddle.files").and_then(|files| files.call_method1("load", (name,)));
+        let loaded = py
+            .import("huddle.files")
+            .and_then(|files| files.call_method1("load", (name,)));
         let loaded = loaded.and_then(|loaded| loaded.extract());
-        let (class, summary, defaults): (Py<PyAny>, String, Vec<Named>) = loaded.map_err(|error| {
-            let traceback = error.traceback(py).and_then(|traceback| traceback.format().ok());
-            format!("cannot load `{name}`: {error}\n{}", traceback.unwrap_or_default())
-        })?;
-        let parameters = defaults.iter().filter_map(|(name, default)| parameter(name, default.bind(py)));
+        let (class, summary, defaults): (Py<PyAny>, String, Vec<Named>) =
+            loaded.map_err(|error| {
+                let traceback = error
+                    .traceback(py)
+                    .and_then(|traceback| traceback.format().ok());
+                format!(
+                    "cannot load `{name}`: {error}\n{}",
+                    traceback.unwrap_or_default()
+                )
+            })?;
+        let parameters = defaults
+            .iter()
+            .filter_map(|(name, default)| parameter(name, default.bind(py)));
         let spec = spec(name.to_owned(), summary, parameters.collect());
-        Ok(registration(spec, Raised::default(), move |py, parameters| made(class.bind(py), parameters)))
+        Ok(registration(
+            spec,
+            Raised::default(),
+            move |py, parameters| made(class.bind(py), parameters),
+        ))
     })
 }
 
 /// An argument of a class as a parameter; `None` if scenarios cannot write its default down.
 fn parameter(name: &str, default: &Bound<'_, PyAny>) -> Option<ParameterSpec> {
     let (kind, default) = if default.is_instance_of::<PyBool>() {
-        (ParameterKind::Boolean, Value::Boolean(default.is_truthy().ok()?))
+        (
+            ParameterKind::Boolean,
+            Value::Boolean(default.is_truthy().ok()?),
+        )
     } else if default.is_instance_of::<PyInt>() {
-        (ParameterKind::Integer(i64::MIN, i64::MAX), Value::Integer(default.extract().ok()?))
+        (
+            ParameterKind::Integer(i64::MIN, i64::MAX),
+            Value::Integer(default.extract().ok()?),
+        )
     } else {
-        (ParameterKind::Number(f64::MIN, f64::MAX), Value::Float(default.extract().ok()?))
+        (
+            ParameterKind::Number(f64::MIN, f64::MAX),
+            Value::Float(default.extract().ok()?),
+        )
     };
     // Classes are loaded once per command, and their parameters last as long as the process.
     let name = String::leak(name.to_owned());
-    Some(ParameterSpec { name, summary: "an argument of the class", kind, default: Some(default) })
+    Some(ParameterSpec {
+        name,
+        summary: "an argument of the class",
+        kind,
+        default: Some(default),
+    })
 }
 
 /// An object of a class with these arguments.

@@ -50,18 +50,29 @@ pub struct Site {
 
 impl Site {
     /// What a node of the container sees.
-    pub fn new(py: Python<'_>, instance: &Instance, node: ContainerId, names: &Names) -> PyResult<Arc<Self>> {
+    pub fn new(
+        py: Python<'_>,
+        instance: &Instance,
+        node: ContainerId,
+        names: &Names,
+    ) -> PyResult<Arc<Self>> {
         let container = &instance.container;
         let (attributes, bids) = (PyDict::new(py), PyDict::new(py));
         for name in container.attributes() {
-            container.attribute(node, name).map(|value| set_item(&attributes, name, value)).transpose()?;
+            container
+                .attribute(node, name)
+                .map(|value| set_item(&attributes, name, value))
+                .transpose()?;
         }
         for request in instance.request.requested() {
             if let Ok(credits) = instance.base_credits(node, request) {
                 bids.set_item(instance.request.name(request), credits.to_f64())?;
             }
         }
-        let neighbours = container.neighbours(node).iter().map(|neighbour| &names.all[neighbour.index()]);
+        let neighbours = container
+            .neighbours(node)
+            .iter()
+            .map(|neighbour| &names.all[neighbour.index()]);
         Ok(Arc::new(Self {
             name: names.all[node.index()].clone_ref(py),
             neighbours: PyTuple::new(py, neighbours.collect::<Vec<_>>())?.unbind(),
@@ -75,7 +86,10 @@ impl Site {
 impl Node {
     /// A node in the same place, with copies of all attributes.
     pub fn duplicate<'py>(object: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
-        let (site, known) = (object.cast::<Self>()?.borrow().site.clone(), PyDict::new(object.py()));
+        let (site, known) = (
+            object.cast::<Self>()?.borrow().site.clone(),
+            PyDict::new(object.py()),
+        );
         // Python cannot copy these, and they never change.
         for fixed in site.iter().flat_map(|site| [&site.attributes, &site.bids]) {
             known.set_item(fixed.as_ptr() as usize, fixed)?;
@@ -86,9 +100,10 @@ impl Node {
     }
 
     fn site(&self) -> PyResult<&Site> {
-        let text =
-            "this object is not in a container yet: only `start`, `receive` and `holders` can use this";
-        self.site.as_deref().ok_or_else(|| PyValueError::new_err(text))
+        let text = "this object is not in a container yet: only `start`, `receive` and `holders` can use this";
+        self.site
+            .as_deref()
+            .ok_or_else(|| PyValueError::new_err(text))
     }
 }
 
@@ -147,18 +162,26 @@ impl Node {
     ///
     /// Raises `ValueError` if `to` is not the name of a neighbour.
     fn send(&mut self, to: &Bound<'_, PyAny>, message: &Bound<'_, PyAny>) -> PyResult<()> {
-        let Site { name, neighbours, .. } = self.site()?;
-        let unknown =
-            |_| PyValueError::new_err(format!("`{to}` is not a neighbour of `{name}`{}", as_text(to)));
+        let Site {
+            name, neighbours, ..
+        } = self.site()?;
+        let unknown = |_| {
+            PyValueError::new_err(format!(
+                "`{to}` is not a neighbour of `{name}`{}",
+                as_text(to)
+            ))
+        };
         let position = neighbours.bind(to.py()).index(to).map_err(unknown)?;
-        self.effects.push(Effect::Send(position, copied(message)?.unbind()));
+        self.effects
+            .push(Effect::Send(position, copied(message)?.unbind()));
         Ok(())
     }
 
     /// Sends a message to every neighbour.
     fn broadcast(&mut self, message: &Bound<'_, PyAny>) -> PyResult<()> {
         self.site()?;
-        self.effects.push(Effect::Broadcast(copied(message)?.unbind()));
+        self.effects
+            .push(Effect::Broadcast(copied(message)?.unbind()));
         Ok(())
     }
 
@@ -171,7 +194,8 @@ impl Node {
             let text = format!("`after` needs a time from 0 to 1e9 seconds, not {seconds}");
             return Err(PyValueError::new_err(text));
         }
-        self.effects.push(Effect::After(seconds, copied(message)?.unbind()));
+        self.effects
+            .push(Effect::After(seconds, copied(message)?.unbind()));
         Ok(())
     }
 
@@ -180,7 +204,11 @@ impl Node {
 
     /// Called for each message.
     #[pyo3(signature = (sender, message))]
-    fn receive(slf: &Bound<'_, Self>, sender: &Bound<'_, PyAny>, message: &Bound<'_, PyAny>) -> PyResult<()> {
+    fn receive(
+        slf: &Bound<'_, Self>,
+        sender: &Bound<'_, PyAny>,
+        message: &Bound<'_, PyAny>,
+    ) -> PyResult<()> {
         let _ = (sender, message);
         Err(missing(slf, "receive(self, sender, message)"))
     }
@@ -193,7 +221,10 @@ impl Node {
 }
 
 fn missing(node: &Bound<'_, Node>, method: &str) -> PyErr {
-    let class = node.get_type().name().map_or_else(|_| "this class".to_owned(), |name| name.to_string());
+    let class = node
+        .get_type()
+        .name()
+        .map_or_else(|_| "this class".to_owned(), |name| name.to_string());
     PyNotImplementedError::new_err(format!("{class} needs a method `{method}`"))
 }
 

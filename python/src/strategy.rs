@@ -74,14 +74,23 @@ impl Names {
         let (mut all, positions) = (Vec::new(), PyDict::new(py));
         for (position, name) in names.enumerate() {
             let name = PyString::new(py, name);
-            positions.set_item(&name, position).expect("a text can be a key");
+            positions
+                .set_item(&name, position)
+                .expect("a text can be a key");
             all.push(name.unbind());
         }
-        Self { all, positions: positions.unbind() }
+        Self {
+            all,
+            positions: positions.unbind(),
+        }
     }
 
     fn find(&self, name: &Bound<'_, PyAny>) -> PyResult<Option<u32>> {
-        self.positions.bind(name.py()).get_item(name)?.map(|position| position.extract()).transpose()
+        self.positions
+            .bind(name.py())
+            .get_item(name)?
+            .map(|position| position.extract())
+            .transpose()
     }
 }
 
@@ -93,7 +102,12 @@ impl PythonStrategy {
         prototype: PyResult<Py<PyAny>>,
         raised: Raised,
     ) -> Self {
-        let (Instance { container, request, .. }, default) = (&**instance, Bidding::default());
+        let (
+            Instance {
+                container, request, ..
+            },
+            default,
+        ) = (&**instance, Bidding::default());
         Self {
             instance: Arc::clone(instance),
             prototype,
@@ -107,8 +121,13 @@ impl PythonStrategy {
     }
 
     fn object(&self, py: Python<'_>) -> PyResult<Object> {
-        let prototype = self.prototype.as_ref().map_err(|error| error.clone_ref(py))?;
-        Ok(Object(Some(Arc::new(Node::duplicate(prototype.bind(py))?.unbind()))))
+        let prototype = self
+            .prototype
+            .as_ref()
+            .map_err(|error| error.clone_ref(py))?;
+        Ok(Object(Some(Arc::new(
+            Node::duplicate(prototype.bind(py))?.unbind(),
+        ))))
     }
 
     /// Lets the object act, and applies what it does.
@@ -120,7 +139,9 @@ impl PythonStrategy {
         now: Nanos,
         world: &mut W,
     ) -> PyResult<()> {
-        let Some(shared) = &mut agent.object.0 else { return Ok(()) };
+        let Some(shared) = &mut agent.object.0 else {
+            return Ok(());
+        };
         if Arc::get_mut(shared).is_none() {
             *shared = Arc::new(Node::duplicate(shared.bind(py))?.unbind());
         }
@@ -134,7 +155,11 @@ impl PythonStrategy {
         if !std::mem::replace(&mut agent.has_started, true) {
             for request in self.instance.request.requested() {
                 if let Ok(credits) = self.instance.base_credits(agent.id, request) {
-                    world.note(EventKind::Bid { request, credits, version: 1 });
+                    world.note(EventKind::Bid {
+                        request,
+                        credits,
+                        version: 1,
+                    });
                 }
             }
             object.call_method0(intern!(py, "start"))?;
@@ -142,12 +167,18 @@ impl PythonStrategy {
         let neighbours = self.instance.container.neighbours(agent.id);
         let heard = match input {
             Input::Message { neighbour, message } => Some((neighbours[neighbour], message)),
-            Input::Timer(Timer(number)) => agent.delayed.remove(&number).map(|message| (agent.id, message)),
+            Input::Timer(Timer(number)) => agent
+                .delayed
+                .remove(&number)
+                .map(|message| (agent.id, message)),
             Input::Start | Input::Disturbed(_) => None,
         };
         if let Some((sender, message)) = heard {
             let content = copied(message.content.bind(py))?;
-            object.call_method1(intern!(py, "receive"), (&self.nodes.all[sender.index()], content))?;
+            object.call_method1(
+                intern!(py, "receive"),
+                (&self.nodes.all[sender.index()], content),
+            )?;
         }
         let view = self.view(&object.call_method0(intern!(py, "holders"))?)?;
         if node.borrow().has_read_clock {
@@ -156,14 +187,18 @@ impl PythonStrategy {
         let effects = std::mem::take(&mut node.borrow_mut().effects);
         for effect in effects {
             match effect {
-                Effect::Send(neighbour, content) => world.send(neighbour, Message::new(py, content)?),
+                Effect::Send(neighbour, content) => {
+                    world.send(neighbour, Message::new(py, content)?)
+                }
                 Effect::Broadcast(content) => {
                     let message = Message::new(py, content)?;
-                    (0..neighbours.len()).for_each(|neighbour| world.send(neighbour, message.clone()));
+                    (0..neighbours.len())
+                        .for_each(|neighbour| world.send(neighbour, message.clone()));
                 }
                 Effect::After(seconds, content) => {
-                    let number =
-                        (0..).find(|free| !agent.delayed.contains_key(free)).expect("there are enough");
+                    let number = (0..)
+                        .find(|free| !agent.delayed.contains_key(free))
+                        .expect("there are enough");
                     agent.delayed.insert(number, Message::new(py, content)?);
                     world.wake_after((seconds * SECOND as f64).round() as Nanos, Timer(number));
                 }
@@ -172,9 +207,14 @@ impl PythonStrategy {
         for request in self.instance.request.ids() {
             let holder = view.get(request);
             if holder != agent.view.get(request) {
-                let credits = holder.and_then(|holder| self.instance.base_credits(holder, request).ok());
+                let credits =
+                    holder.and_then(|holder| self.instance.base_credits(holder, request).ok());
                 let credits = credits.unwrap_or(Credits::ZERO);
-                world.note(EventKind::Assigned { request, holder, credits });
+                world.note(EventKind::Assigned {
+                    request,
+                    holder,
+                    credits,
+                });
             }
         }
         agent.view = view;
@@ -186,33 +226,53 @@ impl PythonStrategy {
         let mut view = Stitching::empty(self.instance.request.len());
         let Ok(holders) = holders.cast::<PyDict>() else {
             let found = holders.get_type().name()?;
-            return Err(PyTypeError::new_err(format!("`holders` must return a dict, not {found}")));
+            return Err(PyTypeError::new_err(format!(
+                "`holders` must return a dict, not {found}"
+            )));
         };
         for (wanted, holder) in holders.iter().filter(|(_, holder)| !holder.is_none()) {
-            let request = self.requests.find(&wanted)?.ok_or_else(|| unknown("request", &wanted))?;
-            let node = self.nodes.find(&holder)?.ok_or_else(|| unknown("container", &holder))?;
+            let request = self
+                .requests
+                .find(&wanted)?
+                .ok_or_else(|| unknown("request", &wanted))?;
+            let node = self
+                .nodes
+                .find(&holder)?
+                .ok_or_else(|| unknown("container", &holder))?;
             view.set(RequestId(request), Some(ContainerId(node)));
         }
         Ok(view)
     }
 
     fn failure_of(&self, py: Python<'_>, error: PyErr) -> String {
-        let traceback = error.traceback(py).and_then(|traceback| traceback.format().ok()).unwrap_or_default();
+        let traceback = error
+            .traceback(py)
+            .and_then(|traceback| traceback.format().ok())
+            .unwrap_or_default();
         let told = format!("{traceback}{error}");
         // Another thread of this run may have panicked while it held the lock; the first exception is still good.
-        self.raised.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(error);
+        self.raised
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get_or_insert(error);
         told
     }
 }
 
 fn unknown(graph: &str, name: &Bound<'_, PyAny>) -> PyErr {
-    PyValueError::new_err(format!("`holders` names `{name}`, which is no {graph} node{}", as_text(name)))
+    PyValueError::new_err(format!(
+        "`holders` names `{name}`, which is no {graph} node{}",
+        as_text(name)
+    ))
 }
 
 impl Message {
     fn new(py: Python<'_>, content: Py<PyAny>) -> PyResult<Self> {
         let bytes = u32::try_from(size(content.bind(py))?).unwrap_or(u32::MAX);
-        Ok(Self { content: Arc::new(content), bytes })
+        Ok(Self {
+            content: Arc::new(content),
+            bytes,
+        })
     }
 }
 
@@ -227,10 +287,23 @@ impl Strategy for PythonStrategy {
             Err(error) => (Object(None), Some(self.failure_of(py, error))),
         });
         let view = Stitching::empty(self.instance.request.len());
-        Agent { id, object, has_started: false, delayed: BTreeMap::new(), view, failure }
+        Agent {
+            id,
+            object,
+            has_started: false,
+            delayed: BTreeMap::new(),
+            view,
+            failure,
+        }
     }
 
-    fn step<W: World<Message>>(&self, agent: &mut Agent, input: Input<Message>, now: Nanos, world: &mut W) {
+    fn step<W: World<Message>>(
+        &self,
+        agent: &mut Agent,
+        input: Input<Message>,
+        now: Nanos,
+        world: &mut W,
+    ) {
         if agent.failure.is_none() {
             Python::attach(|py| {
                 if let Err(error) = self.act(py, agent, input, now, world) {
@@ -241,7 +314,11 @@ impl Strategy for PythonStrategy {
     }
 
     fn fingerprint(&self, agent: &Agent) -> u64 {
-        let holders = self.instance.request.ids().map(|request| agent.view.get(request));
+        let holders = self
+            .instance
+            .request
+            .ids()
+            .map(|request| agent.view.get(request));
         let words = holders.map(|holder| holder.map_or(0, |node| u64::from(node.0) + 1));
         words.fold(0, huddle_sim::random::combine)
     }
@@ -265,7 +342,9 @@ impl Strategy for PythonStrategy {
 
 impl Insight for PythonStrategy {
     fn describe(&self, _node: ContainerId, agent: &Agent, state: &mut Description) -> bool {
-        let Some(object) = &agent.object.0 else { return true };
+        let Some(object) = &agent.object.0 else {
+            return true;
+        };
         state.word(u64::from(agent.has_started) << 1 | u64::from(agent.failure.is_some()));
         let described = Python::attach(|py| {
             describe(object.bind(py), state)?;
@@ -287,7 +366,12 @@ impl Insight for PythonStrategy {
         Python::attach(|py| describe_sent(message.content.bind(py), state));
     }
 
-    fn describe_content(&self, _way: (ContainerId, ContainerId), message: &Message, state: &mut Description) {
+    fn describe_content(
+        &self,
+        _way: (ContainerId, ContainerId),
+        message: &Message,
+        state: &mut Description,
+    ) {
         Python::attach(|py| describe_sent(message.content.bind(py), state));
     }
 
@@ -296,7 +380,8 @@ impl Insight for PythonStrategy {
     }
 
     fn summarise(&self, message: &Message) -> String {
-        let told = Python::attach(|py| message.content.bind(py).repr().map(|text| text.to_string()));
+        let told =
+            Python::attach(|py| message.content.bind(py).repr().map(|text| text.to_string()));
         let told = told.unwrap_or_default();
         match told.char_indices().nth(SUMMARY_MAX) {
             Some((end, _)) => format!("{}...", &told[..end]),
@@ -320,7 +405,8 @@ impl Insight for PythonStrategy {
 
 impl Serialize for Message {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let bytes = Python::attach(|py| pickled(self.content.bind(py))).map_err(S::Error::custom)?;
+        let bytes =
+            Python::attach(|py| pickled(self.content.bind(py))).map_err(S::Error::custom)?;
         serde_bytes::serialize(&bytes, serializer)
     }
 }
@@ -336,7 +422,9 @@ impl<'de> Deserialize<'de> for Message {
 /// The class and the attributes. The node finds its place again when it acts.
 impl Serialize for Object {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Some(object) = &self.0 else { return serde_bytes::serialize(&b""[..], serializer) };
+        let Some(object) = &self.0 else {
+            return serde_bytes::serialize(&b""[..], serializer);
+        };
         let bytes = Python::attach(|py| pickled(object.bind(py)));
         serde_bytes::serialize(&bytes.map_err(S::Error::custom)?, serializer)
     }

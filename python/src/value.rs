@@ -8,8 +8,8 @@ use pyo3::exceptions::PyRecursionError;
 use pyo3::intern;
 use pyo3::prelude::*;
 use pyo3::types::{
-    PyBool, PyBytes, PyDict, PyFloat, PyFrozenSet, PyInt, PyList, PyMappingProxy, PySet, PyString, PyTuple,
-    PyType,
+    PyBool, PyBytes, PyDict, PyFloat, PyFrozenSet, PyInt, PyList, PyMappingProxy, PySet, PyString,
+    PyTuple, PyType,
 };
 
 /// Containers that are nested more deeply are left to Python's own functions, which know objects that contain themselves.
@@ -37,11 +37,15 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
     }
     let (py, depth) = (value.py(), deeper(depth)?);
     let is_member = |key: &Bound<'_, PyAny>| {
-        py.import("enum").and_then(|module| key.is_instance(&module.getattr("Enum")?)).unwrap_or(false)
+        py.import("enum")
+            .and_then(|module| key.is_instance(&module.getattr("Enum")?))
+            .unwrap_or(false)
     };
     // Other keys may be the same objects as values, and must stay so.
     if let Ok(dict) = value.cast_exact::<PyDict>()
-        && dict.iter().all(|(key, _)| is_frozen(&key, depth) || is_member(&key))
+        && dict
+            .iter()
+            .all(|(key, _)| is_frozen(&key, depth) || is_member(&key))
     {
         let copy = dict.copy()?;
         for (key, item) in dict.iter().filter(|(_, item)| !is_constant(item)) {
@@ -50,14 +54,23 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
         return Ok(copy.into_any());
     }
     if let Ok(tuple) = value.cast_exact::<PyTuple>() {
-        let items = tuple.iter().map(|item| copied_at(&item, depth)).collect::<PyResult<Vec<_>>>()?;
+        let items = tuple
+            .iter()
+            .map(|item| copied_at(&item, depth))
+            .collect::<PyResult<Vec<_>>>()?;
         return Ok(PyTuple::new(py, items)?.into_any());
     }
     if let Ok(list) = value.cast_exact::<PyList>() {
-        let items = list.iter().map(|item| copied_at(&item, depth)).collect::<PyResult<Vec<_>>>()?;
+        let items = list
+            .iter()
+            .map(|item| copied_at(&item, depth))
+            .collect::<PyResult<Vec<_>>>()?;
         return Ok(PyList::new(py, items)?.into_any());
     }
-    if value.cast_exact::<PySet>().is_ok_and(|set| set.iter().all(|item| is_frozen(&item, depth))) {
+    if value
+        .cast_exact::<PySet>()
+        .is_ok_and(|set| set.iter().all(|item| is_frozen(&item, depth)))
+    {
         return value.call_method0(intern!(py, "copy"));
     }
     if value.is_instance_of::<PyMappingProxy>() {
@@ -67,22 +80,34 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
 }
 
 /// A copy by Python's own rules, which keeps what two attributes share. `known` has copies by the `id` of their originals.
-pub fn deep_copy<'py>(value: &Bound<'py, PyAny>, known: &Bound<'py, PyDict>) -> PyResult<Bound<'py, PyAny>> {
+pub fn deep_copy<'py>(
+    value: &Bound<'py, PyAny>,
+    known: &Bound<'py, PyDict>,
+) -> PyResult<Bound<'py, PyAny>> {
     let py = value.py();
-    py.import(intern!(py, "copy"))?.call_method1(intern!(py, "deepcopy"), (value, known))
+    py.import(intern!(py, "copy"))?
+        .call_method1(intern!(py, "deepcopy"), (value, known))
 }
 
 /// The next level of nesting. Fails if there are too many.
 fn deeper(depth: u32) -> PyResult<u32> {
-    if depth > DEPTH_MAX { Err(PyRecursionError::new_err("it is nested too deeply")) } else { Ok(depth + 1) }
+    if depth > DEPTH_MAX {
+        Err(PyRecursionError::new_err("it is nested too deeply"))
+    } else {
+        Ok(depth + 1)
+    }
 }
 
 /// Whether it is a constant, or made of nothing but constants, tuples and frozen sets.
 fn is_frozen(value: &Bound<'_, PyAny>, depth: u32) -> bool {
     let inner = |item: Bound<'_, PyAny>| depth < DEPTH_MAX && is_frozen(&item, depth + 1);
     is_constant(value)
-        || value.cast_exact::<PyTuple>().is_ok_and(|all| all.iter().all(inner))
-        || value.cast_exact::<PyFrozenSet>().is_ok_and(|all| all.iter().all(inner))
+        || value
+            .cast_exact::<PyTuple>()
+            .is_ok_and(|all| all.iter().all(inner))
+        || value
+            .cast_exact::<PyFrozenSet>()
+            .is_ok_and(|all| all.iter().all(inner))
 }
 
 /// Whether nobody can change the object, and it contains no other.
@@ -112,7 +137,9 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
     } else if let Ok(bytes) = value.cast_exact::<PyBytes>() {
         Ok(bytes.as_bytes().len())
     } else if let Ok(dict) = value.cast_exact::<PyDict>() {
-        dict.iter().map(|(key, item)| PyResult::Ok(size(&key)? + size(&item)?)).sum()
+        dict.iter()
+            .map(|(key, item)| PyResult::Ok(size(&key)? + size(&item)?))
+            .sum()
     } else if let Ok(tuple) = value.cast_exact::<PyTuple>() {
         tuple.iter().map(|item| size(&item)).sum()
     } else if let Ok(list) = value.cast_exact::<PyList>() {
@@ -121,8 +148,15 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
         value.try_iter()?.map(|item| size(&item?)).sum()
     } else {
         let length = pickled_size(value)?;
-        let plain = value.py().import("huddle.objects")?.call_method1("plain", (value,))?;
-        if plain.is(value) { Ok(length) } else { size(&plain) }
+        let plain = value
+            .py()
+            .import("huddle.objects")?
+            .call_method1("plain", (value,))?;
+        if plain.is(value) {
+            Ok(length)
+        } else {
+            size(&plain)
+        }
     }
 }
 
@@ -130,19 +164,25 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
 fn pickled_size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
     const IN_WORKERS: &[u8] = b"__mp_main__";
     let bytes = pickled(value)?;
-    let names = bytes.windows(IN_WORKERS.len()).filter(|name| *name == IN_WORKERS).count();
+    let names = bytes
+        .windows(IN_WORKERS.len())
+        .filter(|name| *name == IN_WORKERS)
+        .count();
     Ok(bytes.len() - names * (IN_WORKERS.len() - "__main__".len()))
 }
 
 /// The bytes from which [`unpickled`] makes an equal object.
 pub fn pickled(value: &Bound<'_, PyAny>) -> PyResult<Vec<u8>> {
     let py = value.py();
-    let bytes = py.import(intern!(py, "pickle"))?.call_method1(intern!(py, "dumps"), (value, -1))?;
+    let bytes = py
+        .import(intern!(py, "pickle"))?
+        .call_method1(intern!(py, "dumps"), (value, -1))?;
     bytes.extract()
 }
 
 pub fn unpickled<'py>(py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAny>> {
-    py.import(intern!(py, "pickle"))?.call_method1(intern!(py, "loads"), (PyBytes::new(py, bytes),))
+    py.import(intern!(py, "pickle"))?
+        .call_method1(intern!(py, "loads"), (PyBytes::new(py, bytes),))
 }
 
 /// Writes down everything that tells an object from others. A dict also differs by its order, which a strategy can see; a set does not.
@@ -175,7 +215,9 @@ fn describe_at<'py>(
         && !value.is_instance_of::<PyFloat>()
     {
         let next = seen.len();
-        let (number, _) = seen.entry(value.as_ptr().addr()).or_insert_with(|| (next, value.clone()));
+        let (number, _) = seen
+            .entry(value.as_ptr().addr())
+            .or_insert_with(|| (next, value.clone()));
         if *number != next {
             words([19, *number as u64], state);
         }
@@ -215,22 +257,35 @@ fn describe_at<'py>(
         // Objects get their numbers in this order, not in that of Python's hashes.
         items.sort_by_key(|(described, _)| *described);
         words([11, items.len() as u64], state);
-        items.iter().try_for_each(|(_, item)| describe_at(item, state, (root, depth), seen))?;
+        items
+            .iter()
+            .try_for_each(|(_, item)| describe_at(item, state, (root, depth), seen))?;
     } else if let Ok(class) = value.cast::<PyType>() {
         let name = class.fully_qualified_name()?.to_string();
         bytes(12, name.as_bytes(), state);
         if name.contains("<locals>") {
-            state.word(py.import("huddle.objects")?.call_method1("number", (class,))?.extract()?);
+            state.word(
+                py.import("huddle.objects")?
+                    .call_method1("number", (class,))?
+                    .extract()?,
+            );
         }
     } else if value.is_callable()
-        && let parts = py.import("huddle.objects")?.call_method1("parts", (value,))?
+        && let parts = py
+            .import("huddle.objects")?
+            .call_method1("parts", (value,))?
         && !parts.is_none()
     {
         state.word(20);
         describe_at(&parts, state, (root, depth), seen)?;
     } else if value.is_instance_of::<PyMappingProxy>() {
         state.word(16);
-        describe_at(&value.call_method0(intern!(py, "copy"))?, state, (root, depth), seen)?;
+        describe_at(
+            &value.call_method0(intern!(py, "copy"))?,
+            state,
+            (root, depth),
+            seen,
+        )?;
     } else if depth > 1 && value.is(root) {
         // The node itself, as the owner of a method.
         state.word(17);

@@ -47,7 +47,9 @@ pub async fn guard(
     request: ServiceRequest,
     next: Next<impl MessageBody + 'static>,
 ) -> Result<ServiceResponse<BoxBody>, Error> {
-    let host = request.app_data::<Data<Shared>>().map_or("", |shared| &shared.host);
+    let host = request
+        .app_data::<Data<Shared>>()
+        .map_or("", |shared| &shared.host);
     let mut response = match refusal(request.headers(), request.method(), host) {
         Some(reason) => request.into_response(text(StatusCode::FORBIDDEN, reason)),
         None => next.call(request).await?.map_into_boxed_body(),
@@ -63,7 +65,11 @@ pub async fn guard(
 
 /// Why a request is refused, if it is.
 fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'static str> {
-    let text = |name| headers.get(name).map(|value: &HeaderValue| value.to_str().unwrap_or("\u{fffd}"));
+    let text = |name| {
+        headers
+            .get(name)
+            .map(|value: &HeaderValue| value.to_str().unwrap_or("\u{fffd}"))
+    };
     let host = text(header::HOST).unwrap_or_default();
     if !is_own(host, served) {
         return Some(
@@ -75,7 +81,8 @@ fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'stati
     let is_foreign = |origin: &str| !origin.eq_ignore_ascii_case(&format!("http://{host}"));
     let [site, purpose] =
         ["sec-fetch-site", "sec-fetch-dest"].map(|name| text(HeaderName::from_static(name)));
-    let is_embedded = matches!(site, Some("cross-site" | "same-site")) && purpose != Some("document");
+    let is_embedded =
+        matches!(site, Some("cross-site" | "same-site")) && purpose != Some("document");
     (is_embedded || !is_open && text(header::ORIGIN).is_some_and(is_foreign))
         .then_some("Only pages of this server may do this.")
 }
@@ -86,7 +93,10 @@ fn is_own(host: &str, served: &str) -> bool {
         Some((address, _)) => address,
         None => host.rsplit_once(':').map_or(host, |(name, _)| name),
     };
-    name.parse::<IpAddr>().is_ok() || [served, "localhost"].iter().any(|own| name.eq_ignore_ascii_case(own))
+    name.parse::<IpAddr>().is_ok()
+        || [served, "localhost"]
+            .iter()
+            .any(|own| name.eq_ignore_ascii_case(own))
 }
 
 #[cfg(test)]
@@ -107,14 +117,24 @@ mod tests {
 
     #[test]
     fn only_addresses_localhost_and_the_name_from_the_command_line_are_answered() {
-        for host in
-            ["127.0.0.1:8642", "localhost", "LOCALHOST:1", "[::1]:8642", "192.168.0.7:80", "mybox:8642"]
-        {
+        for host in [
+            "127.0.0.1:8642",
+            "localhost",
+            "LOCALHOST:1",
+            "[::1]:8642",
+            "192.168.0.7:80",
+            "mybox:8642",
+        ] {
             assert!(!is_refused(Method::GET, false, host, None), "{host}");
         }
-        for host in
-            ["evil.example:8642", "127.0.0.1.evil.example", "localhost.evil.example", "", "[evil]", "mybox.x"]
-        {
+        for host in [
+            "evil.example:8642",
+            "127.0.0.1.evil.example",
+            "localhost.evil.example",
+            "",
+            "[evil]",
+            "mybox.x",
+        ] {
             assert!(is_refused(Method::GET, false, host, None), "{host}");
         }
     }
@@ -124,8 +144,16 @@ mod tests {
         let host = "127.0.0.1:8642";
         for (method, upgrade) in [(Method::POST, false), (Method::GET, true)] {
             let is_refused = |origin| is_refused(method.clone(), upgrade, host, origin);
-            assert!(!is_refused(Some("http://127.0.0.1:8642")) && !is_refused(None), "{method}");
-            for origin in ["http://evil.example", "null", "https://127.0.0.1:8642", "http://127.0.0.1:1"] {
+            assert!(
+                !is_refused(Some("http://127.0.0.1:8642")) && !is_refused(None),
+                "{method}"
+            );
+            for origin in [
+                "http://evil.example",
+                "null",
+                "https://127.0.0.1:8642",
+                "http://127.0.0.1:1",
+            ] {
                 assert!(is_refused(Some(origin)), "{method} from {origin}");
             }
         }

@@ -98,7 +98,9 @@ fn remedy(error: &io::Error) -> &'static str {
         ErrorKind::PermissionDenied => {
             "ports below 1024 may need more rights; choose another with --port NUMBER, or any free one with --port 0"
         }
-        ErrorKind::AddrNotAvailable => "--host must be an address of this machine; 127.0.0.1 always is",
+        ErrorKind::AddrNotAvailable => {
+            "--host must be an address of this machine; 127.0.0.1 always is"
+        }
         _ => "choose another address with --host and --port",
     }
 }
@@ -116,14 +118,24 @@ impl Server {
     /// # Errors
     /// When the host has no address, or the system does not allow listening on any.
     pub fn bind(settings: Settings) -> Result<Self, ServeError> {
-        let Settings { folder, scenarios, host, port } = settings;
+        let Settings {
+            folder,
+            scenarios,
+            host,
+            port,
+        } = settings;
         let addresses = (&*host, port).to_socket_addrs();
         let addresses = addresses.map_err(|why| {
-            ServeError::Input(format!("--host: cannot find an address for `{host}` ({why}); try 127.0.0.1"))
+            ServeError::Input(format!(
+                "--host: cannot find an address for `{host}` ({why}); try 127.0.0.1"
+            ))
         })?;
         let listener = TcpListener::bind(addresses.as_slice());
         let listener = listener.map_err(|why| {
-            io::Error::other(format!("cannot listen on {host} port {port}: {why}; {}", remedy(&why)))
+            io::Error::other(format!(
+                "cannot listen on {host} port {port}: {why}; {}",
+                remedy(&why)
+            ))
         })?;
         let shared = Shared {
             run_list: RunList::new(folder.clone()),
@@ -134,7 +146,11 @@ impl Server {
             page_permit: Arc::new(Semaphore::new(1)),
             rerun_permit: Arc::new(Semaphore::new(1)),
         };
-        Ok(Self { bound: listener.local_addr()?, listener, shared: Data::new(shared) })
+        Ok(Self {
+            bound: listener.local_addr()?,
+            listener,
+            shared: Data::new(shared),
+        })
     }
 
     /// The address of the page for a browser on this machine.
@@ -171,13 +187,20 @@ impl Server {
     /// # Errors
     /// When the system refuses something, or the server stops without an interrupt.
     pub fn run(self, interrupted: &AtomicBool) -> Result<(), ServeError> {
-        let Self { listener, shared, .. } = self;
+        let Self {
+            listener, shared, ..
+        } = self;
         let data = Data::clone(&shared);
         let app = move || {
-            App::new().app_data(data.clone()).wrap(from_fn(guard::guard)).configure(routes::configure)
+            App::new()
+                .app_data(data.clone())
+                .wrap(from_fn(guard::guard))
+                .configure(routes::configure)
         };
         System::new().block_on(async {
-            let server = HttpServer::new(app).workers(WORKERS).max_connections(CONNECTIONS_MAX);
+            let server = HttpServer::new(app)
+                .workers(WORKERS)
+                .max_connections(CONNECTIONS_MAX);
             let serving = server.disable_signals().listen(listener)?.run();
             let handle = serving.handle();
             let serving = spawn(serving);
@@ -185,10 +208,14 @@ impl Server {
                 sleep(CHECK_INTERVAL).await;
             }
             let closing = Data::clone(&shared);
-            block(move || closing.runs.close()).await.map_err(io::Error::other)?;
+            block(move || closing.runs.close())
+                .await
+                .map_err(io::Error::other)?;
             // Browsers that follow a run still receive its result.
             let closed = Instant::now();
-            while shared.runs.all().iter().any(|run| run.is_followed()) && closed.elapsed() < FAREWELL {
+            while shared.runs.all().iter().any(|run| run.is_followed())
+                && closed.elapsed() < FAREWELL
+            {
                 sleep(CHECK_INTERVAL).await;
             }
             handle.stop(false).await;
@@ -196,7 +223,9 @@ impl Server {
         })?;
         match interrupted.load(Ordering::Relaxed) {
             true => Ok(()),
-            false => Err(io::Error::other("the server stopped unexpectedly; start it again").into()),
+            false => {
+                Err(io::Error::other("the server stopped unexpectedly; start it again").into())
+            }
         }
     }
 }
@@ -221,7 +250,11 @@ impl Shared {
     /// # Errors
     /// When none exists any more.
     fn scenarios(&self) -> Result<Vec<PathBuf>, FindError> {
-        if self.scenarios.is_empty() { Ok(Vec::new()) } else { files::find(&self.scenarios, &[]) }
+        if self.scenarios.is_empty() {
+            Ok(Vec::new())
+        } else {
+            files::find(&self.scenarios, &[])
+        }
     }
 }
 
@@ -232,5 +265,6 @@ fn micros(nanos: Nanos) -> u64 {
 
 /// Milliseconds since 1970.
 fn milliseconds(time: SystemTime) -> u64 {
-    time.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_millis() as u64)
+    time.duration_since(UNIX_EPOCH)
+        .map_or(0, |since| since.as_millis() as u64)
 }

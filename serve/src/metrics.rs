@@ -51,13 +51,27 @@ pub fn text(runs: &[Arc<RunHandle>]) -> Result<String, fmt::Error> {
     let (metrics, mut seen) = (Metrics::default(), HashSet::new());
     let label = |name, value: &Json| (name, value.as_str().unwrap_or_default().to_owned());
     // A phase without runs has the value 0, so that queries for it have an answer.
-    for phase in [Phase::Running, Phase::Paused, Phase::Recording, Phase::Recorded, Phase::Failed] {
-        let count = runs.iter().filter(|run| run.status().phase == phase).count();
-        metrics.runs.get_or_create(&vec![label("phase", &json!(phase))]).set(count as i64);
+    for phase in [
+        Phase::Running,
+        Phase::Paused,
+        Phase::Recording,
+        Phase::Recorded,
+        Phase::Failed,
+    ] {
+        let count = runs
+            .iter()
+            .filter(|run| run.status().phase == phase)
+            .count();
+        metrics
+            .runs
+            .get_or_create(&vec![label("phase", &json!(phase))])
+            .set(count as i64);
     }
     for run in runs.iter().rev() {
         let status = run.status();
-        let labels = ["scenario", "strategy", "seed"].map(|name| label(name, &run.about[name])).to_vec();
+        let labels = ["scenario", "strategy", "seed"]
+            .map(|name| label(name, &run.about[name]))
+            .to_vec();
         if !seen.insert(labels.clone()) {
             continue;
         }
@@ -78,22 +92,32 @@ pub fn text(runs: &[Arc<RunHandle>]) -> Result<String, fmt::Error> {
 impl Metrics {
     fn add_jobs(&self, labels: &Labels, scene: &Scene) {
         let with = |more: &[(&'static str, &str)]| -> Labels {
-            let more = more.iter().map(|(name, value)| (*name, (*value).to_owned()));
+            let more = more
+                .iter()
+                .map(|(name, value)| (*name, (*value).to_owned()));
             labels.iter().cloned().chain(more).collect()
         };
         let (seen, stage) = (&scene.seen, &scene.stage);
         self.time.get_or_create(labels).set(seen.at as f64 / 1e9);
         self.messages.get_or_create(labels).inc_by(seen.messages);
-        self.interruptions.get_or_create(labels).inc_by(seen.outages.len() as u64);
+        self.interruptions
+            .get_or_create(labels)
+            .inc_by(seen.outages.len() as u64);
         for (state, jobs) in scene.jobs() {
-            self.jobs.get_or_create(&with(&[("state", state)])).set(jobs as i64);
+            self.jobs
+                .get_or_create(&with(&[("state", state)]))
+                .set(jobs as i64);
         }
         // In a large container, only groups of nodes are known.
         for (state, count) in scene.states().into_iter().filter(|_| stage.each == 1) {
-            self.nodes.get_or_create(&with(&[("state", state)])).set(count as i64);
+            self.nodes
+                .get_or_create(&with(&[("state", state)]))
+                .set(count as i64);
         }
         for (resource, share) in stage.resources.iter().zip(scene.allocated()) {
-            self.allocated.get_or_create(&with(&[("resource", resource)])).set(share);
+            self.allocated
+                .get_or_create(&with(&[("resource", resource)]))
+                .set(share);
         }
         if scene.nodes.len() * stage.resources.len() > NODE_SERIES_MAX {
             return;
@@ -101,31 +125,60 @@ impl Metrics {
         for (node, (name, (state, has))) in stage.names.iter().zip(&scene.nodes).enumerate() {
             for (position, resource) in stage.resources.iter().enumerate() {
                 let labels = with(&[("node", name), ("resource", resource)]);
-                self.node_allocated.get_or_create(&labels).set(scene.used(node, position));
-                self.node_capacity.get_or_create(&labels).set(if *state == 'd' {
-                    0.0
-                } else {
-                    has[position]
-                });
+                self.node_allocated
+                    .get_or_create(&labels)
+                    .set(scene.used(node, position));
+                self.node_capacity
+                    .get_or_create(&labels)
+                    .set(if *state == 'd' { 0.0 } else { has[position] });
             }
         }
     }
 
     fn register(self) -> Registry {
         let mut registry = Registry::with_prefix("huddle");
-        registry.register("build", "The server", Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]));
-        registry.register("runs", "Runs in progress and the last ones that ended, by phase", self.runs);
-        registry.register_with_unit("simulated_time", "How far the run is", Unit::Seconds, self.time);
+        registry.register(
+            "build",
+            "The server",
+            Info::new(vec![("version", env!("CARGO_PKG_VERSION"))]),
+        );
+        registry.register(
+            "runs",
+            "Runs in progress and the last ones that ended, by phase",
+            self.runs,
+        );
+        registry.register_with_unit(
+            "simulated_time",
+            "How far the run is",
+            Unit::Seconds,
+            self.time,
+        );
         let about = |key: &str| metric::find(key).map_or("", |metric| metric.about);
         registry.register("messages", about("messages"), self.messages);
         let ratio = || Unit::Other("ratio".to_owned());
         registry.register_with_unit("agreement", about("agreement"), ratio(), self.agreement);
-        registry.register("jobs", "Jobs that have arrived, by what became of them so far", self.jobs);
-        registry.register("interruptions", about("disturbed.interrupted"), self.interruptions);
-        registry.register("nodes", "Container nodes that are up, drained or down", self.nodes);
+        registry.register(
+            "jobs",
+            "Jobs that have arrived, by what became of them so far",
+            self.jobs,
+        );
+        registry.register(
+            "interruptions",
+            about("disturbed.interrupted"),
+            self.interruptions,
+        );
+        registry.register(
+            "nodes",
+            "Container nodes that are up, drained or down",
+            self.nodes,
+        );
         let held = "What jobs hold now, as a share of the most that each node has at any time";
         registry.register_with_unit("allocated", held, ratio(), self.allocated);
-        registry.register("node_allocated", "What jobs hold of a resource on a node", self.node_allocated);
+        registry.register(
+            "node_allocated",
+            "What jobs hold of a resource on a node",
+            self.node_allocated,
+        );
         registry.register(
             "node_capacity",
             "What a node has of a resource; 0 while it is down or drained",

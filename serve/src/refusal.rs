@@ -17,7 +17,10 @@ pub struct Refusal {
 impl Refusal {
     /// A refusal with any status.
     pub fn new(status: StatusCode, reason: impl ToString) -> Self {
-        Self { status, reason: reason.to_string() }
+        Self {
+            status,
+            reason: reason.to_string(),
+        }
     }
 
     /// The request is understood, but what it names or contains cannot be used.
@@ -50,5 +53,7 @@ impl ResponseError for Refusal {
 
 /// An answer in plain text.
 pub fn text(status: StatusCode, text: &str) -> HttpResponse {
-    HttpResponse::build(status).content_type("text/plain; charset=utf-8").body(format!("{text}\n"))
+    HttpResponse::build(status)
+        .content_type("text/plain; charset=utf-8")
+        .body(format!("{text}\n"))
 }

@@ -5,9 +5,13 @@ use std::sync::Arc;
 
 use actix_web::error::JsonPayloadError;
 use actix_web::http::StatusCode;
-use actix_web::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, ContentType, HeaderValue};
+use actix_web::http::header::{
+    CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, ContentType, HeaderValue,
+};
 use actix_web::rt::spawn;
-use actix_web::web::{self, Data, Json, JsonConfig, Payload, Query, QueryConfig, ServiceConfig, resource};
+use actix_web::web::{
+    self, Data, Json, JsonConfig, Payload, Query, QueryConfig, ServiceConfig, resource,
+};
 use actix_web::{HttpRequest, HttpResponse, ResponseError, guard};
 use huddle_sim::Registry;
 use huddle_sim::diagnostic::Diagnostics;
@@ -64,14 +68,24 @@ struct CommandRequest {
 /// Adds the routes to the server.
 pub fn configure(config: &mut ServiceConfig) {
     let read = || web::route().guard(guard::Any(guard::Get()).or(guard::Head()));
-    let not_found =
-        || async { text(StatusCode::NOT_FOUND, "There is no such page. The runs are listed at /.") };
+    let not_found = || async {
+        text(
+            StatusCode::NOT_FOUND,
+            "There is no such page. The runs are listed at /.",
+        )
+    };
     config
         .app_data(
-            JsonConfig::default().limit(BODY_BYTES_MAX).error_handler(|error, _| invalid_body(&error).into()),
+            JsonConfig::default()
+                .limit(BODY_BYTES_MAX)
+                .error_handler(|error, _| invalid_body(&error).into()),
         )
         .app_data(QueryConfig::default().error_handler(|_, request| invalid_query(request).into()))
-        .service(resource("/").route(read().to(list)).route(web::post().to(receive)))
+        .service(
+            resource("/")
+                .route(read().to(list))
+                .route(web::post().to(receive)),
+        )
         .service(resource("/trace").route(read().to(trace)))
         .service(resource("/trace/text").route(read().to(posted)))
         .service(resource("/live").route(read().to(live)))
@@ -100,9 +114,15 @@ fn invalid_body(error: &JsonPayloadError) -> Refusal {
 }
 
 fn invalid_query(request: &HttpRequest) -> Refusal {
-    let more = if request.query_string().contains("auction=") { "&auction=NUMBER" } else { "" };
-    let reason =
-        format!("This address must name a run: {}?run=NAME{more}. The runs are listed at /.", request.path());
+    let more = if request.query_string().contains("auction=") {
+        "&auction=NUMBER"
+    } else {
+        ""
+    };
+    let reason = format!(
+        "This address must name a run: {}?run=NAME{more}. The runs are listed at /.",
+        request.path()
+    );
     Refusal::new(StatusCode::BAD_REQUEST, reason)
 }
 
@@ -111,7 +131,9 @@ async fn blocking<T: Send + 'static>(
     shared: Data<Shared>,
     make: impl FnOnce(&Shared) -> Result<T, Refusal> + Send + 'static,
 ) -> Result<T, Refusal> {
-    web::block(move || make(&shared)).await.map_err(Refusal::system)?
+    web::block(move || make(&shared))
+        .await
+        .map_err(Refusal::system)?
 }
 
 /// Makes a page, one at a time, from files whose content may come from anywhere.
@@ -142,17 +164,27 @@ async fn foreign_with(
     make: impl FnOnce(&Shared) -> Result<String, Refusal> + Send + 'static,
 ) -> Answer {
     let mut response = html(in_turn(permits, shared, make).await?);
-    response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(FOREIGN_POLICY));
+    response.headers_mut().insert(
+        CONTENT_SECURITY_POLICY,
+        HeaderValue::from_static(FOREIGN_POLICY),
+    );
     Ok(response)
 }
 
 fn html(page: String) -> HttpResponse {
-    HttpResponse::Ok().content_type(ContentType::html()).body(page)
+    HttpResponse::Ok()
+        .content_type(ContentType::html())
+        .body(page)
 }
 
 /// All values of a query with this key.
 fn values(query: Pairs, key: &str) -> Vec<String> {
-    query.0.into_iter().filter(|(name, _)| name == key).map(|(_, value)| value).collect()
+    query
+        .0
+        .into_iter()
+        .filter(|(name, _)| name == key)
+        .map(|(_, value)| value)
+        .collect()
 }
 
 /// The page of all runs.
@@ -170,21 +202,46 @@ async fn list(shared: Data<Shared>) -> Answer {
             "strategies": Registry::default().specs().into_iter().map(|spec| spec.name).collect_vec(),
         }))
     });
-    let (body, scripts) = (include_str!("page/list.html"), &[CONNECTION, include_str!("page/list.js")]);
-    Ok(html(served(&Sheet { title: "Huddle runs", body, style: STYLE, scripts }, &data.await?)))
+    let (body, scripts) = (
+        include_str!("page/list.html"),
+        &[CONNECTION, include_str!("page/list.js")],
+    );
+    Ok(html(served(
+        &Sheet {
+            title: "Huddle runs",
+            body,
+            style: STYLE,
+            scripts,
+        },
+        &data.await?,
+    )))
 }
 
 /// The page of a run in progress, which is the page of a recorded run that grows.
 async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
     let Some(run) = shared.runs.find(&query.run) else {
-        let sheet =
-            Sheet { title: "Huddle", body: include_str!("page/unknown.html"), style: STYLE, scripts: &[] };
+        let sheet = Sheet {
+            title: "Huddle",
+            body: include_str!("page/unknown.html"),
+            style: STYLE,
+            scripts: &[],
+        };
         return Ok(html(served(&sheet, &json!({}))));
     };
-    let (body, scripts) = (include_str!("page/live.html"), &[CONNECTION, include_str!("page/live.js")]);
+    let (body, scripts) = (
+        include_str!("page/live.html"),
+        &[CONNECTION, include_str!("page/live.js")],
+    );
     let data = json!({"about": run.about, "isLive": true, "version": 0});
-    let live = Live { body, style: STYLE, scripts, data };
-    blocking(shared, move |_| Ok(page::live(&run.begun, &live))).await.map(html)
+    let live = Live {
+        body,
+        style: STYLE,
+        scripts,
+        data,
+    };
+    blocking(shared, move |_| Ok(page::live(&run.begun, &live)))
+        .await
+        .map(html)
 }
 
 async fn runs(shared: Data<Shared>) -> Answer {
@@ -193,17 +250,32 @@ async fn runs(shared: Data<Shared>) -> Answer {
 
 /// Figures for Prometheus.
 async fn figures(shared: Data<Shared>) -> Answer {
-    let text = blocking(shared, |shared| metrics::text(&shared.runs.all()).map_err(Refusal::system)).await?;
-    Ok(HttpResponse::Ok().content_type(metrics::CONTENT_TYPE).body(text))
+    let text = blocking(shared, |shared| {
+        metrics::text(&shared.runs.all()).map_err(Refusal::system)
+    })
+    .await?;
+    Ok(HttpResponse::Ok()
+        .content_type(metrics::CONTENT_TYPE)
+        .body(text))
 }
 
 /// The report of a run: the one in its folder, or a new one from the recording.
 async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
-    let permit = if query.auction.is_some() { &shared.rerun_permit } else { &shared.page_permit };
+    let permit = if query.auction.is_some() {
+        &shared.rerun_permit
+    } else {
+        &shared.page_permit
+    };
     let make = move |shared: &Shared| {
-        let folder = shared.run_list.find(&query.run, |listed| listed.run.is_some())?;
+        let folder = shared
+            .run_list
+            .find(&query.run, |listed| listed.run.is_some())?;
         let file = folder.join(page::FILE_NAME);
-        if query.auction.is_none() && file.symlink_metadata().is_ok_and(|metadata| metadata.is_file()) {
+        if query.auction.is_none()
+            && file
+                .symlink_metadata()
+                .is_ok_and(|metadata| metadata.is_file())
+        {
             let text = source::read_text_up_to(&file, REPORT_BYTES_MAX);
             return Ok(text.map_err(|finding| Diagnostics::new(vec![finding]))?);
         }
@@ -219,38 +291,66 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
 /// Finds the auction of one job by running the scenario again: the same seed gives the same run.
 fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(), Refusal> {
     let (registry, seed) = (Registry::default(), recording.summary.seed);
-    let overrides = Overrides { seed: Some(seed), ..Overrides::default() };
-    let plan = scenario::load(&folder.join(RunWriter::SCENARIO_FILE_NAME), &overrides, &registry.specs())?;
+    let overrides = Overrides {
+        seed: Some(seed),
+        ..Overrides::default()
+    };
+    let plan = scenario::load(
+        &folder.join(RunWriter::SCENARIO_FILE_NAME),
+        &overrides,
+        &registry.specs(),
+    )?;
     if plan.workload().is_none() || plan.run.runtime != RuntimeKind::Virtual {
-        return Err(Refusal::invalid("Only auctions of jobs in simulated time can be run again."));
+        return Err(Refusal::invalid(
+            "Only auctions of jobs in simulated time can be run again.",
+        ));
     }
     if recording.summary.partial {
-        return Err(Refusal::invalid("This run was interrupted, so it cannot be run again in the same way."));
+        return Err(Refusal::invalid(
+            "This run was interrupted, so it cannot be run again in the same way.",
+        ));
     }
-    let outcome = registry.run(&plan, seed, None, &Control::tracing(job)).map_err(Refusal::invalid)?;
+    let outcome = registry
+        .run(&plan, seed, None, &Control::tracing(job))
+        .map_err(Refusal::invalid)?;
     // Reading JSON can change the last bit of a number, so the new summary is written and read, too.
     let again = json!(summarise(&plan, seed, &outcome, Measured::default())).to_string();
-    if serde_json::from_str::<Summary>(&again).map_err(Refusal::system)?.placed != recording.summary.placed {
+    if serde_json::from_str::<Summary>(&again)
+        .map_err(Refusal::system)?
+        .placed
+        != recording.summary.placed
+    {
         return Err(Refusal::invalid(
             "The run went differently this time. Huddle, or a file that the scenario names, has changed since it was recorded.",
         ));
     }
     recording.jobs.auctions = auctions::records(&plan, outcome.jobs());
     if recording.jobs.auctions.is_empty() {
-        return Err(Refusal::invalid(format!("No node asked others about job {job}.")));
+        return Err(Refusal::invalid(format!(
+            "No node asked others about job {job}."
+        )));
     }
     Ok(())
 }
 
 /// The charts of a repetition, a comparison or a sweep.
 async fn study(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
-    let folder = move |shared: &Shared| shared.run_list.find(&query.run, |listed| listed.study.is_some());
-    foreign(shared, move |shared| study::page(&folder(shared)?).map_err(Refusal::invalid)).await
+    let folder = move |shared: &Shared| {
+        shared
+            .run_list
+            .find(&query.run, |listed| listed.study.is_some())
+    };
+    foreign(shared, move |shared| {
+        study::page(&folder(shared)?).map_err(Refusal::invalid)
+    })
+    .await
 }
 
 /// Several runs side by side.
 async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
-    let (names, wrong) = (values(query, "run"), |reason| Err(Refusal::new(StatusCode::BAD_REQUEST, reason)));
+    let (names, wrong) = (values(query, "run"), |reason| {
+        Err(Refusal::new(StatusCode::BAD_REQUEST, reason))
+    });
     if !(2..=RUNS_MAX).contains(&names.len()) {
         return wrong(format!("Choose 2 to {RUNS_MAX} runs, not {}.", names.len()));
     }
@@ -258,43 +358,69 @@ async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
         return wrong(format!("{twice} is chosen twice; choose different runs."));
     }
     let make = move |shared: &Shared| {
-        let folders = names.iter().map(|name| shared.run_list.find(name, |listed| listed.run.is_some()));
-        comparison::html_of_folders(&folders.collect::<Result<Vec<_>, _>>()?, names).map_err(|error| {
-            match error {
+        let folders = names
+            .iter()
+            .map(|name| shared.run_list.find(name, |listed| listed.run.is_some()));
+        comparison::html_of_folders(&folders.collect::<Result<Vec<_>, _>>()?, names).map_err(
+            |error| match error {
                 CompareError::Scenario(findings) => findings.into(),
                 other => Refusal::invalid(other),
-            }
-        })
+            },
+        )
     };
     foreign(shared, make).await
 }
 
 /// Keeps a trace, and answers with the address of its page.
 async fn receive(request: HttpRequest, body: Payload, shared: Data<Shared>) -> Answer {
-    let header = |name| request.headers().get(name).map(HeaderValue::as_bytes).unwrap_or_default();
-    let [name, host] =
-        [traces::NAME_HEADER, "host"].map(|name| String::from_utf8_lossy(header(name)).into_owned());
+    let header = |name| {
+        request
+            .headers()
+            .get(name)
+            .map(HeaderValue::as_bytes)
+            .unwrap_or_default()
+    };
+    let [name, host] = [traces::NAME_HEADER, "host"]
+        .map(|name| String::from_utf8_lossy(header(name)).into_owned());
     let file = shared.traces.receive(body).await?;
     let id = blocking(shared, move |shared| shared.traces.keep(file, &name)).await?;
     let id = utf8_percent_encode(&id, NON_ALPHANUMERIC);
-    Ok(text(StatusCode::CREATED, &format!("http://{host}/trace?trace={id}")))
+    Ok(text(
+        StatusCode::CREATED,
+        &format!("http://{host}/trace?trace={id}"),
+    ))
 }
 
 /// The heat map and the flame graph of a trace, or of two.
 async fn trace(query: Pairs, shared: Data<Shared>) -> Answer {
-    foreign(shared, move |shared| shared.traces.page(&values(query, "trace"))).await
+    foreign(shared, move |shared| {
+        shared.traces.page(&values(query, "trace"))
+    })
+    .await
 }
 
 /// A trace as it was posted, to save it.
 async fn posted(query: Pairs, shared: Data<Shared>) -> Answer {
-    let id = values(query, "trace").into_iter().next().unwrap_or_default();
-    let trace = in_turn(&shared.page_permit, shared.clone(), move |shared| shared.traces.posted(&id)).await?;
+    let id = values(query, "trace")
+        .into_iter()
+        .next()
+        .unwrap_or_default();
+    let trace = in_turn(&shared.page_permit, shared.clone(), move |shared| {
+        shared.traces.posted(&id)
+    })
+    .await?;
     let (kind, name) = match trace.starts_with(&GZIP) {
         true => (ContentType::octet_stream(), "trace.txt.gz"),
         false => (ContentType::plaintext(), "trace.txt"),
     };
-    let attachment = (CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\""));
-    Ok(HttpResponse::Ok().content_type(kind).insert_header(attachment).body(trace))
+    let attachment = (
+        CONTENT_DISPOSITION,
+        format!("attachment; filename=\"{name}\""),
+    );
+    Ok(HttpResponse::Ok()
+        .content_type(kind)
+        .insert_header(attachment)
+        .body(trace))
 }
 
 async fn follow(
@@ -303,7 +429,9 @@ async fn follow(
     shared: Data<Shared>,
 ) -> actix_web::Result<HttpResponse> {
     let (response, session, stream) = actix_ws::handle(&request, body)?;
-    match Query::<RunQuery>::from_query(request.query_string()).map(|query| shared.runs.find(&query.run)) {
+    match Query::<RunQuery>::from_query(request.query_string())
+        .map(|query| shared.runs.find(&query.run))
+    {
         Ok(Some(run)) => spawn(socket::follow_run(run, session, stream)),
         Ok(None) => spawn(socket::refuse(session)),
         Err(_) => spawn(socket::follow_all(shared.into_inner(), session, stream)),
@@ -312,13 +440,20 @@ async fn follow(
 }
 
 async fn start(request: Json<StartRequest>, shared: Data<Shared>) -> Answer {
-    let start =
-        move |shared: &Shared| shared.runs.start(&request, &shared.scenarios().map_err(Refusal::invalid)?);
+    let start = move |shared: &Shared| {
+        shared
+            .runs
+            .start(&request, &shared.scenarios().map_err(Refusal::invalid)?)
+    };
     Ok(HttpResponse::Ok().json(json!({"run": blocking(shared, start).await?})))
 }
 
 async fn command(request: Json<CommandRequest>, shared: Data<Shared>) -> Answer {
     let unknown = Refusal::new(StatusCode::NOT_FOUND, "There is no such run in progress.");
-    shared.runs.find(&request.run).ok_or(unknown)?.command(&request.command)?;
+    shared
+        .runs
+        .find(&request.run)
+        .ok_or(unknown)?
+        .command(&request.command)?;
     Ok(HttpResponse::NoContent().finish())
 }

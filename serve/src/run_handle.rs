@@ -90,8 +90,11 @@ impl RunHandle {
             }),
         });
         follower.set_pace(pace);
-        let (about, folder, control) =
-            (describe(id, &plan), folder(&plan), Control::followed(follower.clone()));
+        let (about, folder, control) = (
+            describe(id, &plan),
+            folder(&plan),
+            Control::followed(follower.clone()),
+        );
         let handle = Arc::new(Self {
             about,
             begun,
@@ -104,11 +107,19 @@ impl RunHandle {
         });
         let running = Arc::clone(&handle);
         let run = move || {
-            let bug = |_| Err(io::Error::other("This is a bug in huddle; see the terminal of huddle serve."));
+            let bug = |_| {
+                Err(io::Error::other(
+                    "This is a bug in huddle; see the terminal of huddle serve.",
+                ))
+            };
             let ended = catch_unwind(AssertUnwindSafe(|| running.run(&plan, level, &output)));
             if let Err(error) = ended.unwrap_or_else(bug) {
                 // There may be no browser that shows it, as when the server stops.
-                let _ = writeln!(io::stderr(), "error: a run of {} has failed: {error}", plan.name);
+                let _ = writeln!(
+                    io::stderr(),
+                    "error: a run of {} has failed: {error}",
+                    plan.name
+                );
                 running.update(|status| {
                     (status.phase, status.failure) = (Phase::Failed, Some(error.to_string()))
                 });
@@ -123,13 +134,17 @@ impl RunHandle {
     fn run(&self, plan: &Plan, level: RecordLevel, output: &Path) -> io::Result<()> {
         let (registry, seed) = (Registry::default(), plan.run.seed);
         let judge = Arc::new(Judge::new(plan).until(self.control.cancel_flag()));
-        let mut finished = Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
+        let mut finished =
+            Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;
         if let Placed::Request(request) = &finished.outcome.placed {
             let hands = self.follower.hands(&finished.outcome);
             self.update(|status| status.finish(&finished.outcome, request, &hands));
         } else if let Some(scene) = &self.status().scene {
             // Time may have passed since the last change of a job.
-            let seen = JobsGlimpse { at: scene.seen.at.max(finished.outcome.ended_at), ..scene.seen.clone() };
+            let seen = JobsGlimpse {
+                at: scene.seen.at.max(finished.outcome.ended_at),
+                ..scene.seen.clone()
+            };
             self.update(|status| status.show(Scene::new(&scene.stage, seen), false));
         }
         self.update(|status| status.phase = Phase::Recording);
@@ -140,7 +155,8 @@ impl RunHandle {
     }
 
     fn update(&self, change: impl FnOnce(&mut RunStatus)) {
-        self.status.send_modify(|status| change(Arc::make_mut(status)));
+        self.status
+            .send_modify(|status| change(Arc::make_mut(status)));
     }
 
     /// The status of the run, now and after every change.
@@ -254,7 +270,13 @@ network: {latency: 5ms}
 
     fn start(output: &Path, is_paused: bool) -> Arc<RunHandle> {
         let specs = Registry::default().specs();
-        let plan = load_text(SCENARIO, "ring.yaml".as_ref(), &Overrides::default(), &specs).unwrap();
+        let plan = load_text(
+            SCENARIO,
+            "ring.yaml".as_ref(),
+            &Overrides::default(),
+            &specs,
+        )
+        .unwrap();
         RunHandle::start("1", plan, output.to_owned(), is_paused, None, || {}).unwrap()
     }
 
@@ -264,8 +286,17 @@ network: {latency: 5ms}
         let run = start(place.path(), false);
         let followers: Vec<_> = (0..50).map(|_| run.follow()).collect();
         run.wait();
-        assert!(followers.iter().all(|follower| follower.borrow().phase == Phase::Recorded));
-        assert!(place.path().join("ring/seed0-coalition-virtual/report.html").is_file());
+        assert!(
+            followers
+                .iter()
+                .all(|follower| follower.borrow().phase == Phase::Recorded)
+        );
+        assert!(
+            place
+                .path()
+                .join("ring/seed0-coalition-virtual/report.html")
+                .is_file()
+        );
     }
 
     #[test]
@@ -277,7 +308,13 @@ network: {latency: 5ms}
         run.wait();
         let status = run.status();
         assert_eq!(status.phase, Phase::Failed);
-        assert!(status.failure.as_deref().is_some_and(|why| why.contains("file/ring")), "{status:?}");
+        assert!(
+            status
+                .failure
+                .as_deref()
+                .is_some_and(|why| why.contains("file/ring")),
+            "{status:?}"
+        );
     }
 
     #[test]
@@ -287,12 +324,23 @@ network: {latency: 5ms}
         run.command(&Command::Pace { pace: Some(SECOND) }).unwrap();
         assert_eq!(run.status().pace, Some(SECOND));
         let never = run.command(&Command::Pace { pace: Some(0) });
-        assert!(never.is_err_and(|why| why.status == 422 && why.reason.contains("would never go on")));
+        assert!(
+            never.is_err_and(|why| why.status == 422 && why.reason.contains("would never go on"))
+        );
         assert_eq!(run.status().pace, Some(SECOND));
         run.command(&Command::Stop).unwrap();
         run.wait();
-        let file = |name| place.path().join("ring/seed0-coalition-virtual").join(name).exists();
+        let file = |name| {
+            place
+                .path()
+                .join("ring/seed0-coalition-virtual")
+                .join(name)
+                .exists()
+        };
         assert!(file("summary.json") && !file("report.html"));
-        assert_eq!(run.command(&Command::Resume), Err(Refusal::busy("The run is over.")));
+        assert_eq!(
+            run.command(&Command::Resume),
+            Err(Refusal::busy("The run is over."))
+        );
     }
 }

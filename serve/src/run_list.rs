@@ -54,13 +54,18 @@ pub struct Listed {
 impl RunList {
     /// Lists the runs under a folder, which need not exist yet.
     pub fn new(folder: PathBuf) -> Self {
-        Self { folder, cache: Mutex::default() }
+        Self {
+            folder,
+            cache: Mutex::default(),
+        }
     }
 
     /// The list for a page: the folder, the newest runs, and the number of older ones.
     pub fn listing(&self) -> Json {
         let mut runs: Vec<Listed> = self.search().into_values().collect();
-        runs.sort_by(|one, other| (Reverse(one.when), &one.id).cmp(&(Reverse(other.when), &other.id)));
+        runs.sort_by(|one, other| {
+            (Reverse(one.when), &one.id).cmp(&(Reverse(other.when), &other.id))
+        });
         let (newest, older) = runs.split_at(runs.len().min(LISTED_MAX));
         json!({"folder": self.folder.to_string_lossy(), "runs": newest, "more": older.len()})
     }
@@ -70,21 +75,32 @@ impl RunList {
     /// # Errors
     /// When there is none.
     pub fn find(&self, id: &str, is_wanted: impl Fn(&Listed) -> bool) -> Result<PathBuf, Refusal> {
-        let found = self.search().into_iter().find(|(_, listed)| listed.id == id && is_wanted(listed));
+        let found = self
+            .search()
+            .into_iter()
+            .find(|(_, listed)| listed.id == id && is_wanted(listed));
         let reason = "There is no such run, or it cannot be read. The runs are listed at /.";
-        found.map(|(folder, _)| folder).ok_or_else(|| Refusal::new(StatusCode::NOT_FOUND, reason))
+        found
+            .map(|(folder, _)| folder)
+            .ok_or_else(|| Refusal::new(StatusCode::NOT_FOUND, reason))
     }
 
     fn search(&self) -> HashMap<PathBuf, Listed> {
         let (mut cache, mut found) = (self.cache.lock(), HashMap::new());
-        let is_shown =
-            |entry: &DirEntry| entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".");
-        let mut walk = WalkDir::new(&self.folder).max_depth(DEPTH_MAX).into_iter().filter_entry(is_shown);
+        let is_shown = |entry: &DirEntry| {
+            entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".")
+        };
+        let mut walk = WalkDir::new(&self.folder)
+            .max_depth(DEPTH_MAX)
+            .into_iter()
+            .filter_entry(is_shown);
         while let Some(entry) = walk.next() {
             match entry {
                 Ok(entry) if !entry.file_type().is_dir() => {}
                 Ok(entry) => {
-                    let Some(listed) = self.read(entry.path(), cache.remove(entry.path())) else { continue };
+                    let Some(listed) = self.read(entry.path(), cache.remove(entry.path())) else {
+                        continue;
+                    };
                     // A file of that name may be somebody else's.
                     if listed.wrong.is_none() {
                         walk.skip_current_dir();
@@ -94,8 +110,18 @@ impl RunList {
                 Err(error) if error.depth() == 0 && !self.folder.exists() => {}
                 Err(error) => {
                     let folder = error.path().unwrap_or(&self.folder);
-                    let (id, wrong) = (id(&self.folder, folder), Some(format!("cannot search it: {error}")));
-                    found.insert(folder.to_owned(), Listed { id, wrong, ..Listed::default() });
+                    let (id, wrong) = (
+                        id(&self.folder, folder),
+                        Some(format!("cannot search it: {error}")),
+                    );
+                    found.insert(
+                        folder.to_owned(),
+                        Listed {
+                            id,
+                            wrong,
+                            ..Listed::default()
+                        },
+                    );
                 }
             }
         }
@@ -105,21 +131,40 @@ impl RunList {
 
     /// The line of a folder, which is the `cached` one unless its summary has changed; `None` if it has no summary.
     fn read(&self, folder: &Path, cached: Option<Listed>) -> Option<Listed> {
-        let file = |name| folder.join(name).metadata().ok().filter(|metadata| metadata.is_file());
+        let file = |name| {
+            folder
+                .join(name)
+                .metadata()
+                .ok()
+                .filter(|metadata| metadata.is_file())
+        };
         let run = file(Summary::FILE_NAME);
-        let (is_run, metadata) = (run.is_some(), run.or_else(|| file(StudySummary::FILE_NAME))?);
+        let (is_run, metadata) = (
+            run.is_some(),
+            run.or_else(|| file(StudySummary::FILE_NAME))?,
+        );
         let stamp = metadata.modified().ok().map(|time| (time, metadata.len()));
         if let Some(cached) = cached.filter(|cached| stamp.is_some() && cached.stamp == stamp) {
             return Some(cached);
         }
-        let (id, when) = (id(&self.folder, folder), stamp.map(|(time, _)| milliseconds(time)));
-        let mut listed = Listed { id, when, stamp, ..Listed::default() };
+        let (id, when) = (
+            id(&self.folder, folder),
+            stamp.map(|(time, _)| milliseconds(time)),
+        );
+        let mut listed = Listed {
+            id,
+            when,
+            stamp,
+            ..Listed::default()
+        };
         listed.wrong = match is_run {
             true => Summary::read(folder)
                 .map(|run| listed.run = Some(describe(&run)))
                 .err()
                 .map(|why| why.to_string()),
-            false => Study::read(folder).map(|study| listed.study = Some(study)).err(),
+            false => Study::read(folder)
+                .map(|study| listed.study = Some(study))
+                .err(),
         };
         Some(listed)
     }
@@ -127,8 +172,16 @@ impl RunList {
 
 /// The id of the run in a `folder` below that of `all` runs.
 pub fn id(all: &Path, folder: &Path) -> String {
-    let inside = folder.strip_prefix(all).unwrap_or(folder).to_string_lossy().into_owned();
-    if inside.is_empty() { ".".to_owned() } else { inside }
+    let inside = folder
+        .strip_prefix(all)
+        .unwrap_or(folder)
+        .to_string_lossy()
+        .into_owned();
+    if inside.is_empty() {
+        ".".to_owned()
+    } else {
+        inside
+    }
 }
 
 /// A run and its result, as the list and the live page show them.
@@ -160,7 +213,11 @@ pub fn describe(summary: &Summary) -> Json {
     run["nodes"] = json!(summary.nodes);
     run["verdict"] = json!(summary.verdict);
     run["partial"] = json!(summary.partial);
-    let met = summary.expectations.iter().filter(|expectation| expectation.ok).count();
+    let met = summary
+        .expectations
+        .iter()
+        .filter(|expectation| expectation.ok)
+        .count();
     run["expectations"] = json!([met, summary.expectations.len()]);
     run
 }

@@ -90,15 +90,39 @@ pub struct Received {
 impl RunStatus {
     /// The status of a run that has not begun.
     pub fn new(pace: Option<Nanos>) -> Self {
-        Self { pace, ..Self::default() }
+        Self {
+            pace,
+            ..Self::default()
+        }
     }
 
     /// Takes over the state of a run in progress.
-    pub fn update(&mut self, Sight { glimpse, is_held, hands, trail }: &Sight<'_>, problem: &Instance) {
-        self.phase = if *is_held { Phase::Paused } else { Phase::Running };
+    pub fn update(
+        &mut self,
+        Sight {
+            glimpse,
+            is_held,
+            hands,
+            trail,
+        }: &Sight<'_>,
+        problem: &Instance,
+    ) {
+        self.phase = if *is_held {
+            Phase::Paused
+        } else {
+            Phase::Running
+        };
         let points = trail.points().iter();
-        let points = points
-            .map(|it| (micros(it.at), it.agreement, it.welfare.to_f64(), it.sent, it.in_flight, it.stitched));
+        let points = points.map(|it| {
+            (
+                micros(it.at),
+                it.agreement,
+                it.welfare.to_f64(),
+                it.sent,
+                it.in_flight,
+                it.stitched,
+            )
+        });
         (self.trail, self.trail_version) = (points.collect(), trail.thinned());
         self.reassign(hands, problem);
         self.now = Some(Now {
@@ -114,26 +138,47 @@ impl RunStatus {
 
     /// Takes over the state of a run of jobs.
     pub fn show(&mut self, scene: Scene, is_held: bool) {
-        self.phase = if is_held { Phase::Paused } else { Phase::Running };
+        self.phase = if is_held {
+            Phase::Paused
+        } else {
+            Phase::Running
+        };
         self.scene = Some(Arc::new(scene));
     }
 
     /// The run has ended: from now on, agreement is measured against the final stitching.
-    pub fn finish(&mut self, outcome: &Outcome, request: &RequestOutcome, reassignments: &Reassignments) {
+    pub fn finish(
+        &mut self,
+        outcome: &Outcome,
+        request: &RequestOutcome,
+        reassignments: &Reassignments,
+    ) {
         self.reassign(reassignments, &request.problem);
         let points = request.course.samples.iter();
         let points = points.map(|it| {
-            (micros(it.at), it.agreement, it.welfare.to_f64(), it.messages, it.in_flight, it.stitched)
+            (
+                micros(it.at),
+                it.agreement,
+                it.welfare.to_f64(),
+                it.messages,
+                it.in_flight,
+                it.stitched,
+            )
         });
         (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
         let (last, best) = (request.course.samples.last(), request.headline_component());
-        let in_flight = last.filter(|_| request.quiescent_at.is_none()).map_or(0, |last| last.in_flight);
+        let in_flight = last
+            .filter(|_| request.quiescent_at.is_none())
+            .map_or(0, |last| last.in_flight);
         self.now = Some(Now {
             at: micros(outcome.ended_at),
             agreement: request.agreement,
             welfare: best.map_or(0.0, |best| best.welfare.to_f64()),
             stitched: best.map_or(0, |best| best.stitching.stitched()),
-            holders: holders(&request.problem, best.map_or(&[], |best| best.stitching.entries())),
+            holders: holders(
+                &request.problem,
+                best.map_or(&[], |best| best.stitching.entries()),
+            ),
             sent: outcome.messages,
             in_flight,
         });
@@ -141,7 +186,14 @@ impl RunStatus {
 
     fn reassign(&mut self, all: &Reassignments, problem: &Instance) {
         let name = |node| name(problem, node);
-        let last = all.last().map(|it| (micros(it.at), it.request.index(), name(it.from), name(it.to)));
+        let last = all.last().map(|it| {
+            (
+                micros(it.at),
+                it.request.index(),
+                name(it.from),
+                name(it.to),
+            )
+        });
         (self.reassignments, self.reassignments_total) = (last.collect(), all.total());
     }
 
@@ -150,9 +202,10 @@ impl RunStatus {
         let mut ended = run_list::describe(summary);
         ended["run"] = run.into();
         ended["converged_at"] = match &summary.placed {
-            PlacedSummary::Request(request) => {
-                request.converged_at_ms.map(|at| (at * 1e3).round() as u64).into()
-            }
+            PlacedSummary::Request(request) => request
+                .converged_at_ms
+                .map(|at| (at * 1e3).round() as u64)
+                .into(),
             PlacedSummary::Jobs(_) => Json::Null,
         };
         (self.phase, self.ended) = (Phase::Recorded, Some(ended));
@@ -165,10 +218,21 @@ impl RunStatus {
 
     /// The next message to a browser.
     pub fn message(&self, received: &mut Received) -> String {
-        let Self { trail, reassignments: last, reassignments_total: total, .. } = self;
+        let Self {
+            trail,
+            reassignments: last,
+            reassignments_total: total,
+            ..
+        } = self;
         let trail_version = Some(self.trail_version);
-        let from = if received.trail_version == trail_version { received.points.min(trail.len()) } else { 0 };
-        let new = total.saturating_sub(received.reassignments).min(last.len() as u64) as usize;
+        let from = if received.trail_version == trail_version {
+            received.points.min(trail.len())
+        } else {
+            0
+        };
+        let new = total
+            .saturating_sub(received.reassignments)
+            .min(last.len() as u64) as usize;
         let message = json!({
             "phase": self.phase,
             "is_stopping": self.is_stopping,
@@ -181,13 +245,21 @@ impl RunStatus {
             "ended": self.ended,
             "failure": self.failure,
         });
-        *received = Received { trail_version, points: trail.len(), reassignments: *total };
+        *received = Received {
+            trail_version,
+            points: trail.len(),
+            reassignments: *total,
+        };
         message.to_string()
     }
 }
 
 fn holders(problem: &Instance, nodes: &[Option<ContainerId>]) -> Vec<Option<String>> {
-    nodes.iter().take(REQUESTS_MAX).map(|node| name(problem, *node)).collect()
+    nodes
+        .iter()
+        .take(REQUESTS_MAX)
+        .map(|node| name(problem, *node))
+        .collect()
 }
 
 fn name(problem: &Instance, node: Option<ContainerId>) -> Option<String> {
@@ -203,7 +275,9 @@ mod tests {
             trail_version: version,
             trail: (0..points).map(|at| (at, 0.5, 0.0, at, 0, 0)).collect(),
             reassignments_total: total,
-            reassignments: (total - kept..total).map(|at| (at, 0, None, Some("A".to_owned()))).collect(),
+            reassignments: (total - kept..total)
+                .map(|at| (at, 0, None, Some("A".to_owned())))
+                .collect(),
             ..RunStatus::default()
         }
     }
@@ -212,20 +286,45 @@ mod tests {
     fn apply(message: &str, points: &mut Vec<Json>, changes: &mut Vec<Json>) {
         let message: Json = serde_json::from_str(message).unwrap();
         points.truncate(message["trail"]["from"].as_u64().unwrap() as usize);
-        points.extend(message["trail"]["points"].as_array().unwrap().iter().cloned());
-        changes.extend(message["reassignments"]["last"].as_array().unwrap().iter().cloned());
+        points.extend(
+            message["trail"]["points"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .cloned(),
+        );
+        changes.extend(
+            message["reassignments"]["last"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .cloned(),
+        );
     }
 
     #[test]
     fn a_browser_that_skipped_states_and_one_that_connects_late_have_the_same_data() {
         let (mut received, mut points, mut changes) = (Received::default(), Vec::new(), Vec::new());
-        for state in [status(0, 3, 2, 2), status(0, 3, 2, 2), status(0, 9, 50, 20), status(1, 5, 51, 20)] {
+        for state in [
+            status(0, 3, 2, 2),
+            status(0, 3, 2, 2),
+            status(0, 9, 50, 20),
+            status(1, 5, 51, 20),
+        ] {
             apply(&state.message(&mut received), &mut points, &mut changes);
             let (mut late_points, mut late_changes) = (Vec::new(), Vec::new());
-            apply(&state.message(&mut Received::default()), &mut late_points, &mut late_changes);
+            apply(
+                &state.message(&mut Received::default()),
+                &mut late_points,
+                &mut late_changes,
+            );
             assert_eq!(points, late_points);
             assert!(changes.ends_with(&late_changes), "{changes:?}");
         }
-        assert_eq!(changes.len(), 2 + 20 + 1, "20 of the 48 new changes were kept");
+        assert_eq!(
+            changes.len(),
+            2 + 20 + 1,
+            "20 of the 48 new changes were kept"
+        );
     }
 }

@@ -65,7 +65,12 @@ impl Runs {
     /// No runs yet; they will be recorded under `output`.
     pub fn new(output: PathBuf) -> Self {
         let since = milliseconds(SystemTime::now());
-        Self { output, handles: Mutex::default(), ended: watch::Sender::new(0), since }
+        Self {
+            output,
+            handles: Mutex::default(),
+            ended: watch::Sender::new(0),
+            since,
+        }
     }
 
     /// Starts a run of one of the offered scenarios and returns its id. Reads the scenario first, which may take a while.
@@ -73,14 +78,32 @@ impl Runs {
     /// # Errors
     /// When the request or the scenario is wrong, too many runs are in progress, or the system refuses.
     pub fn start(&self, request: &StartRequest, offered: &[PathBuf]) -> Result<String, Refusal> {
-        let file = offered.iter().find(|file| file.to_string_lossy() == request.scenario);
-        let file = file.ok_or_else(|| Refusal::invalid("This scenario is not offered (any more)."))?;
-        let seed = request.seed.as_deref().map(str::trim).filter(|text| !text.is_empty());
-        let no_seed = |text| format!("`{text}` is not a seed; use a whole number from 0 to {}.", u64::MAX);
-        let seed = seed.map(|text| text.parse().map_err(|_| Refusal::invalid(no_seed(text)))).transpose()?;
+        let file = offered
+            .iter()
+            .find(|file| file.to_string_lossy() == request.scenario);
+        let file =
+            file.ok_or_else(|| Refusal::invalid("This scenario is not offered (any more)."))?;
+        let seed = request
+            .seed
+            .as_deref()
+            .map(str::trim)
+            .filter(|text| !text.is_empty());
+        let no_seed = |text| {
+            format!(
+                "`{text}` is not a seed; use a whole number from 0 to {}.",
+                u64::MAX
+            )
+        };
+        let seed = seed
+            .map(|text| text.parse().map_err(|_| Refusal::invalid(no_seed(text))))
+            .transpose()?;
         check_pace(request.pace)?;
         let strategy = request.strategy.clone().filter(|name| !name.is_empty());
-        let overrides = Overrides { seed, strategy, ..Overrides::default() };
+        let overrides = Overrides {
+            seed,
+            strategy,
+            ..Overrides::default()
+        };
         self.add(
             scenario::load(file, &overrides, &Registry::default().specs())?,
             request.paused,
@@ -91,15 +114,25 @@ impl Runs {
     /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be followed.
     pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
         let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
-        let pace = plan.workload().and_then(|workload| pace_to_watch(&plan, workload));
+        let pace = plan
+            .workload()
+            .and_then(|workload| pace_to_watch(&plan, workload));
         // Without a pace, a run would be over in an instant.
         let is_paused = pace.is_none();
         self.add(plan, is_paused, pace)
     }
 
     fn add(&self, plan: Plan, is_paused: bool, pace: Option<Nanos>) -> Result<String, Refusal> {
-        let (is_paused, pace) = if run_handle::only_moves(&plan) { (false, None) } else { (is_paused, pace) };
-        let Handles { runs, started, is_closed } = &mut *self.handles.lock();
+        let (is_paused, pace) = if run_handle::only_moves(&plan) {
+            (false, None)
+        } else {
+            (is_paused, pace)
+        };
+        let Handles {
+            runs,
+            started,
+            is_closed,
+        } = &mut *self.handles.lock();
         let in_progress = || runs.iter().filter(|run| !run.status().is_over());
         if *is_closed {
             return Err(Refusal::busy("The server is stopping."));
@@ -110,7 +143,8 @@ impl Runs {
             ));
         }
         if in_progress().count() >= RUNNING_MAX {
-            let reason = format!("{RUNNING_MAX} runs are in progress; wait for one to end, or stop one.");
+            let reason =
+                format!("{RUNNING_MAX} runs are in progress; wait for one to end, or stop one.");
             return Err(Refusal::busy(reason));
         }
         *started += 1;
@@ -140,7 +174,10 @@ impl Runs {
     /// Starts no more runs, stops those in progress, and waits until all are recorded.
     pub fn close(&self) {
         self.handles.lock().is_closed = true;
-        self.all().iter().filter(|run| !run.status().is_over()).for_each(|run| run.stop());
+        self.all()
+            .iter()
+            .filter(|run| !run.status().is_over())
+            .for_each(|run| run.stop());
         self.all().iter().for_each(|run| run.wait());
     }
 }
@@ -154,9 +191,18 @@ fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let in_queue = time_in_queue(workload, &own, container);
     let jobs = lists.chain([own]).flatten();
     let of_jobs = jobs.map(|job| job.arrives.saturating_add(job.runs.unwrap_or(0)));
-    let faults = plan.faults.events.iter().map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
+    let faults = plan
+        .faults
+        .events
+        .iter()
+        .map(|event| event.at.saturating_add(event.lasts.unwrap_or(0)));
     let ends = faults.chain(plan.faults.churn.iter().map(|churn| churn.until));
-    let ends = ends.chain(of_jobs).chain(in_queue).max().filter(|ends| *ends > 0)?.min(plan.run.until.time);
+    let ends = ends
+        .chain(of_jobs)
+        .chain(in_queue)
+        .max()
+        .filter(|ends| *ends > 0)?
+        .min(plan.run.until.time);
     let mut paces = std::iter::successors(Some(MILLISECOND / 10), |pace| Some(pace * 10));
     paces.find(|pace| ends / pace <= 60 || *pace == FASTEST_PACE)
 }
@@ -170,7 +216,10 @@ fn time_in_queue(workload: &Workload, jobs: &[Job], container: &Container) -> Op
         let all = Some(workload.total(resource, container)).filter(|all| *all > 0)?;
         Some((jobs.iter().map(held).sum::<f64>() / all as f64) as Nanos)
     };
-    (0..workload.resources.len()).filter_map(time).max().filter(|_| workload.when_full != WhenFull::Refuse)
+    (0..workload.resources.len())
+        .filter_map(time)
+        .max()
+        .filter(|_| workload.when_full != WhenFull::Refuse)
 }
 
 #[cfg(test)]
@@ -185,7 +234,9 @@ mod tests {
             let file = folder.join(name).with_extension("yaml");
             let plan = scenario::load(&file, &Overrides::default(), &registry.specs()).unwrap();
             let pace = pace_to_watch(&plan, plan.workload().unwrap()).expect("it has a pace");
-            let outcome = registry.run(&plan, plan.run.seed, None, &Default::default()).unwrap();
+            let outcome = registry
+                .run(&plan, plan.run.seed, None, &Default::default())
+                .unwrap();
             let seconds = outcome.ended_at / pace;
             assert!((5..120).contains(&seconds), "{name} takes {seconds} s");
         }
@@ -193,13 +244,18 @@ mod tests {
 
     #[test]
     fn a_long_queue_takes_about_a_minute_to_watch() {
-        let text = "version: 1\nname: queue\ncontainer: {nodes: {a: {cpu: 2}}}\nresources: {cpu: {}}
+        let text =
+            "version: 1\nname: queue\ncontainer: {nodes: {a: {cpu: 2}}}\nresources: {cpu: {}}
 workload: {jobs: {w: {demand: {cpu: 1}, lifetime: 1h}}, until: {jobs: 200}, when_full: wait}";
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("queue.yaml");
         std::fs::write(&file, text).unwrap();
-        let plan = scenario::load(&file, &Overrides::default(), &Registry::default().specs()).unwrap();
+        let plan =
+            scenario::load(&file, &Overrides::default(), &Registry::default().specs()).unwrap();
         let pace = pace_to_watch(&plan, plan.workload().unwrap()).expect("it has a pace");
-        assert!((6..=60).contains(&(100 * 3_600_000 * MILLISECOND / pace)), "{pace}");
+        assert!(
+            (6..=60).contains(&(100 * 3_600_000 * MILLISECOND / pace)),
+            "{pace}"
+        );
     }
 }

@@ -25,17 +25,33 @@ pub struct Scene {
 impl Scene {
     /// The nodes at the moment of a glimpse.
     pub fn new(stage: &Arc<Stage>, seen: JobsGlimpse) -> Self {
-        let mut nodes: Vec<(char, Vec<f64>)> =
-            stage.amounts.iter().map(|amounts| ('u', amounts.clone())).collect();
-        for (_, node, state, amounts) in stage.turns.iter().take_while(|(at, ..)| *at <= micros(seen.at)) {
+        let mut nodes: Vec<(char, Vec<f64>)> = stage
+            .amounts
+            .iter()
+            .map(|amounts| ('u', amounts.clone()))
+            .collect();
+        for (_, node, state, amounts) in stage
+            .turns
+            .iter()
+            .take_while(|(at, ..)| *at <= micros(seen.at))
+        {
             nodes[*node as usize] = (*state, amounts.clone());
         }
-        Self { seen, stage: Arc::clone(stage), nodes }
+        Self {
+            seen,
+            stage: Arc::clone(stage),
+            nodes,
+        }
     }
 
     /// What jobs hold of a resource on a tile: one node, or several in a large container.
     pub fn used(&self, tile: usize, resource: usize) -> f64 {
-        let nodes = self.seen.used.iter().skip(tile * self.stage.each).take(self.stage.each);
+        let nodes = self
+            .seen
+            .used
+            .iter()
+            .skip(tile * self.stage.each)
+            .take(self.stage.each);
         nodes.map(|used| used[resource] as f64).sum::<f64>() / WHOLE as f64
     }
 
@@ -44,13 +60,28 @@ impl Scene {
         let seen = &self.seen;
         let letter = |tile: usize, resource: usize| {
             let has = self.nodes[tile].1[resource];
-            Replay::letter(if has == 0.0 { 0.0 } else { self.used(tile, resource) / has })
+            Replay::letter(if has == 0.0 {
+                0.0
+            } else {
+                self.used(tile, resource) / has
+            })
         };
-        let levels = |resource| (0..self.nodes.len()).map(|tile| letter(tile, resource)).collect();
+        let levels = |resource| {
+            (0..self.nodes.len())
+                .map(|tile| letter(tile, resource))
+                .collect()
+        };
         let levels: Vec<String> = (0..self.stage.resources.len()).map(levels).collect();
         let tile = |node: ContainerId| node.index() / self.stage.each;
-        let moved =
-            |it: &Move| (it.job, micros(it.lost), it.settled.map(micros), tile(it.from), it.to.map(tile));
+        let moved = |it: &Move| {
+            (
+                it.job,
+                micros(it.lost),
+                it.settled.map(micros),
+                tile(it.from),
+                it.to.map(tile),
+            )
+        };
         let mut picture = json!({
             "at": micros(seen.at),
             "course": self.course(),
@@ -59,17 +90,24 @@ impl Scene {
             // Job, when it lost its node, when it ran again or was given up, where it was, where it is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
         });
-        self.jobs().for_each(|(state, jobs)| picture[state] = jobs.into());
+        self.jobs()
+            .for_each(|(state, jobs)| picture[state] = jobs.into());
         picture
     }
 
     /// The run so far, as the columns that a report has.
     fn course(&self) -> Json {
-        let JobsGlimpse { course, refused, outages, .. } = &self.seen;
+        let JobsGlimpse {
+            course,
+            refused,
+            outages,
+            ..
+        } = &self.seen;
         let column = |of: &dyn Fn(&Load) -> u64| Vec::from_iter(course.iter().map(of));
         let totals = self.totals();
         let shares = |of: fn(&Load, usize) -> f64| {
-            let used = |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
+            let used =
+                |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
             let column = |resource| Vec::from_iter(course.iter().map(|load| used(load, resource)));
             Vec::from_iter((0..totals.len()).map(column))
         };
@@ -91,28 +129,61 @@ impl Scene {
 
     /// How many jobs are in each state.
     pub fn jobs(&self) -> impl Iterator<Item = (&'static str, u64)> {
-        let JobsGlimpse { running, waiting, moving, finished, lost, .. } = self.seen;
+        let JobsGlimpse {
+            running,
+            waiting,
+            moving,
+            finished,
+            lost,
+            ..
+        } = self.seen;
         let refused = self.seen.refused.len() as u64;
-        let states = ["running", "waiting", "moving", "finished", "refused", "lost"];
-        states.into_iter().zip([running, waiting, moving, finished, refused, lost])
+        let states = [
+            "running", "waiting", "moving", "finished", "refused", "lost",
+        ];
+        states
+            .into_iter()
+            .zip([running, waiting, moving, finished, refused, lost])
     }
 
     /// How many nodes are up, drained and down.
     pub fn states(&self) -> [(&'static str, usize); 3] {
-        let count = |state| self.nodes.iter().filter(|(other, _)| *other == state).count();
-        [("up", count('u')), ("drained", count('c')), ("down", count('d'))]
+        let count = |state| {
+            self.nodes
+                .iter()
+                .filter(|(other, _)| *other == state)
+                .count()
+        };
+        [
+            ("up", count('u')),
+            ("drained", count('c')),
+            ("down", count('d')),
+        ]
     }
 
     /// The share of each resource that jobs hold, of the most that each node has at any time.
     pub fn allocated(&self) -> Vec<f64> {
-        let used = |resource| (0..self.nodes.len()).map(|tile| self.used(tile, resource)).sum();
-        self.totals().into_iter().enumerate().map(|(resource, total)| share(used(resource), total)).collect()
+        let used = |resource| {
+            (0..self.nodes.len())
+                .map(|tile| self.used(tile, resource))
+                .sum()
+        };
+        self.totals()
+            .into_iter()
+            .enumerate()
+            .map(|(resource, total)| share(used(resource), total))
+            .collect()
     }
 
     /// For each resource, the sum of the most that each node has at any time.
     fn totals(&self) -> Vec<f64> {
         let total = |resource: usize| {
-            let mut most: Vec<f64> = self.stage.amounts.iter().map(|amounts| amounts[resource]).collect();
+            let mut most: Vec<f64> = self
+                .stage
+                .amounts
+                .iter()
+                .map(|amounts| amounts[resource])
+                .collect();
             for (_, node, _, amounts) in &self.stage.turns {
                 most[*node as usize] = amounts[resource].max(most[*node as usize]);
             }

@@ -38,8 +38,14 @@ pub async fn follow_run(run: Arc<RunHandle>, session: Session, stream: MessageSt
 pub async fn follow_all(shared: Arc<Shared>, session: Session, stream: MessageStream) {
     let next = |ended: &u64| {
         let runs = shared.runs.all();
-        let in_progress = runs.iter().filter(|run| !run.status().is_over()).map(|run| &run.about);
-        (json!({"in_progress": in_progress.collect::<Vec<_>>(), "ended": ended}).to_string(), false)
+        let in_progress = runs
+            .iter()
+            .filter(|run| !run.status().is_over())
+            .map(|run| &run.about);
+        (
+            json!({"in_progress": in_progress.collect::<Vec<_>>(), "ended": ended}).to_string(),
+            false,
+        )
     };
     follow(shared.runs.ended.subscribe(), next, session, stream).await;
 }

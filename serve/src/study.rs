@@ -30,14 +30,29 @@ impl Study {
         let file = StudySummary::FILE_NAME;
         let summary = read(&folder.join(file)).and_then(|text| Ok(serde_json::from_str(&text)?));
         let summary: Json = summary.map_err(|error| format!("cannot read {file}: {error}"))?;
-        let [runs, interrupted] = ["runs", "interrupted"].map(|key| summary[key].as_u64().unwrap_or(0));
-        let variants = summary["variants"].as_array().map(Vec::as_slice).unwrap_or_default();
-        let mut result = format!("{runs} runs: {}", summary["headline"].as_str().unwrap_or_default());
+        let [runs, interrupted] =
+            ["runs", "interrupted"].map(|key| summary[key].as_u64().unwrap_or(0));
+        let variants = summary["variants"]
+            .as_array()
+            .map(Vec::as_slice)
+            .unwrap_or_default();
+        let mut result = format!(
+            "{runs} runs: {}",
+            summary["headline"].as_str().unwrap_or_default()
+        );
         if let [only] = variants {
-            result.extend(only["expectations_met"].as_u64().map(|met| format!("; {met} as expected")));
+            result.extend(
+                only["expectations_met"]
+                    .as_u64()
+                    .map(|met| format!("; {met} as expected")),
+            );
         }
         let is_good = runs > 0 && interrupted == 0 && variants.iter().all(is_good);
-        Ok(Self { name: summary["name"].as_str().unwrap_or("?").to_owned(), result, is_good })
+        Ok(Self {
+            name: summary["name"].as_str().unwrap_or("?").to_owned(),
+            result,
+            is_good,
+        })
     }
 }
 
@@ -45,7 +60,9 @@ fn is_good(variant: &Json) -> bool {
     let is = |found: &Json, wanted: &Json| found.is_null() || found.as_f64() == wanted.as_f64();
     let mut verdicts = variant["verdicts"].as_object().into_iter().flatten();
     verdicts.all(|(verdict, _)| ["converged", "completed"].contains(&verdict.as_str()))
-        && ["complete", "valid"].iter().all(|metric| is(&variant["metrics"][metric]["mean"], &1.into()))
+        && ["complete", "valid"]
+            .iter()
+            .all(|metric| is(&variant["metrics"][metric]["mean"], &1.into()))
         && is(&variant["expectations_met"], &variant["runs"])
         && variant["broken"].as_array().is_none_or(Vec::is_empty)
 }
@@ -53,7 +70,12 @@ fn is_good(variant: &Json) -> bool {
 /// A page with all charts in the folder of a study, the results before the costs.
 pub fn page(folder: &Path) -> io::Result<String> {
     let mut charts: Vec<_> = fs::read_dir(folder)?.collect::<io::Result<_>>()?;
-    charts.retain(|entry| entry.path().extension().is_some_and(|extension| extension == "svg"));
+    charts.retain(|entry| {
+        entry
+            .path()
+            .extension()
+            .is_some_and(|extension| extension == "svg")
+    });
     charts.retain(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
     charts.sort_by_key(|entry| (entry.file_name() != FIRST, entry.path()));
     let Study { name, result, .. } = Study::read(folder).map_err(io::Error::other)?;
@@ -69,7 +91,10 @@ pub fn page(folder: &Path) -> io::Result<String> {
         page.push_str("<p>There are no charts in this folder.</p>\n");
     }
     for chart in charts {
-        page.push_str(&format!("<div tabindex=\"0\">{}</div>\n", read(&chart.path())?));
+        page.push_str(&format!(
+            "<div tabindex=\"0\">{}</div>\n",
+            read(&chart.path())?
+        ));
     }
     page.push_str("</main>\n");
     Ok(page)

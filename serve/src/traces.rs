@@ -68,7 +68,11 @@ pub struct Listed {
 impl Traces {
     /// The traces beside the runs in a folder, which need not exist yet.
     pub fn new(runs: &Path) -> Self {
-        Self { folder: runs.join(FOLDER), placing: Mutex::default(), checking: Mutex::default() }
+        Self {
+            folder: runs.join(FOLDER),
+            placing: Mutex::default(),
+            checking: Mutex::default(),
+        }
     }
 
     /// All traces, the newest first.
@@ -91,7 +95,10 @@ impl Traces {
             let chunk = chunk.map_err(|error| Refusal::new(StatusCode::BAD_REQUEST, cut(error)))?;
             bytes += chunk.len() as u64;
             if bytes > TRACE_BYTES_MAX {
-                let reason = format!("The trace is too large; the limit is {} MiB.", TRACE_BYTES_MAX >> 20);
+                let reason = format!(
+                    "The trace is too large; the limit is {} MiB.",
+                    TRACE_BYTES_MAX >> 20
+                );
                 return Err(Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, reason));
             }
             file.write_all(&chunk).map_err(refused)?;
@@ -106,11 +113,16 @@ impl Traces {
         let entries = fs::read_dir(&self.folder).map_err(refused)?.flatten();
         if entries.filter(takes_a_place).count() >= TRACES_MAX {
             let folder = self.folder.display();
-            let reason =
-                format!("{TRACES_MAX} traces are kept, and no more. To make room, delete files in {folder}.");
+            let reason = format!(
+                "{TRACES_MAX} traces are kept, and no more. To make room, delete files in {folder}."
+            );
             return Err(Refusal::new(StatusCode::INSUFFICIENT_STORAGE, reason));
         }
-        Builder::new().prefix(TEMPORARY_PREFIX).suffix(SUFFIX).tempfile_in(&self.folder).map_err(refused)
+        Builder::new()
+            .prefix(TEMPORARY_PREFIX)
+            .suffix(SUFFIX)
+            .tempfile_in(&self.folder)
+            .map_err(refused)
     }
 
     /// Keeps a trace under a name, if it can be read, and returns its id.
@@ -125,9 +137,12 @@ impl Traces {
         let name = utf8_percent_encode(shown, ENCODED);
         let first = milliseconds(SystemTime::now());
         // Two traces of the same name may arrive in the same moment.
-        let free = (first..).map(|when| format!("{when}-{name}")).find(|id| !self.file(id).exists());
+        let free = (first..)
+            .map(|when| format!("{when}-{name}"))
+            .find(|id| !self.file(id).exists());
         let id = free.expect("there are more moments than traces");
-        file.persist_noclobber(self.file(&id)).map_err(|error| refused(error.error))?;
+        file.persist_noclobber(self.file(&id))
+            .map_err(|error| refused(error.error))?;
         Ok(id)
     }
 
@@ -137,14 +152,19 @@ impl Traces {
     /// When there is no such trace, or it cannot be read any more.
     pub fn page(&self, ids: &[String]) -> Result<String, Refusal> {
         if !(1..=2).contains(&ids.len()) {
-            return Err(Refusal::new(StatusCode::BAD_REQUEST, "One trace can be shown, or two compared."));
+            return Err(Refusal::new(
+                StatusCode::BAD_REQUEST,
+                "One trace can be shown, or two compared.",
+            ));
         }
         let mut traces = Vec::new();
         for id in ids {
             let Listed { id, name, .. } = self.find(id)?;
             traces.push((read(&self.file(&id), &name)?, name));
         }
-        let shown = traces.iter().map(|(trace, name)| Shown::of_trace(name.clone(), trace));
+        let shown = traces
+            .iter()
+            .map(|(trace, name)| Shown::of_trace(name.clone(), trace));
         Ok(profile::html(&shown.collect::<Vec<_>>()))
     }
 
@@ -160,7 +180,10 @@ impl Traces {
     fn find(&self, id: &str) -> Result<Listed, Refusal> {
         let found = self.list().into_iter().find(|listed| listed.id == id);
         found.ok_or_else(|| {
-            Refusal::new(StatusCode::NOT_FOUND, "There is no such trace. Traces are listed at /.")
+            Refusal::new(
+                StatusCode::NOT_FOUND,
+                "There is no such trace. Traces are listed at /.",
+            )
         })
     }
 
@@ -171,10 +194,18 @@ impl Traces {
 
 /// Whether a file is a trace, or one that is still arriving. Removes one whose upload was given up, or whose server was ended.
 fn takes_a_place(entry: &DirEntry) -> bool {
-    if !entry.file_name().to_string_lossy().starts_with(TEMPORARY_PREFIX) {
+    if !entry
+        .file_name()
+        .to_string_lossy()
+        .starts_with(TEMPORARY_PREFIX)
+    {
         return listed(entry).is_some();
     }
-    let age = entry.metadata().and_then(|it| it.modified()).ok().and_then(|time| time.elapsed().ok());
+    let age = entry
+        .metadata()
+        .and_then(|it| it.modified())
+        .ok()
+        .and_then(|time| time.elapsed().ok());
     age < Some(PATIENCE) || fs::remove_file(entry.path()).is_err()
 }
 
@@ -183,14 +214,26 @@ fn listed(entry: &DirEntry) -> Option<Listed> {
     let file = entry.file_name().into_string().ok()?;
     let id = file.strip_suffix(SUFFIX)?;
     let (when, name) = id.split_once('-')?;
-    let metadata = entry.metadata().ok().filter(|metadata| metadata.is_file())?;
+    let metadata = entry
+        .metadata()
+        .ok()
+        .filter(|metadata| metadata.is_file())?;
     let name = percent_decode_str(name).decode_utf8_lossy().into_owned();
-    Some(Listed { id: id.to_owned(), name, when: when.parse().ok()?, bytes: metadata.len() })
+    Some(Listed {
+        id: id.to_owned(),
+        name,
+        when: when.parse().ok()?,
+        bytes: metadata.len(),
+    })
 }
 
 fn read(file: &Path, name: &str) -> Result<Trace, Refusal> {
     let source = File::open(file).map_err(refused)?;
-    Ok(perf::read(Path::new(name), BufReader::with_capacity(1 << 16, source), None)?)
+    Ok(perf::read(
+        Path::new(name),
+        BufReader::with_capacity(1 << 16, source),
+        None,
+    )?)
 }
 
 fn refused(error: io::Error) -> Refusal {
@@ -217,15 +260,29 @@ mod tests {
             let id = traces.keep(posted(&traces, text), name).unwrap();
             assert_eq!(traces.posted(&id).unwrap(), text.as_bytes());
         }
-        let names: Vec<String> = traces.list().into_iter().map(|listed| listed.name).collect();
+        let names: Vec<String> = traces
+            .list()
+            .into_iter()
+            .map(|listed| listed.name)
+            .collect();
         assert_eq!(names.len(), 6);
         assert!(
-            ["../../etc/passwd", "<b>ü</b>", "a b", "trace", &"界".repeat(25)]
-                .iter()
-                .all(|name| names.contains(&(*name).to_owned())),
+            [
+                "../../etc/passwd",
+                "<b>ü</b>",
+                "a b",
+                "trace",
+                &"界".repeat(25)
+            ]
+            .iter()
+            .all(|name| names.contains(&(*name).to_owned())),
             "{names:?}"
         );
-        assert_eq!(fs::read_dir(place.path()).unwrap().count(), 1, "nothing is written elsewhere");
+        assert_eq!(
+            fs::read_dir(place.path()).unwrap().count(),
+            1,
+            "nothing is written elsewhere"
+        );
     }
 
     #[test]
@@ -247,10 +304,16 @@ mod tests {
             traces.keep(posted(&traces, text), "x").unwrap();
         }
         let arriving = posted(&traces, text);
-        assert_eq!(traces.place().unwrap_err().status, StatusCode::INSUFFICIENT_STORAGE);
+        assert_eq!(
+            traces.place().unwrap_err().status,
+            StatusCode::INSUFFICIENT_STORAGE
+        );
         traces.keep(arriving, "x").unwrap();
         assert_eq!(traces.list().len(), TRACES_MAX);
-        assert_eq!(traces.place().unwrap_err().status, StatusCode::INSUFFICIENT_STORAGE);
+        assert_eq!(
+            traces.place().unwrap_err().status,
+            StatusCode::INSUFFICIENT_STORAGE
+        );
     }
 
     #[test]
@@ -259,7 +322,10 @@ mod tests {
         let traces = Traces::new(place.path());
         let left: Vec<_> = (0..TRACES_MAX).map(|_| posted(&traces, "fn")).collect();
         assert!(traces.place().is_err());
-        left[0].as_file().set_modified(SystemTime::now() - 2 * PATIENCE).unwrap();
+        left[0]
+            .as_file()
+            .set_modified(SystemTime::now() - 2 * PATIENCE)
+            .unwrap();
         assert!(traces.place().is_ok() && !left[0].path().exists());
     }
 }

@@ -25,15 +25,32 @@ fn unmet(path: &Path) -> Vec<String> {
         Err(error) => return vec![error.to_string()],
     };
     let summary = summarise(&plan, seed, &outcome, Measured::default());
-    let unmet = summary.expectations.iter().filter(|expectation| !expectation.ok);
-    unmet.map(|one| format!("{}: expected {}, found {}", one.name, one.expected, one.found)).collect()
+    let unmet = summary
+        .expectations
+        .iter()
+        .filter(|expectation| !expectation.ok);
+    unmet
+        .map(|one| {
+            format!(
+                "{}: expected {}, found {}",
+                one.name, one.expected, one.found
+            )
+        })
+        .collect()
 }
 
 fn main() {
     let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     for name in ["two-groups.yaml", "sidecar.yaml"] {
         let unmet = unmet(&scenarios.join(name));
-        println!("{name}: {}", if unmet.is_empty() { "as expected".to_owned() } else { unmet.join("; ") });
+        println!(
+            "{name}: {}",
+            if unmet.is_empty() {
+                "as expected".to_owned()
+            } else {
+                unmet.join("; ")
+            }
+        );
     }
 }
 

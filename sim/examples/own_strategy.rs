@@ -37,7 +37,11 @@ impl Strategy for Loudest {
     type Snapshot = Best;
 
     fn agent(&self, id: ContainerId, _incarnation: u16) -> Node {
-        Node { id, best: vec![None; self.0.request.len()], started: false }
+        Node {
+            id,
+            best: vec![None; self.0.request.len()],
+            started: false,
+        }
     }
 
     fn step<W: World<Best>>(&self, node: &mut Node, input: Input<Best>, _: Nanos, world: &mut W) {
@@ -45,24 +49,34 @@ impl Strategy for Loudest {
         if !std::mem::replace(&mut node.started, true) {
             for request in self.0.request.ids() {
                 if let Ok(credits) = self.0.base_credits(node.id, request) {
-                    world.note(EventKind::Bid { request, credits, version: 1 });
+                    world.note(EventKind::Bid {
+                        request,
+                        credits,
+                        version: 1,
+                    });
                     node.best[request.index()] = Some((credits, Reverse(node.id)));
                 }
             }
         }
         if let Input::Message { message, .. } = input {
-            node.best.iter_mut().zip(message).for_each(|(known, heard)| *known = heard.max(*known));
+            node.best
+                .iter_mut()
+                .zip(message)
+                .for_each(|(known, heard)| *known = heard.max(*known));
         }
         if node.best != before {
-            (0..self.0.container.neighbours(node.id).len()).for_each(|to| world.send(to, node.best.clone()));
+            (0..self.0.container.neighbours(node.id).len())
+                .for_each(|to| world.send(to, node.best.clone()));
         }
     }
 
     fn fingerprint(&self, node: &Node) -> u64 {
-        let hash = |sum: u64, (request, best): (usize, &Option<(Credits, Reverse<ContainerId>)>)| {
-            let holder = best.map_or(0, |(_, Reverse(node))| u64::from(node.0) + 1);
-            sum.wrapping_mul(0x9e37_79b9_7f4a_7c15).wrapping_add(holder + request as u64)
-        };
+        let hash =
+            |sum: u64, (request, best): (usize, &Option<(Credits, Reverse<ContainerId>)>)| {
+                let holder = best.map_or(0, |(_, Reverse(node))| u64::from(node.0) + 1);
+                sum.wrapping_mul(0x9e37_79b9_7f4a_7c15)
+                    .wrapping_add(holder + request as u64)
+            };
         node.best.iter().enumerate().fold(0, hash)
     }
 
@@ -83,7 +97,10 @@ impl Strategy for Loudest {
     }
 
     fn footprint(&self, node: &Node) -> Footprint {
-        Footprint { bids: node.best.iter().flatten().count(), ..Footprint::default() }
+        Footprint {
+            bids: node.best.iter().flatten().count(),
+            ..Footprint::default()
+        }
     }
 }
 
@@ -123,15 +140,30 @@ network: {latency: {uniform: [1ms, 20ms]}}
 fn main() -> Result<(), Box<dyn Error>> {
     let registry = registry();
     for strategy in ["loudest", "coalition"] {
-        let overrides = Overrides { strategy: Some(strategy.to_owned()), ..Overrides::default() };
-        let plan = load_text(SCENARIO, "loudest.yaml".as_ref(), &overrides, &registry.specs())?;
+        let overrides = Overrides {
+            strategy: Some(strategy.to_owned()),
+            ..Overrides::default()
+        };
+        let plan = load_text(
+            SCENARIO,
+            "loudest.yaml".as_ref(),
+            &overrides,
+            &registry.specs(),
+        )?;
         let outcome = registry.run(&plan, 7, None, &Control::default())?;
         let holders = outcome.stitching().stitches().map(|(request, node)| {
-            format!("{} → {}", plan.instance.request.name(request), plan.instance.container.name(node))
+            format!(
+                "{} → {}",
+                plan.instance.request.name(request),
+                plan.instance.container.name(node)
+            )
         });
         let holders = holders.collect::<Vec<String>>().join(", ");
         let verdict = outcome.verdict.name();
-        println!("{strategy:<10} {verdict}: {holders}; {} messages", outcome.messages);
+        println!(
+            "{strategy:<10} {verdict}: {holders}; {} messages",
+            outcome.messages
+        );
     }
     Ok(())
 }
@@ -147,13 +179,22 @@ mod tests {
     #[test]
     fn without_compositions_it_reaches_the_optimum() {
         for seed in 0..50 {
-            let mix = Mix { compositions: 0..=0, capacity: 0.0, promoted: 0.0, ..Mix::small() };
+            let mix = Mix {
+                compositions: 0..=0,
+                capacity: 0.0,
+                promoted: 0.0,
+                ..Mix::small()
+            };
             let mut plan = Plan::new("random", instances::random(seed, &mix));
             plan.bidding.strategy = "loudest".to_owned();
-            let outcome =
-                registry().run(&plan, seed, None, &Control::default()).expect("nothing is recorded");
+            let outcome = registry()
+                .run(&plan, seed, None, &Control::default())
+                .expect("nothing is recorded");
             assert_eq!(outcome.verdict, Verdict::Converged);
-            assert_eq!(outcome.stitching(), exact::solve(&plan.instance, Limits::NONE).stitching());
+            assert_eq!(
+                outcome.stitching(),
+                exact::solve(&plan.instance, Limits::NONE).stitching()
+            );
         }
     }
 }

@@ -6,8 +6,8 @@ use std::error::Error;
 
 use huddle_sim::Registry;
 use huddle_sim::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, ContainerBuilder, Enforce, Instance,
-    Ordering, Request, RequestId, RequestNode, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, ContainerBuilder, Enforce,
+    Instance, Ordering, Request, RequestId, RequestNode, Test, Value,
 };
 use huddle_sim::plan::{Distribution, Latency, MILLISECOND, Plan};
 use huddle_sim::runtime::Control;
@@ -16,7 +16,9 @@ use huddle_sim::solver::{Limits, exact};
 /// Twelve hosts in a ring, on three racks. A web server and a database need two hosts in one rack.
 fn problem() -> Instance {
     let mut container = ContainerBuilder::default();
-    let hosts: Vec<_> = (0..12).map(|position| container.node(format!("host{position}"))).collect();
+    let hosts: Vec<_> = (0..12)
+        .map(|position| container.node(format!("host{position}")))
+        .collect();
     for (position, host) in hosts.iter().enumerate() {
         container.attribute(*host, "type", "host");
         container.attribute(*host, "rack", (position % 3) as i64);
@@ -31,7 +33,10 @@ fn problem() -> Instance {
     };
     let (web, db) = (RequestId(0), RequestId(1));
     let at_least = |node, threshold| {
-        let test = Test::Compare { ordering: Ordering::Gte, threshold };
+        let test = Test::Compare {
+            ordering: Ordering::Gte,
+            threshold,
+        };
         Condition::Attribute(AttributeCondition {
             node,
             attribute: "cores".to_owned(),
@@ -48,7 +53,10 @@ fn problem() -> Instance {
     };
     Instance {
         container: container.build(),
-        request: Request { nodes: vec![node("web"), node("db")], edges: vec![(web, db)] },
+        request: Request {
+            nodes: vec![node("web"), node("db")],
+            edges: vec![(web, db)],
+        },
         conditions: vec![
             at_least(web, 2.0),
             at_least(db, 8.0),
@@ -85,8 +93,12 @@ mod tests {
     #[test]
     fn coalition_reaches_the_optimum_of_this_problem() {
         let plan = Plan::new("two-services", problem());
-        let outcome =
-            Registry::default().run(&plan, 1, None, &Control::default()).expect("nothing is recorded");
-        assert_eq!(outcome.stitching(), exact::solve(&plan.instance, Limits::NONE).stitching());
+        let outcome = Registry::default()
+            .run(&plan, 1, None, &Control::default())
+            .expect("nothing is recorded");
+        assert_eq!(
+            outcome.stitching(),
+            exact::solve(&plan.instance, Limits::NONE).stitching()
+        );
     }
 }

@@ -52,10 +52,21 @@ network: {latency: 10ms}
 
 fn main() -> Result<(), Box<dyn Error>> {
     let registry = Registry::default();
-    let plan = load_text(SCENARIO, "grid.yaml".as_ref(), &Overrides::default(), &registry.specs())?;
-    let mut slices = Slices { length: 20 * MILLISECOND, ..Slices::default() };
+    let plan = load_text(
+        SCENARIO,
+        "grid.yaml".as_ref(),
+        &Overrides::default(),
+        &registry.specs(),
+    )?;
+    let mut slices = Slices {
+        length: 20 * MILLISECOND,
+        ..Slices::default()
+    };
     let outcome = registry.run(&plan, 1, Some(&mut slices), &Control::default())?;
-    println!("{:>10}  {:>5}  {:>9}  {:>8}", "from", "bids", "delivered", "changed");
+    println!(
+        "{:>10}  {:>5}  {:>9}  {:>8}",
+        "from", "bids", "delivered", "changed"
+    );
     for (slice, [bids, delivered, changed]) in &slices.counts {
         let from = slice * slices.length / MILLISECOND;
         println!("{from:>7} ms  {bids:>5}  {delivered:>9}  {changed:>8}");

@@ -28,8 +28,8 @@ pub mod recorder;
 pub use huddle_agent as agent;
 pub use huddle_learning as learning;
 pub use huddle_problem::{
-    diagnostic, event, framework, metric, mobility, model, outcome, parameter, plan, random, wording,
-    workload,
+    diagnostic, event, framework, metric, mobility, model, outcome, parameter, plan, random,
+    wording, workload,
 };
 pub use huddle_profile as profile;
 pub use huddle_record as record;

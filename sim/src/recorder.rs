@@ -83,9 +83,23 @@ pub struct SavedRun {
 
 impl<'a> Recorder<'a> {
     /// Records the events of all nodes as Parquet, if the level has events, and draws charts.
-    pub fn new(registry: &'a Registry, control: &'a Control, output: &'a Path, level: RecordLevel) -> Self {
+    pub fn new(
+        registry: &'a Registry,
+        control: &'a Control,
+        output: &'a Path,
+        level: RecordLevel,
+    ) -> Self {
         let events = EventFormat::default();
-        Self { registry, control, schedule: None, output, level, events, scope: None, charts: true }
+        Self {
+            registry,
+            control,
+            schedule: None,
+            output,
+            level,
+            events,
+            scope: None,
+            charts: true,
+        }
     }
 
     /// Runs a plan once. An earlier folder of the same run stays until [`FinishedRun::save`] replaces it.
@@ -93,7 +107,10 @@ impl<'a> Recorder<'a> {
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan cannot be run, otherwise what the system refused.
     pub fn run(self, plan: &Plan, seed: u64, judge: &Arc<Judge>) -> io::Result<FinishedRun> {
-        let name = self.schedule.as_ref().map_or_else(|| run_name(plan, seed), |(_, name)| name.clone());
+        let name = self
+            .schedule
+            .as_ref()
+            .map_or_else(|| run_name(plan, seed), |(_, name)| name.clone());
         let folder = RunFolder::create(self.output, &plan.name, &name)?;
         let mut writer = RunWriter::begin(folder.path(), self.level, self.events)?;
         let has_events = self.level == RecordLevel::Events;
@@ -109,17 +126,28 @@ impl<'a> Recorder<'a> {
         let started = Instant::now();
         tracing::info!(scenario = plan.name, seed, "run begins");
         let outcome = match self.schedule {
-            Some((schedule, _)) => self.registry.replay(plan, schedule, observer, self.control)?,
+            Some((schedule, _)) => self
+                .registry
+                .replay(plan, schedule, observer, self.control)?,
             None => self.registry.run(plan, seed, observer, self.control)?,
         };
-        let found = (outcome.verdict, outcome.messages, outcome.bytes, outcome.ended_at);
+        let found = (
+            outcome.verdict,
+            outcome.messages,
+            outcome.bytes,
+            outcome.ended_at,
+        );
         end_together(self.control, (!outcome.partial).then_some(&found))?;
         let mut measured = Measured::of(started.elapsed(), outcome.messages);
         if outcome.bytes_per_node > 0.0 {
-            measured.more.insert("bytes_per_node".to_owned(), outcome.bytes_per_node.into());
+            measured
+                .more
+                .insert("bytes_per_node".to_owned(), outcome.bytes_per_node.into());
         }
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
-        let disturbances = self.schedule.map_or_else(Vec::new, |(schedule, _)| disturbances(schedule, plan));
+        let disturbances = self
+            .schedule
+            .map_or_else(Vec::new, |(schedule, _)| disturbances(schedule, plan));
         Ok(FinishedRun {
             folder,
             writer,
@@ -141,7 +169,13 @@ fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disturbance> {
             _ => return None,
         };
         let node = Some(plan.instance.container.name(step.node).to_owned());
-        Some(Disturbance { at_ms: f64::from(at), what, node, links: 0, until_ms: None })
+        Some(Disturbance {
+            at_ms: f64::from(at),
+            what,
+            node,
+            links: 0,
+            until_ms: None,
+        })
     });
     changes.collect()
 }
@@ -149,11 +183,15 @@ fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disturbance> {
 /// If several processes simulate the run, waits until all have come to its end. So none leaves a folder if another is lost. Also compares
 /// what they have found, unless the run was interrupted.
 fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> {
-    let Some(peers) = control.peers() else { return Ok(()) };
+    let Some(peers) = control.peers() else {
+        return Ok(());
+    };
     let own = found.map_or_else(Vec::new, |found| format!("{found:?}").into_bytes());
     let all = peers.exchange(vec![own.clone(); peers.count()])?;
     let differs = |other: &Vec<u8>| !own.is_empty() && !other.is_empty() && *other != own;
-    let Some(number) = all.iter().position(differs) else { return Ok(()) };
+    let Some(number) = all.iter().position(differs) else {
+        return Ok(());
+    };
     let [own, other] = [&own, &all[number]].map(|text| String::from_utf8_lossy(text));
     let message = format!(
         "this process and process {number} have come to different results, which is a bug: {own} and {other}"
@@ -167,7 +205,15 @@ impl FinishedRun {
     /// # Errors
     /// What the system refused; an earlier folder then stays.
     pub fn save(self, plan: &Plan, seed: u64) -> io::Result<SavedRun> {
-        let Self { mut folder, writer, outcome, measured, disturbances, judge, charts } = self;
+        let Self {
+            mut folder,
+            writer,
+            outcome,
+            measured,
+            disturbances,
+            judge,
+            charts,
+        } = self;
         let mut summary = summarise_by(&judge, plan, seed, &outcome, measured);
         summary.disturbances.extend(disturbances);
         let summary = writer.finish(plan, &outcome, summary)?;
@@ -178,13 +224,20 @@ impl FinishedRun {
             draw(folder.path())?;
         }
         let (lowest, problem) = match outcome.placed {
-            Placed::Request(request) => {
-                (request.headline_component().map(|part| part.lowest), request.problem)
-            }
+            Placed::Request(request) => (
+                request.headline_component().map(|part| part.lowest),
+                request.problem,
+            ),
             Placed::Jobs(_) => (None, Arc::clone(&plan.instance)),
         };
         let has_replaced = folder.target().exists();
-        Ok(SavedRun { summary, problem, lowest, folder: folder.commit()?, has_replaced })
+        Ok(SavedRun {
+            summary,
+            problem,
+            lowest,
+            folder: folder.commit()?,
+            has_replaced,
+        })
     }
 }
 
@@ -195,15 +248,24 @@ fn draw(folder: &Path) -> io::Result<()> {
     let charts = draw_all(&recording, folder).map_err(io::Error::other)?;
     tracing::info!(files = charts.len(), took = ?started.elapsed(), "charts drawn");
     let started = Instant::now();
-    write_file(&folder.join(page::FILE_NAME), |file| file.write_all(page::html(&recording).as_bytes()))?;
+    write_file(&folder.join(page::FILE_NAME), |file| {
+        file.write_all(page::html(&recording).as_bytes())
+    })?;
     tracing::info!(took = ?started.elapsed(), "page written");
     Ok(())
 }
 
 /// The observer that checks the properties of a request. `None` for jobs, whose properties are checked with their outcome.
-fn properties_of_request(registry: &Registry, plan: &Plan, seed: u64) -> io::Result<Option<Properties>> {
-    let spec = registry.spec(&plan.bidding.strategy).filter(|_| plan.jobs().is_none());
-    spec.map(|spec| Properties::new(plan, seed, spec)).transpose()
+fn properties_of_request(
+    registry: &Registry,
+    plan: &Plan,
+    seed: u64,
+) -> io::Result<Option<Properties>> {
+    let spec = registry
+        .spec(&plan.bidding.strategy)
+        .filter(|_| plan.jobs().is_none());
+    spec.map(|spec| Properties::new(plan, seed, spec))
+        .transpose()
 }
 
 /// Runs a plan once without recording it. Its properties are checked wherever a recording would check them by default.
@@ -218,10 +280,23 @@ pub fn run_unrecorded(
     control: &Control,
 ) -> io::Result<Summary> {
     let is_checked = plan.instance.container.len() <= NODES_WITH_EVENTS_MAX;
-    let mut properties = if is_checked { properties_of_request(registry, plan, seed)? } else { None };
-    let outcome = registry.run(plan, seed, properties.as_mut().map(|it| it as &mut dyn Observer), control)?;
+    let mut properties = if is_checked {
+        properties_of_request(registry, plan, seed)?
+    } else {
+        None
+    };
+    let outcome = registry.run(
+        plan,
+        seed,
+        properties.as_mut().map(|it| it as &mut dyn Observer),
+        control,
+    )?;
     let mut summary = summarise_by(judge, plan, seed, &outcome, Measured::default());
-    summary.properties.extend(properties.iter().flat_map(|properties| properties.verdicts(&outcome)));
+    summary.properties.extend(
+        properties
+            .iter()
+            .flat_map(|properties| properties.verdicts(&outcome)),
+    );
     Ok(summary)
 }
 
@@ -247,8 +322,16 @@ pub fn run_name(plan: &Plan, seed: u64) -> String {
 
 /// The part of a folder's name that runs with other seeds share.
 pub fn settings_name(plan: &Plan) -> String {
-    let variant = if plan.variant.is_empty() { String::new() } else { format!("-{}", plan.variant) };
-    format!("{}-{}{variant}", in_a_name(&plan.bidding.strategy), plan.run.runtime.name())
+    let variant = if plan.variant.is_empty() {
+        String::new()
+    } else {
+        format!("-{}", plan.variant)
+    };
+    format!(
+        "{}-{}{variant}",
+        in_a_name(&plan.bidding.strategy),
+        plan.run.runtime.name()
+    )
 }
 
 /// The name of a strategy as a part of a file's name. That of a strategy from a file has characters that some systems refuse.

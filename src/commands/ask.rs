@@ -123,7 +123,13 @@ enum Question {
 
 /// Reads the cluster, and answers the question.
 pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { question, files, format, against, page } = arguments;
+    let Arguments {
+        question,
+        files,
+        format,
+        against,
+        page,
+    } = arguments;
     if let Some(page) = &page {
         files::check_new(page, true, "name a file for the page")?;
         files::check_replaces(page, "<!DOCTYPE html>", "a page")?;
@@ -133,13 +139,27 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     let (plan, directory) = read_cluster(files, question.interest(), &pipeline.registry)?;
     let cluster = Cluster::new(plan, directory, &pipeline.control)?;
     // The screen shows only the first notices, so those about the question come first.
-    let notices = Vec::from_iter(question.left_out(&cluster).into_iter().chain(cluster.notices().to_vec()));
+    let notices = Vec::from_iter(
+        question
+            .left_out(&cluster)
+            .into_iter()
+            .chain(cluster.notices().to_vec()),
+    );
     let answer = match question.answer(&cluster).map_err(Failure::Input)? {
         Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(Exit::Interrupted),
-        answer => Answer { question: question.as_asked(), ..answer? },
+        answer => Answer {
+            question: question.as_asked(),
+            ..answer?
+        },
     };
-    if let Some(other) = earlier.as_ref().filter(|earlier| earlier.question != answer.question) {
-        bail!("--against: that answer is to `huddle ask {}`", other.question);
+    if let Some(other) = earlier
+        .as_ref()
+        .filter(|earlier| earlier.question != answer.question)
+    {
+        bail!(
+            "--against: that answer is to `huddle ask {}`",
+            other.question
+        );
     }
     let changes = earlier.map(|earlier| answer.changes(&earlier));
     console.result(&match format {
@@ -149,11 +169,20 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     })?;
     let is_interrupted = pipeline.control.is_cancelled();
     if let Some(file) = page.filter(|_| !is_interrupted) {
-        let maps = answer.cases.iter().take(MOST_MAPS).map(|case| cluster.before_and_after(&case.variant));
+        let maps = answer
+            .cases
+            .iter()
+            .take(MOST_MAPS)
+            .map(|case| cluster.before_and_after(&case.variant));
         let maps = maps.collect::<io::Result<Vec<_>>>()?;
         files::write(
             &file,
-            html(&answer, &maps, &changes.unwrap_or_default(), &screen::sure(&answer, &notices)),
+            html(
+                &answer,
+                &maps,
+                &changes.unwrap_or_default(),
+                &screen::sure(&answer, &notices),
+            ),
         )?;
     }
     Ok(match answer.yes {
@@ -166,10 +195,16 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
 impl Question {
     fn interest(&self) -> Interest<'_> {
         match self {
-            Self::Pending { selector, .. } => Interest::Waiting(selector.as_deref().unwrap_or_default()),
-            Self::Fit { object, .. } => {
-                Interest::More(object.iter().flat_map(|word| word.split('/')).next_back().unwrap_or_default())
+            Self::Pending { selector, .. } => {
+                Interest::Waiting(selector.as_deref().unwrap_or_default())
             }
+            Self::Fit { object, .. } => Interest::More(
+                object
+                    .iter()
+                    .flat_map(|word| word.split('/'))
+                    .next_back()
+                    .unwrap_or_default(),
+            ),
             Self::Lose { .. } | Self::Shrink { .. } | Self::Upgrade { .. } => Interest::Moves,
         }
     }
@@ -177,18 +212,32 @@ impl Question {
     /// The command line, without files and formats.
     fn as_asked(&self) -> String {
         let option = |name: &str, value: &Option<String>| {
-            value.iter().map(|value| format!(" {name} {value}")).join("")
+            value
+                .iter()
+                .map(|value| format!(" {name} {value}"))
+                .join("")
         };
         match self {
-            Self::Pending { namespace, selector } => {
-                format!("pending{}{}", option("-n", namespace), option("-l", selector))
+            Self::Pending {
+                namespace,
+                selector,
+            } => {
+                format!(
+                    "pending{}{}",
+                    option("-n", namespace),
+                    option("-l", selector)
+                )
             }
             Self::Fit { object, namespace } => {
                 let object = object.join("/");
                 let in_full = object
                     .split_once('/')
                     .and_then(|(kind, name)| Some(format!("{}/{name}", directory::kind(kind)?)));
-                format!("fit {}{}", in_full.unwrap_or(object), option("-n", namespace))
+                format!(
+                    "fit {}{}",
+                    in_full.unwrap_or(object),
+                    option("-n", namespace)
+                )
             }
             Self::Lose { nodes, .. } if !nodes.is_empty() => format!("lose {}", nodes.join(" ")),
             Self::Lose { selector, each, .. } => {
@@ -201,13 +250,20 @@ impl Question {
 
     /// Names the nodes whose loss is not tried, since they lack the label.
     fn left_out(&self, cluster: &Cluster) -> Option<String> {
-        let Self::Lose { each: Some(label), .. } = self else { return None };
+        let Self::Lose {
+            each: Some(label), ..
+        } = self
+        else {
+            return None;
+        };
         let nodes = cluster.directory().nodes_with(&format!("!{label}")).ok()?;
         let first = cluster.container().name(ContainerId::at(nodes[0]));
         Some(match nodes.len() - 1 {
             0 => format!("the node {first} has no label {label}, so its loss is not tried"),
             more => {
-                format!("the node {first} and {more} more have no label {label}, so their loss is not tried")
+                format!(
+                    "the node {first} and {more} more have no label {label}, so their loss is not tried"
+                )
             }
         })
     }
@@ -217,32 +273,66 @@ impl Question {
         let directory = cluster.directory();
         let ids = |nodes: Vec<usize>| nodes.into_iter().map(ContainerId::at).collect_vec();
         Ok(match self {
-            Self::Pending { namespace, selector } => {
-                namespace.iter().try_for_each(|name| directory.check_namespace(name))?;
-                let selected =
-                    selector.as_ref().map(|selector| directory.kinds_with(selector)).transpose()?;
+            Self::Pending {
+                namespace,
+                selector,
+            } => {
+                namespace
+                    .iter()
+                    .try_for_each(|name| directory.check_namespace(name))?;
+                let selected = selector
+                    .as_ref()
+                    .map(|selector| directory.kinds_with(selector))
+                    .transpose()?;
                 question::pending(cluster, |kind| {
-                    namespace.as_ref().is_none_or(|namespace| cluster.owner(kind).namespace == *namespace)
-                        && selected.as_ref().is_none_or(|selected| selected.contains(cluster.kind(kind)))
+                    namespace
+                        .as_ref()
+                        .is_none_or(|namespace| cluster.owner(kind).namespace == *namespace)
+                        && selected
+                            .as_ref()
+                            .is_none_or(|selected| selected.contains(cluster.kind(kind)))
                 })
             }
             Self::Fit { object, namespace } => {
                 let kinds = directory.kinds_of(&object.join("/"), namespace.as_deref())?;
-                question::fit(cluster, cluster.first_of(&kinds).expect("an object has a kind"))
+                question::fit(
+                    cluster,
+                    cluster.first_of(&kinds).expect("an object has a kind"),
+                )
             }
-            Self::Lose { selector: Some(selector), .. } => {
-                question::lose(cluster, &[(selector.clone(), ids(directory.nodes_with(selector)?))])
-            }
-            Self::Lose { each: Some(label), .. } => {
+            Self::Lose {
+                selector: Some(selector),
+                ..
+            } => question::lose(
+                cluster,
+                &[(selector.clone(), ids(directory.nodes_with(selector)?))],
+            ),
+            Self::Lose {
+                each: Some(label), ..
+            } => {
                 let group = |(value, nodes)| (format!("{label} {value}"), ids(nodes));
-                question::lose(cluster, &directory.nodes_by(label)?.into_iter().map(group).collect_vec())
+                question::lose(
+                    cluster,
+                    &directory
+                        .nodes_by(label)?
+                        .into_iter()
+                        .map(group)
+                        .collect_vec(),
+                )
             }
             Self::Lose { nodes, .. } => question::lose(cluster, &[named(nodes, cluster)?]),
             Self::Shrink { keep } => {
-                let groups = keep.as_ref().map(|label| directory.nodes_by(label)).transpose()?;
+                let groups = keep
+                    .as_ref()
+                    .map(|label| directory.nodes_by(label))
+                    .transpose()?;
                 question::shrink(
                     cluster,
-                    &groups.into_iter().flatten().map(|(_, nodes)| ids(nodes)).collect_vec(),
+                    &groups
+                        .into_iter()
+                        .flatten()
+                        .map(|(_, nodes)| ids(nodes))
+                        .collect_vec(),
                 )
             }
             Self::Upgrade { at_once } => question::upgrade(cluster, *at_once as usize),
@@ -252,22 +342,46 @@ impl Question {
 
 /// The nodes that are named, as in `node/a node/b`, `node a b` or `a b`.
 fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId>), String> {
-    let (is_node, container) = (|word: &str| directory::kind(word) == Some("node"), cluster.container());
-    let words = if words.len() > 1 && is_node(&words[0]) { &words[1..] } else { words };
+    let (is_node, container) = (
+        |word: &str| directory::kind(word) == Some("node"),
+        cluster.container(),
+    );
+    let words = if words.len() > 1 && is_node(&words[0]) {
+        &words[1..]
+    } else {
+        words
+    };
     let (mut names, mut nodes) = (Vec::new(), Vec::new());
     for word in words {
-        let name = word.split_once('/').filter(|(kind, _)| is_node(kind)).map_or(&**word, |(_, name)| name);
+        let name = word
+            .split_once('/')
+            .filter(|(kind, _)| is_node(kind))
+            .map_or(&**word, |(_, name)| name);
         nodes.push(container.find(name).ok_or_else(|| {
             let hint = scenario::hint(
                 name,
-                container.nodes().map(|node| container.name(node)).collect_vec().into_iter(),
+                container
+                    .nodes()
+                    .map(|node| container.name(node))
+                    .collect_vec()
+                    .into_iter(),
             );
-            format!("there is no node `{name}`{}", hint.map_or(String::new(), |hint| format!("; {hint}")))
+            format!(
+                "there is no node `{name}`{}",
+                hint.map_or(String::new(), |hint| format!("; {hint}"))
+            )
         })?);
         names.push(name.to_owned());
     }
     let (names, nodes): (Vec<_>, Vec<_>) = names.into_iter().zip(nodes).unique().unzip();
-    Ok((format!("{} {}", if names.len() == 1 { "node" } else { "nodes" }, list(&names)), nodes))
+    Ok((
+        format!(
+            "{} {}",
+            if names.len() == 1 { "node" } else { "nodes" },
+            list(&names)
+        ),
+        nodes,
+    ))
 }
 
 /// What the files describe: a cluster of Kubernetes, or a scenario.
@@ -276,15 +390,27 @@ fn read_cluster(
     interest: Interest,
     registry: &Registry,
 ) -> Result<(Plan, Directory), Failure> {
-    let hint = "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
+    let hint =
+        "name a file with -f, or pipe what `kubectl get nodes,pods,deployments -A -o json` prints";
     if files.is_empty() {
-        ensure!(!io::stdin().is_terminal(), "there is no cluster to ask about; {hint}");
+        ensure!(
+            !io::stdin().is_terminal(),
+            "there is no cluster to ask about; {hint}"
+        );
         files.push("-".into());
     }
     let (sources, strategies) = (sources(&files)?, registry.specs());
-    ensure!(sources.iter().any(|source| !source.text.trim().is_empty()), "the input is empty; {hint}");
+    ensure!(
+        sources.iter().any(|source| !source.text.trim().is_empty()),
+        "the input is empty; {hint}"
+    );
     if sources.iter().any(Source::has_objects) {
-        return Ok(kubernetes::read(&sources, "cluster", interest, &strategies)?);
+        return Ok(kubernetes::read(
+            &sources,
+            "cluster",
+            interest,
+            &strategies,
+        )?);
     }
     let [Source { file, text }] = &sources[..] else {
         bail!("there are no Kubernetes objects in these files, and only one can be a scenario");

@@ -124,14 +124,40 @@ pub struct Arguments {
 
 /// Checks all scenarios if all are valid.
 pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { losses, crashes, restarts, false_alarms, links: order, states, random, .. } = arguments;
-    let faults = FaultBudget { losses, crashes, restarts, false_alarms };
+    let Arguments {
+        losses,
+        crashes,
+        restarts,
+        false_alarms,
+        links: order,
+        states,
+        random,
+        ..
+    } = arguments;
+    let faults = FaultBudget {
+        losses,
+        crashes,
+        restarts,
+        false_alarms,
+    };
     let schedules = random.unwrap_or(Settings::SCHEDULES);
-    let (registry, control, overrides) = (registry(), Control::default(), Overrides::from(arguments.changes));
+    let (registry, control, overrides) = (
+        registry(),
+        Control::default(),
+        Overrides::from(arguments.changes),
+    );
     let plans = load_runnable(&arguments.files, &overrides)?;
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
-    let settings = Settings { order, faults, states, schedules, seed: 0, pruned: true, listener: None };
+    let settings = Settings {
+        order,
+        faults,
+        states,
+        schedules,
+        seed: 0,
+        pruned: true,
+        listener: None,
+    };
     report_all(plans.iter().filter_map(|(file, plan)| {
         let refusal = Registry::can_check(plan, &settings).err()?;
         Some(Failure::Input(format!("{}: {refusal}", file.display())))
@@ -147,7 +173,11 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             line.update(|label| describe(label, explored, (states, schedules), started.elapsed()));
         });
         let listener = console.shows_progress().then_some(listener as _);
-        let settings = &Settings { seed: plan.run.seed, listener, ..settings };
+        let settings = &Settings {
+            seed: plan.run.seed,
+            listener,
+            ..settings
+        };
         let checked = &registry.check(plan, settings, &control)?;
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
@@ -155,8 +185,20 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         let (peak, found) = (peak_memory(), checked.explored.states);
         let is_measured = peak > memory_before && found >= MEASURED_STATES_MIN;
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
-        let (saved, options) = (&save(&arguments.output, plan, checked)?, &shell::options(&overrides));
-        let screen = Screen { file, options, plan, checked, settings, seconds, bytes_per_state, saved };
+        let (saved, options) = (
+            &save(&arguments.output, plan, checked)?,
+            &shell::options(&overrides),
+        );
+        let screen = Screen {
+            file,
+            options,
+            plan,
+            checked,
+            settings,
+            seconds,
+            bytes_per_state,
+            saved,
+        };
         let exit = exit(checked, random.is_some());
         match console.printing(arguments.format) {
             Printing::Json => console.result(&screen.json_line())?,
@@ -173,11 +215,18 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
 
 /// The most bytes that this process has held so far; 0 if the system does not tell.
 fn peak_memory() -> u64 {
-    Measured::of(Duration::ZERO, 0).peak_memory_bytes.unwrap_or(0)
+    Measured::of(Duration::ZERO, 0)
+        .peak_memory_bytes
+        .unwrap_or(0)
 }
 
 /// The progress of a check that ends at the latest after so many states, and then so many schedules.
-fn describe(label: &str, explored: &Explored, (states, schedules): (u64, u64), passed: Duration) -> String {
+fn describe(
+    label: &str,
+    explored: &Explored,
+    (states, schedules): (u64, u64),
+    passed: Duration,
+) -> String {
     if explored.schedules > 0 {
         let [tried, most] = [explored.schedules, schedules].map(count);
         return format!("{label}: {tried} of {most} random schedules tried");
@@ -185,11 +234,15 @@ fn describe(label: &str, explored: &Explored, (states, schedules): (u64, u64), p
     let left = states.saturating_sub(explored.states) as f64 / explored.states.max(1) as f64;
     let left = milliseconds(passed.mul_f64(left).as_secs_f64() * 1e3);
     let [found, most, expanded] = [explored.states, states, explored.expanded].map(count);
-    format!("{label}: {found} states of at most {most}, {expanded} of them explored; at most {left} more")
+    format!(
+        "{label}: {found} states of at most {most}, {expanded} of them explored; at most {left} more"
+    )
 }
 
 fn exit(checked: &Checked, search_suffices: bool) -> Exit {
-    let have_all_ended = checked.searched.is_some_and(|searched| searched.unfinished == 0);
+    let have_all_ended = checked
+        .searched
+        .is_some_and(|searched| searched.unfinished == 0);
     let searched = have_all_ended && !checked.interrupted && !checked.unfair_cycles;
     match checked.finding {
         finding if finding.is_proof() => Exit::Done,
@@ -204,19 +257,31 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
         return Ok(Vec::new());
     }
     if Path::new(&plan.name).components().count() != 1 || plan.name.starts_with('.') {
-        return Err(Failure::Input(format!("`{}` cannot name a folder", plan.name.escape_debug())));
+        return Err(Failure::Input(format!(
+            "`{}` cannot name a folder",
+            plan.name.escape_debug()
+        )));
     }
     let folder = output.join(&plan.name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let mut files = Vec::new();
     for (schedule, number) in checked.schedules.iter().zip(1..) {
-        let ending = if checked.schedules.len() > 1 { format!("-{number}") } else { String::new() };
-        let file = folder.join(format!("check-{}{ending}.yaml", in_a_name(screen::strategy(plan))));
+        let ending = if checked.schedules.len() > 1 {
+            format!("-{number}")
+        } else {
+            String::new()
+        };
+        let file = folder.join(format!(
+            "check-{}{ending}.yaml",
+            in_a_name(screen::strategy(plan))
+        ));
         let (finding, deliveries) = (checked.finding.name(), schedule.deliveries());
-        let replay = "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
+        let replay =
+            "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
         let replay = only_if(plan.mobility().is_none(), replay);
-        let remark =
-            format!("A schedule found by `huddle check`: {finding}. {deliveries} deliveries.{replay}");
+        let remark = format!(
+            "A schedule found by `huddle check`: {finding}. {deliveries} deliveries.{replay}"
+        );
         files::write(&file, schedule.write(&plan.instance.container, &remark))?;
         files.push(file);
     }

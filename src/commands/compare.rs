@@ -128,17 +128,25 @@ const OF_JOBS: &str = "central,contract_net:reach=1..3";
 struct Contenders(Vec<Contender>);
 
 fn contenders(text: &str) -> Result<Contenders, String> {
-    Contender::parse_list(text, &registry()).map(Contenders).map_err(|error| error.to_string())
+    Contender::parse_list(text, &registry())
+        .map(Contenders)
+        .map_err(|error| error.to_string())
 }
 
 fn listed_factor(text: &str) -> Result<Factor, String> {
     let factor = factor(text)?;
-    factor.levels.len().map(|_| factor).ok_or_else(|| "a range needs a step, as in 1..5/1".to_owned())
+    factor
+        .levels
+        .len()
+        .map(|_| factor)
+        .ok_or_else(|| "a range needs a step, as in 1..5/1".to_owned())
 }
 
 fn contenders_help() -> String {
     let all = Contender::all(&registry()).into_iter();
-    let lines: Vec<String> = all.map(|(name, summary)| format!("- {name}: {summary}")).collect();
+    let lines: Vec<String> = all
+        .map(|(name, summary)| format!("- {name}: {summary}"))
+        .collect();
     format!(
         "The strategies and solvers to compare, separated by commas; can be given several times.\n\n\
          Settings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its parameters, auction, gossip_interval and \
@@ -150,32 +158,68 @@ fn contenders_help() -> String {
 
 /// Compares on each scenario if all are valid, or on all together. Stops when the system refuses something.
 pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { files, seed, seeds, problems, draw, assignments: set, .. } = &arguments;
-    let overrides = Overrides { seed: *seed, set: set.clone(), ..Overrides::default() };
+    let Arguments {
+        files,
+        seed,
+        seeds,
+        problems,
+        draw,
+        assignments: set,
+        ..
+    } = &arguments;
+    let overrides = Overrides {
+        seed: *seed,
+        set: set.clone(),
+        ..Overrides::default()
+    };
     let plans = load_all(files, &overrides, &registry())?;
     let study = Study {
         set: overrides.set,
         seed: *seed,
         factors: arguments.factors(&plans)?,
         problems: problems.map(u64::from),
-        draw: if draw.is_empty() { vec![CONTAINER_SEED.to_owned()] } else { draw.clone() },
-        seeds: seeds.unwrap_or(if problems.is_some() { 1 } else { 20 }).into(),
+        draw: if draw.is_empty() {
+            vec![CONTAINER_SEED.to_owned()]
+        } else {
+            draw.clone()
+        },
+        seeds: seeds
+            .unwrap_or(if problems.is_some() { 1 } else { 20 })
+            .into(),
         ..Study::default()
     };
     let groups = match &plans[..] {
         [(_, first), others @ ..] if problems.is_some() && !others.is_empty() => {
-            vec![(format!("{}-and-{}-more", first.name, others.len()), files.clone())]
+            vec![(
+                format!("{}-and-{}-more", first.name, others.len()),
+                files.clone(),
+            )]
         }
         _ => {
             refuse_clashes(&plans, |_, _| true, "")?;
-            plans.into_iter().map(|(file, plan)| (plan.name, vec![file])).collect()
+            plans
+                .into_iter()
+                .map(|(file, plan)| (plan.name, vec![file]))
+                .collect()
         }
     };
     let pipeline = Pipeline::start(console.shows_progress())?;
     let mut worst = Exit::Done;
-    for (name, scenarios) in groups.into_iter().take_while(|_| !pipeline.is_interrupted()) {
-        let compared = arguments.run(Study { name, scenarios, ..study.clone() }, &pipeline, console);
-        worst = worst.max(compared.map_err(|failure| failure.keep_schedule(&arguments.results.output))?);
+    for (name, scenarios) in groups
+        .into_iter()
+        .take_while(|_| !pipeline.is_interrupted())
+    {
+        let compared = arguments.run(
+            Study {
+                name,
+                scenarios,
+                ..study.clone()
+            },
+            &pipeline,
+            console,
+        );
+        worst = worst
+            .max(compared.map_err(|failure| failure.keep_schedule(&arguments.results.output))?);
     }
     Ok(pipeline.exit(worst))
 }
@@ -184,10 +228,17 @@ impl Arguments {
     /// What varies: strategies and solvers, fields, or both. Refuses options that do not go with these plans.
     fn factors(&self, plans: &[(PathBuf, Plan)]) -> Result<Vec<Factor>, Failure> {
         let plans = plans.iter().map(|(_, plan)| plan);
-        let Ok(has_jobs) = plans.clone().map(|plan| plan.jobs().is_some()).all_equal_value() else {
+        let Ok(has_jobs) = plans
+            .clone()
+            .map(|plan| plan.jobs().is_some())
+            .all_equal_value()
+        else {
             bail!("some of these scenarios have a request, others jobs; compare them separately");
         };
-        let only_moves = |plan: &Plan| plan.workload().is_some_and(|workload| workload.kinds.is_empty());
+        let only_moves = |plan: &Plan| {
+            plan.workload()
+                .is_some_and(|workload| workload.kinds.is_empty())
+        };
         ensure!(
             !self.vary.is_empty() || !plans.clone().any(only_moves),
             "entities without jobs move alike under every strategy; compare values of a field, as in --vary \
@@ -195,37 +246,78 @@ impl Arguments {
         );
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
-            with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS }).map_err(Failure::Input)?.0;
+            with = contenders(if has_jobs { OF_JOBS } else { OF_REQUESTS })
+                .map_err(Failure::Input)?
+                .0;
         }
         let registry = registry();
         for plan in plans {
-            report_all(with.iter().filter_map(|one| one.check(plan, &registry).err()).map(Failure::from))?;
+            report_all(
+                with.iter()
+                    .filter_map(|one| one.check(plan, &registry).err())
+                    .map(Failure::from),
+            )?;
         }
-        let names = with.iter().map(|contender| contender.name().to_owned()).collect_vec();
-        let contenders = Factor { field: CONTENDER.to_owned(), levels: Levels::List(names) };
-        let factors =
-            Vec::from_iter((!with.is_empty()).then_some(contenders).into_iter().chain(self.vary.clone()));
+        let names = with
+            .iter()
+            .map(|contender| contender.name().to_owned())
+            .collect_vec();
+        let contenders = Factor {
+            field: CONTENDER.to_owned(),
+            levels: Levels::List(names),
+        };
+        let factors = Vec::from_iter(
+            (!with.is_empty())
+                .then_some(contenders)
+                .into_iter()
+                .chain(self.vary.clone()),
+        );
         self.refuse_unused(has_jobs, factors.iter().any(Factor::has_exhaustive))?;
         Ok(factors)
     }
 
     fn refuse_unused(&self, has_jobs: bool, has_exhaustive: bool) -> Result<(), Failure> {
-        let has_several = self.problems.is_some_and(|problems| problems > 1 || self.files.len() > 1);
+        let has_several = self
+            .problems
+            .is_some_and(|problems| problems > 1 || self.files.len() > 1);
         let exact = ("--exact-limit", self.exact_limit.is_some());
         let conflict = ("--conflict-limit", self.conflict_limit.is_some());
         let candidates = ("--candidates", self.candidates.is_some());
         refuse_given(has_jobs, &[exact, conflict, candidates], NO_OPTIMUM)?;
-        refuse_given(has_several, &[conflict, candidates], "it is about a single problem")?;
-        refuse_given(!has_exhaustive, &[candidates], "it goes with --with exhaustive")?;
-        refuse_given(self.problems == Some(1), &[("--draw", !self.draw.is_empty())], "no problem is drawn")
+        refuse_given(
+            has_several,
+            &[conflict, candidates],
+            "it is about a single problem",
+        )?;
+        refuse_given(
+            !has_exhaustive,
+            &[candidates],
+            "it goes with --with exhaustive",
+        )?;
+        refuse_given(
+            self.problems == Some(1),
+            &[("--draw", !self.draw.is_empty())],
+            "no problem is drawn",
+        )
     }
 
     /// Runs a study, writes its folder, and prints its results.
-    fn run(&self, study: Study, pipeline: &Pipeline, console: &mut Console) -> Result<Exit, Failure> {
+    fn run(
+        &self,
+        study: Study,
+        pipeline: &Pipeline,
+        console: &mut Console,
+    ) -> Result<Exit, Failure> {
         study.check().map_err(Failure::input)?;
-        let limit =
-            |time: Option<Duration>, seconds| Limits::time(time.unwrap_or(Duration::from_secs(seconds)));
-        let runner = Runner::new(study, "--vary", &pipeline.registry, Some(limit(self.exact_limit, 60)))?;
+        let limit = |time: Option<Duration>, seconds| {
+            Limits::time(time.unwrap_or(Duration::from_secs(seconds)))
+        };
+        let runner = Runner::new(
+            study,
+            "--vary",
+            &pipeline.registry,
+            Some(limit(self.exact_limit, 60)),
+        )?;
         let (study, plan) = (&runner.study, &runner.first);
         last_seed(plan.run.seed, study.runs_each())?;
         let (count, variants) = (study.runs(), study.variants());
@@ -234,13 +326,23 @@ impl Arguments {
         let number = |turn: u64| turn % variants * study.runs_each() + turn / variants;
         let work = |turn| Ok(runner.run(number(turn), &pipeline.control)?);
         let mut runs = Vec::new();
-        let mut folder =
-            RunFolder::create(&self.results.output, &study.name, &self.folder_name(study, plan))?;
-        pipeline.run(count, threads(&runner.heaviest, count, self.parallel), work, |run| {
-            runs.extend(run);
-            pipeline.progress.count(&study.name, runs.len() as u64, count);
-            Ok(())
-        })?;
+        let mut folder = RunFolder::create(
+            &self.results.output,
+            &study.name,
+            &self.folder_name(study, plan),
+        )?;
+        pipeline.run(
+            count,
+            threads(&runner.heaviest, count, self.parallel),
+            work,
+            |run| {
+                runs.extend(run);
+                pipeline
+                    .progress
+                    .count(&study.name, runs.len() as u64, count);
+                Ok(())
+            },
+        )?;
         pipeline.progress.end();
         if runs.is_empty() {
             return Ok(Exit::Done);
@@ -251,13 +353,21 @@ impl Arguments {
         let candidates = self.candidates.unwrap_or(12).into();
         let conflict_limit = limit(self.conflict_limit, 10).until(pipeline.control.cancel_flag());
         let (problem, graph) = runner.problem(conflict_limit, candidates)?.unzip();
-        let known =
-            StudySummary { interrupted, problem, about: runner.about.clone(), ..StudySummary::default() };
+        let known = StudySummary {
+            interrupted,
+            problem,
+            about: runner.about.clone(),
+            ..StudySummary::default()
+        };
         let results = Results::of(study, runs.into_iter().map(Ok), known, Some(folder.path()))?;
         if let Some(graph) = graph.flatten().filter(|_| !self.results.no_charts) {
             draw_candidates(&results.summary, &graph, folder.path()).map_err(Failure::system)?;
         }
-        if plan.jobs().is_some() && variants > 1 && !pipeline.is_interrupted() && !self.results.no_charts {
+        if plan.jobs().is_some()
+            && variants > 1
+            && !pipeline.is_interrupted()
+            && !self.results.no_charts
+        {
             write_page(&runner, pipeline, folder.path())?;
         }
         if pipeline.is_interrupted() {
@@ -270,21 +380,38 @@ impl Arguments {
     /// The name of a comparison's folder. Comparisons of other runs have other names, so that none replaces another.
     fn folder_name(&self, study: &Study, plan: &Plan) -> String {
         let has_several = study.all_problems() > 1;
-        let (what, count) =
-            if has_several { ("problem", study.all_problems()) } else { ("seed", study.seeds) };
+        let (what, count) = if has_several {
+            ("problem", study.all_problems())
+        } else {
+            ("seed", study.seeds)
+        };
         let (first, last) = (plan.run.seed, plan.run.seed + (count - 1));
-        let seeds = only_if(has_several && study.seeds > 1, format!("-{}seeds", study.seeds));
-        let fields = self.vary.iter().map(|factor| format!("{}=", factor.field)).join("");
-        let values =
-            (0..study.variants().min(1_000)).map(|variant| study.values(variant).join("+")).join("-");
+        let seeds = only_if(
+            has_several && study.seeds > 1,
+            format!("-{}seeds", study.seeds),
+        );
+        let fields = self
+            .vary
+            .iter()
+            .map(|factor| format!("{}=", factor.field))
+            .join("");
+        let values = (0..study.variants().min(1_000))
+            .map(|variant| study.values(variant).join("+"))
+            .join("-");
         let changes = only_if(!plan.variant.is_empty(), format!("-{}", plan.variant));
-        let drawn = self.draw.iter().map(|field| format!("-draw={field}")).join("");
+        let drawn = self
+            .draw
+            .iter()
+            .map(|field| format!("-draw={field}"))
+            .join("");
         let others = study.scenarios[1..]
             .iter()
             .map(|path| format!("+{}", path.with_extension("").display()))
             .join("");
-        let compared =
-            for_a_folder(&format!("{fields}{values}-{}{changes}{drawn}{others}", plan.run.runtime.name()));
+        let compared = for_a_folder(&format!(
+            "{fields}{values}-{}{changes}{drawn}{others}",
+            plan.run.runtime.name()
+        ));
         format!("compare-{what}{first}to{last}{seeds}-{compared}")
     }
 }
@@ -295,34 +422,67 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
     let compared = |variant: u64| -> Result<Compared, Failure> {
         let mut plan = runner.plan(variant)?;
         (plan.variant, plan.expect) = (format!("variant{variant}"), Expectations::default());
-        let recorder =
-            Recorder::new(&pipeline.registry, &pipeline.control, scratch.path(), RecordLevel::Metrics);
-        let (recorder, seed) = (Recorder { charts: false, ..recorder }, plan.run.seed);
-        let saved = recorder.run(&plan, seed, &Arc::new(Judge::new(&plan)))?.save(&plan, seed)?;
+        let recorder = Recorder::new(
+            &pipeline.registry,
+            &pipeline.control,
+            scratch.path(),
+            RecordLevel::Metrics,
+        );
+        let (recorder, seed) = (
+            Recorder {
+                charts: false,
+                ..recorder
+            },
+            plan.run.seed,
+        );
+        let saved = recorder
+            .run(&plan, seed, &Arc::new(Judge::new(&plan)))?
+            .save(&plan, seed)?;
         let recording = Recording::read_outline(&saved.folder).map_err(Failure::system)?;
-        Ok(Compared { name: study.values(variant).join(", "), recording })
+        Ok(Compared {
+            name: study.values(variant).join(", "),
+            recording,
+        })
     };
     // The recorded scenarios do not name the contenders.
-    let values = study.factors.iter().zip(study.values(0).into_iter().zip(study.values(1)));
-    let fields = values.filter(|(_, (one, other))| one != other).map(|(factor, (one, other))| {
-        DifferingField { field: factor.field.clone(), values: vec![Some(one), Some(other)] }
-    });
-    let differing = Differing { fields: fields.collect(), more: 0 };
+    let values = study
+        .factors
+        .iter()
+        .zip(study.values(0).into_iter().zip(study.values(1)));
+    let fields = values
+        .filter(|(_, (one, other))| one != other)
+        .map(|(factor, (one, other))| DifferingField {
+            field: factor.field.clone(),
+            values: vec![Some(one), Some(other)],
+        });
+    let differing = Differing {
+        fields: fields.collect(),
+        more: 0,
+    };
     let page = comparison::html(&[compared(0)?, compared(1)?], Some(&differing));
-    if pipeline.is_interrupted() { Ok(()) } else { files::write(&folder.join(comparison::FILE_NAME), &page) }
+    if pipeline.is_interrupted() {
+        Ok(())
+    } else {
+        files::write(&folder.join(comparison::FILE_NAME), &page)
+    }
 }
 
 /// The names of variants as a part of a folder's name. Characters that some system refuses are replaced. A changed or long
 /// name ends in a hash, so that different variants have different folders.
 fn for_a_folder(names: &str) -> String {
     const CHARACTERS_MAX: usize = 120;
-    let safe =
-        names.replace(|letter: char| !letter.is_ascii_alphanumeric() && !"._-=+".contains(letter), "_");
+    let safe = names.replace(
+        |letter: char| !letter.is_ascii_alphanumeric() && !"._-=+".contains(letter),
+        "_",
+    );
     if safe == names && safe.len() <= CHARACTERS_MAX {
         return safe;
     }
     let fnv = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    format!("{safe:.CHARACTERS_MAX$}-{:08x}", names.bytes().fold(0xcbf2_9ce4_8422_2325, fnv) >> 32)
+    format!(
+        "{safe:.CHARACTERS_MAX$}-{:08x}",
+        names.bytes().fold(0xcbf2_9ce4_8422_2325, fnv) >> 32
+    )
 }
 
 #[cfg(test)]
@@ -334,7 +494,10 @@ mod tests {
         let name = |names: &[&str]| for_a_folder(&names.join("-"));
         assert_eq!(name(&["coalition", "classic"]), "coalition-classic");
         let (one, other) = (name(&["repair:noise=0.1"]), name(&["repair_noise=0.1"]));
-        assert!(one.starts_with("repair_noise=0.1-") && one != other, "{one}");
+        assert!(
+            one.starts_with("repair_noise=0.1-") && one != other,
+            "{one}"
+        );
         let long = "evolutionary:population=50".repeat(20);
         assert!(name(&[&long]).len() < 140);
         assert_ne!(name(&[&long, "a"]), name(&[&long, "b"]));

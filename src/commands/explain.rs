@@ -68,17 +68,38 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Reads the run and explains it.
 pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { run, assignments, rivals, format, .. } = arguments;
+    let Arguments {
+        run,
+        assignments,
+        rivals,
+        format,
+        ..
+    } = arguments;
     let folder = match run_folder(run) {
         Err(_) if run.is_file() => {
-            return jobs::explain(&load_one(run, None, assignments.clone())?, None, arguments, console);
+            return jobs::explain(
+                &load_one(run, None, assignments.clone())?,
+                None,
+                arguments,
+                console,
+            );
         }
         found => found?,
     };
-    ensure!(assignments.is_empty(), "--set goes with a scenario, not with a run");
+    ensure!(
+        assignments.is_empty(),
+        "--set goes with a scenario, not with a run"
+    );
     let recording = Recording::read(&folder).map_err(Failure::input)?;
-    let seed = recording.summary.has_jobs().then_some(recording.summary.seed);
-    let plan = load_one(&folder.join(RunWriter::SCENARIO_FILE_NAME), seed, Vec::new())?;
+    let seed = recording
+        .summary
+        .has_jobs()
+        .then_some(recording.summary.seed);
+    let plan = load_one(
+        &folder.join(RunWriter::SCENARIO_FILE_NAME),
+        seed,
+        Vec::new(),
+    )?;
     if recording.summary.has_jobs() {
         ensure!(
             !recording.summary.partial,
@@ -95,15 +116,34 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         "`q_routing` finds a way, and no node competes for a step; report.html of the run shows what each step is worth"
     );
     let time = arguments.limit.unwrap_or(Duration::from_secs(2));
-    let settings = Settings { rivals: *rivals, alternatives: arguments.alternatives.unwrap_or(5), time };
+    let settings = Settings {
+        rivals: *rivals,
+        alternatives: arguments.alternatives.unwrap_or(5),
+        time,
+    };
     let explainer = Explainer::new(&plan, &recording, settings).map_err(Failure::input)?;
-    let named: Result<Vec<_>, _> = arguments.requests.iter().map(|name| explainer.find(name)).collect();
+    let named: Result<Vec<_>, _> = arguments
+        .requests
+        .iter()
+        .map(|name| explainer.find(name))
+        .collect();
     let named = named.map_err(Failure::input)?;
     if *format == Format::Text {
-        console.result(&screen::heading(&recording.summary, recording.bids.is_some()))?;
+        console.result(&screen::heading(
+            &recording.summary,
+            recording.bids.is_some(),
+        ))?;
     }
-    let write = if *format == Format::Json { json_line } else { screen::whole };
-    let requests = if named.is_empty() { explainer.requests().collect() } else { named };
+    let write = if *format == Format::Json {
+        json_line
+    } else {
+        screen::whole
+    };
+    let requests = if named.is_empty() {
+        explainer.requests().collect()
+    } else {
+        named
+    };
     let (begun, mut has_warned) = (Instant::now(), false);
     for (done, request) in (1..).zip(&requests) {
         console.result(&write(&explainer.explain(*request)))?;
@@ -111,7 +151,9 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         if left > PATIENCE && !std::mem::replace(&mut has_warned, true) {
             let time = milliseconds(left.as_secs() as f64 * 1e3);
             let advice = "name those that you need, or give --alternatives 0";
-            console::message(&format!("notice: the other request nodes may take {time}; {advice}\n"));
+            console::message(&format!(
+                "notice: the other request nodes may take {time}; {advice}\n"
+            ));
         }
     }
     Ok(Exit::Done)

@@ -70,14 +70,38 @@ pub struct Arguments {
 impl Arguments {
     /// Refuses options that none of the files has a use for.
     fn refuse_unused(&self) -> Result<(), Failure> {
-        let studies = self.charts.iter().filter(|file| file.extension() == Some("json".as_ref())).count();
+        let studies = self
+            .charts
+            .iter()
+            .filter(|file| file.extension() == Some("json".as_ref()))
+            .count();
         let is_table = matches!(self.format, Format::Latex | Format::Markdown);
         let letters = ("--letters", self.letters != 8.0);
-        let of_studies = [("--metric", !self.metric.is_empty()), ("--name", !self.names.is_empty()), letters];
-        refuse_given(studies == 0, &of_studies, "a chart is printed as it is; give the study.json")?;
-        refuse_given(studies == self.charts.len(), &[("--no-title", self.no_title)], "a panel has no title")?;
-        refuse_given(is_table, &[("--width", self.width != 180.0), letters], "a table has no size")?;
-        refuse_given(!is_table, &[("a second --metric", self.metric.len() > 1)], "a panel shows one")
+        let of_studies = [
+            ("--metric", !self.metric.is_empty()),
+            ("--name", !self.names.is_empty()),
+            letters,
+        ];
+        refuse_given(
+            studies == 0,
+            &of_studies,
+            "a chart is printed as it is; give the study.json",
+        )?;
+        refuse_given(
+            studies == self.charts.len(),
+            &[("--no-title", self.no_title)],
+            "a panel has no title",
+        )?;
+        refuse_given(
+            is_table,
+            &[("--width", self.width != 180.0), letters],
+            "a table has no size",
+        )?;
+        refuse_given(
+            !is_table,
+            &[("a second --metric", self.metric.len() > 1)],
+            "a panel shows one",
+        )
     }
 }
 
@@ -97,15 +121,24 @@ fn points(text: &str) -> Result<f64, String> {
 }
 
 fn renamed(text: &str) -> Result<String, String> {
-    let pair = text.rsplit_once('=').filter(|(old, new)| !old.is_empty() && !new.is_empty());
-    pair.map(|_| text.to_owned()).ok_or_else(|| "write OLD=NEW".to_owned())
+    let pair = text
+        .rsplit_once('=')
+        .filter(|(old, new)| !old.is_empty() && !new.is_empty());
+    pair.map(|_| text.to_owned())
+        .ok_or_else(|| "write OLD=NEW".to_owned())
 }
 
 /// Parses a width such as `85mm`.
 fn millimetres(text: &str) -> Result<f64, String> {
     let number = text.strip_suffix("mm").unwrap_or(text).trim();
     let width = number.parse().ok().filter(|width| WIDTHS.contains(width));
-    width.ok_or_else(|| format!("a width from {} to {} mm fits, such as 180mm", WIDTHS.start(), WIDTHS.end()))
+    width.ok_or_else(|| {
+        format!(
+            "a width from {} to {} mm fits, such as 180mm",
+            WIDTHS.start(),
+            WIDTHS.end()
+        )
+    })
 }
 
 /// A file to write, and what to say about it.
@@ -119,40 +152,80 @@ struct Output {
 pub fn figure(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     arguments.refuse_unused()?;
     let make = |file: &PathBuf| {
-        let failed = |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", file.display()));
+        let failed =
+            |error: &dyn std::fmt::Display| Failure::Input(format!("{}: {error}", file.display()));
         let text = fs::read_to_string(file).map_err(|error| failed(&error))?;
-        if file.extension().is_some_and(|extension| extension == "json") {
+        if file
+            .extension()
+            .is_some_and(|extension| extension == "json")
+        {
             return of_study(arguments, file, &text).map_err(|error| failed(&error));
         }
         if arguments.format != Format::Pdf {
-            return Err(failed(&"a chart can only become a PDF; give the study.json for other formats"));
+            return Err(failed(
+                &"a chart can only become a PDF; give the study.json for other formats",
+            ));
         }
-        let figure =
-            Figure::new(&text, arguments.width, !arguments.no_title).map_err(|error| failed(&error))?;
+        let figure = Figure::new(&text, arguments.width, !arguments.no_title)
+            .map_err(|error| failed(&error))?;
         Ok(page(file.with_extension("pdf"), arguments.width, figure))
     };
-    let written: Vec<Output> = arguments.charts.iter().map(make).collect::<Result<_, Failure>>()?;
-    if let Some(twice) = written.iter().map(|output| &output.file).duplicates().next() {
-        bail!("two of these figures would be {}; keep each study in a folder of its own", twice.display());
+    let written: Vec<Output> = arguments
+        .charts
+        .iter()
+        .map(make)
+        .collect::<Result<_, Failure>>()?;
+    if let Some(twice) = written
+        .iter()
+        .map(|output| &output.file)
+        .duplicates()
+        .next()
+    {
+        bail!(
+            "two of these figures would be {}; keep each study in a folder of its own",
+            twice.display()
+        );
     }
-    for Output { file, content, about } in written {
+    for Output {
+        file,
+        content,
+        about,
+    } in written
+    {
         files::write(&file, &content)?;
-        console.note(&format!("{}{about}\n", printable(&file.display().to_string())))?;
+        console.note(&format!(
+            "{}{about}\n",
+            printable(&file.display().to_string())
+        ))?;
     }
     Ok(Exit::Done)
 }
 
 fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, PaperError> {
-    let Arguments { width, letters, format, .. } = *arguments;
+    let Arguments {
+        width,
+        letters,
+        format,
+        ..
+    } = *arguments;
     let paper = Paper::read(text, &arguments.names)?;
     let caveat = |metrics: &[String]| {
-        paper.caveat(metrics).map_or(String::new(), |it| format!("\n  for the caption: {}", printable(&it)))
+        paper.caveat(metrics).map_or(String::new(), |it| {
+            format!("\n  for the caption: {}", printable(&it))
+        })
     };
     let table = |markup, extension| {
         let content = paper.table(&arguments.metric, markup)?.into_bytes();
-        Ok(Output { file: file.with_extension(extension), content, about: caveat(&arguments.metric) })
+        Ok(Output {
+            file: file.with_extension(extension),
+            content,
+            about: caveat(&arguments.metric),
+        })
     };
-    let metric = arguments.metric.first().map_or_else(|| paper.usual_metric(), String::as_str);
+    let metric = arguments
+        .metric
+        .first()
+        .map_or_else(|| paper.usual_metric(), String::as_str);
     let named = |extension: &str| file.with_file_name(format!("{metric}.{extension}"));
     let panel = || {
         let svg = paper.svg(metric, width, letters)?;
@@ -162,11 +235,18 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
     match format {
         Format::Latex => table(Markup::Latex, "tex"),
         Format::Markdown => table(Markup::Markdown, "md"),
-        Format::Svg => panel().map(|(svg, about)| Output { file: named("svg"), content: svg.into(), about }),
+        Format::Svg => panel().map(|(svg, about)| Output {
+            file: named("svg"),
+            content: svg.into(),
+            about,
+        }),
         Format::Pdf => {
             let (svg, notes) = panel()?;
             let page = page(named("pdf"), width, Figure::new(&svg, width, true)?);
-            Ok(Output { about: page.about + &notes, ..page })
+            Ok(Output {
+                about: page.about + &notes,
+                ..page
+            })
         }
     }
 }
@@ -174,7 +254,9 @@ fn of_study(arguments: &Arguments, file: &Path, text: &str) -> Result<Output, Pa
 fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
     let letters = figure.letters_min;
     let advice = match width * LETTERS / letters {
-        wide if letters > 0.0 && letters < LETTERS => format!("; {LETTERS} from {} mm on", wide.ceil()),
+        wide if letters > 0.0 && letters < LETTERS => {
+            format!("; {LETTERS} from {} mm on", wide.ceil())
+        }
         _ => String::new(),
     };
     let about = format!(
@@ -183,5 +265,9 @@ fn page(file: PathBuf, width: f64, figure: Figure) -> Output {
         decimal(figure.height_mm, 1),
         decimal(letters, 1)
     );
-    Output { file, content: figure.pdf, about }
+    Output {
+        file,
+        content: figure.pdf,
+        about,
+    }
 }

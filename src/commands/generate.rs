@@ -77,35 +77,64 @@ pub struct Arguments {
 
 /// The names of the topologies with hyphens, as is usual on a command line; those with underscores work too.
 fn topologies() -> PossibleValuesParser {
-    let names = drawn::topology_names().map(|name| PossibleValue::new(name.replace('_', "-")).alias(name));
+    let names =
+        drawn::topology_names().map(|name| PossibleValue::new(name.replace('_', "-")).alias(name));
     PossibleValuesParser::new(names)
 }
 
 /// Parses a kind of attribute condition and its weight.
 fn kind(text: &str) -> Result<(TestKind, u32), String> {
     let (name, weight) = text.split_once('=').unwrap_or((text, "1"));
-    let kind = TestKind::ALL.into_iter().find(|kind| kind.key() == name).ok_or_else(|| {
-        let known = TestKind::ALL.map(TestKind::key).join(", ");
-        format!("unknown kind of condition `{name}`; the kinds are: {known}")
-    })?;
-    let weight =
-        weight.parse().map_err(|_| format!("`{weight}` is not a weight; expected a whole number"))?;
+    let kind = TestKind::ALL
+        .into_iter()
+        .find(|kind| kind.key() == name)
+        .ok_or_else(|| {
+            let known = TestKind::ALL.map(TestKind::key).join(", ");
+            format!("unknown kind of condition `{name}`; the kinds are: {known}")
+        })?;
+    let weight = weight
+        .parse()
+        .map_err(|_| format!("`{weight}` is not a weight; expected a whole number"))?;
     Ok((kind, weight))
 }
 
 /// Generates the scenario and writes it.
 pub fn generate(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { nodes, topology, requests, types, groups, conditions, soft, seed, .. } = arguments;
-    let Arguments { kinds, compositions, capacity, feasible, output, .. } = arguments;
+    let Arguments {
+        nodes,
+        topology,
+        requests,
+        types,
+        groups,
+        conditions,
+        soft,
+        seed,
+        ..
+    } = arguments;
+    let Arguments {
+        kinds,
+        compositions,
+        capacity,
+        feasible,
+        output,
+        ..
+    } = arguments;
     let name = output.checked_name(&format!("random-{seed}"))?;
     let all_kinds = TestKind::ALL.map(|kind| (kind, 1));
-    let tests = if kinds.is_empty() { all_kinds.to_vec() } else { kinds };
+    let tests = if kinds.is_empty() {
+        all_kinds.to_vec()
+    } else {
+        kinds
+    };
     // The scenario begins with the command line that generates it again.
     let mut command = format!(
         "huddle generate --nodes {nodes} --topology {topology} --requests {requests} --types {types} --groups {groups} \
          --conditions {conditions} --soft {soft} --seed {seed}"
     );
-    let kinds = tests.iter().map(|(kind, weight)| format!("{}={weight}", kind.key())).join(",");
+    let kinds = tests
+        .iter()
+        .map(|(kind, weight)| format!("{}={weight}", kind.key()))
+        .join(",");
     command += &only_if(tests != all_kinds, format!(" --kinds {kinds}"));
     let keys = compositions.iter().map(|kind| kind.key()).join(",");
     command += &only_if(!compositions.is_empty(), format!(" --compositions {keys}"));

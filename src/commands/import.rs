@@ -56,22 +56,49 @@ pub struct Arguments {
 
 /// Converts the files and writes the scenario; nothing is written if a file has mistakes.
 pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { files, conditions, output } = arguments;
-    let sources = if conditions.is_none() { sources(&files)? } else { Vec::new() };
+    let Arguments {
+        files,
+        conditions,
+        output,
+    } = arguments;
+    let sources = if conditions.is_none() {
+        sources(&files)?
+    } else {
+        Vec::new()
+    };
     let (is_cluster, strategies) = (sources.iter().any(Source::has_objects), registry().specs());
-    let name = output.checked_name(if is_cluster { "cluster" } else { "graph-stitcher" })?;
+    let name = output.checked_name(if is_cluster {
+        "cluster"
+    } else {
+        "graph-stitcher"
+    })?;
     let Adopted { text, notices } = match <[PathBuf; 3]>::try_from(files) {
         _ if is_cluster => kubernetes::adopt(&sources, &name, &strategies)?,
-        Ok([container, request, mapping]) => {
-            graph_stitcher::adopt(&Files { container, request, mapping, conditions }, &name, &strategies)?
-        }
+        Ok([container, request, mapping]) => graph_stitcher::adopt(
+            &Files {
+                container,
+                request,
+                mapping,
+                conditions,
+            },
+            &name,
+            &strategies,
+        )?,
         Err(files) => bail!(
             "there are no Kubernetes objects in {}; graph_stitcher has three files: CONTAINER REQUEST MAPPING",
-            if files.len() == 1 { "this file" } else { "these files" }
+            if files.len() == 1 {
+                "this file"
+            } else {
+                "these files"
+            }
         ),
     };
     for notice in notices.iter().filter(|_| !console.verbosity.quiet) {
-        console::message(&format!("{} {}\n", styled(STRONG, "notice"), printable(notice)));
+        console::message(&format!(
+            "{} {}\n",
+            styled(STRONG, "notice"),
+            printable(notice)
+        ));
     }
     output.write(&text, console)
 }
@@ -82,9 +109,10 @@ pub(super) fn sources(files: &[PathBuf]) -> Result<Vec<Source>, Failure> {
         let mut bytes = Vec::new();
         let source = match (file.as_os_str() == "-").then(|| io::stdin().read_to_end(&mut bytes)) {
             // A command before it may have failed, or have had nothing to print.
-            Some(Ok(_)) if bytes.trim_ascii().is_empty() => {
-                Ok(Source { file: "-".into(), text: String::new() })
-            }
+            Some(Ok(_)) if bytes.trim_ascii().is_empty() => Ok(Source {
+                file: "-".into(),
+                text: String::new(),
+            }),
             Some(Ok(_)) => Source::decode("standard input".into(), bytes),
             Some(Err(error)) => bail!("standard input: {error}"),
             None => Source::read(file),

@@ -95,9 +95,19 @@ struct Round {
 
 /// Learns, and writes the table.
 pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { file, episodes, seed, output, from, assignments, parallel } = arguments;
+    let Arguments {
+        file,
+        episodes,
+        seed,
+        output,
+        from,
+        assignments,
+        parallel,
+    } = arguments;
     files::check_new(&output, true, "name another one")?;
-    let is_picture = output.extension().is_some_and(|end| end == "svg" || end == "png");
+    let is_picture = output
+        .extension()
+        .is_some_and(|end| end == "svg" || end == "png");
     ensure!(
         !is_picture,
         "{} would be the picture of the table; name a file that ends in .json",
@@ -106,11 +116,16 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     files::check_replaces(&output, learned::MARK, "a learned table")?;
     picture::check_replaces(&output)?;
     ensure!(
-        assignments.iter().all(|(field, _)| field.split('.').next() != Some("credits")),
+        assignments
+            .iter()
+            .all(|(field, _)| field.split('.').next() != Some("credits")),
         "`credits` are what is learned, so `--set` cannot change them; to start from a table, use --from"
     );
     // The scenario may name the table that is about to be learned.
-    let credits = ("credits".to_owned(), Rule::BestFit.name().unwrap_or_default().to_owned());
+    let credits = (
+        "credits".to_owned(),
+        Rule::BestFit.name().unwrap_or_default().to_owned(),
+    );
     let plan = load_one(&file, None, chain([credits], assignments).collect())?;
     if !plan.frameworks().is_empty() {
         bail!(
@@ -124,19 +139,32 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             file.display()
         );
     }
-    let Some(workload) = plan.workload().filter(|workload| !workload.kinds.is_empty()) else {
-        bail!("{} has no `workload`, so there is nothing to learn from", file.display());
+    let Some(workload) = plan
+        .workload()
+        .filter(|workload| !workload.kinds.is_empty())
+    else {
+        bail!(
+            "{} has no `workload`, so there is nothing to learn from",
+            file.display()
+        );
     };
     let (name, container) = (&plan.name, &plan.instance.container);
     let untrained = Learned::untrained(workload);
-    let (start, before) = match from.as_ref().map(|from| (from, learned::read(from, workload, container))) {
+    let (start, before) = match from
+        .as_ref()
+        .map(|from| (from, learned::read(from, workload, container)))
+    {
         Some((_, Ok((table, trained_on)))) => (("starting", table), trained_on.episodes),
         Some((from, Err((message, hint)))) => bail!("{}: {message} ({hint})", from.display()),
         None => (("untrained", untrained.clone()), 0),
     };
     let base = start.1.clone().completed_by(untrained);
     let (pipeline, training) = (&Pipeline::start(false)?, &Training::new(&plan, base, seed));
-    let trainer = Trainer { training, pipeline, threads: threads(&plan, episodes, parallel) };
+    let trainer = Trainer {
+        training,
+        pipeline,
+        threads: threads(&plan, episodes, parallel),
+    };
     pipeline.progress.begin(name.clone());
     let started = Instant::now();
     let (settings, rounds) = trainer.learn(episodes, seed, console.shows_progress())?;
@@ -145,19 +173,33 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         console::message("the first round was not over, so there is nothing to save\n");
         return Ok(Exit::Interrupted);
     };
-    let (table, nodes) = (training.table(&settings), learned::largest(workload, container));
+    let (table, nodes) = (
+        training.table(&settings),
+        learned::largest(workload, container),
+    );
     let (scenario, reward) = (name.clone(), reward_in_words(&plan));
-    let mut text =
-        format!("{name}: {} episodes in {seconds:.0} s\n  reward      {reward}\n", count(episodes));
+    let mut text = format!(
+        "{name}: {} episodes in {seconds:.0} s\n  reward      {reward}\n",
+        count(episodes)
+    );
     let jobs = workload.jobs(container, seed);
-    let seen = jobs.iter().filter(|job| job.arrives <= plan.run.until.time).count();
+    let seen = jobs
+        .iter()
+        .filter(|job| job.arrives <= plan.run.until.time)
+        .count();
     if seen < jobs.len() {
         let (seen, all) = (count(seen as u64), counted(jobs.len() as u64, "job"));
         text += &format!(
             "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have arrived\n"
         );
     }
-    let trained_on = TrainedOn { scenario, episodes: before.saturating_add(episodes), seed, reward, nodes };
+    let trained_on = TrainedOn {
+        scenario,
+        episodes: before.saturating_add(episodes),
+        seed,
+        reward,
+        nodes,
+    };
     // As with runs, a partial result replaces no earlier one.
     let output = match pipeline.is_interrupted() && output.exists() {
         true => output.with_extension("interrupted.json"),
@@ -166,10 +208,21 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     files::write_new(&output, &learned::write(&table, workload, trained_on), true)?;
     let pictures = picture::draw(&plan, &table, &rounds, &output)?;
     if pipeline.is_interrupted() {
-        console::message(&format!("what was learned so far is in {}\n", output.display()));
+        console::message(&format!(
+            "what was learned so far is in {}\n",
+            output.display()
+        ));
     } else if !console.verbosity.quiet {
-        let shown = |file: PathBuf| file.strip_prefix(".").unwrap_or(&file).display().to_string();
-        text += &format!("  output      {}\n\n", list(&chain([output], pictures).map(shown).collect_vec()));
+        let shown = |file: PathBuf| {
+            file.strip_prefix(".")
+                .unwrap_or(&file)
+                .display()
+                .to_string()
+        };
+        text += &format!(
+            "  output      {}\n\n",
+            list(&chain([output], pictures).map(shown).collect_vec())
+        );
         console.result(&(text + &trainer.compare(workload, &settings, start)?))?;
     }
     Ok(pipeline.exit(Exit::Done))
@@ -191,28 +244,45 @@ impl Trainer<'_> {
         shows_progress: bool,
     ) -> Result<(Vec<f64>, Vec<Round>), Failure> {
         let pairs = (TRIES / 2).min(episodes / 8).max(2);
-        let (all_rounds, start) = ((episodes / (2 * pairs)).max(1), vec![0.0; self.training.settings()]);
+        let (all_rounds, start) = (
+            (episodes / (2 * pairs)).max(1),
+            vec![0.0; self.training.settings()],
+        );
         let (mut best, mut rounds) = ((f64::MIN, start.clone()), Vec::new());
         for settings in self.training.starts() {
             self.keep_better(&mut best, &settings)?;
         }
-        let mut learner = Evolution::new(start.len(), pairs as usize, seed).starting_at(best.1.clone());
+        let mut learner =
+            Evolution::new(start.len(), pairs as usize, seed).starting_at(best.1.clone());
         for round in 1..=all_rounds {
-            let tries = chain(learner.tries(), [learner.settings().to_vec(), start.clone()]);
+            let tries = chain(
+                learner.tries(),
+                [learner.settings().to_vec(), start.clone()],
+            );
             let rewards = self.rewards(tries.map(|settings| (self.rule(&settings), round - 1)))?;
-            let (false, [tried @ .., learned, untrained]) = (self.pipeline.is_interrupted(), &rewards[..])
+            let (false, [tried @ .., learned, untrained]) =
+                (self.pipeline.is_interrupted(), &rewards[..])
             else {
                 break;
             };
             learner.learn(tried);
-            rounds.push(Round { episodes: round * 2 * pairs, gain: learned - untrained });
+            rounds.push(Round {
+                episodes: round * 2 * pairs,
+                gain: learned - untrained,
+            });
             if round.is_multiple_of(all_rounds.div_ceil(CHECKS)) || round == all_rounds {
                 self.keep_better(&mut best, learner.settings())?;
             }
             if shows_progress {
                 let highest = percent(tried.iter().copied().fold(f64::MIN, f64::max));
-                let done = format!("{} of {} episodes", count(round * 2 * pairs), count(episodes));
-                self.pipeline.progress.update(|name| format!("{name}: {done}, reward up to {highest}"));
+                let done = format!(
+                    "{} of {} episodes",
+                    count(round * 2 * pairs),
+                    count(episodes)
+                );
+                self.pipeline
+                    .progress
+                    .update(|name| format!("{name}: {done}, reward up to {highest}"));
             }
         }
         self.pipeline.progress.end();
@@ -253,10 +323,11 @@ impl Trainer<'_> {
             let (rule, draw) = episodes[number as usize].clone();
             Ok(self.training.episode(rule, draw, &self.pipeline.control)?)
         };
-        self.pipeline.run(episodes.len() as u64, self.threads, episode, |reward| {
-            rewards.push(reward);
-            Ok(())
-        })?;
+        self.pipeline
+            .run(episodes.len() as u64, self.threads, episode, |reward| {
+                rewards.push(reward);
+                Ok(())
+            })?;
         Ok(rewards)
     }
 
@@ -270,46 +341,84 @@ impl Trainer<'_> {
         let has_units = workload.resources.iter().any(|resource| resource.in_units);
         let named = Rule::NAMES.into_iter().filter_map(Rule::named);
         let named = named.filter(|rule| has_units || !matches!(rule, Rule::Fragmentation));
-        let tables = [("learned", self.rule(settings)), (start, Rule::Learned(table.into()))];
+        let tables = [
+            ("learned", self.rule(settings)),
+            (start, Rule::Learned(table.into())),
+        ];
         let named = named.map(|rule| (rule.name().unwrap_or_default(), rule));
         let (names, rules): (Vec<&str>, Vec<Rule>) = chain(tables, named).unzip();
         // All rules get the same jobs.
-        let rewards =
-            self.rewards(rules.into_iter().cartesian_product((0..DRAWS).map(|draw| u64::MAX - draw)))?;
+        let rewards = self.rewards(
+            rules
+                .into_iter()
+                .cartesian_product((0..DRAWS).map(|draw| u64::MAX - draw)),
+        )?;
         if self.pipeline.is_interrupted() {
             return Ok(String::new());
         }
         // The same allocation can give sums that differ in their last digits, and that is no difference.
-        let rewards = rewards.iter().map(|reward| (reward * 1e9).round() / 1e9).collect_vec();
+        let rewards = rewards
+            .iter()
+            .map(|reward| (reward * 1e9).round() / 1e9)
+            .collect_vec();
         let (learned, others) = rewards.split_at(DRAWS as usize);
         let others = others.chunks(DRAWS as usize).collect_vec();
-        let differences =
-            |other: &&[f64]| learned.iter().zip(*other).map(|(own, other)| own - other).collect_vec();
+        let differences = |other: &&[f64]| {
+            learned
+                .iter()
+                .zip(*other)
+                .map(|(own, other)| own - other)
+                .collect_vec()
+        };
         // Draws may not differ at all. The rule `random` says nothing about that.
-        let varies = |(name, rewards): (&&str, &[f64])| *name != "random" && !rewards.iter().all_equal();
+        let varies =
+            |(name, rewards): (&&str, &[f64])| *name != "random" && !rewards.iter().all_equal();
         let is_sample = names.iter().zip(rewards.chunks(DRAWS as usize)).any(varies);
-        let compared =
-            others.iter().filter_map(|other| Difference::of_numbers(&differences(other), is_sample));
+        let compared = others
+            .iter()
+            .filter_map(|other| Difference::of_numbers(&differences(other), is_sample));
         let mut compared = compared.collect_vec();
         holm(compared.iter_mut().filter_map(|found| found.p.as_mut()));
         let against = |found: &Difference, what: &str| match found.is_certain() {
             true => format!("{} compared with {what}", change(Unit::Share, found)),
-            false => format!("no difference shown to {what} ({})", change(Unit::Share, found)),
+            false => format!(
+                "no difference shown to {what} ({})",
+                change(Unit::Share, found)
+            ),
         };
         let has_helped = compared[0].is_certain() && compared[0].estimate.mean > 0.0;
         let verdict = if has_helped { "helped" } else { "did not help" };
-        let mut text =
-            format!("Learning {verdict}: {}", against(&compared[0], &format!("the {start} table")));
+        let mut text = format!(
+            "Learning {verdict}: {}",
+            against(&compared[0], &format!("the {start} table"))
+        );
         let others = izip!(&names[1..], others.into_iter().map(mean), &compared);
-        if let Some((name, _, found)) = others.clone().skip(1).max_by(|one, other| one.1.total_cmp(&other.1))
+        if let Some((name, _, found)) = others
+            .clone()
+            .skip(1)
+            .max_by(|one, other| one.1.total_cmp(&other.1))
         {
-            text += &format!("; {}", against(found, &format!("{name}, the best named rule")));
+            text += &format!(
+                "; {}",
+                against(found, &format!("{name}, the best named rule"))
+            );
         }
         let own = heads(&[names[0], &percent(mean(learned)), "", ""]);
         let mut rows = vec![heads(&["credits", "reward", "learned less this", "p"]), own];
         rows.extend(others.map(|(name, reward, found)| {
-            let p = found.p.map(|p| if p < 0.001 { "<0.001".to_owned() } else { decimal(p, 3) });
-            vec![(*name).to_owned(), percent(reward), change(Unit::Share, found), p.unwrap_or_default()]
+            let p = found.p.map(|p| {
+                if p < 0.001 {
+                    "<0.001".to_owned()
+                } else {
+                    decimal(p, 3)
+                }
+            });
+            vec![
+                (*name).to_owned(),
+                percent(reward),
+                change(Unit::Share, found),
+                p.unwrap_or_default(),
+            ]
         }));
         let tests = "paired t-tests, corrected after Holm";
         let only = "so this may hold only for the jobs that were learned from";

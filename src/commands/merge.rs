@@ -25,15 +25,28 @@ pub struct Arguments {
 
 /// Merges the journals of all parts.
 pub fn merge(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let file = |path: &PathBuf| if path.is_dir() { path.join(Journal::FILE_NAME) } else { path.clone() };
+    let file = |path: &PathBuf| {
+        if path.is_dir() {
+            path.join(Journal::FILE_NAME)
+        } else {
+            path.clone()
+        }
+    };
     let journals: Vec<PathBuf> = arguments.journals.iter().map(file).collect();
     finish(&journals, &arguments.results, console)
 }
 
 /// Writes and prints the results of a complete sweep.
-pub fn finish(journals: &[PathBuf], options: &ResultOptions, console: &mut Console) -> Result<Exit, Failure> {
+pub fn finish(
+    journals: &[PathBuf],
+    options: &ResultOptions,
+    console: &mut Console,
+) -> Result<Exit, Failure> {
     let runs = InOrder::open(journals).map_err(Failure::input)?;
-    let known = StudySummary { about: runs.heading().about.clone(), ..StudySummary::default() };
+    let known = StudySummary {
+        about: runs.heading().about.clone(),
+        ..StudySummary::default()
+    };
     let study = runs.heading().study.clone();
     let folder = RunFolder::create(&options.output, &study.name, RESULTS)?;
     let results = Results::of(&study, runs, known, Some(folder.path()))?;

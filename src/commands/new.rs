@@ -38,11 +38,21 @@ pub fn new(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
     if file.extension().is_none() && !file.is_dir() {
         file.set_extension("yaml");
     }
-    ensure!(!file.is_file(), "{} already exists; it was not changed", file.display());
+    ensure!(
+        !file.is_file(),
+        "{} already exists; it was not changed",
+        file.display()
+    );
     // Quotes, because a name may look like a number.
-    let text = STARTER.replace("name: NAME", &format!("name: \"{name}\"")).replace("NAME", &name);
+    let text = STARTER
+        .replace("name: NAME", &format!("name: \"{name}\""))
+        .replace("NAME", &name);
     load_text(&text, &file, &Overrides::default(), &registry().specs())?;
-    let output = ScenarioOutput { output: Some(file), force: false, name: None };
+    let output = ScenarioOutput {
+        output: Some(file),
+        force: false,
+        name: None,
+    };
     output.checked_name(&name)?;
     output.write(&text, console)
 }

@@ -67,19 +67,42 @@ pub struct Arguments {
 
 /// What is profiled.
 enum Source {
-    Run { folder: PathBuf, summary: Box<Summary>, deliveries: Profile },
-    Trace { name: String, trace: Trace },
+    Run {
+        folder: PathBuf,
+        summary: Box<Summary>,
+        deliveries: Profile,
+    },
+    Trace {
+        name: String,
+        trace: Trace,
+    },
 }
 
 /// Reads the profiles, and writes or prints what is asked for.
 pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { sources, folded, format, event, output } = arguments;
+    let Arguments {
+        sources,
+        folded,
+        format,
+        event,
+        output,
+    } = arguments;
     output.check("omit --output to write the page to its usual place")?;
     let prints = *folded || *format == Format::Json;
-    ensure!(!prints || sources.len() == 1, "only one profile can be printed; two are compared on a page");
+    ensure!(
+        !prints || sources.len() == 1,
+        "only one profile can be printed; two are compared on a page"
+    );
     let are_runs = sources.iter().all(|path| path.is_dir());
-    refuse_given(are_runs, &[("--event", event.is_some())], "the profile of a run has deliveries alone")?;
-    let sources: Vec<Source> = sources.iter().map(|path| read(path, event.as_deref())).try_collect()?;
+    refuse_given(
+        are_runs,
+        &[("--event", event.is_some())],
+        "the profile of a run has deliveries alone",
+    )?;
+    let sources: Vec<Source> = sources
+        .iter()
+        .map(|path| read(path, event.as_deref()))
+        .try_collect()?;
     let scopes = sources.iter().filter_map(|source| match source {
         Source::Run { summary, .. } => Some(&summary.event_nodes),
         Source::Trace { .. } => None,
@@ -91,7 +114,17 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     if prints {
         let (profile, mut json) = match &sources[0] {
             Source::Run { deliveries, .. } => (deliveries, json!({"idle": 0})),
-            Source::Trace { trace: Trace { profile, event, idle, lost, others }, .. } => {
+            Source::Trace {
+                trace:
+                    Trace {
+                        profile,
+                        event,
+                        idle,
+                        lost,
+                        others,
+                    },
+                ..
+            } => {
                 if *folded && !others.is_empty() {
                     let others = others
                         .iter()
@@ -101,23 +134,37 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
                         "notice: only events {event:?} are printed; --event chooses others: {others}\n"
                     ));
                 }
-                (profile, json!({"idle": idle, "lost": lost, "event": event, "other_events": others}))
+                (
+                    profile,
+                    json!({"idle": idle, "lost": lost, "event": event, "other_events": others}),
+                )
             }
         };
         if !folded {
-            (json["samples"], json["cells"]) = (profile.samples().len().into(), json!(profile.cells()));
+            (json["samples"], json["cells"]) =
+                (profile.samples().len().into(), json!(profile.cells()));
         }
         return console
-            .result(&if *folded { profile.folded() } else { json_line(&json) })
+            .result(&if *folded {
+                profile.folded()
+            } else {
+                json_line(&json)
+            })
             .map(|()| Exit::Done);
     }
     let shown = sources.iter().map(|source| match source {
-        Source::Run { folder, summary, deliveries } => {
-            Shown::of_run(folder.display().to_string(), summary, deliveries)
-        }
+        Source::Run {
+            folder,
+            summary,
+            deliveries,
+        } => Shown::of_run(folder.display().to_string(), summary, deliveries),
         Source::Trace { name, trace } => Shown::of_trace(name.clone(), trace),
     });
-    let usual = if let [Source::Run { folder, .. }] = &sources[..] { folder } else { Path::new("") };
+    let usual = if let [Source::Run { folder, .. }] = &sources[..] {
+        folder
+    } else {
+        Path::new("")
+    };
     let usual = usual.join(FILE_NAME);
     if output.file.is_none() {
         files::check_replaces(&usual, "Huddle profile", "a profile that Huddle made")?;
@@ -142,12 +189,24 @@ fn read(path: &Path, event: Option<&str>) -> Result<Source, Failure> {
         });
     }
     let folder = run_folder(path)?;
-    let Recording { summary, deliveries, .. } = Recording::read(&folder).map_err(Failure::input)?;
+    let Recording {
+        summary,
+        deliveries,
+        ..
+    } = Recording::read(&folder).map_err(Failure::input)?;
     let Some(deliveries) = deliveries else {
         let too_many = (summary.messages > SAMPLES_MAX as u64)
             .then(|| format!(", or more than {SAMPLES_MAX} deliveries"));
         let events = "events, which `huddle run --record events` records";
-        bail!("{} has no {events}{}", folder.display(), too_many.unwrap_or_default());
+        bail!(
+            "{} has no {events}{}",
+            folder.display(),
+            too_many.unwrap_or_default()
+        );
     };
-    Ok(Source::Run { summary: Box::new(summary), folder, deliveries })
+    Ok(Source::Run {
+        summary: Box::new(summary),
+        folder,
+        deliveries,
+    })
 }

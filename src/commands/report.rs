@@ -49,8 +49,14 @@ pub struct Arguments {
 /// Writes the page of one run or of several, and opens it if requested.
 pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { runs, output } = arguments;
-    let (given, hint) = (runs.len(), "to summarise many runs, use huddle compare or huddle sweep");
-    ensure!(given <= RUNS_MAX, "one page can compare {RUNS_MAX} runs, not {given}; {hint}");
+    let (given, hint) = (
+        runs.len(),
+        "to summarise many runs, use huddle compare or huddle sweep",
+    );
+    ensure!(
+        given <= RUNS_MAX,
+        "one page can compare {RUNS_MAX} runs, not {given}; {hint}"
+    );
     output.check("omit --output to write the page beside the recording")?;
     let runs: Vec<PathBuf> = runs.iter().map(|run| run_folder(run)).try_collect()?;
     let file = if let [run] = &runs[..] {
@@ -73,22 +79,52 @@ pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
 /// # Errors
 /// When a run is named twice, or when there is no such folder and no output file either.
 fn common_folder(runs: &[PathBuf], has_output: bool) -> Result<(PathBuf, Vec<String>), Failure> {
-    let canonical = |run: &PathBuf| fs::canonicalize(run).map_err(|error| Failure::unreadable(run, error));
+    let canonical =
+        |run: &PathBuf| fs::canonicalize(run).map_err(|error| Failure::unreadable(run, error));
     let whole: Vec<PathBuf> = runs.iter().map(canonical).try_collect()?;
-    if let Some((twice, _)) = runs.iter().zip(&whole).duplicates_by(|(_, whole)| *whole).next() {
+    if let Some((twice, _)) = runs
+        .iter()
+        .zip(&whole)
+        .duplicates_by(|(_, whole)| *whole)
+        .next()
+    {
         bail!("{} is named twice", twice.display());
     }
-    let above = |levels| whole.iter().map(|run| run.ancestors().nth(levels)).all_equal_value().ok()?;
+    let above = |levels| {
+        whole
+            .iter()
+            .map(|run| run.ancestors().nth(levels))
+            .all_equal_value()
+            .ok()?
+    };
     let Some(folder) = above(1).or_else(|| above(2)) else {
         let (one, other) = (runs[0].display(), runs[1].display());
         ensure!(
             has_output,
             "{one} and {other} are in different folders; name a file for the page with --output"
         );
-        return Ok((PathBuf::new(), runs.iter().map(|run| run.display().to_string()).collect()));
+        return Ok((
+            PathBuf::new(),
+            runs.iter().map(|run| run.display().to_string()).collect(),
+        ));
     };
-    let names = whole.iter().map(|run| run.strip_prefix(folder).unwrap_or(run).display().to_string());
+    let names = whole.iter().map(|run| {
+        run.strip_prefix(folder)
+            .unwrap_or(run)
+            .display()
+            .to_string()
+    });
     // The folder is shown relative to the working directory, if it is inside.
-    let shown = fs::canonicalize(".").ok().and_then(|here| folder.strip_prefix(here).ok()).unwrap_or(folder);
-    Ok((if shown == Path::new("") { ".".into() } else { shown.into() }, names.collect()))
+    let shown = fs::canonicalize(".")
+        .ok()
+        .and_then(|here| folder.strip_prefix(here).ok())
+        .unwrap_or(folder);
+    Ok((
+        if shown == Path::new("") {
+            ".".into()
+        } else {
+            shown.into()
+        },
+        names.collect(),
+    ))
 }

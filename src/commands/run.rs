@@ -110,15 +110,28 @@ struct Session<'a> {
 
 /// Runs all scenarios if all are valid. Stops when the system refuses something.
 pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { record, events, events_of, events_sample, .. } = &mut arguments;
+    let Arguments {
+        record,
+        events,
+        events_of,
+        events_sample,
+        ..
+    } = &mut arguments;
     let wants_events = events.is_some() || !events_of.is_empty() || events_sample.is_some();
     if wants_events {
         let has_events = *record.get_or_insert(RecordLevel::Events) == RecordLevel::Events;
-        ensure!(has_events, "--events, --events-of and --events-sample only work with --record events");
+        ensure!(
+            has_events,
+            "--events, --events-of and --events-sample only work with --record events"
+        );
     }
     let overrides = arguments.changes.clone().into();
     let mut plans = load_runnable(&arguments.files, &overrides)?;
-    refuse_clashes(&plans, share_a_folder, " and have the same seed, strategy and runtime")?;
+    refuse_clashes(
+        &plans,
+        share_a_folder,
+        " and have the same seed, strategy and runtime",
+    )?;
     for (file, plan) in &plans {
         ensure!(
             !wants_events
@@ -130,15 +143,33 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         Scope::named(&plan.instance.container, &arguments.events_of)
             .map_err(|error| Failure::Input(format!("{}: {error}", file.display())))?;
     }
-    let schedule = arguments.schedule.as_ref().map(|file| read_schedule(file, &mut plans)).transpose()?;
+    let schedule = arguments
+        .schedule
+        .as_ref()
+        .map(|file| read_schedule(file, &mut plans))
+        .transpose()?;
     let mut pipeline = Pipeline::start(console.shows_progress())?;
     let recorded = [
-        ("--record", arguments.record.map(|level| format!("{level:?}").to_lowercase())),
-        ("--events-of", Some(arguments.events_of.join(",")).filter(|nodes| !nodes.is_empty())),
-        ("--events-sample", arguments.events_sample.map(|nodes| nodes.to_string())),
+        (
+            "--record",
+            arguments
+                .record
+                .map(|level| format!("{level:?}").to_lowercase()),
+        ),
+        (
+            "--events-of",
+            Some(arguments.events_of.join(",")).filter(|nodes| !nodes.is_empty()),
+        ),
+        (
+            "--events-sample",
+            arguments.events_sample.map(|nodes| nodes.to_string()),
+        ),
     ];
     let output = arguments.results.output.clone();
-    let team = match arguments.division.gather(&plans, &recorded, &output, &mut pipeline.control) {
+    let team = match arguments
+        .division
+        .gather(&plans, &recorded, &output, &mut pipeline.control)
+    {
         Err(_) if pipeline.is_interrupted() => return Ok(Exit::Interrupted),
         team => team?,
     };
@@ -147,9 +178,16 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
         (arguments.results.output, arguments.results.no_charts) = (scratch.path().to_owned(), true);
         (arguments.record, console.is_muted) = (Some(RecordLevel::Summary), true);
     }
-    let session = Session { arguments: &arguments, pipeline: &pipeline, team: team.as_ref(), schedule };
+    let session = Session {
+        arguments: &arguments,
+        pipeline: &pipeline,
+        team: team.as_ref(),
+        schedule,
+    };
     let mut plans = plans.into_iter().take_while(|_| !pipeline.is_over());
-    let exit = plans.try_fold(Exit::Done, |exit, (_, plan)| Ok(exit.max(session.run(plan, console)?)));
+    let exit = plans.try_fold(Exit::Done, |exit, (_, plan)| {
+        Ok(exit.max(session.run(plan, console)?))
+    });
     let exit = exit.map_err(|failure: Failure| failure.keep_schedule(&arguments.results.output));
     let exit = exit.map(|exit| pipeline.exit(exit));
     match team {
@@ -169,45 +207,62 @@ fn share_a_folder(plan: &Plan, other: &Plan) -> bool {
 impl Session<'_> {
     /// Runs a plan as often as it says, virtual runs in parallel. Prints each result in the order of the seeds, then a summary of several.
     fn run(&self, mut plan: Plan, console: &mut Console) -> Result<Exit, Failure> {
-        let Arguments { record, results: options, .. } = self.arguments;
+        let Arguments {
+            record,
+            results: options,
+            ..
+        } = self.arguments;
         let (progress, printing) = (&self.pipeline.progress, console.printing(options.format));
         let level = record.unwrap_or_else(|| default_level(&mut plan));
         let (first, count) = (plan.run.seed, u64::from(plan.run.repeat.max(1)));
         let last = last_seed(first, count)?;
-        let label = if count > 1 { plan.name.clone() } else { format!("{} seed {first}", plan.name) };
+        let label = if count > 1 {
+            plan.name.clone()
+        } else {
+            format!("{} seed {first}", plan.name)
+        };
         progress.count(&label, 0, count);
         let judge = Arc::new(Judge::new(&plan).until(self.pipeline.control.cancel_flag()));
         let (mut repetition, mut courses) = (Repetition::new(&plan, count), BTreeMap::new());
         let (mut runs, mut met, mut is_sound) = (0, 0, true);
         let work = |number| {
-            let record = |control: &Control| self.record(&plan, first + number, level, &judge, control);
+            let record =
+                |control: &Control| self.record(&plan, first + number, level, &judge, control);
             match self.team {
                 Some(team) => team.resume(&plan, first + number, &self.pipeline.control, record),
                 None => record(&self.pipeline.control),
             }
         };
         // Several processes must do the same at the same time.
-        self.pipeline.run(count, threads(&plan, count, self.team.map(|_| 1)), work, |saved| {
-            progress.end();
-            console.result(&screen::text(&plan, &saved, printing))?;
-            let SavedRun { summary, folder, .. } = saved;
-            runs += 1;
-            met += u64::from(summary.meets_expectations());
-            is_sound &= summary.keeps_properties();
-            progress.count(&label, runs, count);
-            if count > 1 {
-                repetition.add(&summary);
-                if !options.no_charts
-                    && !summary.has_jobs()
-                    && !summary.partial
-                    && courses.len() < MOST_COURSES
-                {
-                    let course = CourseRecord::read(&folder, &summary).map_err(Failure::system)?;
-                    courses.extend(course.map(|course| (summary.seed, course)));
+        self.pipeline.run(
+            count,
+            threads(&plan, count, self.team.map(|_| 1)),
+            work,
+            |saved| {
+                progress.end();
+                console.result(&screen::text(&plan, &saved, printing))?;
+                let SavedRun {
+                    summary, folder, ..
+                } = saved;
+                runs += 1;
+                met += u64::from(summary.meets_expectations());
+                is_sound &= summary.keeps_properties();
+                progress.count(&label, runs, count);
+                if count > 1 {
+                    repetition.add(&summary);
+                    if !options.no_charts
+                        && !summary.has_jobs()
+                        && !summary.partial
+                        && courses.len() < MOST_COURSES
+                    {
+                        let course =
+                            CourseRecord::read(&folder, &summary).map_err(Failure::system)?;
+                        courses.extend(course.map(|course| (summary.seed, course)));
+                    }
                 }
-            }
-            Ok(())
-        })?;
+                Ok(())
+            },
+        )?;
         progress.end();
         if !repetition.is_empty() {
             let _saving = interrupt::saving();
@@ -219,7 +274,11 @@ impl Session<'_> {
             }
             study::finish(&results, folder, options, console)?;
         }
-        Ok(if is_sound && plan.expect.runs.is_met(met, runs) { Exit::Done } else { Exit::Unmet })
+        Ok(if is_sound && plan.expect.runs.is_met(met, runs) {
+            Exit::Done
+        } else {
+            Exit::Unmet
+        })
     }
 
     /// Runs a plan once and writes its folder.
@@ -231,15 +290,27 @@ impl Session<'_> {
         judge: &Arc<Judge>,
         control: &Control,
     ) -> Result<SavedRun, Failure> {
-        let Arguments { results, events, events_of, events_sample, .. } = self.arguments;
+        let Arguments {
+            results,
+            events,
+            events_of,
+            events_sample,
+            ..
+        } = self.arguments;
         let mut recorder = Recorder::new(&self.pipeline.registry, control, &results.output, level);
-        recorder.schedule = self.schedule.as_ref().map(|(schedule, name)| (schedule, name.clone()));
+        recorder.schedule = self
+            .schedule
+            .as_ref()
+            .map(|(schedule, name)| (schedule, name.clone()));
         recorder.events = events.unwrap_or_default();
         if !events_of.is_empty() || events_sample.is_some() {
             let container = &plan.instance.container;
             let named = Scope::named(container, events_of).map_err(Failure::input)?;
             let drawn = Scope::drawn(container, events_sample.unwrap_or(0) as usize, seed);
-            recorder.scope = Some(Scope::of(container, named.nodes().iter().chain(drawn.nodes()).copied()));
+            recorder.scope = Some(Scope::of(
+                container,
+                named.nodes().iter().chain(drawn.nodes()).copied(),
+            ));
         }
         let mut finished = recorder.run(plan, seed, judge)?;
         let _saving = interrupt::saving();
@@ -250,17 +321,35 @@ impl Session<'_> {
 
 /// Reads the schedule for the only plan, and names the folder of its run.
 fn read_schedule(file: &Path, plans: &mut [(PathBuf, Plan)]) -> Result<(Replay, String), Failure> {
-    let [(_, plan)] = plans else { bail!("--schedule works with a single scenario file") };
-    ensure!(plan.jobs().is_none(), "--schedule replays the bidding on a request, but no jobs or elections");
+    let [(_, plan)] = plans else {
+        bail!("--schedule works with a single scenario file")
+    };
+    ensure!(
+        plan.jobs().is_none(),
+        "--schedule replays the bidding on a request, but no jobs or elections"
+    );
     // The schedule takes the place of seeds and of the runtime.
     (plan.run.runtime, plan.run.repeat) = (RuntimeKind::Virtual, 1);
     let shown = file.display().to_string();
-    let text = source::read_text(file)
-        .map_err(|found| Failure::Input(format!("cannot read the schedule {shown}: {}", found.title())))?;
+    let text = source::read_text(file).map_err(|found| {
+        Failure::Input(format!(
+            "cannot read the schedule {shown}: {}",
+            found.title()
+        ))
+    })?;
     let schedule = Replay::read(&text, plan).map_err(|error| {
         // Errors of the YAML parser start like ours, and do not know the name of the file.
         let error = error.to_string().replace("<input>", &shown);
-        Failure::Input(format!("schedule {shown}: {}", error.trim_start_matches("error: ")))
+        Failure::Input(format!(
+            "schedule {shown}: {}",
+            error.trim_start_matches("error: ")
+        ))
     })?;
-    Ok((schedule, format!("schedule-{}", file.file_stem().unwrap_or_default().to_string_lossy())))
+    Ok((
+        schedule,
+        format!(
+            "schedule-{}",
+            file.file_stem().unwrap_or_default().to_string_lossy()
+        ),
+    ))
 }

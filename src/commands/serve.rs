@@ -57,19 +57,35 @@ pub struct Arguments {
 
 /// Serves until it is interrupted. Runs in progress are then stopped and recorded.
 pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { mut folder, mut scenarios, host, port, open } = arguments;
+    let Arguments {
+        mut folder,
+        mut scenarios,
+        host,
+        port,
+        open,
+    } = arguments;
     let is_scenario = !folder.is_dir() && is_yaml(&folder);
     let run_now = is_scenario.then(|| std::mem::replace(&mut folder, PathBuf::from("output")));
     scenarios.splice(0..0, run_now.clone());
     let hint = "name a folder that contains runs, or a scenario (*.yaml)";
-    ensure!(folder.is_dir() || !folder.exists(), "{} is not a folder; {hint}", folder.display());
+    ensure!(
+        folder.is_dir() || !folder.exists(),
+        "{} is not a folder; {hint}",
+        folder.display()
+    );
     if !scenarios.is_empty() {
         find(&scenarios, &[]).map_err(Failure::input)?;
     }
-    let server = Server::bind(Settings { folder, scenarios, host, port })?;
+    let server = Server::bind(Settings {
+        folder,
+        scenarios,
+        host,
+        port,
+    })?;
     let interrupted = Arc::new(AtomicBool::new(false));
     interrupt::watch(Arc::clone(&interrupted))?;
-    let address = run_now.map_or_else(|| Ok(server.address()), |scenario| server.start(&scenario))?;
+    let address =
+        run_now.map_or_else(|| Ok(server.address()), |scenario| server.start(&scenario))?;
     console.note(&format!("{address}\n"))?;
     if server.is_public() {
         console::message(

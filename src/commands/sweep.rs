@@ -120,15 +120,24 @@ const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 fn shard(text: &str) -> Result<Shard, String> {
     let parts = text.split_once('/').and_then(|(part, of)| {
         let (part, of): (u32, u32) = (part.trim().parse().ok()?, of.trim().parse().ok()?);
-        ((1..=of).contains(&part) && of <= 10_000).then_some(Shard { index: part - 1, of })
+        ((1..=of).contains(&part) && of <= 10_000).then_some(Shard {
+            index: part - 1,
+            of,
+        })
     });
-    parts.ok_or_else(|| "expected a part and the number of parts (at most 10,000), such as 2/8".to_owned())
+    parts.ok_or_else(|| {
+        "expected a part and the number of parts (at most 10,000), such as 2/8".to_owned()
+    })
 }
 
 impl Arguments {
     /// The study in the file, or the one that the options describe.
     fn study(&self) -> Result<Study, Failure> {
-        let mut study = if self.vary.is_empty() { read_study(&self.file)? } else { self.study_of_options() };
+        let mut study = if self.vary.is_empty() {
+            read_study(&self.file)?
+        } else {
+            self.study_of_options()
+        };
         study.set.extend(self.assignments.iter().cloned());
         study.seeds = self.seeds.unwrap_or(study.seeds);
         study.seed = self.seed;
@@ -139,8 +148,15 @@ impl Arguments {
     }
 
     fn study_of_options(&self) -> Study {
-        let keys = self.vary.iter().filter_map(|factor| factor.field.rsplit('.').next()).join("-");
-        let (stem, seed) = (self.file.file_stem().unwrap_or_default().display(), self.design_seed);
+        let keys = self
+            .vary
+            .iter()
+            .filter_map(|factor| factor.field.rsplit('.').next())
+            .join("-");
+        let (stem, seed) = (
+            self.file.file_stem().unwrap_or_default().display(),
+            self.design_seed,
+        );
         Study {
             name: format!("{stem}-by-{}", keys.replace(['[', ']', '/'], "")),
             scenarios: vec![self.file.clone()],
@@ -159,22 +175,55 @@ impl Arguments {
 
 /// Makes the runs of a study that are not in its journal yet. After the last one, writes and prints the results.
 pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { exact_limit, results, .. } = arguments;
+    let Arguments {
+        exact_limit,
+        results,
+        ..
+    } = arguments;
     let (registry, shard) = (registry(), arguments.shard.unwrap_or(Shard::WHOLE));
-    let varied_by = if arguments.vary.is_empty() { "vary" } else { "--vary" };
-    let runner = Runner::new(arguments.study()?, varied_by, &registry, exact_limit.map(Limits::time))?;
-    refuse_given(runner.first.jobs().is_some(), &[("--exact-limit", exact_limit.is_some())], NO_OPTIMUM)?;
+    let varied_by = if arguments.vary.is_empty() {
+        "vary"
+    } else {
+        "--vary"
+    };
+    let runner = Runner::new(
+        arguments.study()?,
+        varied_by,
+        &registry,
+        exact_limit.map(Limits::time),
+    )?;
+    refuse_given(
+        runner.first.jobs().is_some(),
+        &[("--exact-limit", exact_limit.is_some())],
+        NO_OPTIMUM,
+    )?;
     let (study, part, parts) = (&runner.study, shard.index + 1, shard.of);
     // Creates the folder of the study, and checks its name as for the results.
-    let name = format!("journal{}", only_if(arguments.shard.is_some(), format!("-{part}of{parts}")));
-    let folder = RunFolder::create(&results.output, &study.name, RESULTS)?.target().with_file_name(name);
+    let name = format!(
+        "journal{}",
+        only_if(arguments.shard.is_some(), format!("-{part}of{parts}"))
+    );
+    let folder = RunFolder::create(&results.output, &study.name, RESULTS)?
+        .target()
+        .with_file_name(name);
     fs::create_dir_all(&folder).map_err(|error| Failure::cannot("create", &folder, &error))?;
     let path = folder.join(Journal::FILE_NAME);
     let limit_ms = exact_limit.map(|limit| u64::try_from(limit.as_millis()).unwrap_or(u64::MAX));
     let checksum = runner.checksum() ^ own::checksum(&registry);
-    let heading = Heading::new(study, &runner.texts, checksum, limit_ms, shard, runner.about.clone());
+    let heading = Heading::new(
+        study,
+        &runner.texts,
+        checksum,
+        limit_ms,
+        shard,
+        runner.about.clone(),
+    );
     let is_older = is_older_than_program(&path);
-    let open = if arguments.fresh { Journal::open_fresh } else { Journal::open };
+    let open = if arguments.fresh {
+        Journal::open_fresh
+    } else {
+        Journal::open
+    };
     let (mut journal, todo) = open(&folder, &heading)?;
     if is_older && todo.done() > 0 {
         let (runs, path) = (counted(todo.done(), "run"), console::printable_path(&path));
@@ -182,14 +231,25 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
             "notice: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
         ));
     }
-    let done = run(&runner, &mut journal, &todo, arguments.parallel, console.shows_progress());
-    let (done, all) =
-        (done.map_err(|failure| failure.keep_schedule(&results.output))?, todo.done() + todo.missing());
+    let done = run(
+        &runner,
+        &mut journal,
+        &todo,
+        arguments.parallel,
+        console.shows_progress(),
+    );
+    let (done, all) = (
+        done.map_err(|failure| failure.keep_schedule(&results.output))?,
+        todo.done() + todo.missing(),
+    );
     if done < all {
         let runs = format!("{} of {} runs", count(done), count(all));
         let without = only_if(arguments.fresh, " without --fresh".to_owned());
         let earlier = folder.with_file_name(RESULTS);
-        let earlier = only_if(earlier.exists(), format!("; {} is from an earlier sweep", earlier.display()));
+        let earlier = only_if(
+            earlier.exists(),
+            format!("; {} is from an earlier sweep", earlier.display()),
+        );
         console::message(&format!(
             "{runs} are in {}; to resume, run the same command again{without}{earlier}\n",
             path.display()
@@ -203,7 +263,10 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     }
     if console.printing(results.format) == Printing::Screen {
         let runs = counted(shard.share_of(study.runs()), "run");
-        console.result(&format!("part {part} of {parts}: {runs} in {}\n", path.display()))?;
+        console.result(&format!(
+            "part {part} of {parts}: {runs} in {}\n",
+            path.display()
+        ))?;
     }
     Ok(Exit::Done)
 }
@@ -222,28 +285,46 @@ fn run(
     parallel: Option<u32>,
     shows_progress: bool,
 ) -> Result<u64, Failure> {
-    let (pipeline, journal, caller) = (Pipeline::start(false)?, Mutex::new(journal), Caller::current());
+    let (pipeline, journal, caller) = (
+        Pipeline::start(false)?,
+        Mutex::new(journal),
+        Caller::current(),
+    );
     let all = todo.done() + todo.missing();
     let is_shown = shows_progress && caller.is_none();
-    let bar = if is_shown { ProgressBar::new(all) } else { ProgressBar::hidden() };
-    bar.set_style(style("{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left"));
-    let bar = bar.with_position(todo.done()).with_message(runner.study.name.clone());
+    let bar = if is_shown {
+        ProgressBar::new(all)
+    } else {
+        ProgressBar::hidden()
+    };
+    bar.set_style(style(
+        "{msg} {bar:30} {human_pos} of {human_len} runs, {per_sec}, {eta} left",
+    ));
+    let bar = bar
+        .with_position(todo.done())
+        .with_message(runner.study.name.clone());
     bar.reset_eta();
     let work = |number| match runner.run(todo.run(number), &pipeline.control)? {
         Some(row) => Ok(journal.lock().append(&row).map(|()| 1)?),
         None => Ok(0),
     };
     let mut synced = Instant::now();
-    let ran =
-        pipeline.run(todo.missing(), threads(&runner.heaviest, todo.missing(), parallel), work, |ended| {
+    let ran = pipeline.run(
+        todo.missing(),
+        threads(&runner.heaviest, todo.missing(), parallel),
+        work,
+        |ended| {
             bar.inc(ended);
-            caller.iter().for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
+            caller
+                .iter()
+                .for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
             if synced.elapsed() >= SYNC_INTERVAL {
                 synced = Instant::now();
                 journal.lock().sync()?;
             }
             Ok(())
-        });
+        },
+    );
     let done = bar.position();
     bar.finish_and_clear();
     ran?;

@@ -83,28 +83,46 @@ pub struct Arguments {
 /// Tests all valid scenarios, also if others have mistakes. Prints the results in the order of the files, each as soon as
 /// possible.
 pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let Arguments { paths, filter, parallel, fail_fast, bless, junit, format, changes } = arguments;
+    let Arguments {
+        paths,
+        filter,
+        parallel,
+        fail_fast,
+        bless,
+        junit,
+        format,
+        changes,
+    } = arguments;
     let (started, overrides) = (Instant::now(), Overrides::from(changes));
     ensure!(
         !bless || !is_set(std::env::var_os("CI").as_deref()),
         "--bless changes scenarios, which continuous integration must not do (the environment variable CI is set); \
          use it where you can review and commit the changes"
     );
-    junit.iter().try_for_each(|file| files::check_replaces(file, "<testsuite", "a JUnit report"))?;
+    junit
+        .iter()
+        .try_for_each(|file| files::check_replaces(file, "<testsuite", "a JUnit report"))?;
     let files = find(&paths, &filter).map_err(Failure::input)?;
     let pipeline = Pipeline::start(false)?;
-    let (mut cases, plans): (Vec<Case>, Vec<_>) =
-        files.into_iter().map(|file| Case::load(file, &overrides, &pipeline, bless)).unzip();
+    let (mut cases, plans): (Vec<Case>, Vec<_>) = files
+        .into_iter()
+        .map(|file| Case::load(file, &overrides, &pipeline, bless))
+        .unzip();
     let lines = MultiProgress::new();
     if !console.shows_progress() {
         lines.set_draw_target(ProgressDrawTarget::hidden());
     }
     let (printing, has_failed, mut printed) = (console.printing(format), AtomicBool::new(false), 0);
     let mut print = |cases: &[Case], is_over: bool| -> Result<(), Failure> {
-        for case in cases[printed..].iter().take_while(|case| is_over || !case.is_open()) {
+        for case in cases[printed..]
+            .iter()
+            .take_while(|case| is_over || !case.is_open())
+        {
             printed += 1;
             has_failed.fetch_or(case.ending.exit() == Exit::Unmet, Ordering::Relaxed);
-            lines.suspend(|| console.result(&report::text(case, printing, console.is_output_coloured())))?;
+            lines.suspend(|| {
+                console.result(&report::text(case, printing, console.is_output_coloured()))
+            })?;
         }
         Ok(())
     };
@@ -113,34 +131,51 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
     for runtime in [RuntimeKind::Virtual, RuntimeKind::Live] {
         let runs = runs_with(runtime, &plans);
         let all = runs.len() as u64;
-        let threads =
-            runs.iter().filter(|run| run.number == 0).map(|run| threads(run.plan, all, parallel)).min();
+        let threads = runs
+            .iter()
+            .filter(|run| run.number == 0)
+            .map(|run| threads(run.plan, all, parallel))
+            .min();
         let work = |number| {
             let is_wanted = !fail_fast || !has_failed.load(Ordering::Relaxed);
             let run = &runs[number as usize];
             Ok(is_wanted.then(|| (run, run.judged(&pipeline, &lines, &has_failed))))
         };
         pipeline.run(all, threads.unwrap_or(1), work, |judged| {
-            let Some((run, (summary, wall))) = judged else { return Ok(()) };
+            let Some((run, (summary, wall))) = judged else {
+                return Ok(());
+            };
             cases[run.case].add(run.plan, summary, wall, &overrides);
             print(&cases, false)
         })?;
     }
-    cases.iter_mut().for_each(|case| case.give_up(pipeline.is_interrupted()));
+    cases
+        .iter_mut()
+        .for_each(|case| case.give_up(pipeline.is_interrupted()));
     print(&cases, true)?;
     let wall = started.elapsed();
     console.result(&report::total(&cases, wall, printing))?;
     if let Some(file) = junit {
         files::write(&file, report::junit(&cases, wall))?;
     }
-    if !pipeline.is_interrupted() && cases.iter().all(|case| matches!(case.ending, Ending::NoExpectations)) {
+    if !pipeline.is_interrupted()
+        && cases
+            .iter()
+            .all(|case| matches!(case.ending, Ending::NoExpectations))
+    {
         let what = match &cases[..] {
             [case] => format!("{} has no expectations", case.file.display()),
             cases => format!("none of the {} scenarios has expectations", cases.len()),
         };
         bail!("{what}, so nothing was tested; --bless writes the results into a section `expect`");
     }
-    Ok(pipeline.exit(cases.iter().map(|case| case.ending.exit()).max().unwrap_or(Exit::Done)))
+    Ok(pipeline.exit(
+        cases
+            .iter()
+            .map(|case| case.ending.exit())
+            .max()
+            .unwrap_or(Exit::Done),
+    ))
 }
 
 /// Whether an environment variable is on: neither empty nor `0` or `false`.
@@ -162,8 +197,16 @@ struct Run<'a> {
 fn runs_with(runtime: RuntimeKind, plans: &[Option<(Plan, Judge)>]) -> Vec<Run<'_>> {
     let mut runs = Vec::new();
     for (case, loaded) in plans.iter().enumerate() {
-        if let Some((plan, judge)) = loaded.as_ref().filter(|(plan, _)| plan.run.runtime == runtime) {
-            runs.extend((0..plan.run.repeat.into()).map(|number| Run { case, plan, judge, number }));
+        if let Some((plan, judge)) = loaded
+            .as_ref()
+            .filter(|(plan, _)| plan.run.runtime == runtime)
+        {
+            runs.extend((0..plan.run.repeat.into()).map(|number| Run {
+                case,
+                plan,
+                judge,
+                number,
+            }));
         }
     }
     runs
@@ -177,17 +220,34 @@ impl Run<'_> {
         lines: &MultiProgress,
         has_failed: &AtomicBool,
     ) -> (Result<Summary, Failure>, Duration) {
-        let Self { plan, judge, number, .. } = *self;
-        let (started, seed, all) = (Instant::now(), plan.run.seed + number, plan.run.repeat.into());
-        let label =
-            plan.name.clone() + &only_if(all > 1, format!(", run {} of {}", count(number + 1), count(all)));
+        let Self {
+            plan,
+            judge,
+            number,
+            ..
+        } = *self;
+        let (started, seed, all) = (
+            Instant::now(),
+            plan.run.seed + number,
+            plan.run.repeat.into(),
+        );
+        let label = plan.name.clone()
+            + &only_if(
+                all > 1,
+                format!(", run {} of {}", count(number + 1), count(all)),
+            );
         tracing::info!(scenario = plan.name, seed, "run begins");
         let summary = with_line(lines, label, &pipeline.control, |control| {
             run_unrecorded(&pipeline.registry, plan, seed, judge, control)
         });
         tracing::info!(scenario = plan.name, seed, took = ?started.elapsed(), "run ended");
-        let is_wrong = summary.as_ref().is_ok_and(|summary| !summary.partial && !summary.is_as_it_should());
-        has_failed.fetch_or(is_wrong && plan.expect.runs == Quota::All, Ordering::Relaxed);
+        let is_wrong = summary
+            .as_ref()
+            .is_ok_and(|summary| !summary.partial && !summary.is_as_it_should());
+        has_failed.fetch_or(
+            is_wrong && plan.expect.runs == Quota::All,
+            Ordering::Relaxed,
+        );
         (summary.map_err(Failure::from), started.elapsed())
     }
 }
@@ -198,7 +258,15 @@ mod tests {
 
     #[test]
     fn ci_counts_as_set_unless_it_is_empty_or_off() {
-        let set = [None, Some(""), Some("0"), Some("false"), Some("true"), Some("1"), Some("woodpecker")];
+        let set = [
+            None,
+            Some(""),
+            Some("0"),
+            Some("false"),
+            Some("true"),
+            Some("1"),
+            Some("woodpecker"),
+        ];
         let set = set.map(|value| is_set(value.map(OsStr::new)));
         assert_eq!(set, [false, false, false, false, true, true, true]);
     }

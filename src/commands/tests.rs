@@ -29,7 +29,10 @@ fn commands(text: &str) -> Vec<String> {
             is_code = !is_code;
         }
         let code = line.strip_prefix("    ").or(is_code.then_some(line));
-        let Some(code) = code.map(str::trim_start).filter(|code| code.starts_with("huddle ")) else {
+        let Some(code) = code
+            .map(str::trim_start)
+            .filter(|code| code.starts_with("huddle "))
+        else {
             continue;
         };
         let mut command = code.to_owned();
@@ -88,9 +91,15 @@ fn every_scenario_and_study_in_documented_commands_exists() {
     for page in pages() {
         let text = fs::read_to_string(&page).expect("the page can be read");
         for word in commands(&text).iter().flat_map(|command| words(command)) {
-            let is_shipped = ["scenarios/", "studies/"].iter().any(|folder| word.starts_with(folder));
+            let is_shipped = ["scenarios/", "studies/"]
+                .iter()
+                .any(|folder| word.starts_with(folder));
             if is_shipped && !word.contains('*') {
-                assert!(root.join(&word).exists(), "{}: {word} does not exist", page.display());
+                assert!(
+                    root.join(&word).exists(),
+                    "{}: {word} does not exist",
+                    page.display()
+                );
                 found += 1;
             }
         }
@@ -101,6 +110,15 @@ fn every_scenario_and_study_in_documented_commands_exists() {
 #[test]
 fn words_are_split_like_in_a_shell() {
     let command = "huddle run --set network.latency=\"{uniform: [1ms, 2ms]}\" a.yaml # comment > x";
-    assert_eq!(words(command), ["huddle", "run", "--set", "network.latency={uniform: [1ms, 2ms]}", "a.yaml"]);
+    assert_eq!(
+        words(command),
+        [
+            "huddle",
+            "run",
+            "--set",
+            "network.latency={uniform: [1ms, 2ms]}",
+            "a.yaml"
+        ]
+    );
     assert_eq!(words("huddle schema > x.json"), ["huddle", "schema"]);
 }

@@ -47,9 +47,11 @@ pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
         console.result(&match (plan, printing) {
             (Ok(_), Printing::Problems) => String::new(),
             (Ok(plan), _) => describe(file, &plan, printing),
-            (Err(all), Printing::Json) => {
-                all.findings().iter().map(|one| json_line(&finding_json(one))).collect()
-            }
+            (Err(all), Printing::Json) => all
+                .findings()
+                .iter()
+                .map(|one| json_line(&finding_json(one)))
+                .collect(),
             (Err(all), _) => all.render(console.is_output_coloured()),
         })?;
     }
@@ -58,7 +60,12 @@ pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
 
 /// What is to be placed.
 fn work(plan: &Plan) -> String {
-    let Some(Jobs { workload, frameworks, mobility }) = plan.jobs() else {
+    let Some(Jobs {
+        workload,
+        frameworks,
+        mobility,
+    }) = plan.jobs()
+    else {
         return counted(plan.instance.request.len() as u64, "request node");
     };
     let jobs = match (frameworks.len() as u64, workload.kinds.len() as u64) {
@@ -66,16 +73,25 @@ fn work(plan: &Plan) -> String {
         (0, kinds) => Some(counted(kinds, "kind") + " of jobs"),
         (frameworks, _) => Some(counted(frameworks, "framework")),
     };
-    let entities = mobility.as_ref().map(|mobility| counted(mobility.entities.len() as u64, "entity"));
+    let entities = mobility
+        .as_ref()
+        .map(|mobility| counted(mobility.entities.len() as u64, "entity"));
     jobs.into_iter().chain(entities).join(", ")
 }
 
 /// A valid scenario in one line, and its notices.
 fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
     let (Plan { name, notices, .. }, container) = (plan, &plan.instance.container);
-    let (file, strategy, runtime) =
-        (file.display().to_string(), &plan.bidding.strategy, plan.run.runtime.name());
-    let (nodes, edges, shortcuts) = (container.len(), container.edges().len(), container.shortcuts().count());
+    let (file, strategy, runtime) = (
+        file.display().to_string(),
+        &plan.bidding.strategy,
+        plan.run.runtime.name(),
+    );
+    let (nodes, edges, shortcuts) = (
+        container.len(),
+        container.edges().len(),
+        container.shortcuts().count(),
+    );
     let (components, requests) = (container.components().len(), plan.instance.request.len());
     if printing == Printing::Json {
         return json_line(&json!({
@@ -84,11 +100,29 @@ fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
             "request_nodes": requests, "notices": notices,
         }));
     }
-    let mut size = format!("{}, {}", counted(nodes as u64, "node"), counted(edges as u64, "edge"));
-    size += &only_if(shortcuts > 0, format!(", {}", counted(shortcuts as u64, "shortcut")));
-    size += &only_if(components > 1, format!(" in {}", counted(components as u64, "component")));
-    let line = printable(&format!("{file}: {name}: {size}; {}; {strategy}, {runtime}", work(plan)));
-    let notices =
-        notices.iter().map(|notice| format!("   {} {}\n", styled(STRONG, "notice"), printable(notice)));
-    format!("{} {line}\n{}", styled(GOOD, "ok"), notices.collect::<String>())
+    let mut size = format!(
+        "{}, {}",
+        counted(nodes as u64, "node"),
+        counted(edges as u64, "edge")
+    );
+    size += &only_if(
+        shortcuts > 0,
+        format!(", {}", counted(shortcuts as u64, "shortcut")),
+    );
+    size += &only_if(
+        components > 1,
+        format!(" in {}", counted(components as u64, "component")),
+    );
+    let line = printable(&format!(
+        "{file}: {name}: {size}; {}; {strategy}, {runtime}",
+        work(plan)
+    ));
+    let notices = notices
+        .iter()
+        .map(|notice| format!("   {} {}\n", styled(STRONG, "notice"), printable(notice)));
+    format!(
+        "{} {line}\n{}",
+        styled(GOOD, "ok"),
+        notices.collect::<String>()
+    )
 }

@@ -22,13 +22,21 @@ const CHECK: &str = "(runOnly => axe.run(document, {iframes: false, runOnly, res
 
 /// The checker, if it was downloaded.
 fn checker() -> Option<String> {
-    let beside =
-        || Path::new(env!("CARGO_TARGET_TMPDIR")).parent().map(|target| target.join("axe-core/axe.min.js"));
-    let path = env::var_os("HUDDLE_AXE").map(PathBuf::from).or_else(beside)?;
+    let beside = || {
+        Path::new(env!("CARGO_TARGET_TMPDIR"))
+            .parent()
+            .map(|target| target.join("axe-core/axe.min.js"))
+    };
+    let path = env::var_os("HUDDLE_AXE")
+        .map(PathBuf::from)
+        .or_else(beside)?;
     match fs::read_to_string(&path) {
         Ok(text) => Some(text),
         Err(_) => {
-            notice(&format!("{} does not exist, so pages were not checked with axe-core", path.display()));
+            notice(&format!(
+                "{} does not exist, so pages were not checked with axe-core",
+                path.display()
+            ));
             None
         }
     }

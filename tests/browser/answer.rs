@@ -6,7 +6,9 @@ use crate::place::Place;
 
 #[test]
 fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_run_again() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("cluster.yaml", include_str!("../kubernetes/cluster.yaml"))]);
     let asked = place.run("ask lose --each zone -f cluster.yaml --page answer.html");
     let mut tab = browser.open(&place.path("answer.html"));
@@ -14,7 +16,13 @@ fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_
     assert_eq!(Some(&*tab.text("h1")), asked.output.lines().next());
     // Five nodes in three zones, before and after the loss of each zone. The only node of zone c is not ready, so its loss needs one map.
     let count = |selector: &str| format!("document.querySelectorAll('{selector}').length");
-    assert_eq!((tab.value(&count(".tiles i")), tab.value(&count(".tiles .lost"))), (25.into(), 9.into()));
+    assert_eq!(
+        (
+            tab.value(&count(".tiles i")),
+            tab.value(&count(".tiles .lost"))
+        ),
+        (25.into(), 9.into())
+    );
     assert!(tab.text("#cases").contains("statefulset/cache -n shop"));
     is_accessible(&mut tab);
 }

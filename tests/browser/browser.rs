@@ -47,8 +47,7 @@ const OPTIONS: [&str; 13] = [
 
 /// Ends the browser and removes its folder once nobody holds the other end of standard input: also if the tests are killed.
 /// The program can be a script that starts the browser, so this ends its whole process group, and waits until all have closed their output.
-const GUARD: &str =
-    r#"folder=$1; shift; { "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }"#;
+const GUARD: &str = r#"folder=$1; shift; { "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }"#;
 
 /// How long a browser may take to start.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -99,7 +98,11 @@ impl Browser {
             .stderr(log)
             .spawn()
             .unwrap_or_else(|error| panic!("{}: {error}", program.display()));
-        Some(Self { address: address(&mut guard, &profile), folder, _guard: guard })
+        Some(Self {
+            address: address(&mut guard, &profile),
+            folder,
+            _guard: guard,
+        })
     }
 
     /// Opens a file in a tab.
@@ -110,7 +113,10 @@ impl Browser {
     /// Opens an address in a tab, after a script that runs before those of the page.
     pub fn watched(&self, address: &str, script: &str) -> Tab {
         let mut tab = self.visit("about:blank");
-        tab.call("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
+        tab.call(
+            "Page.addScriptToEvaluateOnNewDocument",
+            json!({"source": script}),
+        );
         tab.go_to(address);
         tab
     }
@@ -126,10 +132,16 @@ impl Browser {
         let made = connection.call(None, "Target.createTarget", blank, ignore);
         let target = json!({"targetId": made["targetId"], "flatten": true});
         let attached = connection.call(None, "Target.attachToTarget", target, ignore);
-        let session = attached["sessionId"].as_str().expect("a tab has a session").to_owned();
+        let session = attached["sessionId"]
+            .as_str()
+            .expect("a tab has a session")
+            .to_owned();
         let mut tab = Tab::new(connection, session);
         // Tabs of other tests may be in front of it.
-        tab.call("Emulation.setFocusEmulationEnabled", json!({"enabled": true}));
+        tab.call(
+            "Emulation.setFocusEmulationEnabled",
+            json!({"enabled": true}),
+        );
         tab.resize(1280, 900);
         if address != "about:blank" {
             tab.go_to(address);
@@ -140,7 +152,10 @@ impl Browser {
 
 /// The address of a page in a file.
 pub fn address_of(file: &Path) -> String {
-    format!("file://{}", file.canonicalize().expect("the page is there").display())
+    format!(
+        "file://{}",
+        file.canonicalize().expect("the page is there").display()
+    )
 }
 
 /// The address of a browser, which writes its port and path into its profile.

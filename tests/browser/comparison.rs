@@ -12,7 +12,10 @@ fn compared(scenario: &str, others: &[&str]) -> (Run, PathBuf) {
     let run = Run::own(scenario, "");
     let mut folders = vec![run.folder.clone()];
     folders.extend(others.iter().map(|options| run.again(options)));
-    let named: Vec<String> = folders.iter().map(|folder| folder.display().to_string()).collect();
+    let named: Vec<String> = folders
+        .iter()
+        .map(|folder| folder.display().to_string())
+        .collect();
     let ended = run.place.run(&format!("report {}", named.join(" ")));
     assert_eq!(ended.code, Some(0), "{}", ended.error);
     let page = run.place.path(ended.output.trim_end());
@@ -21,35 +24,56 @@ fn compared(scenario: &str, others: &[&str]) -> (Run, PathBuf) {
 
 #[test]
 fn a_comparison_shows_differences_in_settings_and_figures() {
-    let Some(browser) = Browser::start() else { return };
-    let others = ["--seed 9 --set name=sixty", "--strategy classic --set network.loss=0"];
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    let others = [
+        "--seed 9 --set name=sixty",
+        "--strategy classic --set network.loss=0",
+    ];
     let (run, page) = compared(SIXTY, &others);
     let mut tab = browser.open(&page);
     assert_eq!(tab.text("h1"), "Comparison of 3 runs");
     let settings = tab.rows("#settings");
     let row = |field: &str| {
-        settings.iter().find(|row| row[0] == field).unwrap_or_else(|| panic!("{field}: {settings:?}"))
+        settings
+            .iter()
+            .find(|row| row[0] == field)
+            .unwrap_or_else(|| panic!("{field}: {settings:?}"))
     };
     assert_eq!(row("network.loss")[1..], ["0.05", "0.05", "≠ 0"]);
     assert_eq!(row("run.seed")[1..], ["not set", "≠ 9", "not set"]);
     let figures = tab.rows("#figures");
-    let messages = figures.iter().find(|row| row[0] == "messages").expect("messages are a figure");
+    let messages = figures
+        .iter()
+        .find(|row| row[0] == "messages")
+        .expect("messages are a figure");
     let told = run.summary()["messages"].as_u64().unwrap();
     assert_eq!(messages[1].replace(',', ""), told.to_string());
-    assert!(messages[3].starts_with("≠ ") && messages[3].ends_with("%)"), "{messages:?}");
+    assert!(
+        messages[3].starts_with("≠ ") && messages[3].ends_with("%)"),
+        "{messages:?}"
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn two_runs_side_by_side_show_the_same_moment() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let (_run, page) = compared(SIXTY, &["--seed 9"]);
     let mut tab = browser.open(&page);
     let clock = "[...document.querySelectorAll('iframe')].map(pane => pane.contentDocument?.getElementById('clock')?.textContent)";
-    tab.wait_until(&format!("(([one, other]) => one && one === other)({clock})"));
+    tab.wait_until(&format!(
+        "(([one, other]) => one && one === other)({clock})"
+    ));
     let end = tab.value(clock);
     tab.value("(time => { time.value = 300000; time.dispatchEvent(new Event('input')); })(document.querySelector('iframe').contentDocument.getElementById('time')); 1");
-    tab.wait_until(&format!("(([one, other]) => one === other && one !== {})({clock})", end[0]));
+    tab.wait_until(&format!(
+        "(([one, other]) => one === other && one !== {})({clock})",
+        end[0]
+    ));
     tab.complains_of_nothing();
 }
 
@@ -69,18 +93,24 @@ bidding: {strategy: central}
 
 #[test]
 fn runs_of_jobs_side_by_side_begin_at_the_same_moment() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let (_run, page) = compared(FLEETING, &["--seed 9"]);
     let mut tab = browser.open(&page);
     // Alone, each page would begin where its own cluster is fullest.
     let slider = "[...document.querySelectorAll('iframe')].map(pane => pane.contentDocument?.getElementById('time')?.value)";
-    tab.wait_until(&format!("(([one, other]) => one && one === other && one !== '1000000')({slider})"));
+    tab.wait_until(&format!(
+        "(([one, other]) => one && one === other && one !== '1000000')({slider})"
+    ));
     tab.complains_of_nothing();
 }
 
 #[test]
 fn a_comparison_lists_request_nodes_with_different_holders_first() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let (run, page) = compared(SIXTY, &["--set name=other --set container.seed=3"]);
     let mut tab = browser.open(&page);
     tab.click("#all");
@@ -89,10 +119,17 @@ fn a_comparison_lists_request_nodes_with_different_holders_first() {
     assert_eq!(rows.len(), 4);
     for row in &rows {
         assert_eq!(row[1], stitching[&row[0]], "{}", row[0]);
-        assert_eq!(row[2].starts_with("≠ "), row[2].trim_start_matches("≠ ") != row[1], "{row:?}");
+        assert_eq!(
+            row[2].starts_with("≠ "),
+            row[2].trim_start_matches("≠ ") != row[1],
+            "{row:?}"
+        );
     }
     let differing = rows.iter().filter(|row| row[2].starts_with("≠ ")).count();
-    assert!(tab.text("#stitching-note").starts_with(&format!("{differing} of 4 request nodes")));
+    assert!(
+        tab.text("#stitching-note")
+            .starts_with(&format!("{differing} of 4 request nodes"))
+    );
     tab.click("#all");
     assert_eq!(tab.rows("#stitching").len(), differing);
     tab.complains_of_nothing();
@@ -100,7 +137,9 @@ fn a_comparison_lists_request_nodes_with_different_holders_first() {
 
 #[test]
 fn the_curves_of_all_visible_runs_have_values_and_zoom_together() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let (_run, page) = compared(SIXTY, &["--seed 9"]);
     let mut tab = browser.open(&page);
     let told = hint(&mut tab, "#charts .lane", 0.3);
@@ -118,18 +157,27 @@ fn the_curves_of_all_visible_runs_have_values_and_zoom_together() {
 
 #[test]
 fn a_comparison_is_accessible_and_fits_a_narrow_window() {
-    let Some(browser) = Browser::start() else { return };
-    for (scenario, others) in
-        [(SIXTY, vec!["--seed 9", "--strategy classic"]), (HOSTILE, vec!["--record summary --seed 2"])]
-    {
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    for (scenario, others) in [
+        (SIXTY, vec!["--seed 9", "--strategy classic"]),
+        (HOSTILE, vec!["--record summary --seed 2"]),
+    ] {
         let (_run, page) = compared(scenario, &others);
         let mut tab = browser.open(&page);
-        assert_eq!(tab.value("document.querySelectorAll('img, main b').length"), 0);
+        assert_eq!(
+            tab.value("document.querySelectorAll('img, main b').length"),
+            0
+        );
         is_accessible(&mut tab);
         tab.resize(400, 800);
         is_accessible(&mut tab);
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
-        assert!(wide <= Some(400.0), "it is {wide:?} wide in a window of 400");
+        assert!(
+            wide <= Some(400.0),
+            "it is {wide:?} wide in a window of 400"
+        );
         tab.complains_of_nothing();
     }
 }

@@ -23,7 +23,9 @@ impl Connection {
     pub fn to(address: &str) -> Self {
         let (socket, _) = tungstenite::connect(address).expect("the browser takes the connection");
         if let MaybeTlsStream::Plain(stream) = socket.get_ref() {
-            stream.set_read_timeout(Some(PATIENCE)).expect("a socket takes a time limit");
+            stream
+                .set_read_timeout(Some(PATIENCE))
+                .expect("a socket takes a time limit");
         }
         Self { socket, calls: 0 }
     }
@@ -39,7 +41,8 @@ impl Connection {
         parameters: Json,
         event: impl FnMut(&Json),
     ) -> Json {
-        self.try_call(session, method, parameters, event).unwrap_or_else(|error| panic!("{method}: {error}"))
+        self.try_call(session, method, parameters, event)
+            .unwrap_or_else(|error| panic!("{method}: {error}"))
     }
 
     /// As [`Connection::call`], but returns the error of the browser.
@@ -55,7 +58,9 @@ impl Connection {
         if let Some(session) = session {
             call["sessionId"] = session.into();
         }
-        self.socket.send(Message::text(call.to_string())).expect("the browser listens");
+        self.socket
+            .send(Message::text(call.to_string()))
+            .expect("the browser listens");
         let begun = Instant::now();
         while begun.elapsed() < PATIENCE {
             let message = match self.socket.read() {

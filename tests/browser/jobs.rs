@@ -41,12 +41,16 @@ pub fn go(tab: &mut crate::tab::Tab, share: f64) {
 
 #[test]
 fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slider() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     tab.complains_of_nothing();
-    let (summary, table) =
-        (run.summary(), fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written"));
+    let (summary, table) = (
+        run.summary(),
+        fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written"),
+    );
     let end = summary["ended_at_ms"].as_f64().expect("a number");
     let replay: serde_json::Value =
         serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
@@ -59,32 +63,54 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
             let refused = cells[6]
                 .starts_with("refused")
                 .then(|| replay["refused_at"][cells[0]].as_f64().expect("a time") / 1e3);
-            (cells[3].parse().expect("a time"), cells[4].parse().ok(), refused)
+            (
+                cells[3].parse().expect("a time"),
+                cells[4].parse().ok(),
+                refused,
+            )
         })
         .collect();
     for share in [1.0, 0.0, 0.31, 0.77, 0.9, 1.0] {
         go(&mut tab, share);
         let at = share * end;
-        let running =
-            jobs.iter().filter(|(_, started, _)| started.is_some_and(|started| started <= at)).count();
-        let refused =
-            jobs.iter().filter(|(.., refused)| refused.is_some_and(|refused| refused <= at)).count();
+        let running = jobs
+            .iter()
+            .filter(|(_, started, _)| started.is_some_and(|started| started <= at))
+            .count();
+        let refused = jobs
+            .iter()
+            .filter(|(.., refused)| refused.is_some_and(|refused| refused <= at))
+            .count();
         let told = numbers(&mut tab);
         let in_use = (running as f64 / 200.0 * 1e3).round() / 10.0;
-        assert_eq!(told[0], (format!("{in_use} %"), "of all cpu in use".to_owned()), "at {share}");
+        assert_eq!(
+            told[0],
+            (format!("{in_use} %"), "of all cpu in use".to_owned()),
+            "at {share}"
+        );
         assert_eq!(told[1].0, refused.to_string(), "at {share}: {told:?}");
-        let (details, arrived) = (tab.text("#inspector"), jobs.iter().filter(|job| job.0 <= at).count());
+        let (details, arrived) = (
+            tab.text("#inspector"),
+            jobs.iter().filter(|job| job.0 <= at).count(),
+        );
         let waiting = arrived - running - refused;
-        for (name, count) in
-            [("arrived", arrived), ("running", running), ("refused", refused), ("waiting", waiting)]
-        {
+        for (name, count) in [
+            ("arrived", arrived),
+            ("running", running),
+            ("refused", refused),
+            ("waiting", waiting),
+        ] {
             assert!(
                 count == 0 || details.contains(&format!("jobs {name}\n{count}\n")),
                 "at {share}: {details}"
             );
         }
         let map = tab.value(TOLD);
-        assert!(map.as_str().is_some_and(|map| map.contains(&format!("{in_use} % of cpu in use"))), "{map}");
+        assert!(
+            map.as_str()
+                .is_some_and(|map| map.contains(&format!("{in_use} % of cpu in use"))),
+            "{map}"
+        );
     }
     let at_end = tab.value(TOLD);
     go(&mut tab, 0.0);
@@ -96,23 +122,32 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
 
 #[test]
 fn the_map_of_a_few_nodes_with_many_gpus_fits_the_screen() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let text = FULL
         .replace("count: 10, cpu: 8, gpu: 2", "count: 25, cpu: 8, gpu: 8")
         .replace("cpu: {}, gpu: {units: true}", "gpu: {units: true}, cpu: {}");
     let run = Run::of(
-        &text.replace("demand: {cpu: 1}", "demand: {gpu: 1}").replace("{cpu: 130 %}", "{gpu: 90 %}"),
+        &text
+            .replace("demand: {cpu: 1}", "demand: {gpu: 1}")
+            .replace("{cpu: 130 %}", "{gpu: 90 %}"),
         "",
     );
     let mut tab = browser.open(&run.page());
     assert!(tab.text("#legend").contains("has no gpu"));
     let height = tab.value("document.getElementById('map').clientHeight");
-    assert!(height.as_f64().is_some_and(|height| height < 500.0), "{height}");
+    assert!(
+        height.as_f64().is_some_and(|height| height < 500.0),
+        "{height}"
+    );
 }
 
 #[test]
 fn a_refused_job_says_what_the_nearest_nodes_lacked() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     let refused = tab.rows("#inspector").remove(0);
@@ -120,11 +155,17 @@ fn a_refused_job_says_what_the_nearest_nodes_lacked() {
     tab.point_at((x + 3.0, y + 3.0));
     tab.wait_until("!document.getElementById('tip').hidden");
     let hint = tab.text("#tip");
-    assert!(hint.contains("nearest misses") && hint.contains(" lacked "), "{hint}");
+    assert!(
+        hint.contains("nearest misses") && hint.contains(" lacked "),
+        "{hint}"
+    );
     tab.click("#inspector td button");
     let told = tab.text("#inspector");
     assert!(told.starts_with(&format!("Job {}", refused[0])), "{told}");
-    assert!(told.contains("The nearest misses") && told.contains(" free"), "{told}");
+    assert!(
+        told.contains("The nearest misses") && told.contains(" free"),
+        "{told}"
+    );
     tab.press("Escape");
     assert!(tab.text("#inspector").starts_with("At "));
     tab.complains_of_nothing();
@@ -132,7 +173,9 @@ fn a_refused_job_says_what_the_nearest_nodes_lacked() {
 
 #[test]
 fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     let told = "document.getElementById('auction-text').textContent";
@@ -141,7 +184,11 @@ fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
         .as_u64()
         .expect("an auction is shown") as usize;
     let jobs = fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written");
-    let node = jobs.lines().nth(1 + job).and_then(|job| job.split(',').nth(7)).expect("the job is listed");
+    let node = jobs
+        .lines()
+        .nth(1 + job)
+        .and_then(|job| job.split(',').nth(7))
+        .expect("the job is listed");
     assert!(!node.is_empty(), "the job runs");
     tab.wait_until(&format!("{told}.endsWith('; the job runs on {node}')"));
     tab.value("const at = document.getElementById('auction-time'); at.value = 0; at.dispatchEvent(new Event('input')); 1");
@@ -153,7 +200,9 @@ fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
 
 #[test]
 fn the_page_fits_a_telephone_and_everyone_can_read_it() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     tab.wait_until("document.getElementById('charts').dataset.drawn !== undefined");
@@ -162,7 +211,10 @@ fn the_page_fits_a_telephone_and_everyone_can_read_it() {
     tab.resize(390, 800);
     tab.complains_of_nothing();
     let wide = tab.value("document.documentElement.scrollWidth").as_f64();
-    assert!(wide <= Some(390.0), "it is {wide:?} wide in a window of 390");
+    assert!(
+        wide <= Some(390.0),
+        "it is {wide:?} wide in a window of 390"
+    );
     is_accessible(&mut tab);
 }
 
@@ -182,16 +234,33 @@ run: {seed: 1}
 
 #[test]
 fn the_page_says_what_the_loss_of_a_zone_did() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(LOST, "");
     let mut tab = browser.open(&run.page());
     let event = run.summary()["disturbed"]["events"][0].clone();
     let row = tab.rows("#happened").remove(0);
     assert!(row[1].starts_with("zone a crashes (2 nodes)"), "{row:?}");
-    assert!(row[1].contains("web: 0 of 6 nodes: 4 with too little cpu, 2 down"), "{row:?}");
-    assert_eq!([&row[2], &row[3]], [&event["interrupted"].to_string(), &event["resumed"].to_string()]);
-    assert_eq!(tab.rows("#happened details").len() as u64, event["interrupted"].as_u64().expect("a number"));
-    assert!(numbers(&mut tab)[1].1.contains("a job lost its node"), "it is seen without scrolling");
+    assert!(
+        row[1].contains("web: 0 of 6 nodes: 4 with too little cpu, 2 down"),
+        "{row:?}"
+    );
+    assert_eq!(
+        [&row[2], &row[3]],
+        [
+            &event["interrupted"].to_string(),
+            &event["resumed"].to_string()
+        ]
+    );
+    assert_eq!(
+        tab.rows("#happened details").len() as u64,
+        event["interrupted"].as_u64().expect("a number")
+    );
+    assert!(
+        numbers(&mut tab)[1].1.contains("a job lost its node"),
+        "it is seen without scrolling"
+    );
     tab.click("#happened td button");
     tab.wait_until("document.getElementById('clock').textContent.startsWith('1 s of')");
     is_accessible(&mut tab);
@@ -209,7 +278,9 @@ clusters: {leaders: [w, e], hysteresis: 10 m, time_to_trigger: 1s}
 
 #[test]
 fn entities_move_and_change_their_leader_with_the_slider() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(CARS, "");
     assert_eq!(run.summary()["hand_offs"].as_array().map(Vec::len), Some(1));
     let mut tab = browser.open(&run.page());
@@ -226,7 +297,9 @@ fn entities_move_and_change_their_leader_with_the_slider() {
 
 #[test]
 fn entities_obey_a_leader_that_has_no_place() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let text = CARS
         .replace("nodes: {", "nodes: {cloud: {type: server}, ")
         .replace("[[w, e]]", "[[w, e], [w, cloud]]");
@@ -254,12 +327,17 @@ frameworks:
 
 #[test]
 fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(QUEUE, "");
     let mut tab = browser.open(&run.page());
     go(&mut tab, 0.5);
     let told = numbers(&mut tab);
-    assert!(told[0].1.starts_with("jobs wait") && told[1].1.starts_with("hosts held"), "{told:?}");
+    assert!(
+        told[0].1.starts_with("jobs wait") && told[1].1.starts_with("hosts held"),
+        "{told:?}"
+    );
     assert!(tab.text("#charts").contains("tasks: hosts"));
     assert_eq!(tab.rows("#tables")[0][0], "tasks");
     is_accessible(&mut tab);
@@ -268,12 +346,16 @@ fn a_framework_has_its_hosts_and_its_queue_on_the_same_page() {
 
 #[test]
 fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     for scenario in [LOST, QUEUE, CARS] {
         let mut tab = browser.open(&Run::of(scenario, "--record summary").page());
         let text = tab.value("document.body.innerText").to_string();
         assert!(
-            text.contains("were not recorded") && !text.contains("NaN") && !text.contains("undefined"),
+            text.contains("were not recorded")
+                && !text.contains("NaN")
+                && !text.contains("undefined"),
             "{text}"
         );
         tab.complains_of_nothing();
@@ -282,8 +364,11 @@ fn without_a_replay_the_page_shows_only_the_figures_of_the_whole_run() {
 
 #[test]
 fn a_node_that_grows_is_never_more_than_full() {
-    let Some(browser) = Browser::start() else { return };
-    let scenario = "{version: 1, name: grows, container: {nodes: {a: {cpu: 2}}}, resources: {cpu: {}},
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    let scenario =
+        "{version: 1, name: grows, container: {nodes: {a: {cpu: 2}}}, resources: {cpu: {}},
         workload: {order: listed, when_full: wait, jobs: {j: {replicas: 5, demand: {cpu: 1}}}},
         events: [{at: 1s, attributes: {node: a, values: {cpu: 5}}}]}";
     let mut tab = browser.open(&Run::of(scenario, "").page());
@@ -292,7 +377,9 @@ fn a_node_that_grows_is_never_more_than_full() {
 
 #[test]
 fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let scenario = "{version: 1, name: cut, resources: {cpu: {}}, bidding: {strategy: contract_net},
         container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 4}, zone: {cycle: [a, b]}}},
         workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}}}}, credits: spread,
@@ -301,14 +388,25 @@ fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
     let mut tab = browser.open(&run.page());
     tab.click("#happened details summary");
     let rows = tab.rows("#happened details");
-    assert_eq!(Some(rows.len() as u64), run.summary()["disturbed"]["interrupted"].as_u64());
-    assert!(!rows.is_empty() && rows.iter().all(|row| row[3] == "at once"), "{rows:?}");
+    assert_eq!(
+        Some(rows.len() as u64),
+        run.summary()["disturbed"]["interrupted"].as_u64()
+    );
+    assert!(
+        !rows.is_empty() && rows.iter().all(|row| row[3] == "at once"),
+        "{rows:?}"
+    );
 }
 
 #[test]
 fn the_map_shows_all_room_that_nodes_have_given_also_to_second_copies() {
-    let Some(browser) = Browser::start() else { return };
-    for strategy in ["{contract_net: {reach: all}}", "{central: {at: b-0, evict_after: 10s}}"] {
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    for strategy in [
+        "{contract_net: {reach: all}}",
+        "{central: {at: b-0, evict_after: 10s}}",
+    ] {
         let scenario = format!(
             "version: 1
 name: cut
@@ -326,18 +424,35 @@ events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
         let table = fs::read_to_string(run.folder.join("reservations.csv")).expect("it is written");
         let mut rows = table.lines().map(|row| Vec::from_iter(row.split(',')));
         let head = rows.next().expect("it has a head");
-        let time = |row: &[&str], name| row[head.iter().position(|it| *it == name).expect(name)].parse();
+        let time =
+            |row: &[&str], name| row[head.iter().position(|it| *it == name).expect(name)].parse();
         let times: Vec<(f64, f64)> = rows
-            .map(|row| (time(&row, "from_ms").expect("a time"), time(&row, "to_ms").unwrap_or(f64::MAX)))
+            .map(|row| {
+                (
+                    time(&row, "from_ms").expect("a time"),
+                    time(&row, "to_ms").unwrap_or(f64::MAX),
+                )
+            })
             .collect();
         let held = [0.03, 0.6, 1.0].map(|share| {
             go(&mut tab, share);
-            let held = times.iter().filter(|(from, to)| (*from..*to).contains(&(share * end))).count();
-            assert_eq!(numbers(&mut tab)[2].0, format!("{held} %"), "{strategy} at {share}");
+            let held = times
+                .iter()
+                .filter(|(from, to)| (*from..*to).contains(&(share * end)))
+                .count();
+            assert_eq!(
+                numbers(&mut tab)[2].0,
+                format!("{held} %"),
+                "{strategy} at {share}"
+            );
             held
         });
         assert!(held[1] > 30, "{strategy}: {held:?}");
-        assert!(tab.text("#unplaced").contains("10 with too little cpu"), "{}", tab.text("#unplaced"));
+        assert!(
+            tab.text("#unplaced").contains("10 with too little cpu"),
+            "{}",
+            tab.text("#unplaced")
+        );
         tab.complains_of_nothing();
     }
 }
@@ -358,21 +473,30 @@ fn an_outage_ends_when_its_own_nodes_or_links_are_back() {
     let run = each_second("n: {count: 4, cpu: 4}", "", "until: {jobs: 10}", events);
     let replay: serde_json::Value =
         serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
-    let losses = replay["stage"]["news"].as_array().unwrap().iter().filter(|news| news["is_loss"] == true);
-    let ends: Vec<_> = losses.map(|news| news["until"].as_u64().map(|micros| micros / 1_000_000)).collect();
+    let losses = replay["stage"]["news"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|news| news["is_loss"] == true);
+    let ends: Vec<_> = losses
+        .map(|news| news["until"].as_u64().map(|micros| micros / 1_000_000))
+        .collect();
     assert_eq!(ends, [Some(3), Some(4), None, Some(7)]);
 }
 
 #[test]
 fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_their_thousands() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let at_end = |run: &Run| {
         let mut tab = browser.open(&run.page());
         go(&mut tab, 1.0);
         tab.complains_of_nothing();
         (numbers(&mut tab), tab.value(TOLD).to_string())
     };
-    let change = |node, cpu| format!("{{at: 0s, attributes: {{node: {node}, values: {{cpu: {cpu}}}}}}}");
+    let change =
+        |node, cpu| format!("{{at: 0s, attributes: {{node: {node}, values: {{cpu: {cpu}}}}}}}");
     let pools = "a: {count: 2, cpu: 0}, b: {count: 1, cpu: 4}";
     let (told, _) = at_end(each_second(
         pools,
@@ -380,18 +504,35 @@ fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_thei
         "until: {jobs: 3}",
         &format!("events: [{}]", change("a-0", 3)),
     ));
-    assert_eq!(told[2], ("4".to_owned(), "cpu free, 4 of it as whole units".to_owned()));
-    let (told, _) =
-        at_end(each_second(pools, "", "until: {jobs: 40001}", &format!("events: [{}]", change("b-0", 2))));
+    assert_eq!(
+        told[2],
+        (
+            "4".to_owned(),
+            "cpu free, 4 of it as whole units".to_owned()
+        )
+    );
+    let (told, _) = at_end(each_second(
+        pools,
+        "",
+        "until: {jobs: 40001}",
+        &format!("events: [{}]", change("b-0", 2)),
+    ));
     assert_eq!(told[2].0, "50 %");
     let pools = "a: {count: 10002, cpu: 1, zone: a}, b: {count: 10000, cpu: 1, zone: b}";
-    let (_, map) = at_end(each_second(pools, "", "until: {jobs: 3}", "events: [{at: 1s, crash: {zone: a}}]"));
+    let (_, map) = at_end(each_second(
+        pools,
+        "",
+        "until: {jobs: 3}",
+        "events: [{at: 1s, crash: {zone: a}}]",
+    ));
     assert!(map.contains("5,001 tiles down"), "{map}");
 }
 
 #[test]
 fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let has_bound = |jobs: u32| {
         let run = each_second(
             "n: {count: 3, cpu: 1}",
@@ -406,9 +547,11 @@ fn a_time_to_place_is_a_lower_bound_while_jobs_wait() {
 
 #[test]
 fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
-    let Some(browser) = Browser::start() else { return };
-    let text =
-        QUEUE.replace("jobs: 12", "jobs: 5000") + "events: [{at: 50007s, crash: node-0, lasts: 20000s}]\n";
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    let text = QUEUE.replace("jobs: 12", "jobs: 5000")
+        + "events: [{at: 50007s, crash: node-0, lasts: 20000s}]\n";
     let run = Run::of(&text, "");
     let mut tab = browser.open(&run.page());
     go(&mut tab, 0.6);
@@ -418,7 +561,9 @@ fn a_long_run_does_not_show_old_hosts_of_a_framework_that_is_down() {
 
 #[test]
 fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     // Each crash interrupts the one job that runs for ever.
     let crashes = Vec::from_iter(
         (0..100).map(|number| format!("{{at: {}s, crash: a, lasts: 1s}}", 200 + 410 * number)),
@@ -438,7 +583,9 @@ fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
 
 #[test]
 fn jobs_that_are_lost_are_not_said_to_wait() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 2}, b: {cpu: 2}}, edges: [[a, b]]}, resources: {cpu: {}},
         workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, arrivals: {interval: 1s}}, bidding: {strategy: contract_net},
         events: [{at: 10s, crash: [a, b], lasts: 60s}]}";
@@ -446,13 +593,18 @@ fn jobs_that_are_lost_are_not_said_to_wait() {
     let mut tab = browser.open(&run.page());
     for share in [0.9, 1.0] {
         go(&mut tab, share);
-        assert_eq!(numbers(&mut tab)[0].1, "of 3 jobs run, 3 will never run again");
+        assert_eq!(
+            numbers(&mut tab)[0].1,
+            "of 3 jobs run, 3 will never run again"
+        );
     }
 }
 
 #[test]
 fn jobs_that_are_forgotten_wait_until_then_and_the_page_opens_after_the_loss() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {s: {cpu: 1}, w: {cpu: 2}}, edges: [[s, w]]},
         workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, when_full: wait},
         bidding: {strategy: {central: {at: s}}}, events: [{at: 600s, crash: [s], lasts: 30s}]}";

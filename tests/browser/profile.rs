@@ -13,7 +13,11 @@ const HEAT: &str = "#profile .heat canvas + canvas";
 /// One event per second for ten seconds. The first five are in `early`, the others in `late`, whose names look like markup.
 fn trace() -> String {
     let event = |second: u32| {
-        let name = if second < 5 { "early<img src=x>" } else { "late</script>%{x}" };
+        let name = if second < 5 {
+            "early<img src=x>"
+        } else {
+            "late</script>%{x}"
+        };
         format!("fn 7 [000] {second}.500000: cycles:\n\t2 {name}+0x1 (/fn)\n\t1 main (/fn)\n\n")
     };
     (0..10).map(event).collect()
@@ -21,8 +25,7 @@ fn trace() -> String {
 
 /// The texts in the bars.
 fn bars(tab: &mut Tab) -> String {
-    let texts =
-        "[...document.querySelectorAll('#profile .flames text')].map(text => text.textContent).join(' ')";
+    let texts = "[...document.querySelectorAll('#profile .flames text')].map(text => text.textContent).join(' ')";
     tab.value(texts).as_str().expect("a text").to_owned()
 }
 
@@ -33,17 +36,25 @@ fn told(tab: &mut Tab) -> String {
 
 #[test]
 fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("trace.txt", &trace())]);
     place.run("profile trace.txt");
     let mut tab = browser.open(&place.path("profile.html"));
     tab.wait_until("document.querySelector('#profile .flames text')");
     assert!(
-        ["main", "early<img src=x>", "late</script>%{x}"].iter().all(|name| bars(&mut tab).contains(name))
+        ["main", "early<img src=x>", "late</script>%{x}"]
+            .iter()
+            .all(|name| bars(&mut tab).contains(name))
     );
     let (from, to) = (over(&mut tab, HEAT, 0.01), over(&mut tab, HEAT, 0.45));
     tab.drag(from, to);
-    assert!(!bars(&mut tab).contains("late") && told(&mut tab).contains("5 samples"), "{}", told(&mut tab));
+    assert!(
+        !bars(&mut tab).contains("late") && told(&mut tab).contains("5 samples"),
+        "{}",
+        told(&mut tab)
+    );
     tab.press("Escape");
     assert!(told(&mut tab).contains("10 samples"));
     tab.value("document.querySelector('#profile .flames').focus()");
@@ -53,14 +64,17 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
     assert_eq!(told(&mut tab), "late</script>%{x} · 5 samples, 50 %");
     tab.press("Enter");
     assert!(!bars(&mut tab).contains("early"), "the bar fills the width");
-    tab.value("document.querySelector('#profile .flames').dispatchEvent(new MouseEvent('dblclick'))");
+    tab.value(
+        "document.querySelector('#profile .flames').dispatchEvent(new MouseEvent('dblclick'))",
+    );
     assert!(bars(&mut tab).contains("early"), "a double-click zooms out");
     tab.press("Enter");
     tab.press("Escape");
     tab.click("#profile input[type=search]");
     tab.press("l");
     assert!(
-        tab.text("#profile .transport").contains("10 samples, 100 %"),
+        tab.text("#profile .transport")
+            .contains("10 samples, 100 %"),
         "both names have an l, and count once"
     );
     tab.complains_of_nothing();
@@ -68,23 +82,44 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
 
 #[test]
 fn runs_are_shown_and_compared_for_everybody() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let other = run.again("--strategy classic --no-charts");
-    run.place.run(&format!("profile -o both.html {} {}", run.folder.display(), other.display()));
+    run.place.run(&format!(
+        "profile -o both.html {} {}",
+        run.folder.display(),
+        other.display()
+    ));
     let hostile = Run::of(HOSTILE, "");
-    hostile.place.run(&format!("profile {}", hostile.folder.display()));
-    let pages = [run.page(), run.place.path("both.html"), hostile.folder.join("profile.html")];
-    for (page, name) in pages.iter().zip(["profile-report", "profile-compared", "profile-hostile"]) {
+    hostile
+        .place
+        .run(&format!("profile {}", hostile.folder.display()));
+    let pages = [
+        run.page(),
+        run.place.path("both.html"),
+        hostile.folder.join("profile.html"),
+    ];
+    for (page, name) in pages
+        .iter()
+        .zip(["profile-report", "profile-compared", "profile-hostile"])
+    {
         let mut tab = browser.open(page);
         tab.wait_until("document.querySelector('#profile .flames text')");
         tab.place(FLAMES);
-        assert_eq!(tab.value("document.querySelectorAll('img, main b').length"), 0);
+        assert_eq!(
+            tab.value("document.querySelectorAll('img, main b').length"),
+            0
+        );
         for width in [400, 1280] {
             tab.resize(width, 800);
             is_accessible(&mut tab);
             let wide = tab.value("document.documentElement.scrollWidth").as_f64();
-            assert!(wide <= Some(width.into()), "it is {wide:?} wide in a window of {width}");
+            assert!(
+                wide <= Some(width.into()),
+                "it is {wide:?} wide in a window of {width}"
+            );
         }
         tab.picture(name);
         tab.complains_of_nothing();

@@ -17,14 +17,20 @@ impl Proxy {
     /// Forwards connections to the server at this host and port until the test ends.
     pub fn to(server: &str) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-        let host = listener.local_addr().expect("it has an address").to_string();
+        let host = listener
+            .local_addr()
+            .expect("it has an address")
+            .to_string();
         let open: Arc<Mutex<Vec<TcpStream>>> = Arc::default();
         let (kept, server) = (Arc::clone(&open), server.to_owned());
         thread::spawn(move || {
             for near in listener.incoming().map_while(Result::ok) {
-                let Ok(far) = TcpStream::connect(&server) else { continue };
+                let Ok(far) = TcpStream::connect(&server) else {
+                    continue;
+                };
                 // Registered before it forwards anything, so that every working connection can be dropped.
-                kept.lock().extend([near.try_clone().unwrap(), far.try_clone().unwrap()]);
+                kept.lock()
+                    .extend([near.try_clone().unwrap(), far.try_clone().unwrap()]);
                 for (from, to) in [(&near, &far), (&far, &near)] {
                     let (mut from, mut to) = (from.try_clone().unwrap(), to.try_clone().unwrap());
                     thread::spawn(move || {

@@ -14,7 +14,10 @@ const GROUP_OF_HOSTILE: &str = "<img src=x onerror=alert(1)>";
 
 /// What the panel beside the picture lists: request node and holder.
 fn held(tab: &mut Tab) -> BTreeMap<String, String> {
-    tab.rows("#inspector").into_iter().map(|row| (row[0].clone(), row[1].clone())).collect()
+    tab.rows("#inspector")
+        .into_iter()
+        .map(|row| (row[0].clone(), row[1].clone()))
+        .collect()
 }
 
 /// The stitching of `summary.json`.
@@ -41,10 +44,15 @@ fn find(tab: &mut Tab, name: &str) -> (f64, f64) {
 
 #[test]
 fn the_page_loads_without_errors_or_requests() {
-    let Some(browser) = Browser::start() else { return };
-    for (scenario, options) in
-        [(SIXTY, ""), (SIXTY, "--record metrics"), (SIXTY, "--record summary"), (MANY, "")]
-    {
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    for (scenario, options) in [
+        (SIXTY, ""),
+        (SIXTY, "--record metrics"),
+        (SIXTY, "--record summary"),
+        (MANY, ""),
+    ] {
         let run = Run::of(scenario, options);
         let mut tab = browser.open(&run.page());
         assert!(tab.text("#verdict").contains("converged"));
@@ -53,14 +61,19 @@ fn the_page_loads_without_errors_or_requests() {
         tab.resize(400, 800);
         tab.complains_of_nothing();
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
-        assert!(wide <= Some(400.0), "it is {wide:?} wide in a window of 400");
+        assert!(
+            wide <= Some(400.0),
+            "it is {wide:?} wide in a window of 400"
+        );
     }
 }
 
 /// Notebooks show a page in a frame.
 #[test]
 fn a_page_in_a_frame_has_all_its_parts() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let page = json!(std::fs::read_to_string(run.page()).expect("there is a page"));
@@ -68,13 +81,20 @@ fn a_page_in_a_frame_has_all_its_parts() {
         "document.body.innerHTML = '<iframe>'; document.querySelector('iframe').srcdoc = {page}; 1"
     ));
     let inner = "document.querySelector('iframe').contentDocument";
-    tab.wait_until(&format!("{inner}?.getElementById('charts')?.dataset.drawn === ''"));
-    assert_ne!(tab.value(&format!("{inner}.getElementById('inspector').offsetWidth")), 0);
+    tab.wait_until(&format!(
+        "{inner}?.getElementById('charts')?.dataset.drawn === ''"
+    ));
+    assert_ne!(
+        tab.value(&format!("{inner}.getElementById('inspector').offsetWidth")),
+        0
+    );
 }
 
 #[test]
 fn the_replay_played_to_its_end_reaches_the_stitching_of_the_summary() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(held(&mut tab), stitching(run));
@@ -82,7 +102,10 @@ fn the_replay_played_to_its_end_reaches_the_stitching_of_the_summary() {
     assert_ne!(held(&mut tab), stitching(run));
     tab.choose("#speed", "whole run in 5 s");
     tab.press(" ");
-    assert_eq!(tab.value("document.getElementById('play').getAttribute('aria-label')"), "Pause");
+    assert_eq!(
+        tab.value("document.getElementById('play').getAttribute('aria-label')"),
+        "Pause"
+    );
     tab.wait_until("document.getElementById('play').getAttribute('aria-label') === 'Play'");
     assert_eq!(held(&mut tab), stitching(run));
     tab.complains_of_nothing();
@@ -90,7 +113,9 @@ fn the_replay_played_to_its_end_reaches_the_stitching_of_the_summary() {
 
 #[test]
 fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     tab.press("Home");
@@ -98,7 +123,10 @@ fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
     while seen.last() != Some(&stitching(run)) || steps < 3 {
         tab.press("Shift+ArrowRight");
         let now = held(&mut tab);
-        assert!(seen.last() != Some(&now), "a step after which nothing changed hands: {now:?}");
+        assert!(
+            seen.last() != Some(&now),
+            "a step after which nothing changed hands: {now:?}"
+        );
         seen.push(now);
         steps += 1;
         assert!(steps < 1_000, "the stitching is never reached");
@@ -114,20 +142,36 @@ fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
 
 #[test]
 fn a_click_on_a_node_shows_its_bids_and_one_on_a_request_node_its_auction() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let holder = stitching(run)["w"].clone();
     let at = find(&mut tab, &holder);
     tab.click_at(at);
     let told = tab.text("#inspector");
-    assert!(told.starts_with(&format!("Container node {holder}")), "{told}");
-    assert!(told.contains("Bids") && told.contains("holds, in most views\nw"), "{told}");
+    assert!(
+        told.starts_with(&format!("Container node {holder}")),
+        "{told}"
+    );
+    assert!(
+        told.contains("Bids") && told.contains("holds, in most views\nw"),
+        "{told}"
+    );
     let at = find(&mut tab, "request node w");
     tab.click_at(at);
     let told = tab.text("#inspector");
-    assert!(told.starts_with("Request node w") && told.contains("Auction"), "{told}");
-    assert!(tab.rows("#inspector").iter().any(|row| row[0] == "●" && row[1] == holder), "{told}");
+    assert!(
+        told.starts_with("Request node w") && told.contains("Auction"),
+        "{told}"
+    );
+    assert!(
+        tab.rows("#inspector")
+            .iter()
+            .any(|row| row[0] == "●" && row[1] == holder),
+        "{told}"
+    );
     assert!(tab.text("#charts").contains("Bids on w"));
     tab.press("Escape");
     assert!(tab.text("#inspector").starts_with("Overview"));
@@ -136,34 +180,62 @@ fn a_click_on_a_node_shows_its_bids_and_one_on_a_request_node_its_auction() {
 
 #[test]
 fn hostile_names_show_as_text() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
-    assert_eq!(tab.value("document.querySelectorAll('img, main b').length"), 0);
-    let names: Vec<String> = tab.rows("#placed").into_iter().map(|row| row[0].clone()).collect();
-    assert_eq!(names, ["</script><b>y", "x", "1", "$x$ %{x}&amp;"], "in the order of the request");
+    assert_eq!(
+        tab.value("document.querySelectorAll('img, main b').length"),
+        0
+    );
+    let names: Vec<String> = tab
+        .rows("#placed")
+        .into_iter()
+        .map(|row| row[0].clone())
+        .collect();
+    assert_eq!(
+        names,
+        ["</script><b>y", "x", "1", "$x$ %{x}&amp;"],
+        "in the order of the request"
+    );
     let at = find(&mut tab, GROUP_OF_HOSTILE);
     tab.click_at(at);
-    assert!(tab.text("#inspector").starts_with(&format!("Container node {GROUP_OF_HOSTILE}")));
+    assert!(
+        tab.text("#inspector")
+            .starts_with(&format!("Container node {GROUP_OF_HOSTILE}"))
+    );
     tab.picture("hostile");
     tab.complains_of_nothing();
 }
 
 #[test]
 fn expectations_are_described_in_words() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
     let told = tab.text("#conditions");
-    for words in ["converged or oscillating", "at least 1", "at most 1", "x → C"] {
+    for words in [
+        "converged or oscillating",
+        "at least 1",
+        "at most 1",
+        "x → C",
+    ] {
         assert!(told.contains(words), "{words}: {told}");
     }
-    assert!(!told.contains("{\"") && !told.contains("at_least"), "{told}");
+    assert!(
+        !told.contains("{\"") && !told.contains("at_least"),
+        "{told}"
+    );
 }
 
 #[test]
 fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     for (scenario, is_asked) in [(SIXTY, true), (HOSTILE, false)] {
         let mut tab = browser.open(&Run::of(scenario, "").page());
         let told = tab.text("#figures");
@@ -173,11 +245,16 @@ fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
 
 #[test]
 fn without_a_course_the_page_shows_only_the_end() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "--record summary");
     let mut tab = browser.open(&run.page());
     assert_eq!(held(&mut tab), stitching(run));
-    assert_eq!(tab.value("document.getElementById('play').offsetParent === null"), true);
+    assert_eq!(
+        tab.value("document.getElementById('play').offsetParent === null"),
+        true
+    );
     assert!(tab.text("#replay-notes").contains("only the end is shown"));
     let many = Run::of(MANY, "--record summary");
     let mut tab = browser.open(&many.page());
@@ -187,7 +264,9 @@ fn without_a_course_the_page_shows_only_the_end() {
 
 #[test]
 fn charts_zoom_together_and_a_click_on_one_goes_there() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(tab.text("#window"), "the whole run");
@@ -195,7 +274,12 @@ fn charts_zoom_together_and_a_click_on_one_goes_there() {
     drag(&mut tab, 0.3, 0.5);
     let (window, zoomed) = (tab.text("#window"), times(&mut tab));
     assert!(window.contains(" to "), "{window}");
-    assert!(zoomed.iter().all(|times| *times == zoomed[0] && *times != seen[0]), "{zoomed:?}");
+    assert!(
+        zoomed
+            .iter()
+            .all(|times| *times == zoomed[0] && *times != seen[0]),
+        "{zoomed:?}"
+    );
     assert_eq!(tab.text("#clock"), clock, "a drag goes nowhere");
     tab.press("x");
     assert_ne!(tab.text("#window"), window);
@@ -204,31 +288,56 @@ fn charts_zoom_together_and_a_click_on_one_goes_there() {
     assert_eq!(times(&mut tab), seen);
     let at = over(&mut tab, "#charts .lane", 0.4);
     tab.click_at(at);
-    let told = tab.value("Number(document.getElementById('time').value) / 1e6").as_f64().unwrap();
-    assert!((told - 0.4).abs() < 0.01, "a click at two fifths of the whole goes to {told}");
+    let told = tab
+        .value("Number(document.getElementById('time').value) / 1e6")
+        .as_f64()
+        .unwrap();
+    assert!(
+        (told - 0.4).abs() < 0.01,
+        "a click at two fifths of the whole goes to {told}"
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn values_under_the_pointer_match_the_recording() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let samples = run.agreement();
-    let whole =
-        tab.value("JSON.parse(document.getElementById('run').textContent).end").as_f64().unwrap() / 1e3;
+    let whole = tab
+        .value("JSON.parse(document.getElementById('run').textContent).end")
+        .as_f64()
+        .unwrap()
+        / 1e3;
     let mut seen = BTreeSet::new();
     for share in [0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 0.9] {
         let hint = hint(&mut tab, "#charts .lane", share);
-        let (time, told) = hint.split_once("\nagreement ").unwrap_or_else(|| panic!("{hint}"));
+        let (time, told) = hint
+            .split_once("\nagreement ")
+            .unwrap_or_else(|| panic!("{hint}"));
         let time = milliseconds(time);
-        assert!((time - share * whole).abs() < 0.01 * whole, "{hint} at {} ms", share * whole);
+        assert!(
+            (time - share * whole).abs() < 0.01 * whole,
+            "{hint} at {} ms",
+            share * whole
+        );
         // The time is rounded to four digits, so the next sample may have been reached already.
         let told_of = |at: f64| {
-            let held = samples.iter().rfind(|(sample, _)| *sample <= at).expect("there is one at 0").1;
+            let held = samples
+                .iter()
+                .rfind(|(sample, _)| *sample <= at)
+                .expect("there is one at 0")
+                .1;
             format!("{} %", (held * 1e3).round() / 10.0)
         };
-        let near = [told_of(time), told_of(time + 1e-3 * whole), told_of((time - 1e-3 * whole).max(0.0))];
+        let near = [
+            told_of(time),
+            told_of(time + 1e-3 * whole),
+            told_of((time - 1e-3 * whole).max(0.0)),
+        ];
         assert!(near.iter().any(|one| one == told), "{hint}, not {near:?}");
         seen.insert(told.to_owned());
     }
@@ -238,7 +347,9 @@ fn values_under_the_pointer_match_the_recording() {
 
 #[test]
 fn every_chart_shows_the_moment_of_the_replay() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let shown = "[...document.querySelectorAll('#charts .lane')].map(lane => lane.firstChild.hidden ? null : Math.round(1e2 * (lane.firstChild.getBoundingClientRect().left - lane.getBoundingClientRect().left) / lane.clientWidth) + 0)";
@@ -247,27 +358,47 @@ fn every_chart_shows_the_moment_of_the_replay() {
         assert_eq!(tab.value(shown), json!(vec![place; 6]), "{key}");
     }
     drag(&mut tab, 0.3, 0.5);
-    assert_eq!(tab.value(shown), json!(vec![(); 6]), "the end is out of sight");
+    assert_eq!(
+        tab.value(shown),
+        json!(vec![(); 6]),
+        "the end is out of sight"
+    );
 }
 
 #[test]
 fn hostile_names_are_shown_as_text_in_charts() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
-    let labels =
-        tab.value("[...document.querySelectorAll('#charts svg text')].map(text => text.textContent)");
+    let labels = tab
+        .value("[...document.querySelectorAll('#charts svg text')].map(text => text.textContent)");
     for label in ["</script><b>y", "$x$ %{x}&amp;", "1"] {
-        assert!(labels.as_array().unwrap().contains(&json!(label)), "{label}: {labels}");
+        assert!(
+            labels.as_array().unwrap().contains(&json!(label)),
+            "{label}: {labels}"
+        );
     }
     let held = stitching(run);
-    let told = format!("\n{}", hint(&mut tab, "#charts figure:nth-of-type(4) .lane", 0.98));
+    let told = format!(
+        "\n{}",
+        hint(&mut tab, "#charts figure:nth-of-type(4) .lane", 0.98)
+    );
     for (request, holder) in &held {
-        assert!(told.contains(&format!("\n{request}: {holder}")), "{request}: {holder}: {told}");
+        assert!(
+            told.contains(&format!("\n{request}: {holder}")),
+            "{request}: {holder}: {told}"
+        );
     }
-    assert!(held.values().any(|holder| holder.contains('<')), "a hostile name holds something: {held:?}");
+    assert!(
+        held.values().any(|holder| holder.contains('<')),
+        "a hostile name holds something: {held:?}"
+    );
     assert_eq!(
-        tab.value("document.querySelectorAll('img, main b, #charts a, #charts tspan[style]').length"),
+        tab.value(
+            "document.querySelectorAll('img, main b, #charts a, #charts tspan[style]').length"
+        ),
         0
     );
     tab.complains_of_nothing();
@@ -275,7 +406,9 @@ fn hostile_names_are_shown_as_text_in_charts() {
 
 #[test]
 fn a_chart_is_saved_as_it_is_shown() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(HOSTILE, "");
     let mut tab = browser.open(&run.page());
     tab.value("URL.createObjectURL = file => { window.saved = file; return 'data:,'; }; 1");
@@ -283,14 +416,27 @@ fn a_chart_is_saved_as_it_is_shown() {
     tab.wait_until("window.saved");
     let read = "window.saved.text().then(text => [...new DOMParser().parseFromString(text, 'image/svg+xml').querySelectorAll('svg text')].map(one => one.textContent))";
     let texts = tab.value(read);
-    assert!(texts.as_array().unwrap().contains(&json!("Bids on </script><b>y")), "{texts}");
+    assert!(
+        texts
+            .as_array()
+            .unwrap()
+            .contains(&json!("Bids on </script><b>y")),
+        "{texts}"
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn every_control_is_reachable_and_labelled() {
-    let Some(browser) = Browser::start() else { return };
-    for (scenario, options) in [(SIXTY, ""), (HOSTILE, ""), (MANY, ""), (SIXTY, "--record summary")] {
+    let Some(browser) = Browser::start() else {
+        return;
+    };
+    for (scenario, options) in [
+        (SIXTY, ""),
+        (HOSTILE, ""),
+        (MANY, ""),
+        (SIXTY, "--record summary"),
+    ] {
         let run = Run::of(scenario, options);
         let mut tab = browser.open(&run.page());
         is_accessible(&mut tab);
@@ -307,12 +453,16 @@ fn every_control_is_reachable_and_labelled() {
 /// The first choice among container nodes or groups, as the list calls it.
 fn first_container_of(tab: &mut Tab) -> String {
     let name = tab.value("document.querySelector('#look optgroup:last-child option').text");
-    name.as_str().expect("a container node or a group can be chosen").to_owned()
+    name.as_str()
+        .expect("a container node or a group can be chosen")
+        .to_owned()
 }
 
 #[test]
 fn the_replay_can_be_controlled_by_keyboard() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let mut reached = Vec::new();
@@ -321,7 +471,12 @@ fn the_replay_can_be_controlled_by_keyboard() {
         let focus = tab.value(
             "(() => { const at = document.activeElement, style = getComputedStyle(at); return [at.id || at.className || at.tagName, at.tagName === 'BODY' || (style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2)]; })()",
         );
-        assert_eq!(focus[1], json!(true), "the focus on {} is not seen", focus[0]);
+        assert_eq!(
+            focus[1],
+            json!(true),
+            "the focus on {} is not seen",
+            focus[0]
+        );
         reached.push(focus[0].as_str().unwrap_or_default().to_owned());
     }
     for control in [
@@ -338,40 +493,67 @@ fn the_replay_can_be_controlled_by_keyboard() {
         "chart-in",
         "auction",
     ] {
-        assert!(reached.iter().any(|name| name == control), "{control} is not reached: {reached:?}");
+        assert!(
+            reached.iter().any(|name| name == control),
+            "{control} is not reached: {reached:?}"
+        );
     }
 }
 
 #[test]
 fn a_large_container_is_shown_in_groups() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(MANY, "");
     let mut tab = browser.open(&run.page());
     let notes = tab.text("#replay-notes");
-    assert!(notes.contains("1,500 nodes") && notes.contains("Each mark is a group"), "{notes}");
+    assert!(
+        notes.contains("1,500 nodes") && notes.contains("Each mark is a group"),
+        "{notes}"
+    );
     assert_eq!(held(&mut tab), stitching(run));
     tab.complains_of_nothing();
 }
 
 #[test]
 fn the_report_says_which_part_the_stitching_belongs_to() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(PARTS, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(stitching(run)["x"], "D");
-    assert_eq!(tab.rows("#inspector"), [["x", "B", "D"]], "by most nodes, and above");
+    assert_eq!(
+        tab.rows("#inspector"),
+        [["x", "B", "D"]],
+        "by most nodes, and above"
+    );
     let notes = tab.text("#replay-notes");
-    assert!(notes.contains("best of the 2 components. Its final holders of x"), "{notes}");
+    assert!(
+        notes.contains("best of the 2 components. Its final holders of x"),
+        "{notes}"
+    );
     let charts = tab.text("#charts");
-    assert!(charts.contains("filled: D, the holder in the reported stitching"), "{charts}");
+    assert!(
+        charts.contains("filled: D, the holder in the reported stitching"),
+        "{charts}"
+    );
     assert!(charts.contains("the best component's, is 8"), "{charts}");
     tab.choose("#look", "D");
     let told = tab.text("#inspector");
     assert!(told.contains("holds, in most views\nnothing"), "{told}");
-    assert!(told.contains("holds, in the reported stitching\nx"), "{told}");
+    assert!(
+        told.contains("holds, in the reported stitching\nx"),
+        "{told}"
+    );
     tab.press("Escape");
     tab.press("Home");
-    assert_eq!(tab.rows("#inspector"), [["x", "A"]], "before the end there is nobody else to be told");
+    assert_eq!(
+        tab.rows("#inspector"),
+        [["x", "A"]],
+        "before the end there is nobody else to be told"
+    );
     tab.complains_of_nothing();
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
@@ -380,7 +562,9 @@ fn the_report_says_which_part_the_stitching_belongs_to() {
 
 /// Forty request nodes: more than a table shows without scrolling.
 fn crowd() -> String {
-    let nodes: Vec<String> = (0..40).map(|request| format!("r{request}: {{type: t}}")).collect();
+    let nodes: Vec<String> = (0..40)
+        .map(|request| format!("r{request}: {{type: t}}"))
+        .collect();
     format!(
         "version: 1\nname: crowd\ncontainer: {{generate: {{topology: ring, nodes: 12}}, attributes: {{type: {{constant: a}}}}}}\n\
          request: {{nodes: {{{}}}}}\nmapping: {{t: a}}\nnetwork: {{latency: 5ms}}\n",
@@ -391,7 +575,9 @@ fn crowd() -> String {
 #[test]
 fn a_printed_report_is_complete_and_light() {
     const A4_WITHIN_MARGINS: u32 = 703;
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(&crowd(), "");
     let mut tab = browser.open(&run.page());
     tab.prefer("dark");
@@ -413,12 +599,27 @@ fn a_printed_report_is_complete_and_light() {
     let paper = json!({"printBackground": true, "paperWidth": 8.27, "paperHeight": 11.69});
     tab.call("Page.printToPDF", paper);
     let [before, after] = ["before", "after"].map(|moment| tab.value(moment));
-    for (part, most) in [("charts", A4_WITHIN_MARGINS), ("picture", A4_WITHIN_MARGINS)] {
-        assert!(before[part].as_f64() <= Some(most.into()), "{part}: {before}");
-        assert!(after[part].as_f64() > Some(most.into()), "{part} on the screen: {after}");
+    for (part, most) in [
+        ("charts", A4_WITHIN_MARGINS),
+        ("picture", A4_WITHIN_MARGINS),
+    ] {
+        assert!(
+            before[part].as_f64() <= Some(most.into()),
+            "{part}: {before}"
+        );
+        assert!(
+            after[part].as_f64() > Some(most.into()),
+            "{part} on the screen: {after}"
+        );
     }
-    assert!(before["light"].as_u64() > Some(1_000), "boxes are painted in the colours of paper: {before}");
-    assert_eq!(after["light"], 0, "and in those of the screen again: {after}");
+    assert!(
+        before["light"].as_u64() > Some(1_000),
+        "boxes are painted in the colours of paper: {before}"
+    );
+    assert_eq!(
+        after["light"], 0,
+        "and in those of the screen again: {after}"
+    );
     tab.call(
         "Emulation.setEmulatedMedia",
         json!({"media": "print", "features": [{"name": "prefers-color-scheme", "value": "dark"}]}),
@@ -428,7 +629,10 @@ fn a_printed_report_is_complete_and_light() {
     assert!(charts <= Some(A4_WITHIN_MARGINS.into()), "{charts:?}");
     let cut = "[...document.querySelectorAll('.scrolling, #inspector')].map(one => one.scrollHeight - one.clientHeight)";
     let cut: Vec<i64> = serde_json::from_value(tab.value(cut)).unwrap();
-    assert!(cut.len() > 1 && cut.iter().all(|hidden| *hidden <= 1), "{cut:?}");
+    assert!(
+        cut.len() > 1 && cut.iter().all(|hidden| *hidden <= 1),
+        "{cut:?}"
+    );
     assert_eq!(tab.rows("#placed").len(), 40);
     tab.picture("paper");
     tab.complains_of_nothing();
@@ -436,16 +640,28 @@ fn a_printed_report_is_complete_and_light() {
 
 #[test]
 fn a_link_selects_what_it_names_or_explains_why_not() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     let end = tab.text("#clock");
     let follow = |tab: &mut Tab, link: &str| {
         tab.value(&format!("location.hash = {}; 1", json!(link)));
         tab.settle();
-        (tab.text("#inspector").lines().next().unwrap_or_default().to_owned(), tab.text("#link-note"))
+        (
+            tab.text("#inspector")
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .to_owned(),
+            tab.text("#link-note"),
+        )
     };
-    assert_eq!(follow(&mut tab, "t=&node=n1"), ("Container node n1".to_owned(), String::new()));
+    assert_eq!(
+        follow(&mut tab, "t=&node=n1"),
+        ("Container node n1".to_owned(), String::new())
+    );
     assert_eq!(tab.text("#clock"), end, "no moment was named");
     assert_eq!(follow(&mut tab, "t=10&request=w").0, "Request node w");
     let clock = tab.text("#clock");
@@ -457,26 +673,44 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
     ] {
         let (looked, note) = follow(&mut tab, link);
         assert!(note.contains(told), "{link}: {note}");
-        assert!(link.starts_with('t') || looked == "Overview", "{link}: {looked}");
+        assert!(
+            link.starts_with('t') || looked == "Overview",
+            "{link}: {looked}"
+        );
     }
-    assert_eq!(follow(&mut tab, "node=n2").1, "", "what was wrong is forgotten");
+    assert_eq!(
+        follow(&mut tab, "node=n2").1,
+        "",
+        "what was wrong is forgotten"
+    );
     tab.complains_of_nothing();
     let run = Run::of(MANY, "");
     let mut tab = browser.open(&run.page());
     let member = "(({named, places}) => named.find(([name, place]) => places[place].nodes > 1 && places[place].name !== name)[0])(JSON.parse(document.getElementById('run').textContent).graph)";
-    let member =
-        tab.value(member).as_str().expect("some bidder is not in the middle of its group").to_owned();
+    let member = tab
+        .value(member)
+        .as_str()
+        .expect("some bidder is not in the middle of its group")
+        .to_owned();
     let (looked, note) = follow(&mut tab, &format!("node={member}"));
     assert!(looked.starts_with("Group of "), "{looked}");
-    assert!(note.contains(&format!("{member} is in the group around ")), "{note}");
+    assert!(
+        note.contains(&format!("{member} is in the group around ")),
+        "{note}"
+    );
     let (looked, note) = follow(&mut tab, "node=nobody");
-    assert!(looked == "Overview" && note.contains("“nobody”, which is not on this page"), "{looked}: {note}");
+    assert!(
+        looked == "Overview" && note.contains("“nobody”, which is not on this page"),
+        "{looked}: {note}"
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn a_run_of_no_duration_has_no_invented_times() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(ALONE, "");
     let mut tab = browser.open(&run.page());
     let shown = tab.text("main");
@@ -492,7 +726,9 @@ fn a_run_of_no_duration_has_no_invented_times() {
 
 #[test]
 fn charts_and_the_graph_have_accurate_labels() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     tab.call("Accessibility.enable", json!({}));
@@ -500,21 +736,46 @@ fn charts_and_the_graph_have_accurate_labels() {
     let named = |role: &str| -> Vec<String> {
         let nodes = tree["nodes"].as_array().expect("a tree has nodes").iter();
         let nodes = nodes.filter(|node| node["ignored"] == false && node["role"]["value"] == role);
-        nodes.map(|node| node["name"]["value"].as_str().unwrap_or_default().to_owned()).collect()
+        nodes
+            .map(|node| {
+                node["name"]["value"]
+                    .as_str()
+                    .unwrap_or_default()
+                    .to_owned()
+            })
+            .collect()
     };
     let (figures, images) = (named("figure"), named("image"));
-    assert!(figures.len() == 7 && images.len() == 8, "{figures:?} {images:?}");
-    assert!(figures.iter().chain(&images).all(|name| !name.is_empty()), "{figures:?} {images:?}");
+    assert!(
+        figures.len() == 7 && images.len() == 8,
+        "{figures:?} {images:?}"
+    );
+    assert!(
+        figures.iter().chain(&images).all(|name| !name.is_empty()),
+        "{figures:?} {images:?}"
+    );
     let label = "document.getElementById('map').getAttribute('aria-label')";
     let holder = stitching(run)["w"].clone();
-    assert!(tab.value(label).as_str().unwrap().contains(&format!("w held by {holder}")));
+    assert!(
+        tab.value(label)
+            .as_str()
+            .unwrap()
+            .contains(&format!("w held by {holder}"))
+    );
     tab.press("Home");
-    assert!(tab.value(label).as_str().unwrap().contains("at 0: w held by nobody"));
+    assert!(
+        tab.value(label)
+            .as_str()
+            .unwrap()
+            .contains("at 0: w held by nobody")
+    );
 }
 
 #[test]
 fn a_link_is_dashed_only_while_it_is_down() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let scenario =
         "{version: 1, name: cut, container: {nodes: {A: {type: s}, B: {type: s}}, edges: [[A, B]]},
         request: {nodes: {x: {type: t}}}, mapping: {t: s}, events: [{at: 1s, link_down: [A, B], lasts: 1s}]}";

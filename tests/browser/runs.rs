@@ -93,7 +93,8 @@ pub struct Run {
 }
 
 /// The runs that tests share, by scenario and options.
-static SHARED: Mutex<BTreeMap<(String, String), &'static OnceLock<Run>>> = Mutex::new(BTreeMap::new());
+static SHARED: Mutex<BTreeMap<(String, String), &'static OnceLock<Run>>> =
+    Mutex::new(BTreeMap::new());
 
 impl Run {
     /// A scenario run with further options, once for all tests; its expectations need not be met.
@@ -133,28 +134,44 @@ impl Run {
 
     /// Time in milliseconds and agreement of each sample of `timeline.csv`.
     pub fn agreement(&self) -> Vec<(f64, f64)> {
-        let text = fs::read_to_string(self.folder.join("timeline.csv")).expect("a run has its course");
+        let text =
+            fs::read_to_string(self.folder.join("timeline.csv")).expect("a run has its course");
         let row = |line: &str| {
-            let mut cells = line.split(',').map(|cell| cell.parse().expect("time and agreement are numbers"));
-            (cells.next().expect("a time"), cells.next().expect("an agreement"))
+            let mut cells = line
+                .split(',')
+                .map(|cell| cell.parse().expect("time and agreement are numbers"));
+            (
+                cells.next().expect("a time"),
+                cells.next().expect("an agreement"),
+            )
         };
         text.lines().skip(1).map(row).collect()
     }
 
     /// `summary.json`.
     pub fn summary(&self) -> Json {
-        let text = fs::read_to_string(self.folder.join("summary.json")).expect("a run has its summary");
+        let text =
+            fs::read_to_string(self.folder.join("summary.json")).expect("a run has its summary");
         serde_json::from_str(&text).expect("a summary is JSON")
     }
 }
 
 fn folder_of_all() -> &'static Path {
-    &Browser::start().expect("tests of pages have a browser").folder
+    &Browser::start()
+        .expect("tests of pages have a browser")
+        .folder
 }
 
 fn recorded(place: &Place, options: &str, scenario: &Path) -> PathBuf {
-    let ended = place.huddle(&format!("run --format json {options}")).arg(scenario).output();
+    let ended = place
+        .huddle(&format!("run --format json {options}"))
+        .arg(scenario)
+        .output();
     let ended = Ended::from(ended.expect("huddle starts and ends in time"));
     assert!(ended.code <= Some(1), "{}", ended.error);
-    place.path(ended.json_lines()[0]["output"].as_str().expect("the folder is told"))
+    place.path(
+        ended.json_lines()[0]["output"]
+            .as_str()
+            .expect("the folder is told"),
+    )
 }

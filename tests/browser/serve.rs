@@ -28,7 +28,8 @@ events: [{at: 500s, crash: n7}]
 ";
 
 fn summary(place: &Place, run: &str) -> Json {
-    let text = fs::read_to_string(place.path(&format!("output/{run}/summary.json"))).expect("a summary");
+    let text =
+        fs::read_to_string(place.path(&format!("output/{run}/summary.json"))).expect("a summary");
     serde_json::from_str(&text).expect("a summary is JSON")
 }
 
@@ -39,7 +40,10 @@ fn page(serving: &Serving, path: &str) -> String {
 
 /// Who holds what, as the page says.
 fn holders(tab: &mut Tab) -> BTreeMap<String, String> {
-    tab.rows("#inspector").into_iter().map(|row| (row[0].clone(), row[1].clone())).collect()
+    tab.rows("#inspector")
+        .into_iter()
+        .map(|row| (row[0].clone(), row[1].clone()))
+        .collect()
 }
 
 /// Waits until the run on the page is over.
@@ -49,7 +53,9 @@ fn wait_for_the_end(tab: &mut Tab) {
 
 #[test]
 fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("sixty.yaml", SIXTY)]);
     let serving = Serving::of(&place, "--scenario sixty.yaml");
     let proxy = Proxy::to(&serving.host);
@@ -71,22 +77,34 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
     ));
     let told = tab.value("told");
     assert_eq!(told, json!(["Connection lost, trying again …", ""]));
-    assert_eq!(tab.value("document.getElementById('connection').hidden"), true);
+    assert_eq!(
+        tab.value("document.getElementById('connection').hidden"),
+        true
+    );
     proxy.drop_all();
     serving.command(&run, "resume");
     wait_for_the_end(&mut tab);
     let recorded = summary(&place, "sixty/seed0-coalition-virtual");
-    assert!(tab.text("#phase").contains(recorded["verdict"].as_str().unwrap()));
-    let stitching: BTreeMap<String, String> = serde_json::from_value(recorded["stitching"].clone()).unwrap();
+    assert!(
+        tab.text("#phase")
+            .contains(recorded["verdict"].as_str().unwrap())
+    );
+    let stitching: BTreeMap<String, String> =
+        serde_json::from_value(recorded["stitching"].clone()).unwrap();
     assert_eq!(holders(&mut tab), stitching);
     let figures = tab.text("#numbers").replace(',', "");
-    assert!(figures.contains(&recorded["messages"].to_string()), "{figures}");
+    assert!(
+        figures.contains(&recorded["messages"].to_string()),
+        "{figures}"
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("sixty.yaml", SIXTY)]);
     let serving = Serving::of(&place, "--scenario sixty.yaml");
     let mut tab = browser.visit(&page(&serving, "/"));
@@ -96,7 +114,12 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
         let focus = tab.value(
             "(() => { const at = document.activeElement, style = getComputedStyle(at); return [at.id || at.className || at.textContent, at.tagName === 'BODY' || (style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2)]; })()",
         );
-        assert_eq!(focus[1], json!(true), "the focus on {} is not seen", focus[0]);
+        assert_eq!(
+            focus[1],
+            json!(true),
+            "the focus on {} is not seen",
+            focus[0]
+        );
         reached.push(focus[0].as_str().unwrap_or_default().to_owned());
         match reached.last().map(String::as_str) {
             Some("paused") => tab.press(" "),
@@ -105,7 +128,10 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
         }
     }
     for control in ["scenario", "seed", "strategy", "pace", "paused", "Run"] {
-        assert!(reached.iter().any(|name| name == control), "{control} is not reached: {reached:?}");
+        assert!(
+            reached.iter().any(|name| name == control),
+            "{control} is not reached: {reached:?}"
+        );
     }
     tab.press("Enter");
     tab.wait_until(
@@ -115,45 +141,77 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
     // The first sample is that of the start.
     let begun = Instant::now();
     while tab.text("#clock") == clock {
-        assert!(begun.elapsed() < Duration::from_secs(60), "steps lead nowhere from {clock}");
+        assert!(
+            begun.elapsed() < Duration::from_secs(60),
+            "steps lead nowhere from {clock}"
+        );
         tab.press("ArrowRight");
     }
     tab.value("document.getElementById('stop').focus()");
     tab.press("Enter");
     wait_for_the_end(&mut tab);
     assert!(tab.text("#phase").contains("interrupted"));
-    assert_eq!(tab.value("document.activeElement.id"), "report", "the focus goes on to what there is to do");
-    assert_eq!(summary(&place, "sixty/seed0-coalition-virtual")["partial"], true);
+    assert_eq!(
+        tab.value("document.activeElement.id"),
+        "report",
+        "the focus goes on to what there is to do"
+    );
+    assert_eq!(
+        summary(&place, "sixty/seed0-coalition-virtual")["partial"],
+        true
+    );
     tab.complains_of_nothing();
     tab.press("Enter");
-    tab.wait_until("location.pathname === '/report' && document.getElementById('verdict')?.textContent");
-    assert!(tab.text("#verdict").contains("interrupted"), "{}", tab.text("#verdict"));
+    tab.wait_until(
+        "location.pathname === '/report' && document.getElementById('verdict')?.textContent",
+    );
+    assert!(
+        tab.text("#verdict").contains("interrupted"),
+        "{}",
+        tab.text("#verdict")
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn a_chart_of_a_served_report_can_be_saved() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("hostile.yaml", HOSTILE)]);
     place.run("run --no-charts hostile.yaml");
     let serving = Serving::of(&place, "");
-    let mut tab = browser.visit(&page(&serving, "/report?run=hostile/seed0-coalition-virtual"));
+    let mut tab = browser.visit(&page(
+        &serving,
+        "/report?run=hostile/seed0-coalition-virtual",
+    ));
     let saved = place.path("saved");
     fs::create_dir(&saved).unwrap();
-    tab.call("Page.setDownloadBehavior", json!({"behavior": "allow", "downloadPath": saved}));
+    tab.call(
+        "Page.setDownloadBehavior",
+        json!({"behavior": "allow", "downloadPath": saved}),
+    );
     tab.click("#charts figure button");
     let (file, begun) = (saved.join("Agreement.svg"), Instant::now());
     while !file.exists() {
-        assert!(begun.elapsed() < Duration::from_secs(60), "nothing was saved");
+        assert!(
+            begun.elapsed() < Duration::from_secs(60),
+            "nothing was saved"
+        );
         sleep(Duration::from_millis(20));
     }
     let text = fs::read_to_string(file).unwrap();
-    assert!(text.contains("<svg") && text.contains(">Agreement</text>"), "{text}");
+    assert!(
+        text.contains("<svg") && text.contains(">Agreement</text>"),
+        "{text}"
+    );
 }
 
 #[test]
 fn the_live_page_ends_with_the_stitching_of_the_best_part() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("parts.yaml", PARTS)]);
     let serving = Serving::of(&place, "--scenario parts.yaml");
     let run = serving.start(&json!({"scenario": "parts.yaml", "paused": true}));
@@ -163,13 +221,17 @@ fn the_live_page_ends_with_the_stitching_of_the_best_part() {
     wait_for_the_end(&mut tab);
     assert_eq!(holders(&mut tab)["x"], "D");
     // Most nodes hold another before. Charts follow a little later.
-    tab.wait_until("document.querySelector('#charts figure:nth-of-type(4) svg').textContent.includes('A')");
+    tab.wait_until(
+        "document.querySelector('#charts figure:nth-of-type(4) svg').textContent.includes('A')",
+    );
     tab.complains_of_nothing();
 }
 
 #[test]
 fn the_live_page_receives_the_result_before_the_server_stops() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("long.yaml", LONG)]);
     let mut serving = Serving::of(&place, "--scenario long.yaml");
     let run = serving.start(&json!({"scenario": "long.yaml", "paused": true}));
@@ -178,13 +240,23 @@ fn the_live_page_receives_the_result_before_the_server_stops() {
     serving.process.interrupt();
     wait_for_the_end(&mut tab);
     assert_eq!(serving.process.wait().code(), Some(130));
-    assert!(tab.text("#phase").contains("interrupted"), "{}", tab.text("#phase"));
-    assert_eq!(tab.value("document.getElementById('connection').hidden"), true, "there is no more to tell");
+    assert!(
+        tab.text("#phase").contains("interrupted"),
+        "{}",
+        tab.text("#phase")
+    );
+    assert_eq!(
+        tab.value("document.getElementById('connection').hidden"),
+        true,
+        "there is no more to tell"
+    );
 }
 
 #[test]
 fn the_list_shows_new_runs_and_compares_selected_ones() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("sixty.yaml", SIXTY)]);
     place.run("run --no-charts sixty.yaml");
     let serving = Serving::of(&place, "--scenario sixty.yaml");
@@ -195,9 +267,18 @@ fn the_list_shows_new_runs_and_compares_selected_ones() {
     assert!(tab.text("#running").contains("seed 5"));
     serving.command(&run, "resume");
     tab.wait_until("document.querySelectorAll('#runs tbody tr').length === 2");
-    assert!(tab.rows("#runs")[0][1].contains("seed 5"), "the newest is first");
-    assert_eq!(tab.value("document.getElementById('in-progress').hidden"), true);
-    assert_eq!(tab.value("document.getElementById('compare').disabled"), true);
+    assert!(
+        tab.rows("#runs")[0][1].contains("seed 5"),
+        "the newest is first"
+    );
+    assert_eq!(
+        tab.value("document.getElementById('in-progress').hidden"),
+        true
+    );
+    assert_eq!(
+        tab.value("document.getElementById('compare').disabled"),
+        true
+    );
     for row in [1, 2] {
         tab.click(&format!("#runs tbody tr:nth-child({row}) input"));
     }
@@ -209,7 +290,9 @@ fn the_list_shows_new_runs_and_compares_selected_ones() {
 
 #[test]
 fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("hostile.yaml", HOSTILE), ("long.yaml", LONG)]);
     let broken = place.path("output/<img src=x onerror=alert(1)>");
     fs::create_dir_all(&broken).unwrap();
@@ -223,7 +306,10 @@ fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
     let run = serving.start(&json!({"scenario": "./hostile.yaml", "seed": "9"}));
     tab.go_to(&page(&serving, &format!("/live?run={run}")));
     wait_for_the_end(&mut tab);
-    assert_eq!(holders(&mut tab)["</script><b>y"], "<img src=x onerror=alert(1)>");
+    assert_eq!(
+        holders(&mut tab)["</script><b>y"],
+        "<img src=x onerror=alert(1)>"
+    );
     is_for_everybody(&mut tab);
     let run = serving.start(&json!({"scenario": "./long.yaml", "paused": true}));
     tab.go_to(&page(&serving, &format!("/live?run={run}")));
@@ -233,19 +319,27 @@ fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
 
 /// Holds what a tab shows against names that became markup, and axe-core, in a wide and in a narrow window.
 fn is_for_everybody(tab: &mut Tab) {
-    assert_eq!(tab.value("document.querySelectorAll('img, main b').length"), 0);
+    assert_eq!(
+        tab.value("document.querySelectorAll('img, main b').length"),
+        0
+    );
     for width in [400, 1280] {
         tab.resize(width, 800);
         is_accessible(tab);
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
-        assert!(wide <= Some(width.into()), "it is {wide:?} wide in a window of {width}");
+        assert!(
+            wide <= Some(width.into()),
+            "it is {wide:?} wide in a window of {width}"
+        );
     }
     tab.complains_of_nothing();
 }
 
 #[test]
 fn the_page_of_a_live_run_only_offers_to_stop_it() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("live.yaml", LIVE)]);
     let serving = Serving::of(&place, "--scenario live.yaml");
     // The browser first, which takes a while to come up: the run goes on in wall-clock time.
@@ -253,9 +347,16 @@ fn the_page_of_a_live_run_only_offers_to_stop_it() {
     let run = serving.start(&json!({"scenario": "live.yaml"}));
     tab.go_to(&page(&serving, &format!("/live?run={run}")));
     tab.wait_until("document.getElementById('control-note').textContent !== ''");
-    assert!(tab.text("#control-note").contains("happens in wall-clock time and cannot be paused"));
+    assert!(
+        tab.text("#control-note")
+            .contains("happens in wall-clock time and cannot be paused")
+    );
     for control in ["pause", "step", "pace-label"] {
-        assert_eq!(tab.value(&format!("document.getElementById('{control}').hidden")), true, "{control}");
+        assert_eq!(
+            tab.value(&format!("document.getElementById('{control}').hidden")),
+            true,
+            "{control}"
+        );
     }
     tab.click("#stop");
     wait_for_the_end(&mut tab);
@@ -265,7 +366,9 @@ fn the_page_of_a_live_run_only_offers_to_stop_it() {
 
 #[test]
 fn the_page_of_an_unknown_run_links_to_the_list() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[]);
     let serving = Serving::of(&place, "");
     let mut tab = browser.visit(&page(&serving, "/live?run=7-abc"));
@@ -294,7 +397,9 @@ events: [{at: 60s, crash: {zone: a}}]
 
 #[test]
 fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("zones.yaml", ZONES)]);
     let serving = Serving::of(&place, "--scenario zones.yaml");
     let run = serving.start(&json!({"scenario": "zones.yaml", "paused": true}));
@@ -306,27 +411,48 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     tab.wait_until(&format!("{told}.includes('0 down; 5.6 % of cpu in use')"));
     // The page only gets rounded levels, which are exact for empty nodes.
     let zones = tab.value(told).to_string();
-    assert_eq!([": ≈ 17 %", ": 0 %"].map(|share| zones.matches(share).count()), [1, 2], "{zones}");
+    assert_eq!(
+        [": ≈ 17 %", ": 0 %"].map(|share| zones.matches(share).count()),
+        [1, 2],
+        "{zones}"
+    );
     tab.choose("#by", "disk");
     tab.wait_until(&format!("{told}.includes('by disk')"));
     is_for_everybody(&mut tab);
     tab.click("#pause");
     wait_for_the_end(&mut tab);
-    tab.wait_until(&format!("{told}.includes('by disk, 2 down; 66.7 % of cpu in use')"));
-    assert_eq!(tab.rows("#inspector")[0], ["60 s", "zone a crashes (2 nodes)"]);
-    let moved = tab.value("[...document.querySelectorAll('#inspector table')].at(-1).tBodies[0].innerText");
-    assert_eq!(moved.as_str().map(|moved| moved.matches("a-").count()), Some(4), "{moved}");
+    tab.wait_until(&format!(
+        "{told}.includes('by disk, 2 down; 66.7 % of cpu in use')"
+    ));
+    assert_eq!(
+        tab.rows("#inspector")[0],
+        ["60 s", "zone a crashes (2 nodes)"]
+    );
+    let moved =
+        tab.value("[...document.querySelectorAll('#inspector table')].at(-1).tBodies[0].innerText");
+    assert_eq!(
+        moved.as_str().map(|moved| moved.matches("a-").count()),
+        Some(4),
+        "{moved}"
+    );
     is_for_everybody(&mut tab);
     let mut late = browser.visit(&page(&serving, &format!("/live?run={run}")));
     wait_for_the_end(&mut late);
     crate::jobs::go(&mut late, 0.5);
-    assert_eq!(crate::jobs::numbers(&mut late)[0], ("12".into(), "of 12 jobs run".into()));
-    late.wait_until(&format!("{told}.endsWith('66.7 % of cpu in use. The map of this moment is missing.')"));
+    assert_eq!(
+        crate::jobs::numbers(&mut late)[0],
+        ("12".into(), "of 12 jobs run".into())
+    );
+    late.wait_until(&format!(
+        "{told}.endsWith('66.7 % of cpu in use. The map of this moment is missing.')"
+    ));
 }
 
 #[test]
 fn the_live_page_does_not_count_jobs_that_ran_again_if_it_has_missed_some() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     // The second crash pushes jobs that still wait out of the 200 moves that the page is told of.
     let zones = ZONES
         .replace("cpu: 3", "cpu: 300")
@@ -337,17 +463,23 @@ fn the_live_page_does_not_count_jobs_that_ran_again_if_it_has_missed_some() {
         &(zones + "bidding: {strategy: contract_net}\nrun: {until: {time: 30s}}\n"),
     )]);
     let serving = Serving::of(&place, "--scenario zones.yaml");
-    let run = serving.start(&json!({"scenario": "zones.yaml", "paused": true, "pace": 10_000_000_000_u64}));
+    let run = serving
+        .start(&json!({"scenario": "zones.yaml", "paused": true, "pace": 10_000_000_000_u64}));
     let mut tab = browser.visit(&page(&serving, &format!("/live?run={run}")));
     tab.wait_until("document.getElementById('phase').textContent === 'paused'");
     tab.click("#pause");
     wait_for_the_end(&mut tab);
-    assert_eq!(crate::jobs::numbers(&mut tab)[1], ("300".into(), "times a job lost its node".into()));
+    assert_eq!(
+        crate::jobs::numbers(&mut tab)[1],
+        ("300".into(), "times a job lost its node".into())
+    );
 }
 
 #[test]
 fn the_server_finds_out_the_auction_of_any_job() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("full.yaml", FULL)]);
     place.run("run full.yaml");
     let serving = Serving::of(&place, "");
@@ -355,23 +487,36 @@ fn the_server_finds_out_the_auction_of_any_job() {
     let mut tab = browser.visit(&page(&serving, &format!("/report?run={run}#job=7")));
     tab.click("#inspector a");
     tab.wait_until("location.search.includes('auction=7') && document.getElementById('auction-job')?.selectedOptions[0]?.text.startsWith('job 7,')");
-    let jobs = fs::read_to_string(place.path(&format!("output/{run}/jobs.csv"))).expect("it is written");
-    let node = jobs.lines().nth(8).and_then(|job| job.split(',').nth(7)).expect("the job is listed");
+    let jobs =
+        fs::read_to_string(place.path(&format!("output/{run}/jobs.csv"))).expect("it is written");
+    let node = jobs
+        .lines()
+        .nth(8)
+        .and_then(|job| job.split(',').nth(7))
+        .expect("the job is listed");
     assert!(
-        tab.text("#auction-text").ends_with(&format!("the job runs on {node}")),
+        tab.text("#auction-text")
+            .ends_with(&format!("the job runs on {node}")),
         "{}",
         tab.text("#auction-text")
     );
     let scenario = place.path(&format!("output/{run}/scenario.yaml"));
     let text = fs::read_to_string(&scenario).expect("it is written");
-    fs::write(scenario, text + "\nevents: [{at: 1s, crash: large-0}]\n").expect("it can be changed");
+    fs::write(scenario, text + "\nevents: [{at: 1s, crash: large-0}]\n")
+        .expect("it can be changed");
     let mut changed = browser.visit(&page(&serving, &format!("/report?run={run}&auction=7")));
-    assert!(changed.text("body").contains("The run went differently"), "{}", changed.text("body"));
+    assert!(
+        changed.text("body").contains("The run went differently"),
+        "{}",
+        changed.text("body")
+    );
 }
 
 #[test]
 fn a_page_that_is_opened_late_does_not_say_that_nobody_held_anything_before() {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     let place = Place::with(&[("churn.yaml", include_str!("../../scenarios/churn.yaml"))]);
     let serving = Serving::of(&place, "--scenario churn.yaml");
     let run = serving.start(&json!({"scenario": "churn.yaml"}));

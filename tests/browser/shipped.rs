@@ -17,8 +17,14 @@ use crate::serving::Serving;
 use crate::tab::Tab;
 
 /// Scenarios whose runs take less than a second.
-const QUICK: [&str; 6] =
-    ["edge-city", "way-to-the-goal", "zones-fail", "which-cluster", "step-response", "islands"];
+const QUICK: [&str; 6] = [
+    "edge-city",
+    "way-to-the-goal",
+    "zones-fail",
+    "which-cluster",
+    "step-response",
+    "islands",
+];
 
 /// The least size of text in pixels.
 const TEXT_MIN: f64 = 11.0;
@@ -54,53 +60,92 @@ fn expected(summary: &Json) -> Vec<String> {
             .collect();
         groups.join(",")
     };
-    let percent = |share: &Json| format!("{} %", (share.as_f64().expect("a share") * 1e3).round() / 10.0);
+    let percent = |share: &Json| {
+        format!(
+            "{} %",
+            (share.as_f64().expect("a share") * 1e3).round() / 10.0
+        )
+    };
     let sum = |key: &str, of: &str| -> Json {
         let all = summary[key].as_object().expect("they are there").values();
-        json!(all.map(|one| one["jobs"][of].as_u64().expect("a number")).sum::<u64>())
+        json!(
+            all.map(|one| one["jobs"][of].as_u64().expect("a number"))
+                .sum::<u64>()
+        )
     };
     if summary["stitching"].is_object() {
         let stitched = summary["stitching"].as_object().expect("it is one").len();
         let held = format!("{stitched} of {}", summary["request_nodes"]);
-        return vec![held, percent(&summary["agreement"]), whole(&summary["messages"])];
+        return vec![
+            held,
+            percent(&summary["agreement"]),
+            whole(&summary["messages"]),
+        ];
     }
     if summary["hand_offs"].is_array() {
-        return vec![whole(&json!(summary["hand_offs"].as_array().expect("it is one").len()))];
+        return vec![whole(&json!(
+            summary["hand_offs"].as_array().expect("it is one").len()
+        ))];
     }
-    if summary["frameworks"].as_object().is_some_and(|frameworks| !frameworks.is_empty()) {
+    if summary["frameworks"]
+        .as_object()
+        .is_some_and(|frameworks| !frameworks.is_empty())
+    {
         return vec![whole(&sum("frameworks", "waiting"))];
     }
     if summary["disturbed"]["interrupted"].is_u64() {
-        return vec![whole(&summary["jobs"]["running"]), whole(&summary["disturbed"]["interrupted"])];
+        return vec![
+            whole(&summary["jobs"]["running"]),
+            whole(&summary["disturbed"]["interrupted"]),
+        ];
     }
     vec![]
 }
 
 /// Checks a page in every way in which people look at it.
 fn is_fit(tab: &mut Tab, name: &str) {
-    for (width, scheme) in [(1400, "light"), (1400, "dark"), (390, "light"), (390, "dark")] {
+    for (width, scheme) in [
+        (1400, "light"),
+        (1400, "dark"),
+        (390, "light"),
+        (390, "dark"),
+    ] {
         tab.resize(width, 900);
         tab.prefer(scheme);
         tab.settle();
         let wide = tab.value("document.documentElement.scrollWidth").as_f64();
-        assert!(wide <= Some(width.into()), "{name} is {wide:?} wide in a window of {width}");
+        assert!(
+            wide <= Some(width.into()),
+            "{name} is {wide:?} wide in a window of {width}"
+        );
         let smallest = tab.value(SMALLEST).as_f64().expect("there is text");
-        assert!(smallest >= TEXT_MIN, "{name} has text of {smallest} px in a window of {width}");
+        assert!(
+            smallest >= TEXT_MIN,
+            "{name} has text of {smallest} px in a window of {width}"
+        );
         tab.picture(&format!("{name}-{width}-{scheme}"));
     }
     tab.resize(1400, 900);
     tab.prefer("light");
-    let printed = tab.call("Page.printToPDF", json!({"preferCSSPageSize": true, "printBackground": false}));
-    let printed = BASE64.decode(printed["data"].as_str().unwrap_or_default().as_bytes()).expect("a document");
+    let printed = tab.call(
+        "Page.printToPDF",
+        json!({"preferCSSPageSize": true, "printBackground": false}),
+    );
+    let printed = BASE64
+        .decode(printed["data"].as_str().unwrap_or_default().as_bytes())
+        .expect("a document");
     assert!(printed.starts_with(b"%PDF"), "{name} is printed");
     if let Some(folder) = env::var_os("HUDDLE_SCREENSHOTS") {
-        fs::write(Path::new(&folder).join(format!("{name}.pdf")), printed).expect("it can be written");
+        fs::write(Path::new(&folder).join(format!("{name}.pdf")), printed)
+            .expect("it can be written");
     }
     tab.complains_of_nothing();
 }
 
 fn are_fit(names: &[impl Display]) {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     for name in names {
         let run = Run::of_file(&scenarios().join(format!("{name}.yaml")));
         let mut tab = browser.watched(&address_of(&run.page()), WATCH);
@@ -119,7 +164,9 @@ const STEPS: usize = 40;
 
 /// Checks the live pages of runs that are paused on their way.
 fn are_fit_live(names: &[impl Display]) {
-    let Some(browser) = Browser::start() else { return };
+    let Some(browser) = Browser::start() else {
+        return;
+    };
     for name in names {
         let file = scenarios().join(format!("{name}.yaml"));
         let place = Place::with(&[]);
@@ -167,10 +214,21 @@ fn all_shipped_scenarios_have_fit_pages() {
 
 /// The names of all shipped scenarios.
 fn all() -> Vec<String> {
-    let files = fs::read_dir(scenarios()).expect("they are there").map(|entry| entry.expect("a file").path());
-    let names = files.filter(|file| file.extension().is_some_and(|extension| extension == "yaml"));
-    let mut names: Vec<String> =
-        names.map(|file| file.file_stem().expect("a name").to_string_lossy().into_owned()).collect();
+    let files = fs::read_dir(scenarios())
+        .expect("they are there")
+        .map(|entry| entry.expect("a file").path());
+    let names = files.filter(|file| {
+        file.extension()
+            .is_some_and(|extension| extension == "yaml")
+    });
+    let mut names: Vec<String> = names
+        .map(|file| {
+            file.file_stem()
+                .expect("a name")
+                .to_string_lossy()
+                .into_owned()
+        })
+        .collect();
     names.sort();
     names
 }

@@ -24,7 +24,12 @@ pub struct Tab {
 impl Tab {
     /// The tab of a session.
     pub fn new(connection: Connection, session: String) -> Self {
-        let mut tab = Self { connection, session, address: String::new(), complaints: Vec::new() };
+        let mut tab = Self {
+            connection,
+            session,
+            address: String::new(),
+            complaints: Vec::new(),
+        };
         for domain in ["Page", "Runtime", "Log", "Network"] {
             tab.call(&format!("{domain}.enable"), json!({}));
         }
@@ -35,7 +40,11 @@ impl Tab {
     pub fn go_to(&mut self, address: &str) {
         self.address = address.to_owned();
         let gone = self.call("Page.navigate", json!({"url": address}));
-        assert!(gone["errorText"].is_null(), "{address}: {}", gone["errorText"]);
+        assert!(
+            gone["errorText"].is_null(),
+            "{address}: {}",
+            gone["errorText"]
+        );
         self.wait_until("document.readyState === 'complete' && location.protocol !== 'about:'");
         self.wait_until("!document.querySelector('#charts:not([data-drawn]) .plot')");
         self.settle();
@@ -43,29 +52,48 @@ impl Tab {
 
     /// The value of an expression, or of its promise.
     pub fn value(&mut self, expression: &str) -> Json {
-        self.value_here(expression).unwrap_or_else(|| panic!("{expression}: the page went away meanwhile"))
+        self.value_here(expression)
+            .unwrap_or_else(|| panic!("{expression}: the page went away meanwhile"))
     }
 
     /// As [`Tab::value`]; `None` if the tab shows another page by now.
     fn value_here(&mut self, expression: &str) -> Option<Json> {
         let asked = json!({"expression": expression, "returnByValue": true, "awaitPromise": true});
-        let Self { connection, session, address, complaints } = self;
+        let Self {
+            connection,
+            session,
+            address,
+            complaints,
+        } = self;
         let answer = connection.try_call(Some(session), "Runtime.evaluate", asked, |event| {
             complaints.extend(complaint(event, address));
         });
         let mut answer = match answer {
             Ok(answer) => answer,
-            Err(error) if ["navigated", "context"].iter().any(|sign| error.contains(sign)) => return None,
+            Err(error)
+                if ["navigated", "context"]
+                    .iter()
+                    .any(|sign| error.contains(sign)) =>
+            {
+                return None;
+            }
             Err(error) => panic!("{expression}: {error}"),
         };
         let wrong = &answer["exceptionDetails"];
-        assert!(wrong.is_null(), "{expression}: {}", wrong["exception"]["description"]);
+        assert!(
+            wrong.is_null(),
+            "{expression}: {}",
+            wrong["exception"]["description"]
+        );
         Some(answer["result"]["value"].take())
     }
 
     /// The visible text of an element.
     pub fn text(&mut self, selector: &str) -> String {
-        let text = self.value(&format!("document.querySelector({}).innerText", json!(selector)));
+        let text = self.value(&format!(
+            "document.querySelector({}).innerText",
+            json!(selector)
+        ));
         text.as_str().expect("an element has text").to_owned()
     }
 
@@ -82,15 +110,17 @@ impl Tab {
     pub fn wait_until(&mut self, expression: &str) {
         let begun = Instant::now();
         while self.value_here(&format!("!!({expression})")) != Some(Json::Bool(true)) {
-            assert!(begun.elapsed() < PATIENCE, "it did not come to `{expression}`");
+            assert!(
+                begun.elapsed() < PATIENCE,
+                "it did not come to `{expression}`"
+            );
             sleep(Duration::from_millis(20));
         }
     }
 
     /// Waits until the page is painted again, or another page is loaded.
     pub fn settle(&mut self) {
-        let painted =
-            "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(1))))";
+        let painted = "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(1))))";
         if self.value_here(painted).is_none() {
             self.wait_until("document.readyState === 'complete'");
         }
@@ -98,7 +128,9 @@ impl Tab {
 
     /// Presses a key: a character, or a name such as `ArrowLeft`, with Shift if it starts with `Shift+`.
     pub fn press(&mut self, key: &str) {
-        let (key, shift) = key.strip_prefix("Shift+").map_or((key, false), |key| (key, true));
+        let (key, shift) = key
+            .strip_prefix("Shift+")
+            .map_or((key, false), |key| (key, true));
         let text = match key {
             "Enter" => Some("\r"),
             key if key.chars().count() == 1 => Some(key),
@@ -118,8 +150,7 @@ impl Tab {
         };
         let modifiers = if shift { 8 } else { 0 };
         for kind in ["keyDown", "keyUp"] {
-            let mut event =
-                json!({"type": kind, "key": key, "windowsVirtualKeyCode": code, "modifiers": modifiers});
+            let mut event = json!({"type": kind, "key": key, "windowsVirtualKeyCode": code, "modifiers": modifiers});
             if let Some(text) = text.filter(|_| kind == "keyDown") {
                 event["text"] = text.into();
             }
@@ -130,7 +161,10 @@ impl Tab {
 
     /// Moves the pointer to a point of the window.
     pub fn point_at(&mut self, (x, y): (f64, f64)) {
-        self.call("Input.dispatchMouseEvent", json!({"type": "mouseMoved", "x": x, "y": y}));
+        self.call(
+            "Input.dispatchMouseEvent",
+            json!({"type": "mouseMoved", "x": x, "y": y}),
+        );
     }
 
     /// Clicks a point of the window.
@@ -140,7 +174,8 @@ impl Tab {
 
     /// Drags from one point to another.
     pub fn drag(&mut self, (x, y): (f64, f64), to: (f64, f64)) {
-        let button = |kind, x, y| json!({"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1});
+        let button =
+            |kind, x, y| json!({"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1});
         self.point_at((x, y));
         self.call("Input.dispatchMouseEvent", button("mousePressed", x, y));
         if to != (x, y) {
@@ -149,7 +184,10 @@ impl Tab {
                 json!({"type": "mouseMoved", "x": to.0, "y": to.1, "button": "left", "buttons": 1}),
             );
         }
-        self.call("Input.dispatchMouseEvent", button("mouseReleased", to.0, to.1));
+        self.call(
+            "Input.dispatchMouseEvent",
+            button("mouseReleased", to.0, to.1),
+        );
         self.settle();
     }
 
@@ -177,13 +215,17 @@ impl Tab {
             json!(selector),
             json!(label)
         );
-        assert!(self.value(&choose).as_i64() >= Some(0), "{selector} has no choice {label:?}");
+        assert!(
+            self.value(&choose).as_i64() >= Some(0),
+            "{selector} has no choice {label:?}"
+        );
         self.settle();
     }
 
     /// Sets the size of the window in CSS pixels.
     pub fn resize(&mut self, width: u32, height: u32) {
-        let size = json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
+        let size =
+            json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.call("Emulation.setDeviceMetricsOverride", size);
         self.settle();
     }
@@ -197,7 +239,9 @@ impl Tab {
 
     /// Saves a screenshot of the whole page, if there is a folder for them.
     pub fn picture(&mut self, name: &str) {
-        let Some(folder) = env::var_os("HUDDLE_SCREENSHOTS") else { return };
+        let Some(folder) = env::var_os("HUDDLE_SCREENSHOTS") else {
+            return;
+        };
         let picture = self.drawn(json!({"captureBeyondViewport": true}));
         std::fs::write(Path::new(&folder).join(format!("{name}.png")), picture)
             .expect("a picture is written");
@@ -207,7 +251,9 @@ impl Tab {
     pub fn drawn(&mut self, options: Json) -> Vec<u8> {
         let shot = self.call("Page.captureScreenshot", options);
         let coded = shot["data"].as_str().unwrap_or_default();
-        BASE64.decode(coded.as_bytes()).expect("a picture is text in base 64")
+        BASE64
+            .decode(coded.as_bytes())
+            .expect("a picture is text in base 64")
     }
 
     /// Checks that the page has caused no console messages, foreign requests or dialogs.
@@ -216,12 +262,22 @@ impl Tab {
     /// When it has.
     pub fn complains_of_nothing(&mut self) {
         self.settle();
-        assert!(self.complaints.is_empty(), "{}: {:#?}", self.address, self.complaints);
+        assert!(
+            self.complaints.is_empty(),
+            "{}: {:#?}",
+            self.address,
+            self.complaints
+        );
     }
 
     /// Calls a method of this tab.
     pub fn call(&mut self, method: &str, parameters: Json) -> Json {
-        let Self { connection, session, address, complaints } = self;
+        let Self {
+            connection,
+            session,
+            address,
+            complaints,
+        } = self;
         connection.call(Some(session), method, parameters, |event| {
             complaints.extend(complaint(event, address));
         })
@@ -230,9 +286,13 @@ impl Tab {
 
 /// Whether a page may request an address: its own, and those of the server that it comes from.
 fn is_own(asked: &str, address: &str) -> bool {
-    let server = address.strip_prefix("http://").and_then(|rest| rest.split('/').next());
+    let server = address
+        .strip_prefix("http://")
+        .and_then(|rest| rest.split('/').next());
     let is_of_server = |server: &str| {
-        asked.strip_prefix("http://").is_some_and(|rest| rest.split('/').next() == Some(server))
+        asked
+            .strip_prefix("http://")
+            .is_some_and(|rest| rest.split('/').next() == Some(server))
     };
     asked == address || asked.starts_with("data:") || server.is_some_and(is_of_server)
 }
@@ -245,7 +305,9 @@ fn complaint(event: &Json, address: &str) -> Option<String> {
         "Runtime.exceptionThrown" => Some(format!("exception: {}", parameters["exceptionDetails"])),
         "Log.entryAdded" => Some(format!("log: {}", parameters["entry"])),
         // A dialog would wait for an answer forever.
-        "Page.javascriptDialogOpening" => panic!("the page opens a dialog: {}", parameters["message"]),
+        "Page.javascriptDialogOpening" => {
+            panic!("the page opens a dialog: {}", parameters["message"])
+        }
         "Network.requestWillBeSent" => {
             let asked = parameters["request"]["url"].as_str().unwrap_or_default();
             (!is_own(asked, address)).then(|| format!("request: {asked}"))

@@ -23,7 +23,10 @@ impl Cluster {
     /// Zones with nodes of 4 cores, named `a-0`, `a-1`, `b-0` and so on. Other drivers have labels for zones, too.
     fn with(zones: &[&str], nodes: usize) -> Self {
         let mut cluster = Self::default();
-        for (zone, number) in zones.iter().flat_map(|zone| (0..nodes).map(move |number| (zone, number))) {
+        for (zone, number) in zones
+            .iter()
+            .flat_map(|zone| (0..nodes).map(move |number| (zone, number)))
+        {
             cluster.items.push(serde_json::json!({
                 "apiVersion": "v1",
                 "kind": "Node",
@@ -96,38 +99,62 @@ fn cores(cores: &str) -> Value {
 fn answer(place: &Place, question: &str) -> (String, Option<i32>) {
     let ended = place.run(&format!("ask {question} -f cluster.json"));
     assert!(ended.error.is_empty(), "{ended:?}");
-    (ended.output.lines().next().unwrap_or_default().to_owned(), ended.code)
+    (
+        ended.output.lines().next().unwrap_or_default().to_owned(),
+        ended.code,
+    )
 }
 
 /// Two pods of 2 cores fit on a node.
 #[test]
 fn pods_run_again_without_a_zone_if_the_others_have_room_for_them() {
     let nodes = ["a-0", "a-0", "a-1", "b-0", "b-0", "b-1", "c-0"];
-    let place = Cluster::with(&["a", "b", "c"], 2).deploy("web", cores("2"), &nodes).place();
+    let place = Cluster::with(&["a", "b", "c"], 2)
+        .deploy("web", cores("2"), &nodes)
+        .place();
     let (text, code) = answer(&place, "lose --each zone");
-    assert_eq!((text.as_str(), code), ("Yes: whichever zone is lost, all pods run again.", Some(0)));
+    assert_eq!(
+        (text.as_str(), code),
+        ("Yes: whichever zone is lost, all pods run again.", Some(0))
+    );
 
     // 12 places, 11 pods: each zone has 4 places, and 3 or 4 of them are used.
-    let nodes = ["a-0", "a-0", "a-1", "a-1", "b-0", "b-0", "b-1", "b-1", "c-0", "c-0", "c-1"];
-    let place = Cluster::with(&["a", "b", "c"], 2).deploy("web", cores("2"), &nodes).place();
+    let nodes = [
+        "a-0", "a-0", "a-1", "a-1", "b-0", "b-0", "b-1", "b-1", "c-0", "c-0", "c-1",
+    ];
+    let place = Cluster::with(&["a", "b", "c"], 2)
+        .deploy("web", cores("2"), &nodes)
+        .place();
     let (text, code) = answer(&place, "lose --each zone");
-    let expected =
-        "No: if zone a is lost, 3 of 4 pods do not run again; if zone b is, 3 of 4; if zone c is, 3 of 3.";
+    let expected = "No: if zone a is lost, 3 of 4 pods do not run again; if zone b is, 3 of 4; if zone c is, 3 of 3.";
     assert_eq!((text.as_str(), code), (expected, Some(1)));
     let (text, code) = answer(&place, "lose node/c-1");
-    assert_eq!((text.as_str(), code), ("No: if node c-1 is lost, 1 of 1 pod does not run again.", Some(1)));
+    assert_eq!(
+        (text.as_str(), code),
+        (
+            "No: if node c-1 is lost, 1 of 1 pod does not run again.",
+            Some(1)
+        )
+    );
     let (selected, _) = answer(&place, "lose -l zone=a,pool");
-    assert_eq!(selected, "No: if zone=a,pool is lost, 3 of 4 pods do not run again.");
+    assert_eq!(
+        selected,
+        "No: if zone=a,pool is lost, 3 of 4 pods do not run again."
+    );
 }
 
 /// The pod of the StatefulSet is only replaced if its own node is lost.
 #[test]
 fn the_loss_of_a_zone_ends_the_same_whichever_zones_were_tried_before() {
     let zones = ["a", "b", "c", "d"];
-    let mut cluster = Cluster::with(&zones, 1).deploy("web", cores("2"), &["a-0", "b-0", "d-0", ""]);
-    cluster.items[2]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    let mut cluster =
+        Cluster::with(&zones, 1).deploy("web", cores("2"), &["a-0", "b-0", "d-0", ""]);
+    cluster.items[2]["status"]["conditions"] =
+        serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
     cluster = cluster.deploy("db", cores("2"), &["c-0"]);
-    let [.., set, pod] = &mut cluster.items[..] else { unreachable!() };
+    let [.., set, pod] = &mut cluster.items[..] else {
+        unreachable!()
+    };
     set["kind"] = "StatefulSet".into();
     pod["metadata"]["name"] = "db-0".into();
     pod["metadata"]["ownerReferences"] =
@@ -135,12 +162,22 @@ fn the_loss_of_a_zone_ends_the_same_whichever_zones_were_tried_before() {
     pod["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z".into();
     let place = cluster.place();
     let cases = |lost: &str| {
-        place.run(&format!("ask lose {lost} -f cluster.json --format json")).json_lines()[0]["cases"].take()
+        place
+            .run(&format!("ask lose {lost} -f cluster.json --format json"))
+            .json_lines()[0]["cases"]
+            .take()
     };
     let each = cases("--each zone");
-    assert_eq!(each[2]["numbers"], serde_json::json!({"nodes": 1, "pods": 1, "lost": 0}));
+    assert_eq!(
+        each[2]["numbers"],
+        serde_json::json!({"nodes": 1, "pods": 1, "lost": 0})
+    );
     for (position, zone) in zones.iter().enumerate() {
-        assert_eq!(each[position]["numbers"], cases(&format!("-l zone={zone}"))[0]["numbers"], "{zone}");
+        assert_eq!(
+            each[position]["numbers"],
+            cases(&format!("-l zone={zone}"))[0]["numbers"],
+            "{zone}"
+        );
     }
 }
 
@@ -148,25 +185,36 @@ fn the_loss_of_a_zone_ends_the_same_whichever_zones_were_tried_before() {
 fn pods_that_are_bound_to_a_zone_are_named_with_the_reason() {
     let mut spec = cores("1");
     spec["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
-    let cluster =
-        Cluster::with(&["a", "b"], 1).deploy("web", cores("1"), &["b-0"]).deploy("db", spec, &["b-0", ""]);
+    let cluster = Cluster::with(&["a", "b"], 1)
+        .deploy("web", cores("1"), &["b-0"])
+        .deploy("db", spec, &["b-0", ""]);
     let place = cluster.place();
     let ended = place.run("ask lose -l zone=b -f cluster.json --format json");
     let answer = &ended.json_lines()[0];
     let group = &answer["cases"][0]["groups"][0];
     // The second copy starts before the zone is lost: there is room for it.
-    assert_eq!((&group["of"], &group["count"]), (&"deployment/db -n shop".into(), &2.into()), "{answer:#}");
+    assert_eq!(
+        (&group["of"], &group["count"]),
+        (&"deployment/db -n shop".into(), &2.into()),
+        "{answer:#}"
+    );
     assert_eq!(group["names"], serde_json::json!(["db-5d-0", "db-5d-1"]));
-    assert_eq!(group["why"], "0 of 2 nodes: 1 down, 1 without the label zone=b");
+    assert_eq!(
+        group["why"],
+        "0 of 2 nodes: 1 down, 1 without the label zone=b"
+    );
 }
 
 #[test]
 fn as_many_copies_fit_as_nodes_have_room_for() {
     // 3 free cores, and 4 on each of two nodes.
-    let place =
-        Cluster::with(&["a"], 3).deploy("web", cores("1"), &["a-0"]).deploy("big", cores("5"), &[""]).place();
+    let place = Cluster::with(&["a"], 3)
+        .deploy("web", cores("1"), &["a-0"])
+        .deploy("big", cores("5"), &[""])
+        .place();
     let (text, code) = answer(&place, "fit deployment/web -n shop");
-    let expected = "Yes: 11 more copies of deployment/web -n shop fit. Then there is too little cpu.";
+    let expected =
+        "Yes: 11 more copies of deployment/web -n shop fit. Then there is too little cpu.";
     assert_eq!((text.as_str(), code), (expected, Some(0)));
     let (text, code) = answer(&place, "fit deploy big");
     let expected = "No: not one more copy of deployment/big -n shop fits: there is too little cpu.";
@@ -175,8 +223,9 @@ fn as_many_copies_fit_as_nodes_have_room_for() {
 
 #[test]
 fn pods_that_wait_are_named_with_the_nodes_that_almost_take_them() {
-    let cluster =
-        Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0"]).deploy("big", cores("4500m"), &[""]);
+    let cluster = Cluster::with(&["a"], 2)
+        .deploy("web", cores("3"), &["a-0"])
+        .deploy("big", cores("4500m"), &[""]);
     let place = cluster.place();
     let ended = place.run("ask pending -f cluster.json");
     assert_eq!(ended.code, Some(1));
@@ -187,7 +236,11 @@ fn pods_that_wait_are_named_with_the_nodes_that_almost_take_them() {
         "    nearest: a-1 lacks 0.5 cpu; a-0 lacks 3.5 cpu",
         "    big-5d-0",
     ] {
-        assert!(ended.output.lines().any(|found| found == line), "{line}: {}", ended.output);
+        assert!(
+            ended.output.lines().any(|found| found == line),
+            "{line}: {}",
+            ended.output
+        );
     }
     assert_eq!(
         answer(&place, "pending -l app=web"),
@@ -199,25 +252,37 @@ fn pods_that_wait_are_named_with_the_nodes_that_almost_take_them() {
 fn a_cluster_shrinks_to_the_nodes_that_its_pods_fill() {
     // 6 pods of 2 cores fill 3 nodes.
     let nodes = ["a-0", "a-1", "b-0", "b-1", "c-0", "c-1"];
-    let place = Cluster::with(&["a", "b", "c"], 2).deploy("web", cores("2"), &nodes).place();
+    let place = Cluster::with(&["a", "b", "c"], 2)
+        .deploy("web", cores("2"), &nodes)
+        .place();
     let (text, _) = answer(&place, "shrink");
-    assert_eq!(text, "3 of 6 nodes can go: everything runs on the other 3. Fewer are not enough.");
+    assert_eq!(
+        text,
+        "3 of 6 nodes can go: everything runs on the other 3. Fewer are not enough."
+    );
     let ended = place.run("ask shrink --keep zone -f cluster.json --format json");
     let names = ended.json_lines()[0]["cases"][0]["groups"][0]["names"].to_string();
     for zone in ["a", "b", "c"] {
-        assert!(!(0..2).all(|node| names.contains(&format!("{zone}-{node}"))), "{names}");
+        assert!(
+            !(0..2).all(|node| names.contains(&format!("{zone}-{node}"))),
+            "{names}"
+        );
     }
 }
 
 #[test]
 fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
-    let cluster =
-        Cluster::with(&["a"], 3).deploy("web", cores("1"), &["a-0", "a-1", "a-2"]).with_budget("web", 1);
+    let cluster = Cluster::with(&["a"], 3)
+        .deploy("web", cores("1"), &["a-0", "a-1", "a-2"])
+        .with_budget("web", 1);
     let place = cluster.place();
     let (text, code) = answer(&place, "upgrade");
     assert_eq!(
         (text.as_str(), code),
-        ("Yes: no disruption budget is broken, and every running workload always has a copy up.", Some(0))
+        (
+            "Yes: no disruption budget is broken, and every running workload always has a copy up.",
+            Some(0)
+        )
     );
     let (text, code) = answer(&place, "upgrade --at-once 2");
     let expected = "No: the disruption budget of deployment/web -n shop is broken: 0 of 3 copies stay up, and it asks for 1.";
@@ -230,23 +295,42 @@ fn an_upgrade_finds_the_nodes_that_must_not_go_down_together() {
     for (one, other) in [("a-17", "a-60"), ("a-3", "a-98"), ("a-41", "a-72")] {
         let cluster = Cluster::with(&["a"], 100).deploy("web", cores("1"), &[one, other]);
         // Without a budget, a workload that is down for a moment is no reason for a no.
-        let place = cluster.deploy("api", cores("1"), &["a-5", "a-80"]).with_budget("web", 1).place();
+        let place = cluster
+            .deploy("api", cores("1"), &["a-5", "a-80"])
+            .with_budget("web", 1)
+            .place();
         let ended = place.run("ask upgrade --at-once 2 -f cluster.json");
         assert_eq!(ended.code, Some(1), "{ended:?}");
-        assert!(ended.output.contains(&format!("which is broken without {one} and {other}")), "{ended:?}");
-        assert!(ended.output.contains("deployment/api -n shop: 0 of 2 always up"), "{ended:?}");
+        assert!(
+            ended
+                .output
+                .contains(&format!("which is broken without {one} and {other}")),
+            "{ended:?}"
+        );
+        assert!(
+            ended
+                .output
+                .contains("deployment/api -n shop: 0 of 2 always up"),
+            "{ended:?}"
+        );
     }
 }
 
 #[test]
 fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
     let mut cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1", "a-2"]);
-    let pods = cluster.items.iter_mut().filter(|item| item["kind"] == "Pod");
+    let pods = cluster
+        .items
+        .iter_mut()
+        .filter(|item| item["kind"] == "Pod");
     for (pod, amount) in pods.zip(["2100m", "2200m", "2300m"]) {
         pod["spec"]["containers"] = cores(amount)["containers"].take();
     }
     let (text, _) = answer(&cluster.with_budget("db", 2).place(), "upgrade --at-once 2");
-    assert!(text.ends_with("is broken: 1 of 3 copies stays up, and it asks for 2."), "{text}");
+    assert!(
+        text.ends_with("is broken: 1 of 3 copies stays up, and it asks for 2."),
+        "{text}"
+    );
 
     // The third copy waits, and takes the place that an upgrade frees.
     let cluster = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1", ""]);
@@ -259,15 +343,34 @@ fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
 
 #[test]
 fn answers_speak_of_one_pod_in_the_singular() {
-    let place = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0"]).place();
-    assert_eq!(answer(&place, "lose node/a-0").0, "Yes: if node a-0 is lost, 1 pod stops and runs again.");
-    assert!(answer(&place, "upgrade").0.ends_with("1 of 1 workload has no copy up for a moment."));
-    let full = Cluster::with(&["a"], 2).deploy("web", cores("3"), &["a-0", "a-1"]).place();
-    assert_eq!(answer(&full, "lose node/a-0").0, "No: if node a-0 is lost, 1 of 1 pod does not run again.");
-    let alone = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0", ""]).place();
+    let place = Cluster::with(&["a"], 2)
+        .deploy("web", cores("3"), &["a-0"])
+        .place();
+    assert_eq!(
+        answer(&place, "lose node/a-0").0,
+        "Yes: if node a-0 is lost, 1 pod stops and runs again."
+    );
+    assert!(
+        answer(&place, "upgrade")
+            .0
+            .ends_with("1 of 1 workload has no copy up for a moment.")
+    );
+    let full = Cluster::with(&["a"], 2)
+        .deploy("web", cores("3"), &["a-0", "a-1"])
+        .place();
+    assert_eq!(
+        answer(&full, "lose node/a-0").0,
+        "No: if node a-0 is lost, 1 of 1 pod does not run again."
+    );
+    let alone = Cluster::with(&["a"], 1)
+        .deploy("web", cores("1"), &["a-0", ""])
+        .place();
     let room = "No pod has to wait: there is room for the 1 of 2 that has no node yet.";
     assert_eq!(answer(&alone, "pending").0, room);
-    assert_eq!(answer(&alone, "shrink").0, "No node can go: the only one is needed. Fewer are not enough.");
+    assert_eq!(
+        answer(&alone, "shrink").0,
+        "No node can go: the only one is needed. Fewer are not enough."
+    );
 }
 
 #[test]
@@ -282,19 +385,25 @@ fn a_pod_of_a_higher_priority_takes_its_room_before_any_node_is_lost() {
     let mut high = cores("3");
     high["priority"] = 5.into();
     high["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "a"});
-    let cluster = Cluster::with(&["a"], 1).deploy("low", cores("3"), &["a-0"]).deploy("high", high, &[""]);
+    let cluster = Cluster::with(&["a"], 1)
+        .deploy("low", cores("3"), &["a-0"])
+        .deploy("high", high, &[""]);
     let ended = cluster.place().run("ask pending -f cluster.json");
     let expected = "1 of 2 pods waits. There is room for 1 more without a node yet. This assumes that waiting pods of a higher \
                     priority first preempt 1 running pod of deployment/low -n shop.\n";
-    assert!(ended.output.starts_with(expected) && !ended.output.contains("deployment/high"), "{ended:?}");
+    assert!(
+        ended.output.starts_with(expected) && !ended.output.contains("deployment/high"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn an_answer_says_that_the_pods_of_a_lost_node_preempt_others() {
     let mut high = cores("3");
     high["priority"] = 5.into();
-    let cluster =
-        Cluster::with(&["a"], 2).deploy("low", cores("2"), &["a-0", "a-0"]).deploy("high", high, &["a-1"]);
+    let cluster = Cluster::with(&["a"], 2)
+        .deploy("low", cores("2"), &["a-0", "a-0"])
+        .deploy("high", high, &["a-1"]);
     let (text, _) = answer(&cluster.place(), "lose a-1");
     assert!(
         text.ends_with(
@@ -308,16 +417,22 @@ fn an_answer_says_that_the_pods_of_a_lost_node_preempt_others() {
 fn pods_may_stay_on_a_cordoned_node_while_the_cluster_shrinks() {
     let mut cluster = Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0"]);
     cluster.items[0]["spec"] = serde_json::json!({"unschedulable": true});
-    cluster.items[1..3].iter_mut().for_each(|node| node["status"]["allocatable"]["cpu"] = "1".into());
+    cluster.items[1..3]
+        .iter_mut()
+        .for_each(|node| node["status"]["allocatable"]["cpu"] = "1".into());
     let (text, _) = answer(&cluster.place(), "shrink");
     assert!(text.starts_with("2 of 3 nodes can go"), "{text}");
 }
 
 #[test]
 fn an_answer_says_what_has_changed_since_an_earlier_one() {
-    let before = Cluster::with(&["a", "b"], 1).deploy("web", cores("2"), &["a-0", "b-0"]).place();
+    let before = Cluster::with(&["a", "b"], 1)
+        .deploy("web", cores("2"), &["a-0", "b-0"])
+        .place();
     let earlier = before.run("ask lose --each zone -f cluster.json --format json");
-    let now = Cluster::with(&["a", "b"], 1).deploy("web", cores("2"), &["a-0", "b-0", "b-0"]).place();
+    let now = Cluster::with(&["a", "b"], 1)
+        .deploy("web", cores("2"), &["a-0", "b-0", "b-0"])
+        .place();
     std::fs::write(now.path("earlier.json"), &earlier.output).unwrap();
     let ended = now.run("ask lose --each zone -f cluster.json --against earlier.json");
     for line in [
@@ -325,12 +440,19 @@ fn an_answer_says_what_has_changed_since_an_earlier_one() {
         "  zone b: pods 1 → 2",
         "  zone b: lost 0 → 1",
     ] {
-        assert!(ended.output.lines().any(|found| found == line), "{line}: {}", ended.output);
+        assert!(
+            ended.output.lines().any(|found| found == line),
+            "{line}: {}",
+            ended.output
+        );
     }
     let refused = now.run("ask pending -f cluster.json --against earlier.json");
     assert_eq!(
         (refused.code, refused.error.trim()),
-        (Some(2), "error: --against: that answer is to `huddle ask lose --each zone`")
+        (
+            Some(2),
+            "error: --against: that answer is to `huddle ask lose --each zone`"
+        )
     );
 }
 
@@ -343,14 +465,24 @@ resources: {cpu: {}, gpu: {}}
 workload: {jobs: {train: {request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {gpu: 1}}}}}}, until: {jobs: 1}}
 container: {nodes: {A: {cpu: 8}, B: {gpu: 8}}, edges: [[A, B]]}
 ";
-    let place = Place::with(&[("two.yaml", scenario), ("none.yaml", &scenario.replace(": 8", ": 0"))]);
+    let place = Place::with(&[
+        ("two.yaml", scenario),
+        ("none.yaml", &scenario.replace(": 8", ": 0")),
+    ]);
     for (question, answer, code) in [
-        ("fit train -f two.yaml", "Yes: 7 more copies of train fit.", 0),
+        (
+            "fit train -f two.yaml",
+            "Yes: 7 more copies of train fit.",
+            0,
+        ),
         ("lose A B -f two.yaml", "No: ", 1),
         ("shrink -f none.yaml", "1 of 2 nodes can go", 0),
     ] {
         let ended = place.run(&format!("ask {question}"));
-        assert!(ended.output.starts_with(answer) && ended.code == Some(code), "{ended:?}");
+        assert!(
+            ended.output.starts_with(answer) && ended.code == Some(code),
+            "{ended:?}"
+        );
     }
 }
 
@@ -367,39 +499,61 @@ events: [{at: 1s, crash: {zone: b}}]
     let place = Place::with(&[("two.yaml", scenario)]);
     let ended = place.run("ask lose --each zone -f two.yaml --page lost.html");
     let answer = "No: if zone a is lost, 2 of 2 pods do not run again; if zone b is, 1 of 1.";
-    assert_eq!((ended.output.lines().next(), ended.code), (Some(answer), Some(1)), "{ended:?}");
+    assert_eq!(
+        (ended.output.lines().next(), ended.code),
+        (Some(answer), Some(1)),
+        "{ended:?}"
+    );
     let page = std::fs::read_to_string(place.path("lost.html")).unwrap();
     assert!(page.contains(answer) && page.contains("\"zone a\""));
 }
 
 #[test]
 fn names_that_mean_nothing_are_refused_with_those_that_fit() {
-    let place = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]).place();
+    let place = Cluster::with(&["a"], 1)
+        .deploy("web", cores("1"), &["a-0"])
+        .place();
     for (question, message) in [
-        ("fit deployment/wbe", "there is no `deployment/wbe`; did you mean `web`?"),
+        (
+            "fit deployment/wbe",
+            "there is no `deployment/wbe`; did you mean `web`?",
+        ),
         ("lose a-1", "there is no node `a-1`; did you mean `a-0`?"),
         ("lose --each zones", "there is no label `zones`"),
         ("lose -l zone==", "no node has these labels"),
         ("pending -l app=(web", "is no selector"),
     ] {
         let Ended { code, error, .. } = place.run(&format!("ask {question} -f cluster.json"));
-        assert!(code == Some(2) && error.contains(message), "{question}: {error}");
+        assert!(
+            code == Some(2) && error.contains(message),
+            "{question}: {error}"
+        );
     }
 }
 
 #[test]
 fn an_independent_program_comes_to_the_same_answers() {
     let huddle = assert_cmd::cargo::cargo_bin!("huddle");
-    assert_eq!(judged("judge_answers.py", &[huddle, Path::new("81"), Path::new("83")]), None);
+    assert_eq!(
+        judged(
+            "judge_answers.py",
+            &[huddle, Path::new("81"), Path::new("83")]
+        ),
+        None
+    );
 }
 
 #[test]
 fn pods_of_an_owner_without_a_template_keep_their_own_rules() {
     let mut cluster = Cluster::with(&["a", "b"], 1).deploy("db", cores("1"), &["a-0", "b-0"]);
     cluster.items.remove(2);
-    cluster.items[3]["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
+    cluster.items[3]["spec"]["nodeSelector"] =
+        serde_json::json!({"topology.kubernetes.io/zone": "b"});
     let (text, _) = answer(&cluster.place(), "lose --each zone");
-    assert_eq!(text, "No: if zone b is lost, 1 of 1 pod does not run again.");
+    assert_eq!(
+        text,
+        "No: if zone b is lost, 1 of 1 pod does not run again."
+    );
 }
 
 #[test]
@@ -407,7 +561,8 @@ fn new_pods_get_what_the_cluster_has_added_to_all_others_unless_these_are_outdat
     for (updated, code) in [(1, 1), (0, 0)] {
         let mut cluster = Cluster::with(&["a", "b"], 1).deploy("db", cores("1"), &["b-0"]);
         cluster.items[2]["status"]["updatedReplicas"] = updated.into();
-        cluster.items[3]["spec"]["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "b"});
+        cluster.items[3]["spec"]["nodeSelector"] =
+            serde_json::json!({"topology.kubernetes.io/zone": "b"});
         assert_eq!(answer(&cluster.place(), "lose --each zone").1, Some(code));
     }
 }
@@ -420,7 +575,10 @@ fn a_label_that_no_node_has_is_not_taken_for_another_of_the_same_short_name() {
         spec["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = terms;
         let mut cluster = Cluster::with(&["a", "b"], 1).deploy("web", spec, &[""]);
         for node in &mut cluster.items[..2] {
-            node["metadata"]["labels"].as_object_mut().unwrap().remove("topology.ebs.csi.aws.com/zone");
+            node["metadata"]["labels"]
+                .as_object_mut()
+                .unwrap()
+                .remove("topology.ebs.csi.aws.com/zone");
         }
         assert_eq!(answer(&cluster.place(), "pending").1, Some(1), "{key}");
     }
@@ -442,7 +600,8 @@ fn spreading(policy: &str) -> Value {
 #[test]
 fn a_zone_whose_nodes_are_down_holds_back_pods_that_must_spread_unless_they_honour_taints() {
     for (policy, is_held) in [("Ignore", true), ("Honor", false)] {
-        let with = |nodes| Cluster::with(&["a", "b", "c"], 1).deploy("web", spreading(policy), nodes);
+        let with =
+            |nodes| Cluster::with(&["a", "b", "c"], 1).deploy("web", spreading(policy), nodes);
         let (text, _) = answer(&with(&["a-0", "b-0", "c-0"]).place(), "lose --each zone");
         assert_eq!(text.ends_with("hold back up to 1 pod."), is_held, "{text}");
 
@@ -451,18 +610,31 @@ fn a_zone_whose_nodes_are_down_holds_back_pods_that_must_spread_unless_they_hono
         node["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
         node["spec"]["taints"] =
             serde_json::json!([{"key": "node.kubernetes.io/unreachable", "effect": "NoExecute"}]);
-        assert_eq!(answer(&cluster.place(), "pending").1, Some(is_held.into()), "{policy}");
+        assert_eq!(
+            answer(&cluster.place(), "pending").1,
+            Some(is_held.into()),
+            "{policy}"
+        );
     }
 }
 
 #[test]
 fn a_node_that_is_not_ready_keeps_its_zone_until_it_is_lost_too() {
-    let mut cluster =
-        Cluster::with(&["a", "b", "c"], 2).deploy("web", spreading("Ignore"), &["a-0", "b-0", "c-0"]);
-    cluster.items[5]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "False"}]);
+    let mut cluster = Cluster::with(&["a", "b", "c"], 2).deploy(
+        "web",
+        spreading("Ignore"),
+        &["a-0", "b-0", "c-0"],
+    );
+    cluster.items[5]["status"]["conditions"] =
+        serde_json::json!([{"type": "Ready", "status": "False"}]);
     let place = cluster.place();
-    let codes = ["lose node/c-0", "lose node/c-1", "lose -l zone=c"]
-        .map(|question| answer(&place, &question.replace("zone", "topology.kubernetes.io/zone")).1);
+    let codes = ["lose node/c-0", "lose node/c-1", "lose -l zone=c"].map(|question| {
+        answer(
+            &place,
+            &question.replace("zone", "topology.kubernetes.io/zone"),
+        )
+        .1
+    });
     assert_eq!(codes, [Some(1), Some(0), Some(0)]);
 }
 
@@ -477,7 +649,9 @@ fn a_server_that_is_not_ready_is_missing_from_the_majority() {
             cluster.items[*node]["status"]["conditions"] =
                 serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
         }
-        answer(&cluster.place(), "lose node/a-0").0.contains("no majority")
+        answer(&cluster.place(), "lose node/a-0")
+            .0
+            .contains("no majority")
     };
     assert_eq!([lose(&[4]), lose(&[3, 4])], [false, true]);
 }
@@ -496,14 +670,23 @@ fn further_copies_are_like_the_template_and_not_like_earlier_pods() {
 fn a_budget_covers_the_pods_that_its_selector_matches_of_whichever_workload() {
     let upgraded = |pods: &[usize], available| {
         let cluster = Cluster::with(&["a"], 3).deploy("db", cores("1"), &["a-0", "a-1"]);
-        let mut cluster = cluster.deploy("web", cores("1"), &["a-0"]).with_budget("lead", available);
+        let mut cluster = cluster
+            .deploy("web", cores("1"), &["a-0"])
+            .with_budget("lead", available);
         cluster.items[8]["spec"]["selector"]["matchLabels"] = serde_json::json!({"role": "lead"});
-        pods.iter().for_each(|pod| cluster.items[*pod]["metadata"]["labels"]["role"] = "lead".into());
+        pods.iter()
+            .for_each(|pod| cluster.items[*pod]["metadata"]["labels"]["role"] = "lead".into());
         answer(&cluster.place(), "upgrade").0
     };
     let broken = "No: the disruption budget pdb/lead -n shop is broken";
-    assert_eq!(upgraded(&[4], 1), format!("{broken}: 0 of 1 copy stays up, and it asks for 1."));
-    assert_eq!(upgraded(&[4, 7], 1), format!("{broken}: 0 of 2 copies stay up, and it asks for 1."));
+    assert_eq!(
+        upgraded(&[4], 1),
+        format!("{broken}: 0 of 1 copy stays up, and it asks for 1.")
+    );
+    assert_eq!(
+        upgraded(&[4, 7], 1),
+        format!("{broken}: 0 of 2 copies stay up, and it asks for 1.")
+    );
     assert!(upgraded(&[4, 7], 0).starts_with("Yes"));
 }
 
@@ -513,7 +696,10 @@ fn a_pod_of_a_daemon_set_can_wait_and_one_that_is_tied_to_its_node_cannot_move()
     cluster.items[1]["kind"] = "DaemonSet".into();
     cluster.items[2]["metadata"]["ownerReferences"][0] =
         serde_json::json!({"kind": "DaemonSet", "name": "agent", "controller": true});
-    assert_eq!(answer(&cluster.place(), "pending"), ("1 of 1 pod waits.".to_owned(), Some(1)));
+    assert_eq!(
+        answer(&cluster.place(), "pending"),
+        ("1 of 1 pod waits.".to_owned(), Some(1))
+    );
 
     let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
     cluster.items[2]["spec"]["template"]["spec"]["nodeName"] = "a-0".into();
@@ -524,7 +710,8 @@ fn a_pod_of_a_daemon_set_can_wait_and_one_that_is_tied_to_its_node_cannot_move()
 fn volumes_keep_pods_in_their_zone_and_are_used_up() {
     let with = |volume_name: &str, mode: &str, nodes: &[&str]| {
         let mut spec = cores("1");
-        spec["volumes"] = serde_json::json!([{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]);
+        spec["volumes"] =
+            serde_json::json!([{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]);
         let mut cluster = Cluster::with(&["a", "b"], 2).deploy("db", spec, nodes);
         cluster.items.push(serde_json::json!({
             "apiVersion": "v1", "kind": "PersistentVolume",
@@ -540,15 +727,31 @@ fn volumes_keep_pods_in_their_zone_and_are_used_up() {
         }
         cluster
     };
-    assert_eq!(answer(&with("disk", "ReadWriteOnce", &["a-0"]).place(), "lose -l zone=a").1, Some(1));
     assert_eq!(
-        answer(&with("disk", "ReadWriteOncePod", &["", "a-0"]).place(), "pending").0,
+        answer(
+            &with("disk", "ReadWriteOnce", &["a-0"]).place(),
+            "lose -l zone=a"
+        )
+        .1,
+        Some(1)
+    );
+    assert_eq!(
+        answer(
+            &with("disk", "ReadWriteOncePod", &["", "a-0"]).place(),
+            "pending"
+        )
+        .0,
         "1 of 2 pods waits."
     );
 
     let mut two_claims = with("", "ReadWriteOnce", &["", ""]);
-    two_claims.items[6]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = "other".into();
-    assert!(answer(&two_claims.place(), "pending").0.starts_with("1 of 2 pods waits."));
+    two_claims.items[6]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] =
+        "other".into();
+    assert!(
+        answer(&two_claims.place(), "pending")
+            .0
+            .starts_with("1 of 2 pods waits.")
+    );
 }
 
 #[test]
@@ -559,17 +762,24 @@ fn pods_of_an_earlier_revision_keep_apart_as_those_of_the_template_do() {
     ]);
     let mut cluster = Cluster::with(&["a"], 2).deploy("web", spec, &["a-0", "a-1"]);
     cluster.items[2]["spec"]["template"]["metadata"]["labels"]["version"] = "v2".into();
-    cluster.items[3..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["version"] = "v1".into());
+    cluster.items[3..]
+        .iter_mut()
+        .for_each(|pod| pod["metadata"]["labels"]["version"] = "v1".into());
     assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
 }
 
 #[test]
 fn a_cluster_without_pods_can_be_asked_too() {
-    let place = Cluster::with(&["a", "b"], 1).deploy("web", cores("1"), &[]).place();
+    let place = Cluster::with(&["a", "b"], 1)
+        .deploy("web", cores("1"), &[])
+        .place();
     for question in ["pending", "lose --each zone", "shrink", "upgrade"] {
         assert_eq!(answer(&place, question).1, Some(0), "{question}");
     }
-    assert_eq!(place.run("ask fit deployment/wbe -f cluster.json").code, Some(2));
+    assert_eq!(
+        place.run("ask fit deployment/wbe -f cluster.json").code,
+        Some(2)
+    );
 }
 
 /// The scheduler of Kubernetes 1.34 left `db` without a node in 6 of 10 trials in which `web` came first.
@@ -578,25 +788,36 @@ fn an_answer_does_not_rely_on_which_of_equal_nodes_comes_first() {
     for with_disk in [1, 2] {
         let mut spec = cores("3");
         spec["nodeSelector"] = serde_json::json!({"disk": "ssd"});
-        let mut cluster =
-            Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0"]).deploy("db", spec, &["a-0"]);
+        let mut cluster = Cluster::with(&["a"], 3)
+            .deploy("web", cores("3"), &["a-0"])
+            .deploy("db", spec, &["a-0"]);
         for node in [0, with_disk] {
             cluster.items[node]["metadata"]["labels"]["disk"] = "ssd".into();
         }
-        assert_eq!(answer(&cluster.place(), "lose a-0").1, Some(1), "the disk is in a-{with_disk}");
+        assert_eq!(
+            answer(&cluster.place(), "lose a-0").1,
+            Some(1),
+            "the disk is in a-{with_disk}"
+        );
     }
 }
 
 #[test]
 fn a_budget_counts_only_pods_that_are_ready_and_is_quoted_as_it_is_written() {
     let upgraded = |ready: &str, available| {
-        let mut cluster = Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"]);
-        cluster.items[5]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": ready}]);
+        let mut cluster =
+            Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"]);
+        cluster.items[5]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": ready}]);
         answer(&cluster.with_budget("web", available).place(), "upgrade").0
     };
     assert!(upgraded("True", 2).starts_with("Yes"));
     let end = "1 of 2 copies stays up, and it asks for 2. 1 pod is not ready, and does not count.";
-    assert!(upgraded("False", 2).ends_with(end), "{}", upgraded("False", 2));
+    assert!(
+        upgraded("False", 2).ends_with(end),
+        "{}",
+        upgraded("False", 2)
+    );
     assert!(upgraded("True", 5).ends_with("2 of 3 copies stay up, and it asks for 5."));
 }
 
@@ -605,62 +826,93 @@ fn a_zone_keeps_a_node_that_takes_pods_when_the_cluster_shrinks() {
     for (cordoned, name) in [(2, "b-0"), (3, "b-1")] {
         let mut cluster = Cluster::with(&["a", "b"], 2).deploy("web", cores("3"), &["a-0"]);
         cluster.items[cordoned]["spec"]["unschedulable"] = true.into();
-        let ended = cluster.place().run("ask shrink --keep zone --format json -f cluster.json");
+        let ended = cluster
+            .place()
+            .run("ask shrink --keep zone --format json -f cluster.json");
         let answer: Value = serde_json::from_str(&ended.output).unwrap();
-        assert_eq!(answer["cases"][0]["groups"][0]["names"], serde_json::json!(["a-1", name]));
+        assert_eq!(
+            answer["cases"][0]["groups"][0]["names"],
+            serde_json::json!(["a-1", name])
+        );
     }
 }
 
 #[test]
 fn memory_in_decimal_units_fills_a_node_exactly() {
     let fit = |memory: &str| {
-        let spec =
-            serde_json::json!({"containers": [{"name": "c", "resources": {"requests": {"memory": memory}}}]});
+        let spec = serde_json::json!({"containers": [{"name": "c", "resources": {"requests": {"memory": memory}}}]});
         let mut cluster = Cluster::with(&["a"], 1).deploy("web", spec, &["a-0"]);
         cluster.items[0]["status"]["allocatable"]["memory"] = "1G".into();
         cluster.place().run("ask fit web -f cluster.json").output
     };
     for (memory, more) in [("100M", 9), ("125M", 7), ("10M", 99), ("100001k", 8)] {
-        assert!(fit(memory).starts_with(&format!("Yes: {more} more copies")), "{}", fit(memory));
+        assert!(
+            fit(memory).starts_with(&format!("Yes: {more} more copies")),
+            "{}",
+            fit(memory)
+        );
     }
-    assert!(fit("100M").contains("a-0 lacks 95.368 MiB of memory"), "{}", fit("100M"));
+    assert!(
+        fit("100M").contains("a-0 lacks 95.368 MiB of memory"),
+        "{}",
+        fit("100M")
+    );
 }
 
 #[test]
 fn answers_say_which_nodes_are_not_tried_and_when_the_control_plane_loses_its_majority() {
     let lose = |servers: &[usize]| {
-        let mut cluster = Cluster::with(&["a", "b", "c", "d"], 2).deploy("web", cores("1"), &["b-1"]);
+        let mut cluster =
+            Cluster::with(&["a", "b", "c", "d"], 2).deploy("web", cores("1"), &["b-1"]);
         cluster.items[7]["metadata"]["labels"] = serde_json::json!({});
         for node in servers {
-            cluster.items[*node]["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = "".into();
+            cluster.items[*node]["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] =
+                "".into();
         }
-        cluster.place().run("ask lose --each zone -f cluster.json").output
+        cluster
+            .place()
+            .run("ask lose --each zone -f cluster.json")
+            .output
     };
     assert!(lose(&[0, 2, 3]).contains("it has no majority without zone b."));
     let spread = lose(&[0, 2, 4]);
-    assert!(!spread.contains("majority") && spread.contains("the node d-1 has no label zone"), "{spread}");
+    assert!(
+        !spread.contains("majority") && spread.contains("the node d-1 has no label zone"),
+        "{spread}"
+    );
 }
 
 #[test]
 fn answers_say_what_they_leave_out_about_a_daemon_set() {
     let pending = |amount: &str, topology: &str| {
-        let (labels, mut near, mut agent) = (serde_json::json!({"app": "agent"}), cores("1"), cores(amount));
-        near["affinity"]["podAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] =
-            serde_json::json!([{"labelSelector": {"matchLabels": labels}, "topologyKey": topology}]);
+        let (labels, mut near, mut agent) = (
+            serde_json::json!({"app": "agent"}),
+            cores("1"),
+            cores(amount),
+        );
+        near["affinity"]["podAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = serde_json::json!([{"labelSelector": {"matchLabels": labels}, "topologyKey": topology}]);
         agent["nodeSelector"] = serde_json::json!({"kubernetes.io/hostname": "a-0"});
-        let mut cluster = Cluster::with(&["a"], 2).deploy("agent", agent, &[]).deploy("web", near, &["a-0"]);
+        let mut cluster =
+            Cluster::with(&["a"], 2)
+                .deploy("agent", agent, &[])
+                .deploy("web", near, &["a-0"]);
         cluster.items[2]["kind"] = "DaemonSet".into();
         cluster.place().run("ask pending -f cluster.json").output
     };
     let (host, zone) = ("kubernetes.io/hostname", "topology.kubernetes.io/zone");
-    assert!(!pending("1", host).contains("cluster.json:"), "{}", pending("1", host));
+    assert!(
+        !pending("1", host).contains("cluster.json:"),
+        "{}",
+        pending("1", host)
+    );
     assert!(pending("1", zone).contains("pods of a DaemonSet in the same zone"));
     assert!(pending("5", host).contains("agent has no room on the node a-0"));
 }
 
 #[test]
 fn the_rests_of_several_gpus_do_not_add_up_in_what_a_node_lacks() {
-    let scenario = "version: 1\nname: g\ncontainer: {nodes: {a: {gpu: 2}}}\nresources: {gpu: {units: true}}
+    let scenario =
+        "version: 1\nname: g\ncontainer: {nodes: {a: {gpu: 2}}}\nresources: {gpu: {units: true}}
 workload: {order: listed, jobs: {part: {replicas: 2, demand: {gpu: 0.6}, running: [a, a]}}}";
     let ended = Place::with(&[("g.yaml", scenario)]).run("ask fit part -f g.yaml");
     assert!(ended.output.contains("a lacks 0.2 gpu"), "{ended:?}");
@@ -670,8 +922,7 @@ workload: {order: listed, jobs: {part: {replicas: 2, demand: {gpu: 0.6}, running
 fn pods_that_should_avoid_each_other_but_share_a_node_need_only_that_one() {
     let mut apart = cores("1");
     let term = serde_json::json!({"labelSelector": {"matchLabels": {"app": "web"}}, "topologyKey": "kubernetes.io/hostname"});
-    apart["affinity"] =
-        serde_json::json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
+    apart["affinity"] = serde_json::json!({"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}});
     let mut cluster = Cluster::with(&["a"], 3).deploy("web", apart, &["a-0", "a-0"]);
     for node in &mut cluster.items[..3] {
         node["metadata"]["labels"]["kubernetes.io/hostname"] = node["metadata"]["name"].clone();
@@ -681,7 +932,11 @@ fn pods_that_should_avoid_each_other_but_share_a_node_need_only_that_one() {
         answer(&place, "lose a-1 a-2 a-1").0,
         "Yes: if nodes a-1 and a-2 are lost, no pod has to move."
     );
-    assert!(answer(&place, "shrink").0.starts_with("2 of 3 nodes can go"));
+    assert!(
+        answer(&place, "shrink")
+            .0
+            .starts_with("2 of 3 nodes can go")
+    );
 }
 
 #[test]
@@ -690,10 +945,18 @@ fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours
         let mut spec = spreading(policy);
         // This one never binds.
         let mut of_hosts = spreading("Ignore")["topologySpreadConstraints"][0].take();
-        (of_hosts["topologyKey"], of_hosts["maxSkew"]) = ("kubernetes.io/hostname".into(), 5.into());
-        spec["topologySpreadConstraints"].as_array_mut().expect("a list").push(of_hosts);
+        (of_hosts["topologyKey"], of_hosts["maxSkew"]) =
+            ("kubernetes.io/hostname".into(), 5.into());
+        spec["topologySpreadConstraints"]
+            .as_array_mut()
+            .expect("a list")
+            .push(of_hosts);
         let cluster = Cluster::with(&["a", "b"], 1).deploy("web", spec, &["a-0", "b-0"]);
-        assert_eq!(answer(&cluster.with_budget("web", 1).place(), "upgrade").1, Some(code), "{policy}");
+        assert_eq!(
+            answer(&cluster.with_budget("web", 1).place(), "upgrade").1,
+            Some(code),
+            "{policy}"
+        );
     }
 }
 
@@ -702,11 +965,22 @@ fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours
 fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
     let mut large = cores("4");
     (large["priority"], large["preemptionPolicy"]) = (5.into(), "Never".into());
-    let cluster =
-        Cluster::with(&["a"], 2).deploy("one", cores("4"), &["a-0"]).deploy("two", cores("2"), &["a-1"]);
-    let ended = cluster.deploy("large", large, &[""]).place().run("ask upgrade -f cluster.json");
-    assert!(ended.output.starts_with("No: 1 pod does not run again."), "{ended:?}");
-    assert_eq!(ended.output.matches("1 does not run again").count(), 1, "{ended:?}");
+    let cluster = Cluster::with(&["a"], 2)
+        .deploy("one", cores("4"), &["a-0"])
+        .deploy("two", cores("2"), &["a-1"]);
+    let ended = cluster
+        .deploy("large", large, &[""])
+        .place()
+        .run("ask upgrade -f cluster.json");
+    assert!(
+        ended.output.starts_with("No: 1 pod does not run again."),
+        "{ended:?}"
+    );
+    assert_eq!(
+        ended.output.matches("1 does not run again").count(),
+        1,
+        "{ended:?}"
+    );
 }
 
 /// Asks about a scenario with these nodes and kinds of jobs.
@@ -722,7 +996,10 @@ fn jobs_that_share_units_stay_where_they_run_in_every_order() {
     let jobs = "{half: {demand: {gpu: 0.5}, replicas: 2, running: [a, a]}, big: {demand: {gpu: 0.6}, running: [a]}, \
         small: {demand: {gpu: 0.4}, running: [a]}}";
     let ended = answer_about("{a: {gpu: 2}, b: {gpu: 1}}", jobs, "lose b");
-    assert!(ended.output.contains("no pod has to move") && !ended.output.contains("no room"), "{ended:?}");
+    assert!(
+        ended.output.contains("no pod has to move") && !ended.output.contains("no room"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -732,7 +1009,12 @@ fn an_answer_says_if_running_jobs_have_no_room_on_their_node() {
         "{w: {demand: {gpu: 1}, replicas: 2, running: [a, a]}}",
         "pending",
     );
-    assert!(ended.output.contains("the node a has no room for all jobs that are `running`"), "{ended:?}");
+    assert!(
+        ended
+            .output
+            .contains("the node a has no room for all jobs that are `running`"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -748,22 +1030,35 @@ fn the_order_of_nodes_does_not_decide_who_is_preempted() {
     let jobs = "{x: {demand: {gpu: 1}, running: [a]}, y: {demand: {gpu: 1}, running: [b], where: {pool: [fast]}}, \
         high: {demand: {gpu: 1}, priority: 5, running: [d], where: {pool: [fast]}}}";
     for [one, other] in [["a", "b"], ["b", "a"]] {
-        let nodes = [one, other, "d"].map(|name| format!("{name}: {{gpu: 1, pool: fast}}")).join(", ");
-        let ended = answer_about(&format!("{{{nodes}, c: {{gpu: 1, pool: slow}}}}"), jobs, "lose d");
+        let nodes = [one, other, "d"]
+            .map(|name| format!("{name}: {{gpu: 1, pool: fast}}"))
+            .join(", ");
+        let ended = answer_about(
+            &format!("{{{nodes}, c: {{gpu: 1, pool: slow}}}}"),
+            jobs,
+            "lose d",
+        );
         assert_eq!(ended.code, Some(1), "{ended:?}");
     }
 }
 
 #[test]
 fn changes_name_other_nodes_that_can_go_and_other_workloads_that_go_down() {
-    let with = |name, node| Cluster::with(&["a"], 2).deploy(name, cores("1"), &[node]).place();
+    let with = |name, node| {
+        Cluster::with(&["a"], 2)
+            .deploy(name, cores("1"), &[node])
+            .place()
+    };
     let (before, now) = (with("web", "a-0"), with("pay", "a-1"));
-    for (question, line) in
-        [("shrink", "node a-0 can go now"), ("upgrade", "deployment/pay -n shop, always up absent → 0")]
-    {
+    for (question, line) in [
+        ("shrink", "node a-0 can go now"),
+        ("upgrade", "deployment/pay -n shop, always up absent → 0"),
+    ] {
         let earlier = before.run(&format!("ask {question} -f cluster.json --format json"));
         std::fs::write(now.path("earlier.json"), &earlier.output).unwrap();
-        let ended = now.run(&format!("ask {question} -f cluster.json --against earlier.json"));
+        let ended = now.run(&format!(
+            "ask {question} -f cluster.json --against earlier.json"
+        ));
         assert!(ended.output.contains(line), "{ended:?}");
     }
 }
@@ -774,7 +1069,10 @@ fn a_pod_stands_for_the_next_pod_of_its_controller() {
     // A rollout has begun.
     cluster.items[2]["spec"]["template"]["spec"] = cores("2");
     let place = cluster.place();
-    assert_eq!(answer(&place, "fit pod/web-5d-0"), answer(&place, "fit deploy/web"));
+    assert_eq!(
+        answer(&place, "fit pod/web-5d-0"),
+        answer(&place, "fit deploy/web")
+    );
 }
 
 #[test]
@@ -783,7 +1081,10 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
         workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, lifetime: 3s, until: {jobs: 100}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask fit web -f it.yaml");
-    assert!(ended.output.contains("5 more") && ended.output.contains("come and go"), "{ended:?}");
+    assert!(
+        ended.output.contains("5 more") && ended.output.contains("come and go"),
+        "{ended:?}"
+    );
     assert_eq!(place.run("ask lose A -f it.yaml").code, Some(0));
 }
 
@@ -799,16 +1100,30 @@ fn all_questions_try_the_peak_of_each_resource() {
     for (question, code, said) in [
         ("lose A", 0, "Yes"),
         ("lose B", 1, "when jobs need the most cpu"),
-        ("lose C --page lost.html", 1, "when jobs need the most memory"),
+        (
+            "lose C --page lost.html",
+            1,
+            "when jobs need the most memory",
+        ),
         ("lose --each name", 1, "peaks of different resources"),
         ("fit a/100", 0, "1 more copy"),
         ("fit wide", 1, "not one more"),
-        ("shrink", 0, "1 of 3 nodes can go: everything runs on the other 2. Fewer are not enough"),
+        (
+            "shrink",
+            0,
+            "1 of 3 nodes can go: everything runs on the other 2. Fewer are not enough",
+        ),
     ] {
         let ended = ask(question);
-        assert!(ended.code == Some(code) && ended.output.contains(said), "{question}: {ended:?}");
+        assert!(
+            ended.code == Some(code) && ended.output.contains(said),
+            "{question}: {ended:?}"
+        );
     }
-    assert_eq!(ask("shrink --format json").json_lines()[0]["cases"][0]["groups"][0]["names"][0], "A");
+    assert_eq!(
+        ask("shrink --format json").json_lines()[0]["cases"][0]["groups"][0]["names"][0],
+        "A"
+    );
 }
 
 #[test]
@@ -818,7 +1133,10 @@ fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have
         first: {demand: {cpu: 0.1}},         old: {demand: {cpu: 3, memory: 3}, replicas: 2, running: [A, B]}, train: {demand: {gpu: 1}}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask lose B -f it.yaml");
-    assert!(ended.code == Some(1) && ended.output.contains("train"), "{ended:?}");
+    assert!(
+        ended.code == Some(1) && ended.output.contains("train"),
+        "{ended:?}"
+    );
     let ended = place.run("ask pending -f it.yaml");
     assert!(ended.output.contains("no node yet"), "{ended:?}");
 }
@@ -832,7 +1150,10 @@ fn a_job_that_fits_nowhere_neither_chooses_the_moment_nor_is_forgotten() {
     let place = Place::with(&[("it.yaml", scenario)]);
     for (question, named) in [("lose B", "web"), ("pending", "huge")] {
         let ended = place.run(&format!("ask {question} -f it.yaml"));
-        assert!(ended.code == Some(1) && ended.output.contains(named), "{ended:?}");
+        assert!(
+            ended.code == Some(1) && ended.output.contains(named),
+            "{ended:?}"
+        );
     }
 }
 
@@ -843,7 +1164,10 @@ fn a_node_cannot_go_if_a_job_of_another_time_fits_nowhere_else() {
         train: {demand: {gpu: 0.1}}, web: {demand: {cpu: 8}}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask lose B -f it.yaml");
-    assert!(ended.code == Some(1) && ended.output.contains("train"), "{ended:?}");
+    assert!(
+        ended.code == Some(1) && ended.output.contains("train"),
+        "{ended:?}"
+    );
     assert_eq!(place.run("ask lose A -f it.yaml").code, Some(0));
     let ended = place.run("ask shrink -f it.yaml");
     assert!(ended.output.contains("1 of 3 nodes can go"), "{ended:?}");
@@ -853,8 +1177,13 @@ fn a_node_cannot_go_if_a_job_of_another_time_fits_nowhere_else() {
 fn cordoned_nodes_are_the_first_to_go() {
     let mut cluster = Cluster::with(&["new", "old"], 1).deploy("web", cores("1"), &["old-0"]);
     cluster.items[1]["spec"] = serde_json::json!({"unschedulable": true});
-    let ended = cluster.place().run("ask shrink -f cluster.json --format json");
-    assert_eq!(ended.json_lines()[0]["cases"][0]["groups"][0]["names"], serde_json::json!(["old-0"]));
+    let ended = cluster
+        .place()
+        .run("ask shrink -f cluster.json --format json");
+    assert_eq!(
+        ended.json_lines()[0]["cases"][0]["groups"][0]["names"],
+        serde_json::json!(["old-0"])
+    );
 }
 
 #[test]
@@ -862,18 +1191,27 @@ fn what_shrink_finds_also_holds_if_the_objects_come_in_another_order() {
     let cluster = |turn: usize| {
         let mut cluster = Cluster::with(&["a"], 30);
         for number in (0..60).map(|number| (number * turn) % 60) {
-            let (spec, node) =
-                (cores(&format!("{}m", 200 + number * 731 % 1700)), format!("a-{}", number / 2));
+            let (spec, node) = (
+                cores(&format!("{}m", 200 + number * 731 % 1700)),
+                format!("a-{}", number / 2),
+            );
             cluster = cluster.deploy(&format!("app{}", number * turn % 60), spec, &[&node]);
         }
         cluster.place()
     };
     let ended = cluster(1).run("ask shrink -f cluster.json --format json");
-    let names = ended.json_lines()[0]["cases"][0]["groups"][0]["names"].as_array().unwrap().clone();
+    let names = ended.json_lines()[0]["cases"][0]["groups"][0]["names"]
+        .as_array()
+        .unwrap()
+        .clone();
     assert!(names.len() >= 5, "{names:?}");
     let names = Vec::from_iter(names.iter().filter_map(Value::as_str)).join(" ");
     for turn in [7, 11, 13] {
-        assert_eq!(answer(&cluster(turn), &format!("lose {names}")).1, Some(0), "{turn}");
+        assert_eq!(
+            answer(&cluster(turn), &format!("lose {names}")).1,
+            Some(0),
+            "{turn}"
+        );
     }
 }
 
@@ -885,14 +1223,18 @@ fn the_pods_of_a_node_that_is_not_ready_count_when_it_is_lost() {
         cluster.items[1]["status"]["conditions"] =
             serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
         let ended = cluster.place().run("ask lose a-1 -f cluster.json");
-        assert!(ended.code == Some(code) && ended.output.contains(" 1 pod "), "{ended:?}");
+        assert!(
+            ended.code == Some(code) && ended.output.contains(" 1 pod "),
+            "{ended:?}"
+        );
     }
 }
 
 #[test]
 fn a_pod_of_a_stateful_set_waits_for_its_node_until_that_is_deleted() {
     let mut cluster = Cluster::with(&["a"], 2);
-    cluster.items[1]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    cluster.items[1]["status"]["conditions"] =
+        serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
     let mut spec = cores("1");
     spec["nodeName"] = "a-1".into();
     let owners = serde_json::json!([{"kind": "StatefulSet", "name": "db", "controller": true}]);
@@ -901,7 +1243,10 @@ fn a_pod_of_a_stateful_set_waits_for_its_node_until_that_is_deleted() {
     }));
     let place = cluster.place();
     let ended = place.run("ask pending -f cluster.json");
-    assert!(ended.code == Some(1) && ended.output.contains("is not replaced"), "{ended:?}");
+    assert!(
+        ended.code == Some(1) && ended.output.contains("is not replaced"),
+        "{ended:?}"
+    );
     assert_eq!(place.run("ask lose a-1 -f cluster.json").code, Some(0));
 }
 
@@ -914,32 +1259,53 @@ fn an_answer_names_a_daemon_set_that_has_no_pod_left() {
         "apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": {"name": "ingress"}, "spec": {"template": {"spec": spec}},
     }));
     let place = cluster.place();
-    for (question, is_named) in [("shrink", true), ("lose edge-0", true), ("lose main-0", false)] {
+    for (question, is_named) in [
+        ("shrink", true),
+        ("lose edge-0", true),
+        ("lose main-0", false),
+    ] {
         let (text, _) = answer(&place, question);
-        assert_eq!(text.contains("no pod of daemonset/ingress -n default is left"), is_named, "{text}");
+        assert_eq!(
+            text.contains("no pod of daemonset/ingress -n default is left"),
+            is_named,
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn a_pipe_from_a_kubectl_that_has_failed_is_not_read_as_a_scenario() {
     let ended = Place::with(&[]).run("ask pending");
-    assert!(ended.code == Some(2) && ended.error.contains("the input is empty"), "{ended:?}");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("the input is empty"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn an_object_without_an_api_version_is_refused() {
-    let beside_a_node = "{apiVersion: v1, kind: Node, metadata: {name: n}, status: {allocatable: {pods: 9}}}
+    let beside_a_node =
+        "{apiVersion: v1, kind: Node, metadata: {name: n}, status: {allocatable: {pods: 9}}}
 ---
 {kind: Deployment, metadata: {name: d}}";
     for (text, position) in [
         (beside_a_node, "it:3:1"),
         ("kind: Deployment\nmetadata: {name: d}", "it:1:1"),
-        (r#"{"kind": "List", "items": [{"kind": "Deployment"}]}"#, "it:1:28"),
+        (
+            r#"{"kind": "List", "items": [{"kind": "Deployment"}]}"#,
+            "it:1:28",
+        ),
     ] {
         for command in ["ask pending -f it", "import it"] {
             let ended = Place::with(&[("it", text)]).run(command);
-            assert!(ended.code == Some(2) && ended.error.contains(position), "{ended:?}");
-            assert!(ended.error.contains("this Deployment has no `apiVersion`"), "{ended:?}");
+            assert!(
+                ended.code == Some(2) && ended.error.contains(position),
+                "{ended:?}"
+            );
+            assert!(
+                ended.error.contains("this Deployment has no `apiVersion`"),
+                "{ended:?}"
+            );
         }
     }
 }
@@ -952,12 +1318,24 @@ fn slips_in_amounts_budgets_and_selectors_are_refused() {
 ---
 {apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: b}, spec: {minAvailable: 50%, selector: {matchLabels: {a: b}}}}";
     for (text, selector, why) in [
-        (cluster.replace("cpu: 1", "cpu: -1"), "zone=a", "expected an amount"),
-        (cluster.replace("50%", "all%"), "zone=a", "expected a number of pods"),
+        (
+            cluster.replace("cpu: 1", "cpu: -1"),
+            "zone=a",
+            "expected an amount",
+        ),
+        (
+            cluster.replace("50%", "all%"),
+            "zone=a",
+            "expected a number of pods",
+        ),
         (cluster.to_owned(), "!zone=b", "is no selector"),
     ] {
-        let ended = Place::with(&[("it.yaml", &text)]).run(&format!("ask lose -f it.yaml -l {selector}"));
-        assert!(ended.code == Some(2) && ended.error.contains(why), "{ended:?}");
+        let ended =
+            Place::with(&[("it.yaml", &text)]).run(&format!("ask lose -f it.yaml -l {selector}"));
+        assert!(
+            ended.code == Some(2) && ended.error.contains(why),
+            "{ended:?}"
+        );
     }
 }
 
@@ -967,6 +1345,9 @@ fn a_job_of_several_tasks_that_runs_at_another_time_must_still_fit() {
         workload: {order: listed, arrivals: {interval: 1h}, lifetime: 10min, jobs: {
         mpi: {replicas: 3, together: true, demand: {cpu: 5}}, large: {replicas: 2, together: true, demand: {cpu: 8}}}}}";
     let ended = Place::with(&[("it.yaml", text)]).run("ask lose n-0 -f it.yaml");
-    assert!(ended.code == Some(1) && ended.output.contains("mpi"), "{ended:?}");
+    assert!(
+        ended.code == Some(1) && ended.output.contains("mpi"),
+        "{ended:?}"
+    );
     assert!((ended.output + &ended.error).contains("`events` of the scenario are left out"));
 }

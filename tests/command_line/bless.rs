@@ -18,14 +18,24 @@ fn a_blessed_scenario_passes_and_only_unmet_expectations_change() {
     let place = Place::with(&[("two.yaml", &before.replace('\n', "\r\n"))]);
     let ended = place.run("test --bless two.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
-    let difference: Vec<&str> =
-        ended.output.lines().skip(1).take_while(|line| line.starts_with(' ')).collect();
+    let difference: Vec<&str> = ended
+        .output
+        .lines()
+        .skip(1)
+        .take_while(|line| line.starts_with(' '))
+        .collect();
     insta::assert_snapshot!(difference.join("\n"));
-    let after = before.replace("r1: A  #", "r1: Y  #").replace("at_least: 7", "at_least: 5");
+    let after = before
+        .replace("r1: A  #", "r1: Y  #")
+        .replace("at_least: 7", "at_least: 5");
     assert_eq!(read(&place, "two.yaml"), after.replace('\n', "\r\n"));
     assert_eq!(place.run("test two.yaml").code, Some(0));
     let again = place.run("test --bless two.yaml");
-    assert!(again.output.starts_with("ok        two.yaml"), "{}", again.output);
+    assert!(
+        again.output.starts_with("ok        two.yaml"),
+        "{}",
+        again.output
+    );
 }
 
 #[test]
@@ -45,7 +55,11 @@ fn results_that_vary_become_bounds_unless_no_expectation_can_express_them() {
     let bounded = repeated.replace("welfare: {at_least: 5}", "messages: 1");
     let place = Place::with(&[("two.yaml", &bounded)]);
     assert_eq!(place.run("test --bless two.yaml").code, Some(0));
-    assert!(read(&place, "two.yaml").contains("messages: {at_least: "), "{}", read(&place, "two.yaml"));
+    assert!(
+        read(&place, "two.yaml").contains("messages: {at_least: "),
+        "{}",
+        read(&place, "two.yaml")
+    );
     assert_eq!(place.run("test two.yaml").code, Some(0));
     // A limit that some runs reach and others do not: no line says that they converge at times.
     let cut = repeated.replace("repeat: 5", "repeat: 5, until: {time: 55ms}");
@@ -54,21 +68,43 @@ fn results_that_vary_become_bounds_unless_no_expectation_can_express_them() {
     let ended = place.run("test --bless cut.yaml");
     let verdicts = place.run("test --format json cut.yaml").json_lines();
     let met = verdicts[0]["runs_met"].as_u64().unwrap();
-    assert!(met > 0 && met < 5, "the limit has to cut off some of the runs: {verdicts:?}");
+    assert!(
+        met > 0 && met < 5,
+        "the limit has to cut off some of the runs: {verdicts:?}"
+    );
     assert_eq!(ended.code, Some(1), "{ended:?}");
-    assert!(ended.output.contains("no value of `converged_at_ms` fits all runs"), "{}", ended.output);
+    assert!(
+        ended
+            .output
+            .contains("no value of `converged_at_ms` fits all runs"),
+        "{}",
+        ended.output
+    );
     assert_eq!(read(&place, "cut.yaml"), cut);
 }
 
 #[test]
 fn bless_is_refused_in_continuous_integration() {
-    let place = Place::with(&[("two.yaml", &TWO_GROUPS.replace("complete: true", "complete: false"))]);
+    let place = Place::with(&[(
+        "two.yaml",
+        &TWO_GROUPS.replace("complete: true", "complete: false"),
+    )]);
     let run = |value: &str| {
-        Ended::from(place.huddle("test --bless two.yaml").env("CI", value).output().expect("huddle ends"))
+        Ended::from(
+            place
+                .huddle("test --bless two.yaml")
+                .env("CI", value)
+                .output()
+                .expect("huddle ends"),
+        )
     };
     let ended = run("true");
     assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""));
-    assert!(ended.error.starts_with("error: --bless changes scenarios"), "{}", ended.error);
+    assert!(
+        ended.error.starts_with("error: --bless changes scenarios"),
+        "{}",
+        ended.error
+    );
     assert!(read(&place, "two.yaml").contains("complete: false"));
     assert_eq!(run("false").code, Some(0));
 }
@@ -84,13 +120,19 @@ fn bless_keeps_permissions_and_does_not_change_read_only_files() {
     }
     let ended = place.run("test --bless .");
     assert_eq!(ended.code, Some(3), "{ended:?}");
-    assert!(ended.output.contains("unblessed ./a.yaml: cannot write ./a.yaml: the file is read-only"));
+    assert!(
+        ended
+            .output
+            .contains("unblessed ./a.yaml: cannot write ./a.yaml: the file is read-only")
+    );
     assert_eq!(read(&place, "a.yaml"), wrong);
     assert_eq!(read(&place, "b.yaml"), TWO_GROUPS);
     let mode = |file: &str| fs::metadata(place.path(file)).unwrap().permissions().mode() & 0o777;
     assert_eq!((mode("a.yaml"), mode("b.yaml")), (0o444, 0o751));
-    let left: Vec<_> =
-        fs::read_dir(place.path(".")).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+    let left: Vec<_> = fs::read_dir(place.path("."))
+        .unwrap()
+        .map(|entry| entry.unwrap().file_name())
+        .collect();
     assert_eq!(left.len(), 2, "{left:?}");
 }
 
@@ -113,20 +155,36 @@ fn an_interrupt_leaves_files_complete_or_unchanged() {
     let wrong = TWO_GROUPS.replace("valid: true", "valid: false");
     let place = Place::with(&[("a.yaml", &wrong), ("b.yaml", LONG), ("c.yaml", &wrong)]);
     let mut process = place.huddle_process("test -v --bless --parallel 1 --junit report.xml .");
-    let mut running = Running(process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap());
+    let mut running = Running(
+        process
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap(),
+    );
     let mut error = BufReader::new(running.0.stderr.take().unwrap());
     let mut line = String::new();
     while !line.contains("run begins") || !line.contains("long") {
         line.clear();
-        assert!(error.read_line(&mut line).unwrap() > 0, "huddle ended before the long run began");
+        assert!(
+            error.read_line(&mut line).unwrap() > 0,
+            "huddle ended before the long run began"
+        );
     }
     std::thread::spawn(move || std::io::copy(&mut error, &mut std::io::sink()));
     running.interrupt();
     let ended = running.ended();
     assert_eq!(ended.code, Some(130), "{ended:?}");
     assert_eq!(read(&place, "a.yaml"), TWO_GROUPS);
-    assert_eq!((read(&place, "b.yaml"), read(&place, "c.yaml")), (LONG.to_owned(), wrong));
-    assert!(ended.output.contains("stopped   ./b.yaml: interrupted"), "{}", ended.output);
+    assert_eq!(
+        (read(&place, "b.yaml"), read(&place, "c.yaml")),
+        (LONG.to_owned(), wrong)
+    );
+    assert!(
+        ended.output.contains("stopped   ./b.yaml: interrupted"),
+        "{}",
+        ended.output
+    );
     assert!(read(&place, "report.xml").contains("./c.yaml"));
 }
 
@@ -149,18 +207,28 @@ clusters: {leaders: [w]}
 
 #[test]
 fn blessing_never_leaves_a_scenario_that_fails_or_cannot_be_read() {
-    for text in [CARS.to_owned(), format!("{REPLICAS}expect: {{stitching: [{{web: A}}]}}\n")] {
+    for text in [
+        CARS.to_owned(),
+        format!("{REPLICAS}expect: {{stitching: [{{web: A}}]}}\n"),
+    ] {
         let place = Place::with(&[("it.yaml", &text)]);
         for command in ["test --bless it.yaml", "test it.yaml"] {
             let ended = place.run(command);
             assert_eq!(ended.code, Some(0), "{ended:?} {}", read(&place, "it.yaml"));
         }
     }
-    for text in
-        [format!("{CARS}expect: {{earned: 0.5}}\n"), format!("{REPLICAS}expect: {{stitching: {{web: A}}}}\n")]
-    {
+    for text in [
+        format!("{CARS}expect: {{earned: 0.5}}\n"),
+        format!("{REPLICAS}expect: {{stitching: {{web: A}}}}\n"),
+    ] {
         let place = Place::with(&[("it.yaml", &text)]);
-        assert_eq!((place.run("test --bless it.yaml").code, read(&place, "it.yaml")), (Some(1), text));
+        assert_eq!(
+            (
+                place.run("test --bless it.yaml").code,
+                read(&place, "it.yaml")
+            ),
+            (Some(1), text)
+        );
     }
 }
 
@@ -185,8 +253,12 @@ fn the_first_expectations_cover_frameworks_and_entities() {
 frameworks:
   batch: {host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, until: {jobs: 3}}}
 ";
-    let entities = "entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}\nclusters: {leaders: all}\n";
-    for (work, expected) in [(frameworks, "batch: {jobs: {finished: 3"), (entities, "hand_offs: 1")] {
+    let entities =
+        "entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}\nclusters: {leaders: all}\n";
+    for (work, expected) in [
+        (frameworks, "batch: {jobs: {finished: 3"),
+        (entities, "hand_offs: 1"),
+    ] {
         let place = Place::with(&[("new.yaml", &format!("{nodes}{work}"))]);
         let ended = place.run("test --bless new.yaml");
         assert!(read(&place, "new.yaml").contains(expected), "{ended:?}");
@@ -197,7 +269,10 @@ frameworks:
 fn what_is_blessed_comes_with_the_notices_that_may_explain_it() {
     let place = Place::with(&[("two.yaml", &TWO_GROUPS.replace("rank: 5", "rank: '5'"))]);
     let ended = place.run("test --bless two.yaml");
-    assert!(ended.output.contains("notices") && ended.output.contains("`rank`"), "{ended:?}");
+    assert!(
+        ended.output.contains("notices") && ended.output.contains("`rank`"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -207,7 +282,10 @@ fn nothing_is_blessed_that_would_make_the_scenario_invalid() {
         bidding: {strategy: cbba}\nexpect: {optimality: {at_least: 0.9}}\n";
     let place = Place::with(&[("it.yaml", text)]);
     let ended = place.run("test --bless it.yaml");
-    assert!(ended.code != Some(0) && read(&place, "it.yaml") == text, "{ended:?}");
+    assert!(
+        ended.code != Some(0) && read(&place, "it.yaml") == text,
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -231,7 +309,10 @@ fn an_outage_without_an_end_meets_no_expectation_and_is_not_blessed() {
         );
         let place = Place::with(&[("it.yaml", &text)]);
         let ended = place.run("test --bless it.yaml");
-        assert!(ended.code == Some(1) && format!("{ended:?}").contains("has not ended"), "{ended:?}");
+        assert!(
+            ended.code == Some(1) && format!("{ended:?}").contains("has not ended"),
+            "{ended:?}"
+        );
         assert_eq!(read(&place, "it.yaml"), text);
     }
 }
@@ -239,9 +320,17 @@ fn an_outage_without_an_end_meets_no_expectation_and_is_not_blessed() {
 #[test]
 fn the_scenarios_of_recorded_runs_are_neither_tested_nor_blessed() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    assert_eq!(place.run("run --no-charts two.yaml --set container.nodes.Y.rank=0").code, Some(1));
+    assert_eq!(
+        place
+            .run("run --no-charts two.yaml --set container.nodes.Y.rank=0")
+            .code,
+        Some(1)
+    );
     let ended = place.run("test .");
-    assert!(ended.code == Some(0) && !ended.output.contains("scenario.yaml"), "{ended:?}");
+    assert!(
+        ended.code == Some(0) && !ended.output.contains("scenario.yaml"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -254,8 +343,17 @@ frameworks:
   batch: {host: {cpu: 1}, workload: {jobs: {big: {demand: {cpu: 3}, lifetime: 1s}}, order: listed}}
 ";
     let wrong = format!("{scenario}expect: {{jobs: {{refused: 0}}}}");
-    let place = Place::with(&[("it.yaml", &scenario.replace("cpu: 3", "cpu: 1")), ("wrong.yaml", &wrong)]);
+    let place = Place::with(&[
+        ("it.yaml", &scenario.replace("cpu: 3", "cpu: 1")),
+        ("wrong.yaml", &wrong),
+    ]);
     let ended = place.run("validate wrong.yaml");
-    assert!(ended.code == Some(2) && format!("{ended:?}").contains("frameworks.batch"), "{ended:?}");
-    assert_eq!(["test --bless it.yaml", "test it.yaml"].map(|line| place.run(line).code), [Some(0); 2]);
+    assert!(
+        ended.code == Some(2) && format!("{ended:?}").contains("frameworks.batch"),
+        "{ended:?}"
+    );
+    assert_eq!(
+        ["test --bless it.yaml", "test it.yaml"].map(|line| place.run(line).code),
+        [Some(0); 2]
+    );
 }

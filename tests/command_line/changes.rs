@@ -35,7 +35,12 @@ impl Run {
     }
 
     fn file(&self, name: &str) -> String {
-        fs::read_to_string(self.0.path("output/kite/seed0-coalition-virtual").join(name)).unwrap()
+        fs::read_to_string(
+            self.0
+                .path("output/kite/seed0-coalition-virtual")
+                .join(name),
+        )
+        .unwrap()
     }
 
     fn summary(&self) -> Value {
@@ -46,40 +51,67 @@ impl Run {
     fn agreement(&self, at_ms: f64) -> f64 {
         let timeline = self.file("timeline.csv");
         let cell = |row: &str, column| row.split(',').nth(column).unwrap().parse::<f64>().unwrap();
-        cell(timeline.lines().skip(1).take_while(|row| cell(row, 0) <= at_ms).last().unwrap(), 1)
+        cell(
+            timeline
+                .lines()
+                .skip(1)
+                .take_while(|row| cell(row, 0) <= at_ms)
+                .last()
+                .unwrap(),
+            1,
+        )
     }
 }
 
 #[test]
 fn nodes_do_not_agree_while_they_name_a_holder_that_is_down_for_good() {
     let run = Run::with_events("[{at: 1s, crash: D}]");
-    assert_eq!([900.0, 1_050.0, 9_000.0].map(|at| run.agreement(at)), [1.0, 0.0, 1.0]);
+    assert_eq!(
+        [900.0, 1_050.0, 9_000.0].map(|at| run.agreement(at)),
+        [1.0, 0.0, 1.0]
+    );
 }
 
 #[test]
 fn nodes_agree_until_the_container_splits_for_good() {
     let run = Run::with_events("[{at: 1s, link_down: [A, D]}]");
-    assert_eq!([900.0, 1_150.0, 9_000.0].map(|at| run.agreement(at)), [1.0, 0.25, 1.0]);
+    assert_eq!(
+        [900.0, 1_150.0, 9_000.0].map(|at| run.agreement(at)),
+        [1.0, 0.25, 1.0]
+    );
     assert_eq!(run.summary()["components"], 2);
-    assert_eq!(Run::with_events("[{at: 1s, link_down: [A, D]}, {at: 3s, crash: D}]").agreement(900.0), 1.0);
+    assert_eq!(
+        Run::with_events("[{at: 1s, link_down: [A, D]}, {at: 3s, crash: D}]").agreement(900.0),
+        1.0
+    );
     assert!(run.file("stitching.svg").contains("1 link failed"));
 }
 
 #[test]
 fn each_failure_of_links_has_its_own_end() {
-    let run = Run::with_events("[{at: 1s, link_down: [A, D]}, {at: 2s, link_down: [B, C], lasts: 200ms}]");
+    let run = Run::with_events(
+        "[{at: 1s, link_down: [A, D]}, {at: 2s, link_down: [B, C], lasts: 200ms}]",
+    );
     let disturbances = &run.summary()["disturbances"];
-    assert_eq!([&disturbances[0]["until_ms"], &disturbances[1]["until_ms"]], [&Value::Null, &json!(2_200.0)]);
+    assert_eq!(
+        [&disturbances[0]["until_ms"], &disturbances[1]["until_ms"]],
+        [&Value::Null, &json!(2_200.0)]
+    );
 }
 
 #[test]
 fn a_request_node_that_is_withdrawn_is_neither_reassigned_nor_drawn() {
     let events = "events: [{at: 1s, request: {nodes: {x: {type: t}}}}]";
     // Only `D` bids, so nothing else can move.
-    let text = KITE.replace("D: {type: s", "D: {type: u").replace("{t: s}", "{t: u}") + events;
+    let text = KITE
+        .replace("D: {type: s", "D: {type: u")
+        .replace("{t: s}", "{t: u}")
+        + events;
     let run = Run::of(&text.replacen("{x: {type: t}}", "{x: {type: t}, brief: {type: t}}", 1));
     assert_eq!(run.summary()["flips"], 0);
-    assert!(run.file("stability.svg").contains("brief") && !run.file("stitching.svg").contains("brief"));
+    assert!(
+        run.file("stability.svg").contains("brief") && !run.file("stitching.svg").contains("brief")
+    );
 }
 
 #[test]
@@ -88,14 +120,19 @@ fn a_node_that_joins_bids_only_on_the_present_problem() {
         let change = "{at: 1s, attributes: {node: D, values: {c: 1}}}";
         let run = Run::with_events(&format!("[{{at: {joins}, join: D}}, {change}]"));
         let explained = run.0.run("explain output/kite").output;
-        assert!(explained.contains(" D ") && !explained.contains("20"), "{explained}");
+        assert!(
+            explained.contains(" D ") && !explained.contains("20"),
+            "{explained}"
+        );
     }
 }
 
 #[test]
 fn validators_skip_nodes_that_are_gone_for_good() {
     let passes = |events: &str| {
-        let run = Run::with_events(&format!("{events}\nvalidate: {{max_incoming_edges: {{s: 2}}}}"));
+        let run = Run::with_events(&format!(
+            "{events}\nvalidate: {{max_incoming_edges: {{s: 2}}}}"
+        ));
         run.summary()["validators"][0]["ok"].as_bool().unwrap()
     };
     assert!(passes("[{at: 1s, leave: A}]"));
@@ -106,11 +143,24 @@ fn validators_skip_nodes_that_are_gone_for_good() {
 fn a_seed_with_which_all_nodes_crash_is_a_result() {
     let run = Run::with_events("[{rate: 100, until: 1s, crash: any}]");
     let summary = run.summary();
-    assert_eq!((&summary["complete"], &summary["components"]), (&json!(false), &json!(0)));
-    assert_eq!((&summary["verdict"], &summary["converged_at_ms"]), (&json!("disagreement"), &Value::Null));
-    assert!(summary["notices"].to_string().contains("No container node is alive"), "{summary}");
+    assert_eq!(
+        (&summary["complete"], &summary["components"]),
+        (&json!(false), &json!(0))
+    );
+    assert_eq!(
+        (&summary["verdict"], &summary["converged_at_ms"]),
+        (&json!("disagreement"), &Value::Null)
+    );
     assert!(
-        ["convergence.svg", "stability.svg"].iter().all(|chart| run.file(chart).contains("No node is left"))
+        summary["notices"]
+            .to_string()
+            .contains("No container node is alive"),
+        "{summary}"
+    );
+    assert!(
+        ["convergence.svg", "stability.svg"]
+            .iter()
+            .all(|chart| run.file(chart).contains("No node is left"))
     );
     for command in ["explain output/kite", "compare --seeds 2 it.yaml"] {
         assert_eq!(run.0.run(command).code, Some(0), "{command}");
@@ -119,11 +169,11 @@ fn a_seed_with_which_all_nodes_crash_is_a_result() {
 
 #[test]
 fn the_latency_of_shortcuts_does_not_concern_a_limit_between_request_nodes() {
-    let request =
-        "{nodes: {x: {type: t}, y: {type: t}}, edges: [{from: x, to: y, latency: {at_most: 20ms}}]}";
-    let overlay =
-        "{latency: 5ms, overlay: {topology: random_regular, degree: 3, latency: {exponential: {mean: 9ms}}}}";
-    let text = KITE.replace("{nodes: {x: {type: t}}}", request).replace("{latency: 5ms}", overlay);
+    let request = "{nodes: {x: {type: t}, y: {type: t}}, edges: [{from: x, to: y, latency: {at_most: 20ms}}]}";
+    let overlay = "{latency: 5ms, overlay: {topology: random_regular, degree: 3, latency: {exponential: {mean: 9ms}}}}";
+    let text = KITE
+        .replace("{nodes: {x: {type: t}}}", request)
+        .replace("{latency: 5ms}", overlay);
     assert_eq!(Run::of(&text).summary()["valid"], true);
 }
 
@@ -143,7 +193,10 @@ bidding: {{strategy: q_routing}}
     };
     let shortcuts = "network: {overlay: {topology: random_regular, degree: 3}}";
     assert_eq!(way(shortcuts), json!({"b": "a", "c": "b", "d": "c"}));
-    assert_eq!(way("events: [{at: 1s, request: {nodes: {d: {type: t}}}}]"), json!({"d": "c"}));
+    assert_eq!(
+        way("events: [{at: 1s, request: {nodes: {d: {type: t}}}}]"),
+        json!({"d": "c"})
+    );
 }
 
 #[test]
@@ -151,9 +204,16 @@ fn a_link_that_is_named_at_a_rate_is_the_only_one_that_fails() {
     let run = Run::with_events("[{rate: 20, until: 1s, link_down: [A, B], lasts: 10ms}]");
     let graph: Value = serde_json::from_str(&run.file("graph.json")).unwrap();
     let cuts = graph["cuts"].as_array().unwrap();
-    assert!(cuts.len() > 5 && cuts.iter().all(|cut| cut[0] == 0 && cut[2].is_u64()), "{cuts:?}");
+    assert!(
+        cuts.len() > 5 && cuts.iter().all(|cut| cut[0] == 0 && cut[2].is_u64()),
+        "{cuts:?}"
+    );
     assert!(!run.file("stitching.svg").contains("link is down"));
-    assert!(Run::with_events("[{at: 1s, link_down: [A, B]}]").file("stitching.svg").contains("link is down"));
+    assert!(
+        Run::with_events("[{at: 1s, link_down: [A, B]}]")
+            .file("stitching.svg")
+            .contains("link is down")
+    );
 }
 
 /// `x` goes to `B`, and then to `A` when `B` has fewer cores.
@@ -170,25 +230,37 @@ fn summary_of_changing(more: &str, options: &str) -> serde_json::Value {
 #[test]
 fn a_request_is_not_judged_by_changes_after_its_time_limit() {
     let summary = summary_of_changing("", "--set run.until.time=500ms");
-    assert_eq!((&summary["stitching"]["x"], &summary["valid"]), (&"B".into(), &true.into()));
+    assert_eq!(
+        (&summary["stitching"]["x"], &summary["valid"]),
+        (&"B".into(), &true.into())
+    );
     assert_eq!(summary["verdict"], "exhausted");
 }
 
 #[test]
 fn flips_count_before_the_last_request_node_is_added() {
-    let summary = summary_of_changing(", {at: 3s, request: {nodes: {x: {type: job}, z: {type: job}}}}", "");
+    let summary = summary_of_changing(
+        ", {at: 3s, request: {nodes: {x: {type: job}, z: {type: job}}}}",
+        "",
+    );
     assert!(summary["flips"].as_u64() > Some(0), "{summary}");
 }
 
 #[test]
 fn a_request_that_runs_out_of_messages_says_that_later_events_count() {
     let found = summary_of_changing("", "--set run.until.messages=1");
-    assert!(found["notices"].to_string().contains("even if the run did not get to them"), "{found}");
+    assert!(
+        found["notices"]
+            .to_string()
+            .contains("even if the run did not get to them"),
+        "{found}"
+    );
 }
 
 #[test]
 fn a_validator_counts_the_edges_of_a_type_that_an_event_sets() {
-    let text = "{version: 1, name: it, container: {nodes: {a: {type: x}, b: {type: x}}, edges: [[a, b]]},
+    let text =
+        "{version: 1, name: it, container: {nodes: {a: {type: x}, b: {type: x}}, edges: [[a, b]]},
         request: {nodes: {r: {type: t}}}, mapping: {t: y}, validate: {max_incoming_edges: {y: 1}},
         events: [{at: 1s, attributes: {node: b, values: {type: y}}}],
         expect: {stitching: {r: b}, validators: {max_incoming_edges.y: false}}}";
@@ -207,7 +279,10 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: j}}}}}}}}, {{at: 2s, request
         )
     };
     let stitching = &crate::place::summary(&text("db: {type: j, replicas: 2}"), "")["stitching"];
-    assert!(stitching["db-1"] == "B" && stitching["db-2"] == "B", "{stitching}");
+    assert!(
+        stitching["db-1"] == "B" && stitching["db-2"] == "B",
+        "{stitching}"
+    );
     let grown = Place::with(&[("it.yaml", &text("db: {type: j, replicas: 3}"))]).run("run it.yaml");
     assert!(grown.error.contains("`db` gets more copies"), "{grown:?}");
 }

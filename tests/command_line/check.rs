@@ -23,9 +23,15 @@ fn a_proof_ends_with_0_and_shows_the_number_of_states() {
     let place = Place::with(&[("pair.yaml", PAIR)]);
     let ended = place.run("check pair.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
-    assert!(ended.output.contains("proven") && ended.output.contains("states (all of them)"), "{ended:?}");
+    assert!(
+        ended.output.contains("proven") && ended.output.contains("states (all of them)"),
+        "{ended:?}"
+    );
     let json = &place.run("check --format json pair.yaml").json_lines()[0];
-    assert_eq!((json["proven"].as_bool(), json["finding"].as_str()), (Some(true), Some("converges")));
+    assert_eq!(
+        (json["proven"].as_bool(), json["finding"].as_str()),
+        (Some(true), Some("converges"))
+    );
     assert!(!place.path("output").exists(), "there is nothing to save");
 }
 
@@ -33,11 +39,20 @@ fn a_proof_ends_with_0_and_shows_the_number_of_states() {
 fn a_check_says_if_an_outcome_breaks_a_condition() {
     let place = Place::with(&[("pair.yaml", PAIR)]);
     let broken = |options| {
-        place.run(&format!("check --format json {options} pair.yaml")).json_lines()[0]["violations"].clone()
+        place
+            .run(&format!("check --format json {options} pair.yaml"))
+            .json_lines()[0]["violations"]
+            .clone()
     };
     assert_eq!(broken(""), serde_json::json!([]));
     let found = broken("--strategy cbba");
-    assert!(found[0].as_str().is_some_and(|text| text.contains("nshare")) && found[1].is_null(), "{found}");
+    assert!(
+        found[0]
+            .as_str()
+            .is_some_and(|text| text.contains("nshare"))
+            && found[1].is_null(),
+        "{found}"
+    );
     let ended = place.run("check --strategy cbba pair.yaml");
     assert!(ended.output.contains("not valid"), "{ended:?}");
 }
@@ -48,8 +63,12 @@ fn a_counterexample_ends_with_1_and_replays_with_charts_to_the_same_end() {
     let ended = place.run("check --strategy classic --states 2000 --format json pair.yaml");
     assert_eq!(ended.code, Some(1), "{ended:?}");
     let found = &ended.json_lines()[0];
-    let file = found["schedules"][0]["file"].as_str().expect("a schedule was saved");
-    let replayed = place.run(&format!("run --strategy classic --format json pair.yaml --schedule {file}"));
+    let file = found["schedules"][0]["file"]
+        .as_str()
+        .expect("a schedule was saved");
+    let replayed = place.run(&format!(
+        "run --strategy classic --format json pair.yaml --schedule {file}"
+    ));
     assert_eq!(replayed.code, Some(0), "{replayed:?}");
     let expected = match found["finding"].as_str() {
         Some("endless") => "oscillating",
@@ -72,7 +91,12 @@ fn too_many_states_end_with_1_unless_a_search_was_requested() {
     assert!(undecided.output.contains("not proven"), "{undecided:?}");
     let searched = place.run("check --states 20 --random 5 pair.yaml");
     assert_eq!(searched.code, Some(0), "{searched:?}");
-    assert!(searched.output.contains("5 schedules from seed 0: a search, not a proof"), "{searched:?}");
+    assert!(
+        searched
+            .output
+            .contains("5 schedules from seed 0: a search, not a proof"),
+        "{searched:?}"
+    );
 }
 
 #[test]
@@ -85,22 +109,45 @@ fn bad_scenarios_and_bad_schedules_end_with_2() {
     )
     .unwrap();
     let ended = place.run("run pair.yaml --schedule early.yaml");
-    assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{ended:?}");
-    assert!(ended.error.contains("step 1: no message 1 from `B` to `A`"), "{ended:?}");
-    assert_eq!(place.run("run pair.yaml --schedule missing.yaml").code, Some(2));
+    assert_eq!(
+        (ended.code, ended.output.as_str()),
+        (Some(2), ""),
+        "{ended:?}"
+    );
+    assert!(
+        ended.error.contains("step 1: no message 1 from `B` to `A`"),
+        "{ended:?}"
+    );
+    assert_eq!(
+        place.run("run pair.yaml --schedule missing.yaml").code,
+        Some(2)
+    );
     let other = place.run("run pair.yaml --schedule pair.yaml").error;
-    assert!(other.starts_with("error: schedule pair.yaml: line 2 column 1: unknown field `name`"), "{other}");
-    assert!(other.contains("--> pair.yaml:2:1") && !other.contains("<input>"), "{other}");
+    assert!(
+        other.starts_with("error: schedule pair.yaml: line 2 column 1: unknown field `name`"),
+        "{other}"
+    );
+    assert!(
+        other.contains("--> pair.yaml:2:1") && !other.contains("<input>"),
+        "{other}"
+    );
     assert!(!place.path("output/pair/schedule-early").exists());
 }
 
 #[test]
 fn a_proof_with_faults_shows_the_faults_and_the_outcomes_of_survivors() {
-    let two = PAIR.replace(", C: {type: a, zone: east, rank: 6}", "").replace(", [B, C], [C, A]", "");
+    let two = PAIR
+        .replace(", C: {type: a, zone: east, rank: 6}", "")
+        .replace(", [B, C], [C, A]", "");
     let place = Place::with(&[("two.yaml", &two)]);
     let ended = place.run("check --losses 1 two.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
-    assert!(ended.output.contains("at most 1 loss of messages or acknowledgements"), "{ended:?}");
+    assert!(
+        ended
+            .output
+            .contains("at most 1 loss of messages or acknowledgements"),
+        "{ended:?}"
+    );
     let ended = place.run("check --crashes 1 two.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
     for told in [
@@ -109,20 +156,49 @@ fn a_proof_with_faults_shows_the_faults_and_the_outcomes_of_survivors() {
         "without A: ",
         "without B: ",
     ] {
-        assert!(ended.output.contains(told), "`{told}` is missing: {ended:?}");
+        assert!(
+            ended.output.contains(told),
+            "`{told}` is missing: {ended:?}"
+        );
     }
     let restarts = place.run("check --crashes 1 --restarts two.yaml").output;
-    assert!(restarts.contains("at most 1 crash, followed by a restart without memory"), "{restarts}");
+    assert!(
+        restarts.contains("at most 1 crash, followed by a restart without memory"),
+        "{restarts}"
+    );
     let alarmed = place.run("check --false-alarms 1 two.yaml");
     assert_eq!(alarmed.code, Some(0), "{alarmed:?}");
-    assert!(alarmed.output.contains("at most 1 false alarm about living neighbours"), "{alarmed:?}");
-    let cut = place.run("check --crashes 1 --restarts --states 5 two.yaml").output;
+    assert!(
+        alarmed
+            .output
+            .contains("at most 1 false alarm about living neighbours"),
+        "{alarmed:?}"
+    );
+    let cut = place
+        .run("check --crashes 1 --restarts --states 5 two.yaml")
+        .output;
     assert!(cut.contains(" states found so far, then stopped"), "{cut}");
-    let found = &place.run("check --losses 1 --crashes 1 --restarts --format json two.yaml").json_lines()[0];
-    assert_eq!((found["proven"].as_bool(), found["restarts"].as_bool()), (Some(true), Some(true)));
-    assert_eq!((found["losses"].as_u64(), found["crashes"].as_u64()), (Some(1), Some(1)));
-    assert_eq!(found["outcomes"].as_array().map(Vec::len), Some(1), "whoever crashed came back: {found}");
-    assert_eq!(place.run("check --restarts two.yaml").code, Some(2), "nobody crashes");
+    let found = &place
+        .run("check --losses 1 --crashes 1 --restarts --format json two.yaml")
+        .json_lines()[0];
+    assert_eq!(
+        (found["proven"].as_bool(), found["restarts"].as_bool()),
+        (Some(true), Some(true))
+    );
+    assert_eq!(
+        (found["losses"].as_u64(), found["crashes"].as_u64()),
+        (Some(1), Some(1))
+    );
+    assert_eq!(
+        found["outcomes"].as_array().map(Vec::len),
+        Some(1),
+        "whoever crashed came back: {found}"
+    );
+    assert_eq!(
+        place.run("check --restarts two.yaml").code,
+        Some(2),
+        "nobody crashes"
+    );
 }
 
 #[test]
@@ -131,13 +207,24 @@ fn a_counterexample_with_a_lost_message_replays_with_charts() {
     // Counterexamples drawn at random: nearly each of them has its fault.
     let check = "check --strategy classic --states 1 --losses 2 --random 20 --format json --seed";
     let lossy = (0..20).find_map(|seed| {
-        let found = place.run(&format!("{check} {seed} pair.yaml")).json_lines().remove(0);
+        let found = place
+            .run(&format!("{check} {seed} pair.yaml"))
+            .json_lines()
+            .remove(0);
         let schedules = found["schedules"].as_array().cloned().unwrap_or_default();
-        let mut files = schedules.iter().filter_map(|schedule| schedule["file"].as_str().map(str::to_owned));
-        files.find(|file| fs::read_to_string(place.path(file)).unwrap().contains("lost: true"))
+        let mut files = schedules
+            .iter()
+            .filter_map(|schedule| schedule["file"].as_str().map(str::to_owned));
+        files.find(|file| {
+            fs::read_to_string(place.path(file))
+                .unwrap()
+                .contains("lost: true")
+        })
     });
     let file = lossy.expect("some counterexample has a loss in it");
-    let replayed = place.run(&format!("run --strategy classic --format json pair.yaml --schedule {file}"));
+    let replayed = place.run(&format!(
+        "run --strategy classic --format json pair.yaml --schedule {file}"
+    ));
     assert_eq!(replayed.code, Some(0), "{replayed:?}");
     let run = &replayed.json_lines()[0];
     let folder = place.path(run["output"].as_str().expect("the folder is told"));
@@ -162,7 +249,13 @@ bidding: {strategy: contract_net}
 ";
     let ended = Place::with(&[("path.yaml", jobs)]).run("check --crashes 1 path.yaml");
     assert_eq!(ended.code, Some(0), "{}", ended.output);
-    assert!(ended.output.contains("proven: every job is placed whole and once"), "{}", ended.output);
+    assert!(
+        ended
+            .output
+            .contains("proven: every job is placed whole and once"),
+        "{}",
+        ended.output
+    );
 }
 
 #[test]
@@ -181,7 +274,9 @@ bidding: {strategy: {contract_net: {reach: 1}}}
     assert_eq!(ended.code, Some(0), "{}{}", ended.output, ended.error);
     assert!(ended.output.contains("20 schedules"), "{}", ended.output);
     assert_eq!(
-        place.run(&check.replace("--random 20 ", "--random 0 ")).code,
+        place
+            .run(&check.replace("--random 20 ", "--random 0 "))
+            .code,
         Some(1),
         "nothing was searched"
     );
@@ -201,9 +296,10 @@ run: {repeat: 3}
 fn faults_that_come_together_give_no_counterexample_that_a_detector_would_mend() {
     let place = Place::with(&[("two.yaml", TWO)]);
     // A late packet makes a crashed node look alive; and two nodes that have restarted give each other up.
-    for faults in
-        ["--crashes 1 --false-alarms 1", "--crashes 2 --restarts --losses 2 --strategy contract_net"]
-    {
+    for faults in [
+        "--crashes 1 --false-alarms 1",
+        "--crashes 2 --restarts --losses 2 --strategy contract_net",
+    ] {
         let ended = place.run(&format!("check two.yaml {faults}"));
         assert_eq!(ended.code, Some(0), "{ended:?}");
     }
@@ -215,16 +311,25 @@ fn a_replay_is_one_run_and_judges_only_the_nodes_that_are_left() {
         {node: A, crash: true}, {node: B, timer: 0}, {node: B, notices: A, incarnation: 1}, {node: B, timer: 0}]";
     let place = Place::with(&[("two.yaml", TWO), ("crash.yaml", schedule)]);
     let ended = place.run("run two.yaml --no-charts --schedule crash.yaml --format json");
-    assert_eq!((ended.code, ended.json_lines().len()), (Some(0), 1), "{ended:?}");
+    assert_eq!(
+        (ended.code, ended.json_lines().len()),
+        (Some(0), 1),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn nothing_is_checked_unless_all_scenarios_can_be() {
     let lossy = TWO.replace("name: two", "name: lossy\nnetwork: {loss: 0.1}");
-    let place = Place::with(&[("two.yaml", TWO), ("again.yaml", TWO), ("lossy.yaml", &lossy)]);
-    for (other, reason) in
-        [("again.yaml", "the same folder"), ("lossy.yaml", "lossy.yaml: `lossy` has faults")]
-    {
+    let place = Place::with(&[
+        ("two.yaml", TWO),
+        ("again.yaml", TWO),
+        ("lossy.yaml", &lossy),
+    ]);
+    for (other, reason) in [
+        ("again.yaml", "the same folder"),
+        ("lossy.yaml", "lossy.yaml: `lossy` has faults"),
+    ] {
         let ended = place.run(&format!("check two.yaml {other}"));
         assert!(
             ended.code == Some(2) && ended.output.is_empty() && ended.error.contains(reason),
@@ -235,15 +340,20 @@ fn nothing_is_checked_unless_all_scenarios_can_be() {
 
 #[test]
 fn a_search_whose_schedules_do_not_end_is_no_success() {
-    let place = Place::with(&[("never.yaml", include_str!("../../scenarios/never-settles.yaml"))]);
+    let place = Place::with(&[(
+        "never.yaml",
+        include_str!("../../scenarios/never-settles.yaml"),
+    )]);
     let ended = place.run("check never.yaml --set bidding.auction.dutch.duration=50ms --random 1");
-    assert!(ended.code == Some(1) && ended.output.contains("did not end"), "{ended:?}");
+    assert!(
+        ended.code == Some(1) && ended.output.contains("did not end"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn jobs_that_fill_a_node_exactly_or_wait_rightly_are_no_counterexamples() {
-    let preempts =
-        "low: {demand: {cpu: 4.1}, replicas: 2, running: [A, B]}, high: {demand: {cpu: 4.1}, priority: 1}";
+    let preempts = "low: {demand: {cpu: 4.1}, replicas: 2, running: [A, B]}, high: {demand: {cpu: 4.1}, priority: 1}";
     for jobs in ["big: {demand: {cpu: 4.1}}", preempts] {
         let text = format!(
             "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 4.1}}, B: {{cpu: 4.1}}}}, edges: [[A, B]]}}, resources: {{cpu: {{}}}},
@@ -285,15 +395,21 @@ fn in_a_check_a_dutch_clock_reaches_every_bid() {
     let place = Place::with(&[("it.yaml", &text)]);
     for strategy in ["coalition", "cbba", "classic", "classic_sync"] {
         let ended = place.run(&format!("check it.yaml --random 20 --strategy {strategy}"));
-        assert!(ended.output.contains("x → A") && !ended.output.contains("nothing stitched"), "{ended:?}");
+        assert!(
+            ended.output.contains("x → A") && !ended.output.contains("nothing stitched"),
+            "{ended:?}"
+        );
     }
 }
 
 #[test]
 fn crashes_are_not_explored_for_a_request_that_all_nodes_must_answer() {
-    let ended =
-        Place::with(&[("pair.yaml", PAIR)]).run("check pair.yaml --strategy contract_net --crashes 1");
-    assert!(ended.code == Some(2) && ended.error.contains("all nodes must answer"), "{ended:?}");
+    let ended = Place::with(&[("pair.yaml", PAIR)])
+        .run("check pair.yaml --strategy contract_net --crashes 1");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("all nodes must answer"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -307,7 +423,9 @@ bidding: {strategy: classic_sync, auction: {dutch: {duration: 1s}}}";
     assert_eq!(place.run("check dutch.yaml --random 50").code, Some(1));
     let stitchings = [1, 2].map(|number| {
         let schedule = format!("output/dutch/check-classic_sync-{number}.yaml");
-        let ended = place.run(&format!("run dutch.yaml --no-charts --format json --schedule {schedule}"));
+        let ended = place.run(&format!(
+            "run dutch.yaml --no-charts --format json --schedule {schedule}"
+        ));
         assert_eq!(ended.error, "");
         ended.json_lines()[0]["stitching"].clone()
     });
@@ -324,7 +442,10 @@ fn a_node_that_crashes_in_a_schedule_is_no_part_of_the_optimum_and_no_rival() {
     let ended = place.run("run it.yaml --no-charts --schedule crash.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
     let ended = place.run("explain output/it/schedule-crash");
-    assert!(ended.code == Some(0) && !ended.output.contains("not the best"), "{ended:?}");
+    assert!(
+        ended.code == Some(0) && !ended.output.contains("not the best"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -334,7 +455,17 @@ bidding: {strategy: contract_net}
 credits: rnak
 workload: {seed: 5, order: listed, jobs: {web: {demand: {cpu: 1}}}}";
     let place = Place::with(&[("jobs.yaml", jobs)]);
-    let json = &place.run("check --seed 3 --format json jobs.yaml").json_lines()[0];
-    assert!(json["seed"] == 5 && json["notices"].to_string().contains("rnak"), "{json}");
-    assert_eq!(place.run("check --set workload.when_full=backfill jobs.yaml").code, Some(2));
+    let json = &place
+        .run("check --seed 3 --format json jobs.yaml")
+        .json_lines()[0];
+    assert!(
+        json["seed"] == 5 && json["notices"].to_string().contains("rnak"),
+        "{json}"
+    );
+    assert_eq!(
+        place
+            .run("check --set workload.when_full=backfill jobs.yaml")
+            .code,
+        Some(2)
+    );
 }

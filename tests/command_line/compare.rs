@@ -6,7 +6,9 @@ use crate::place::{APART, Place, ROW, TWO_GROUPS, files_below};
 use crate::placement::two_nodes;
 
 fn shipped(name: &str) -> String {
-    let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(name);
+    let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("scenarios")
+        .join(name);
     std::fs::read_to_string(file).expect("the scenario is shipped")
 }
 
@@ -14,14 +16,42 @@ fn shipped(name: &str) -> String {
 fn on_never_settles_classic_never_converges_and_coalition_always_does_to_the_optimum() {
     let place = Place::with(&[("never-settles.yaml", &shipped("never-settles.yaml"))]);
     let ended = place.run("compare --format json --no-charts --seeds 5 never-settles.yaml");
-    assert_eq!((ended.code, ended.error.as_str()), (Some(0), ""), "what a scenario expects is not judged");
+    assert_eq!(
+        (ended.code, ended.error.as_str()),
+        (Some(0), ""),
+        "what a scenario expects is not judged"
+    );
     let told = &ended.json_lines()[0]["study"];
-    assert_eq!(told["optimum"], serde_json::json!({"stitched": 2, "welfare": 13.0, "proven": true}));
-    let share = |variant: usize, key: &str| told["variants"][variant]["metrics"][key]["mean"].as_f64();
-    assert_eq!([share(0, "converged"), share(0, "valid"), share(0, "optimal")], [Some(1.0); 3]);
-    assert_eq!([share(1, "converged"), share(1, "valid"), share(1, "optimal")], [Some(0.0); 3]);
-    assert_eq!(told["variants"][1]["verdicts"], serde_json::json!({"oscillating": 5}));
-    assert_eq!([share(3, "converged"), share(3, "optimal")], [None, Some(1.0)]);
+    assert_eq!(
+        told["optimum"],
+        serde_json::json!({"stitched": 2, "welfare": 13.0, "proven": true})
+    );
+    let share =
+        |variant: usize, key: &str| told["variants"][variant]["metrics"][key]["mean"].as_f64();
+    assert_eq!(
+        [
+            share(0, "converged"),
+            share(0, "valid"),
+            share(0, "optimal")
+        ],
+        [Some(1.0); 3]
+    );
+    assert_eq!(
+        [
+            share(1, "converged"),
+            share(1, "valid"),
+            share(1, "optimal")
+        ],
+        [Some(0.0); 3]
+    );
+    assert_eq!(
+        told["variants"][1]["verdicts"],
+        serde_json::json!({"oscillating": 5})
+    );
+    assert_eq!(
+        [share(3, "converged"), share(3, "optimal")],
+        [None, Some(1.0)]
+    );
 }
 
 #[test]
@@ -33,7 +63,10 @@ fn the_json_of_a_comparison_as_expected_and_equal_to_its_file() {
     let mut told = line["study"].clone();
     let folder = place.path(line["output"].as_str().unwrap());
     let file = std::fs::read_to_string(folder.join("study.json")).unwrap();
-    assert_eq!(told, serde_json::from_str::<serde_json::Value>(&file).unwrap());
+    assert_eq!(
+        told,
+        serde_json::from_str::<serde_json::Value>(&file).unwrap()
+    );
     told.as_object_mut().unwrap().remove("measured");
     insta::assert_snapshot!(serde_json::to_string_pretty(&told).unwrap());
 }
@@ -42,11 +75,16 @@ fn the_json_of_a_comparison_as_expected_and_equal_to_its_file() {
 fn files_do_not_depend_on_the_number_of_jobs_except_for_measurements() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     for jobs in [1, 2, 7] {
-        let ended = place.run(&format!("compare --parallel {jobs} --seeds 12 --output out{jobs} two.yaml"));
+        let ended = place.run(&format!(
+            "compare --parallel {jobs} --seeds 12 --output out{jobs} two.yaml"
+        ));
         assert_eq!((ended.code, ended.error.as_str()), (Some(0), ""));
     }
     let files = files_below(&place.path("out1"));
-    let names: Vec<_> = files.iter().filter_map(|file| file.file_name()?.to_str()).collect();
+    let names: Vec<_> = files
+        .iter()
+        .filter_map(|file| file.file_name()?.to_str())
+        .collect();
     let expected = [
         ".lock",
         "ecdf.png",
@@ -69,19 +107,38 @@ fn files_do_not_depend_on_the_number_of_jobs_except_for_measurements() {
             json["measured"] = serde_json::Value::Null;
             json.to_string().into_bytes()
         };
-        assert!(read(1) == read(2) && read(1) == read(7), "{}", file.display());
+        assert!(
+            read(1) == read(2) && read(1) == read(7),
+            "{}",
+            file.display()
+        );
     }
 }
 
 #[test]
 fn the_screen_stays_within_100_columns() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    let ended = place.run("compare --no-charts --with coalition,classic,cbba,exact,evolutionary two.yaml");
-    for line in ended.output.lines().filter(|line| !line.starts_with("  output")) {
+    let ended =
+        place.run("compare --no-charts --with coalition,classic,cbba,exact,evolutionary two.yaml");
+    for line in ended
+        .output
+        .lines()
+        .filter(|line| !line.starts_with("  output"))
+    {
         assert!(line.chars().count() <= 100, "{line}");
     }
-    assert!(ended.output.contains("\noptimum 5 with 2 request nodes stitched\n"), "{}", ended.output);
-    assert!(ended.output.contains("100 [83.9–100] %"), "{}", ended.output);
+    assert!(
+        ended
+            .output
+            .contains("\noptimum 5 with 2 request nodes stitched\n"),
+        "{}",
+        ended.output
+    );
+    assert!(
+        ended.output.contains("100 [83.9–100] %"),
+        "{}",
+        ended.output
+    );
 }
 
 #[test]
@@ -90,18 +147,26 @@ fn unknown_and_repeated_contenders_are_refused_with_a_suggestion() {
     let unknown = place.run("compare --with coalitoin two.yaml");
     assert_eq!((unknown.code, unknown.output.as_str()), (Some(2), ""));
     assert!(
-        unknown.error.contains("did you mean `coalition`?") && unknown.error.contains("`exhaustive`"),
+        unknown.error.contains("did you mean `coalition`?")
+            && unknown.error.contains("`exhaustive`"),
         "{unknown:?}"
     );
     for (arguments, hint) in [
         ("compare --with greedy,exact,greedy two.yaml", "twice"),
         ("compare --exact-limit 60 two.yaml", "unit"),
         ("compare --seeds 0 two.yaml", "--seeds"),
-        ("compare --seed 18446744073709551615 two.yaml", "largest seed"),
+        (
+            "compare --seed 18446744073709551615 two.yaml",
+            "largest seed",
+        ),
         ("compare two.yaml same.yaml", "same folder"),
     ] {
         let ended = place.run(arguments);
-        assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{arguments}: {ended:?}");
+        assert_eq!(
+            (ended.code, ended.output.as_str()),
+            (Some(2), ""),
+            "{arguments}: {ended:?}"
+        );
         assert!(ended.error.contains(hint), "{arguments}: {ended:?}");
     }
     assert!(!place.path("output").exists());
@@ -111,7 +176,8 @@ fn unknown_and_repeated_contenders_are_refused_with_a_suggestion() {
 fn the_optimum_of_a_run_that_loses_a_node_does_without_that_node() {
     let crash = format!("{TWO_GROUPS}events: [{{at: 1s, crash: X}}]\n");
     let place = Place::with(&[("crash.yaml", &crash), ("two.yaml", TWO_GROUPS)]);
-    let ended = place.run("compare --format json --no-charts --seeds 2 --with coalition,exact crash.yaml");
+    let ended =
+        place.run("compare --format json --no-charts --seeds 2 --with coalition,exact crash.yaml");
     let told = &ended.json_lines()[0]["study"];
     let [own, exact] = [0, 1].map(|variant| &told["variants"][variant]["metrics"]);
     assert_eq!(
@@ -128,7 +194,10 @@ fn the_optimum_of_a_run_that_loses_a_node_does_without_that_node() {
 
 #[test]
 fn an_infeasible_request_is_explained_by_its_smallest_conflict() {
-    let place = Place::with(&[("infeasible.yaml", &shipped("infeasible.yaml")), ("two.yaml", TWO_GROUPS)]);
+    let place = Place::with(&[
+        ("infeasible.yaml", &shipped("infeasible.yaml")),
+        ("two.yaml", TWO_GROUPS),
+    ]);
     let options = "--no-charts --seeds 1 --with coalition,exact";
     let ended = place.run(&format!("compare --format json {options} infeasible.yaml"));
     let expected = serde_json::json!({
@@ -141,53 +210,130 @@ fn an_infeasible_request_is_explained_by_its_smallest_conflict() {
     });
     assert_eq!(ended.json_lines()[0]["study"]["conflict"], expected);
     let ended = place.run(&format!("compare {options} infeasible.yaml"));
-    let sentence = "\nno stitching can meet all of: antenna exists for sensor; gpu exists for filter; ";
+    let sentence =
+        "\nno stitching can meet all of: antenna exists for sensor; gpu exists for filter; ";
     assert!(ended.output.contains(sentence), "{}", ended.output);
-    assert!(ended.output.lines().take(6).all(|line| line.chars().count() <= 100), "{}", ended.output);
+    assert!(
+        ended
+            .output
+            .lines()
+            .take(6)
+            .all(|line| line.chars().count() <= 100),
+        "{}",
+        ended.output
+    );
     let ended = place.run(&format!("compare --format json {options} two.yaml"));
-    assert_eq!(ended.json_lines()[0]["study"]["conflict"], serde_json::Value::Null);
+    assert_eq!(
+        ended.json_lines()[0]["study"]["conflict"],
+        serde_json::Value::Null
+    );
 }
 
 #[test]
 fn two_settings_of_one_strategy_or_solver_can_be_compared() {
-    let place = Place::with(&[("two.yaml", &format!("{TWO_GROUPS}solvers: {{repair: {{max_steps: 0}}}}\n"))]);
+    let place = Place::with(&[(
+        "two.yaml",
+        &format!("{TWO_GROUPS}solvers: {{repair: {{max_steps: 0}}}}\n"),
+    )]);
     let with = "coalition,coalition:gossip_interval=50ms,repair,repair:max_steps=500:noise=0.2";
     let line = &place
-        .run(&format!("compare --format json --no-charts --seeds 8 --with {with} two.yaml"))
+        .run(&format!(
+            "compare --format json --no-charts --seeds 8 --with {with} two.yaml"
+        ))
         .json_lines()[0];
     let told = line["study"]["variants"].as_array().unwrap();
-    let names: Vec<&str> = told.iter().map(|variant| variant["name"].as_str().unwrap()).collect();
+    let names: Vec<&str> = told
+        .iter()
+        .map(|variant| variant["name"].as_str().unwrap())
+        .collect();
     assert_eq!(names.join(","), with);
-    let median = |variant: usize| told[variant]["metrics"]["converged_at_ms"]["median"].as_f64().unwrap();
-    assert!(median(1) > median(0), "a longer gossip interval takes longer: {} and {}", median(1), median(0));
+    let median = |variant: usize| {
+        told[variant]["metrics"]["converged_at_ms"]["median"]
+            .as_f64()
+            .unwrap()
+    };
+    assert!(
+        median(1) > median(0),
+        "a longer gossip interval takes longer: {} and {}",
+        median(1),
+        median(0)
+    );
     let valid = |variant: usize| told[variant]["metrics"]["valid"]["mean"].as_f64().unwrap();
-    assert!(valid(2) < valid(3), "no repair at all, as the scenario says, leaves more broken: {told:?}");
-    let table =
-        std::fs::read_to_string(place.path(line["output"].as_str().unwrap()).join("runs.csv")).unwrap();
-    assert_eq!(table.matches(",repair:max_steps=500:noise=0.2,").count(), 8, "{table}");
+    assert!(
+        valid(2) < valid(3),
+        "no repair at all, as the scenario says, leaves more broken: {told:?}"
+    );
+    let table = std::fs::read_to_string(
+        place
+            .path(line["output"].as_str().unwrap())
+            .join("runs.csv"),
+    )
+    .unwrap();
+    assert_eq!(
+        table.matches(",repair:max_steps=500:noise=0.2,").count(),
+        8,
+        "{table}"
+    );
 }
 
 #[test]
 fn wrong_settings_are_refused_with_their_range_or_similar_names() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     for (with, hints) in [
-        ("evolutionary:mutation=1.5", ["expected a number from 0 to 1", "solvers.evolutionary.mutation"]),
-        ("evolutionary:populaton=50", ["did you mean `population`?", "these fit: `population`, `cutoff`"]),
-        ("classic:gossip_intervall=5ms", ["did you mean `gossip_interval`?", "`assigned_boost`"]),
+        (
+            "evolutionary:mutation=1.5",
+            [
+                "expected a number from 0 to 1",
+                "solvers.evolutionary.mutation",
+            ],
+        ),
+        (
+            "evolutionary:populaton=50",
+            [
+                "did you mean `population`?",
+                "these fit: `population`, `cutoff`",
+            ],
+        ),
+        (
+            "classic:gossip_intervall=5ms",
+            ["did you mean `gossip_interval`?", "`assigned_boost`"],
+        ),
         ("repair:noise", ["write KEY=VALUE", "repair:max_steps=1000"]),
-        ("greedy:steps=1", ["the solver `greedy` has no parameter `steps`", "takes no parameters"]),
-        ("repair:noise=0.1,repair:noise=0.1", ["`repair:noise=0.1` is listed twice", "--with"]),
+        (
+            "greedy:steps=1",
+            [
+                "the solver `greedy` has no parameter `steps`",
+                "takes no parameters",
+            ],
+        ),
+        (
+            "repair:noise=0.1,repair:noise=0.1",
+            ["`repair:noise=0.1` is listed twice", "--with"],
+        ),
     ] {
         let ended = place.run(&format!("compare --with {with} two.yaml"));
-        assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{with}: {ended:?}");
-        assert!(hints.iter().all(|hint| ended.error.contains(hint)), "{with}: {}", ended.error);
+        assert_eq!(
+            (ended.code, ended.output.as_str()),
+            (Some(2), ""),
+            "{with}: {ended:?}"
+        );
+        assert!(
+            hints.iter().all(|hint| ended.error.contains(hint)),
+            "{with}: {}",
+            ended.error
+        );
     }
     assert!(!place.path("output").exists());
     let wrong = format!("{TWO_GROUPS}solvers: {{evolutionry: {{}}, repair: {{noise: 2}}}}\n");
     let place = Place::with(&[("wrong.yaml", &wrong)]);
     let ended = place.run("validate wrong.yaml");
     assert_eq!(ended.code, Some(2));
-    for hint in ["did you mean `evolutionary`?", "solvers.repair.noise", "from 0 to 1", "wrong.yaml:"] {
+    for hint in [
+        "did you mean `evolutionary`?",
+        "solvers.repair.noise",
+        "from 0 to 1",
+        "wrong.yaml:",
+    ] {
         assert!(ended.output.contains(hint), "{}", ended.output);
     }
 }
@@ -207,13 +353,18 @@ capacity: 1
 #[test]
 fn contenders_are_compared_on_many_problems_and_the_screen_answers_in_a_sentence() {
     let place = Place::with(&[("drawn.yaml", DRAWN), ("two.yaml", TWO_GROUPS)]);
-    let ended =
-        place.run("compare --format json --no-charts --problems 12 --with coalition,random drawn.yaml");
+    let ended = place
+        .run("compare --format json --no-charts --problems 12 --with coalition,random drawn.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
     let told = &ended.json_lines()[0]["study"];
-    assert_eq!((&told["problems"], &told["contrasts"][0]["pairs"]), (&12.into(), &12.into()));
+    assert_eq!(
+        (&told["problems"], &told["contrasts"][0]["pairs"]),
+        (&12.into(), &12.into())
+    );
     assert_eq!(told["variants"][0]["metrics"]["optimal"]["mean"], 1.0);
-    let screen = place.run("compare --no-charts --problems 12 --with coalition,random drawn.yaml").output;
+    let screen = place
+        .run("compare --no-charts --problems 12 --with coalition,random drawn.yaml")
+        .output;
     assert!(
         screen.contains("random instead of coalition: ") && screen.contains("of the optimum −"),
         "{screen}"
@@ -223,7 +374,10 @@ fn contenders_are_compared_on_many_problems_and_the_screen_answers_in_a_sentence
         .run("compare --format json --no-charts --problems 1 --with coalition,greedy drawn.yaml two.yaml");
     assert_eq!(both.json_lines()[0]["study"]["problems"], 2);
     let fixed = place.run("compare --problems 5 two.yaml");
-    assert!(fixed.code == Some(2) && fixed.error.contains("nothing in `container` is random"), "{fixed:?}");
+    assert!(
+        fixed.code == Some(2) && fixed.error.contains("nothing in `container` is random"),
+        "{fixed:?}"
+    );
 }
 
 /// Two nodes that are full, so that a job never runs again if its node crashes.
@@ -244,15 +398,25 @@ fn without_faults_no_interrupted_job_waits() {
 #[test]
 fn a_field_cannot_be_set_and_vary() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    let ended = place.run("compare --vary network.latency=1ms,2ms --set network.latency=7ms two.yaml");
-    assert!(ended.code == Some(2) && ended.error.contains("is set, but it also varies"), "{ended:?}");
+    let ended =
+        place.run("compare --vary network.latency=1ms,2ms --set network.latency=7ms two.yaml");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("is set, but it also varies"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn an_outage_that_never_ends_is_within_no_bounds() {
     for key in ["median_outage_ms", "longest_outage_ms"] {
         let text = format!("{FULL}expect: {{disturbed: {{{key}: {{at_most: 1}}}}}}\n");
-        assert_eq!(Place::with(&[("full.yaml", &text)]).run("test full.yaml").code, Some(1), "{key}");
+        assert_eq!(
+            Place::with(&[("full.yaml", &text)])
+                .run("test full.yaml")
+                .code,
+            Some(1),
+            "{key}"
+        );
     }
 }
 
@@ -263,64 +427,113 @@ fn times_of_a_scheduler_are_refused_unless_it_runs_on_a_node() {
         &format!("{FULL}bidding: {{strategy: {{central: {{heartbeat: 5}}}}}}\n"),
     )]);
     let ended = place.run("run full.yaml");
-    assert!(ended.code == Some(2) && ended.error.contains("`heartbeat` needs `at`"), "{ended:?}");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("`heartbeat` needs `at`"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn a_comparison_refuses_a_strategy_that_cannot_run_the_events() {
-    let place = Place::with(&[("two.yaml", &format!("{TWO_GROUPS}events: [{{at: 5ms, crash: B}}]\n"))]);
+    let place = Place::with(&[(
+        "two.yaml",
+        &format!("{TWO_GROUPS}events: [{{at: 5ms, crash: B}}]\n"),
+    )]);
     let ended = place.run("compare --with coalition,contract_net two.yaml");
-    assert!(ended.code == Some(2) && ended.error.contains("a request has no `events`"), "{ended:?}");
-    assert_eq!(place.run("compare --no-charts --seeds 1 two.yaml").code, Some(0));
+    assert!(
+        ended.code == Some(2) && ended.error.contains("a request has no `events`"),
+        "{ended:?}"
+    );
+    assert_eq!(
+        place.run("compare --no-charts --seeds 1 two.yaml").code,
+        Some(0)
+    );
 }
 
 #[test]
 fn comparisons_of_other_runs_keep_their_own_folders() {
     let place = Place::with(&[("city.yaml", &shipped("edge-city.yaml"))]);
-    let options =
-        ["--seeds 1 --seed 5", "--seeds 1 --set run.seed=5", "--problems 2 --seeds 2", "--problems 4"];
+    let options = [
+        "--seeds 1 --seed 5",
+        "--seeds 1 --set run.seed=5",
+        "--problems 2 --seeds 2",
+        "--problems 4",
+    ];
     let folder = |options| {
-        let line =
-            format!("compare --format json --no-charts --exact-limit 1ms --with greedy {options} city.yaml");
+        let line = format!(
+            "compare --format json --no-charts --exact-limit 1ms --with greedy {options} city.yaml"
+        );
         place.run(&line).json_lines()[0]["output"].to_string()
     };
     let folders = options.map(folder);
-    assert_eq!(std::collections::BTreeSet::from_iter(&folders).len(), options.len(), "{folders:?}");
+    assert_eq!(
+        std::collections::BTreeSet::from_iter(&folders).len(),
+        options.len(),
+        "{folders:?}"
+    );
 }
 
 #[test]
 fn a_parameter_that_varies_goes_to_the_contenders_that_have_it() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let metrics = |options: &str| {
-        let ended = place.run(&format!("compare --format json --no-charts --seeds 3 {options} two.yaml"));
+        let ended = place.run(&format!(
+            "compare --format json --no-charts --seeds 3 {options} two.yaml"
+        ));
         assert_eq!((ended.code, ended.error.as_str()), (Some(0), ""));
-        let variants = ended.json_lines()[0]["study"]["variants"].as_array().unwrap().clone();
-        variants.iter().map(|variant| variant["metrics"]["messages"].clone()).collect::<Vec<_>>()
+        let variants = ended.json_lines()[0]["study"]["variants"]
+            .as_array()
+            .unwrap()
+            .clone();
+        variants
+            .iter()
+            .map(|variant| variant["metrics"]["messages"].clone())
+            .collect::<Vec<_>>()
     };
-    let varied =
-        metrics("--set bidding.strategy=coalition --with classic,coalition --vary bidding.bid_boost=0,9");
+    let varied = metrics(
+        "--set bidding.strategy=coalition --with classic,coalition --vary bidding.bid_boost=0,9",
+    );
     assert_eq!(
         varied,
-        metrics("--with classic:bid_boost=0,classic:bid_boost=9,coalition,coalition:auction=english")
+        metrics(
+            "--with classic:bid_boost=0,classic:bid_boost=9,coalition,coalition:auction=english"
+        )
     );
-    let refused = place.run("compare --with coalition,greedy --vary bidding.bid_boost=0,9 two.yaml");
+    let refused =
+        place.run("compare --with coalition,greedy --vary bidding.bid_boost=0,9 two.yaml");
     assert_eq!(refused.code, Some(2));
-    assert!(refused.error.contains("none of the strategies that are compared"), "{}", refused.error);
+    assert!(
+        refused
+            .error
+            .contains("none of the strategies that are compared"),
+        "{}",
+        refused.error
+    );
 }
 
 #[test]
 fn a_rule_that_is_never_valid_is_compared_in_nothing_else() {
     let place = Place::with(&[("apart.yaml", APART)]);
-    let screen = place.run("compare --no-charts --with coalition,cbba --seeds 5 apart.yaml").output;
-    assert!(screen.contains("cbba is valid in none of 5 runs"), "{screen}");
+    let screen = place
+        .run("compare --no-charts --with coalition,cbba --seeds 5 apart.yaml")
+        .output;
+    assert!(
+        screen.contains("cbba is valid in none of 5 runs"),
+        "{screen}"
+    );
     assert!(!screen.contains("instead of"), "{screen}");
 }
 
 /// What `compare` says of a scenario with these options, in one line.
 fn compared(scenario: &str, options: &str) -> String {
-    let ended = Place::with(&[("it.yaml", scenario)]).run(&format!("compare --no-charts it.yaml {options}"));
+    let ended = Place::with(&[("it.yaml", scenario)])
+        .run(&format!("compare --no-charts it.yaml {options}"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
-    ended.output.split_whitespace().collect::<Vec<_>>().join(" ")
+    ended
+        .output
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 #[test]
@@ -333,7 +546,10 @@ fn differences_are_tested_wherever_some_runs_are_random() {
     assert!(compared(&on_one_link, &format!("--with coalition {vary}")).contains("Student's t"));
     let screen = compared(APART, &format!("--with coalition,greedy {vary}"));
     // Five pairs that differ alike are too few for the sign test.
-    assert!(screen.contains("time to converge in 5 of 10 runs (p = 0.06)"), "{screen}");
+    assert!(
+        screen.contains("time to converge in 5 of 10 runs (p = 0.06)"),
+        "{screen}"
+    );
 }
 
 #[test]
@@ -350,7 +566,10 @@ fn a_share_of_few_problems_has_the_interval_of_wilson_however_many_seeds_each_ha
         .run("compare --no-charts --format json --with coalition --problems 1 --seeds 3 apart.yaml two.yaml");
     let valid = &ended.json_lines()[0]["study"]["variants"][0]["metrics"]["valid"];
     // scipy.stats.binomtest(2, 2).proportion_ci(method="wilson")
-    assert!((valid["low"].as_f64().unwrap() - 0.342_38).abs() < 1e-5 && valid["high"] == 1.0, "{valid}");
+    assert!(
+        (valid["low"].as_f64().unwrap() - 0.342_38).abs() < 1e-5 && valid["high"] == 1.0,
+        "{valid}"
+    );
 }
 
 /// The number of messages of each run of a sweep of a job on a ring, which grows with `reach`.
@@ -366,15 +585,26 @@ fn messages_by_variant(options: &str) -> Vec<String> {
 /// A column of the runs of the sweep `it`.
 fn column(place: &Place, name: &str) -> Vec<String> {
     let mut table = csv::Reader::from_path(place.path("output/it/sweep/runs.csv")).unwrap();
-    let at = table.headers().unwrap().iter().position(|header| header == name).unwrap();
-    table.records().map(|row| row.unwrap()[at].to_owned()).collect()
+    let at = table
+        .headers()
+        .unwrap()
+        .iter()
+        .position(|header| header == name)
+        .unwrap();
+    table
+        .records()
+        .map(|row| row.unwrap()[at].to_owned())
+        .collect()
 }
 
 #[test]
 fn each_variant_runs_with_the_parameter_that_its_row_names() {
     let expected = messages_by_variant("--vary bidding.reach=2,3");
     assert_ne!(expected[0], expected[1]);
-    assert_eq!(messages_by_variant("--vary contender=contract_net:reach=2..3"), expected);
+    assert_eq!(
+        messages_by_variant("--vary contender=contract_net:reach=2..3"),
+        expected
+    );
     let whole = r#"--set bidding.reach=1 --vary bidding.strategy={"contract_net":{"reach":2}},{"contract_net":{"reach":3}}"#;
     assert_eq!(messages_by_variant(whole), expected);
 }
@@ -384,7 +614,14 @@ fn a_parameter_that_varies_reaches_all_contenders_that_have_it() {
     let place = Place::with(&[("it.yaml", include_str!("../../scenarios/triangle.yaml"))]);
     let messages = |vary: &str| {
         let sweep = "sweep it.yaml --no-charts --fresh --name it --set bidding.strategy=classic";
-        assert_eq!(place.run(&format!("{sweep} --vary {vary} --vary bidding.bid_boost=1,5")).code, Some(0));
+        assert_eq!(
+            place
+                .run(&format!(
+                    "{sweep} --vary {vary} --vary bidding.bid_boost=1,5"
+                ))
+                .code,
+            Some(0)
+        );
         column(&place, "messages")
     };
     let expected = messages("bidding.strategy=classic,classic_sync");
@@ -395,14 +632,25 @@ fn a_parameter_that_varies_reaches_all_contenders_that_have_it() {
 #[test]
 fn comparisons_with_other_settings_have_folders_of_their_own() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    let options =
-        ["network.loss=0,0.1", "network.duplication=0,0.1", "network.loss=0,0.1 --set network.latency=2ms"];
+    let options = [
+        "network.loss=0,0.1",
+        "network.duplication=0,0.1",
+        "network.loss=0,0.1 --set network.latency=2ms",
+    ];
     for options in options {
-        let compare = format!("compare two.yaml --no-charts --seeds 1 --set name=it --vary {options}");
+        let compare =
+            format!("compare two.yaml --no-charts --seeds 1 --set name=it --vary {options}");
         assert_eq!(place.run(&compare).code, Some(0));
     }
-    let names = fs::read_dir(place.path("output/it")).unwrap().map(|entry| entry.unwrap().file_name());
-    assert_eq!(names.filter(|name| name.to_string_lossy().starts_with("compare")).count(), options.len());
+    let names = fs::read_dir(place.path("output/it"))
+        .unwrap()
+        .map(|entry| entry.unwrap().file_name());
+    assert_eq!(
+        names
+            .filter(|name| name.to_string_lossy().starts_with("compare"))
+            .count(),
+        options.len()
+    );
 }
 
 #[test]
@@ -410,26 +658,43 @@ fn a_comparison_says_if_exhaustive_did_not_search_and_can_vary_the_settings_of_a
     let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 100}, attributes: {type: {constant: host}}},
         request: {nodes: {r: {type: job, replicas: 12}}}, mapping: {job: host}}";
     let place = Place::with(&[("it.yaml", scenario)]);
-    let screen = place.run("compare it.yaml --no-charts --seeds 1 --with exhaustive").output;
-    assert!(screen.contains("did not search") && screen.contains("more than 10^19"), "{screen}");
+    let screen = place
+        .run("compare it.yaml --no-charts --seeds 1 --with exhaustive")
+        .output;
+    assert!(
+        screen.contains("did not search") && screen.contains("more than 10^19"),
+        "{screen}"
+    );
     let vary = "compare it.yaml --no-charts --seeds 1 --vary solvers.evolutionary.population=2,3";
     assert_eq!(place.run(&format!("{vary} --with greedy")).code, Some(2));
-    assert_eq!(place.run(&format!("{vary} --with evolutionary")).code, Some(0));
+    assert_eq!(
+        place.run(&format!("{vary} --with evolutionary")).code,
+        Some(0)
+    );
 }
 
 #[test]
 fn a_comparison_says_if_a_variant_only_stopped_earlier() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    let screen = place.run("compare two.yaml --no-charts --seeds 2 --vary run.until.time=60s,1ms").output;
+    let screen = place
+        .run("compare two.yaml --no-charts --seeds 2 --vary run.until.time=60s,1ms")
+        .output;
     let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(screen.contains("in 2 of 2 runs, at least one of the two stopped at a limit"), "{screen}");
+    assert!(
+        screen.contains("in 2 of 2 runs, at least one of the two stopped at a limit"),
+        "{screen}"
+    );
 }
 
 #[test]
 fn a_comparison_says_if_central_keeps_the_node_that_the_scenario_gives_it() {
-    let text = two_nodes("web: {demand: {cpu: 1}}", "bidding: {strategy: {central: {at: a}}}");
-    let says =
-        |with| compared(&text, &format!("--seeds 1 --with {with},contract_net")).contains("keeps the `at`");
+    let text = two_nodes(
+        "web: {demand: {cpu: 1}}",
+        "bidding: {strategy: {central: {at: a}}}",
+    );
+    let says = |with| {
+        compared(&text, &format!("--seeds 1 --with {with},contract_net")).contains("keeps the `at`")
+    };
     assert_eq!(["central", "central:at=a"].map(says), [true, false]);
 }
 
@@ -438,23 +703,37 @@ fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_no_sample() {
     let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 4, cpu: 8}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
         workload: {jobs: {small: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}}, arrivals: {rate: 1}, lifetime: {exponential: {mean: 9s}}, until: {jobs: 50}}";
     let compare = |other| {
-        compared(text, &format!("--with central --seeds 1 --vary credits=best_fit,spread --vary {other}"))
+        compared(
+            text,
+            &format!("--with central --seeds 1 --vary credits=best_fit,spread --vary {other}"),
+        )
     };
     let single = compare("workload.arrivals.rate=1,1000");
-    assert!(single.contains("too few to test") && !single.contains("no difference shown"), "{single}");
+    assert!(
+        single.contains("too few to test") && !single.contains("no difference shown"),
+        "{single}"
+    );
     let sample = compare("workload.seed=1,2,3");
-    assert!(sample.contains("hold for these values of it only"), "{sample}");
+    assert!(
+        sample.contains("hold for these values of it only"),
+        "{sample}"
+    );
 }
 
 #[test]
 fn contenders_with_long_names_get_letters_in_the_chart() {
     let names = [1, 2].map(|boost| format!("classic:bid_boost={boost}:assigned_boost=1"));
     let place = Place::with(&[("it.yaml", TWO_GROUPS)]);
-    let ended =
-        place.run(&format!("compare --format json --seeds 1 --with {},coalition it.yaml", names.join(",")));
+    let ended = place.run(&format!(
+        "compare --format json --seeds 1 --with {},coalition it.yaml",
+        names.join(",")
+    ));
     let folder = ended.json_lines()[0]["output"].as_str().unwrap().to_owned();
     let chart = fs::read_to_string(place.path(&folder).join("study.svg")).unwrap();
-    assert!(chart.contains(&format!("B is {}.", names[1])) && !chart.contains('…'), "{chart}");
+    assert!(
+        chart.contains(&format!("B is {}.", names[1])) && !chart.contains('…'),
+        "{chart}"
+    );
 }
 
 /// Large jobs wait for a node that small ones keep busy.
@@ -464,8 +743,8 @@ const QUEUE: &str = "{version: 1, name: it, resources: {cpu: {}},
 
 /// What `compare` prints about [`QUEUE`], in one line.
 fn comparison(options: &str) -> String {
-    let ended =
-        Place::with(&[("it.yaml", QUEUE)]).run(&format!("compare it.yaml --seeds 5 --no-charts {options}"));
+    let ended = Place::with(&[("it.yaml", QUEUE)])
+        .run(&format!("compare it.yaml --seeds 5 --no-charts {options}"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
     Vec::from_iter(ended.output.split_whitespace()).join(" ")
 }
@@ -473,16 +752,29 @@ fn comparison(options: &str) -> String {
 #[test]
 fn a_run_without_an_outage_is_compared_with_one_that_has_some() {
     let output = comparison(r#"--with contract_net --vary events=[],[{"at":"20s","crash":"m-0"}]"#);
-    assert!(output.contains("longest outage +") || output.contains("longest outage so far +"), "{output}");
+    assert!(
+        output.contains("longest outage +") || output.contains("longest outage so far +"),
+        "{output}"
+    );
 }
 
 #[test]
 fn a_comparison_says_what_its_figures_are_about() {
     let output = comparison("--with central,contract_net --vary credits=best_fit,spread");
-    assert!(output.contains("on average over credits") && output.contains("keeps jobs in line"), "{output}");
-    let output = comparison("--with contract_net:reach=1,contract_net:reach=3 --set run.until.messages=100");
-    assert!(output.contains("at least one of the two stopped"), "{output}");
-    assert!(output.contains("(first seen with contract_net:reach=1, seed 0)"), "{output}");
+    assert!(
+        output.contains("on average over credits") && output.contains("keeps jobs in line"),
+        "{output}"
+    );
+    let output =
+        comparison("--with contract_net:reach=1,contract_net:reach=3 --set run.until.messages=100");
+    assert!(
+        output.contains("at least one of the two stopped"),
+        "{output}"
+    );
+    assert!(
+        output.contains("(first seen with contract_net:reach=1, seed 0)"),
+        "{output}"
+    );
 }
 
 #[test]
@@ -491,14 +783,22 @@ fn a_conflict_with_a_spread_is_one_by_itself() {
         container: {nodes: {A: {type: h, zone: a, disk: ssd}, B: {type: h, zone: b, disk: ssd, slots: 0}, C: {type: h, zone: b, disk: hdd}}, \
         edges: [[A, B], [A, C]]}\nconditions: [{spread: {nodes: [w], attribute: zone, skew: 1}}, {eq: {node: w, attribute: disk, value: ssd}}]";
     // If any of them may be on C, zone b has room.
-    assert_eq!(compared(text, "--seeds 1 --with exact").matches("disk eq ssd for w-").count(), 3);
+    assert_eq!(
+        compared(text, "--seeds 1 --with exact")
+            .matches("disk eq ssd for w-")
+            .count(),
+        3
+    );
 }
 
 #[test]
 fn the_conflict_of_a_thousand_copies_names_one_of_them() {
     let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: h, rank: 0}}}\nrequest: {nodes: {w: {type: s, replicas: 1000}}}\n\
         mapping: {s: h}\nconditions: [{gte: {node: w, attribute: rank, value: 1}}]";
-    assert!(compared(text, "--seeds 1 --with greedy").contains("no stitching can meet: rank gte 1 for w-1 "));
+    assert!(
+        compared(text, "--seeds 1 --with greedy")
+            .contains("no stitching can meet: rank gte 1 for w-1 ")
+    );
 }
 
 #[test]
@@ -515,11 +815,21 @@ fn comparisons_of_other_scenarios_do_not_replace_each_other() {
 
 #[test]
 fn contenders_and_runtimes_can_vary_like_other_fields() {
-    assert!(compared(ROW, "--seeds 1 --vary run.runtime=virtual,live").contains("; virtual and live"));
-    compared(ROW, "--seeds 1 --vary contender=exhaustive,classic --candidates 3");
+    assert!(
+        compared(ROW, "--seeds 1 --vary run.runtime=virtual,live").contains("; virtual and live")
+    );
+    compared(
+        ROW,
+        "--seeds 1 --vary contender=exhaustive,classic --candidates 3",
+    );
     let twice = Place::with(&[("it.yaml", ROW)])
         .run("compare it.yaml --vary contender=classic:bid_boost=1..2,classic:bid_boost=2");
-    assert!(twice.error.contains("`classic:bid_boost=2` is listed twice"), "{twice:?}");
+    assert!(
+        twice
+            .error
+            .contains("`classic:bid_boost=2` is listed twice"),
+        "{twice:?}"
+    );
 }
 
 #[test]
@@ -528,13 +838,20 @@ fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
     let sweep = "sweep it.yaml --name it --no-charts --set bidding.strategy=classic --vary run.until.time=1s,100ms --problems 3 --seeds 4";
     let screen = place.run(sweep).output;
     let runs = fs::read_to_string(place.path("output/it/sweep/runs.csv")).expect("it is written");
-    let converged = runs.lines().filter(|row| row.contains(",1s,converged,")).count();
+    let converged = runs
+        .lines()
+        .filter(|row| row.contains(",1s,converged,"))
+        .count();
     assert!(
         (3..12).contains(&converged) && screen.contains(&format!("] in {converged} of 12")),
         "{converged}: {screen}"
     );
     assert!(
-        !screen.contains("in place of") && place.run(sweep).output.contains("in place of an earlier folder")
+        !screen.contains("in place of")
+            && place
+                .run(sweep)
+                .output
+                .contains("in place of an earlier folder")
     );
 }
 
@@ -545,7 +862,11 @@ fn runs_that_all_stop_at_a_limit_get_a_caveat_and_no_chart_of_their_convergence(
         .run("sweep it.yaml --name it --set run.until.time=20ms --vary network.loss=0.1,0.9 --seeds 3")
         .output;
     assert!(
-        screen.split_whitespace().collect::<Vec<_>>().join(" ").contains("in 3 of 3 runs, at least one"),
+        screen
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ")
+            .contains("in 3 of 3 runs, at least one"),
         "{screen}"
     );
     let [study, ecdf] =
@@ -577,29 +898,46 @@ fn the_number_farthest_from_the_first_is_tested_and_a_title_does_not_speak_for_t
     };
     let [three, two] = ["50s,90s,60s", "50s,60s"].map(study);
     assert_eq!(three["contrasts"][0]["to"], "90s");
-    assert_eq!(three["headline"], "3 variants: no test shows a difference, but not all values were tested");
+    assert_eq!(
+        three["headline"],
+        "3 variants: no test shows a difference, but not all values were tested"
+    );
     assert_eq!(two["headline"], "2 variants: no test shows a difference");
 }
 
 #[test]
-fn the_table_of_runs_names_their_scenarios_and_the_screen_has_the_welfare_of_incomplete_stitchings() {
-    let place = Place::with(&[("city.yaml", &shipped("edge-city.yaml")), ("two.yaml", TWO_GROUPS)]);
-    let screen =
-        place.run("compare --no-charts city.yaml two.yaml --problems 1 --with classic,coalition").output;
+fn the_table_of_runs_names_their_scenarios_and_the_screen_has_the_welfare_of_incomplete_stitchings()
+{
+    let place = Place::with(&[
+        ("city.yaml", &shipped("edge-city.yaml")),
+        ("two.yaml", TWO_GROUPS),
+    ]);
+    let screen = place
+        .run("compare --no-charts city.yaml two.yaml --problems 1 --with classic,coalition")
+        .output;
     assert!(screen.contains("welfare"), "{screen}");
     let runs = files_below(&place.path("output"))
         .into_iter()
         .find(|file| file.ends_with("runs.csv"))
         .expect("it is written");
     let runs = fs::read_to_string(place.path("output").join(runs)).expect("it can be read");
-    assert!(runs.contains(",0,city.yaml,") && runs.contains(",1,two.yaml,"), "{runs}");
+    assert!(
+        runs.contains(",0,city.yaml,") && runs.contains(",1,two.yaml,"),
+        "{runs}"
+    );
 }
 
 #[test]
 fn random_points_from_ranges_make_a_table_but_no_figure() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    place.run("sweep two.yaml --name it --no-charts --vary network.latency=1ms..9ms --latin-hypercube 3");
-    let figure = |format: &str| place.run(&format!("figure --format {format} output/it/sweep/study.json"));
+    place.run(
+        "sweep two.yaml --name it --no-charts --vary network.latency=1ms..9ms --latin-hypercube 3",
+    );
+    let figure = |format: &str| {
+        place.run(&format!(
+            "figure --format {format} output/it/sweep/study.json"
+        ))
+    };
     assert_eq!(figure("markdown").code, Some(0));
     assert!(figure("pdf").error.contains("write a table instead"));
 }
@@ -611,15 +949,21 @@ const COSTS: &str = "{version: 1, name: it, container: {nodes: {A: {type: h, zon
 
 #[test]
 fn costs_are_compared_by_welfare_since_they_have_no_share_of_the_optimum() {
-    let output =
-        Place::with(&[("it.yaml", COSTS)]).run("compare it.yaml --with exact,greedy --no-charts").output;
+    let output = Place::with(&[("it.yaml", COSTS)])
+        .run("compare it.yaml --with exact,greedy --no-charts")
+        .output;
     assert!(output.contains("welfare −86"), "{output}");
 }
 
 #[test]
 fn a_run_shows_the_breaches_that_lower_its_welfare() {
-    let output = Place::with(&[("it.yaml", COSTS)]).run("run it.yaml --no-charts").output;
-    assert!(output.contains("breaches") && output.contains("it costs 3 credits"), "{output}");
+    let output = Place::with(&[("it.yaml", COSTS)])
+        .run("run it.yaml --no-charts")
+        .output;
+    assert!(
+        output.contains("breaches") && output.contains("it costs 3 credits"),
+        "{output}"
+    );
 }
 
 #[test]
@@ -629,7 +973,10 @@ fn a_table_for_a_paper_says_whose_search_reached_its_limit() {
         .run("compare it.yaml --with exact,coalition:decision_budget=1 --seeds 2 --no-charts --format json");
     let folder = study.json_lines()[0]["output"].as_str().unwrap().to_owned();
     let ended = place.run(&format!("figure --format markdown {folder}/study.json"));
-    assert!(format!("{ended:?}").contains("in 2 runs with coalition:decision_budget=1"), "{ended:?}");
+    assert!(
+        format!("{ended:?}").contains("in 2 runs with coalition:decision_budget=1"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -637,7 +984,10 @@ fn a_sweep_names_the_values_that_a_mean_leaves_out_and_the_attribute_that_it_mak
     let place = Place::with(&[("it.yaml", &shipped("never-settles.yaml"))]);
     let screen = |options: &str| {
         let ended = place.run(&format!("sweep it.yaml --no-charts {options}"));
-        (ended.output + &ended.error).split_whitespace().collect::<Vec<_>>().join(" ")
+        (ended.output + &ended.error)
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ")
     };
     let some = screen("--vary bidding.strategy=coalition,classic --vary network.latency=1ms,20ms");
     assert!(

@@ -10,7 +10,10 @@ use crate::placement::BURST;
 fn nodes_do_not_bid_on_jobs_of_entities_that_depend_on_each_other() {
     let related = UNLINKED.replace("lifetime: 80s", "where: [{diff: {}}]");
     let refused = Place::with(&[("apart.yaml", &related)]).run("run apart.yaml");
-    assert!(refused.code == Some(2) && refused.error.contains("must enter at one node"), "{refused:?}");
+    assert!(
+        refused.code == Some(2) && refused.error.contains("must enter at one node"),
+        "{refused:?}"
+    );
 }
 
 #[test]
@@ -32,11 +35,19 @@ events: [{at: 40s, crash: west}, {at: 40s, crash: east}]
 fn a_limit_on_the_time_that_cuts_a_way_exhausts_the_run_even_before_anybody_sets_out() {
     let place = Place::with(&[("late.yaml", &UNLINKED.replace("[0s, 0, 0]", "[2s, 0, 0]"))]);
     let verdict = |limit: &str| {
-        let ended =
-            place.run(&format!("run late.yaml --no-charts --format json --set run.until.time={limit}"));
-        ended.json_lines().first().unwrap_or_else(|| panic!("{ended:?}"))["verdict"].clone()
+        let ended = place.run(&format!(
+            "run late.yaml --no-charts --format json --set run.until.time={limit}"
+        ));
+        ended
+            .json_lines()
+            .first()
+            .unwrap_or_else(|| panic!("{ended:?}"))["verdict"]
+            .clone()
     };
-    assert_eq!(["1s", "99s", "1h"].map(verdict), ["exhausted", "exhausted", "completed"]);
+    assert_eq!(
+        ["1s", "99s", "1h"].map(verdict),
+        ["exhausted", "exhausted", "completed"]
+    );
 }
 
 /// Two linked masts, and a car that is in range of the first one after 20 s.
@@ -51,18 +62,24 @@ workload: {jobs: {x: {demand: {cpu: 1}}}, arrivals: {interval: 100s}, until: {jo
 
 #[test]
 fn a_job_that_runs_from_the_start_needs_no_entity() {
-    let text = MASTS.replace("{x: {demand: {cpu: 1}}}", "{x: {demand: {cpu: 1}, running: [east]}}");
+    let text = MASTS.replace(
+        "{x: {demand: {cpu: 1}}}",
+        "{x: {demand: {cpu: 1}, running: [east]}}",
+    );
     let place = Place::with(&[("it.yaml", &text)]);
     place.run("run --no-charts --strategy central it.yaml");
-    let jobs = fs::read_to_string(place.path("output/masts/seed0-central-virtual/jobs.csv")).unwrap();
+    let jobs =
+        fs::read_to_string(place.path("output/masts/seed0-central-virtual/jobs.csv")).unwrap();
     assert!(jobs.contains(",0,0,,running,east,"), "{jobs}");
 }
 
 #[test]
 fn jobs_without_an_entity_are_counted_up_to_the_time_limit() {
     let late = "entities: {late: {way: [[600s, 0, 0], [700s, 10, 0]]}, ";
-    let text =
-        MASTS.replace("entities: {", late).replace("[100s, 500", "[90s, 500").replace("jobs: 1", "jobs: 9");
+    let text = MASTS
+        .replace("entities: {", late)
+        .replace("[100s, 500", "[90s, 500")
+        .replace("jobs: 1", "jobs: 9");
     let notices = summary(&text, "--set run.until.time=450s")["notices"].to_string();
     assert!(notices.contains("4 jobs never arrived"), "{notices}");
 }
@@ -79,7 +96,10 @@ fn a_job_that_follows_and_has_to_start_again_is_reported() {
 fn jobs_that_follow_entities_cannot_promise_to_run_once() {
     let moving = "entities: {car: {way: [[0s, 0, 0], [9s, 1, 0]]}}\nclusters: {jobs: follow}";
     let ended = Place::with(&[("it.yaml", &format!("{BURST}{moving}"))]).run("validate it.yaml");
-    assert!(ended.code == Some(2) && ended.output.contains("but `k` is `at_most_once`"), "{ended:?}");
+    assert!(
+        ended.code == Some(2) && ended.output.contains("but `k` is `at_most_once`"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -107,7 +127,8 @@ clusters: {leaders: all, range: 300 m, relay: 200 m}
 ";
     let place = Place::with(&[("it.yaml", text)]);
     assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
-    let terms = fs::read_to_string(place.path("output/it/seed0-central-virtual/terms.csv")).unwrap();
+    let terms =
+        fs::read_to_string(place.path("output/it/seed0-central-virtual/terms.csv")).unwrap();
     assert!(terms.contains("leaving,mast,0.0,60000.0"), "{terms}");
 }
 
@@ -118,14 +139,18 @@ fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
         entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, time_to_trigger: 5s},
         events: [{at: 30s, crash: a, lasts: 5s}]}";
     let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
-    assert!(ended.output.contains("car obeys b after a from 30.3 s on"), "{ended:?}");
+    assert!(
+        ended.output.contains("car obeys b after a from 30.3 s on"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn a_huge_hysteresis_prevents_all_hand_offs() {
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/which-cluster.yaml");
-    let ended = Place::with(&[])
-        .run(&format!("run --no-charts --format json {scenario} --set clusters.hysteresis=9999dB"));
+    let ended = Place::with(&[]).run(&format!(
+        "run --no-charts --format json {scenario} --set clusters.hysteresis=9999dB"
+    ));
     assert_eq!(ended.json_lines()[0]["hand_offs_per_km"], 0.0, "{ended:?}");
 }
 
@@ -139,25 +164,33 @@ fn a_map_that_names_an_unknown_node_is_refused() {
     map["leaders"][0][1] = 99_999.into();
     fs::write(file, map.to_string()).unwrap();
     let refused = place.run("report output/which-cluster");
-    assert!(refused.code == Some(2) && refused.error.contains("map.json"), "{refused:?}");
+    assert!(
+        refused.code == Some(2) && refused.error.contains("map.json"),
+        "{refused:?}"
+    );
 }
 
 #[test]
 fn a_trace_may_have_semicolons_and_times_that_differ_only_by_rounding() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
+    let text =
+        "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
         entities: {t: {trace: {file: it.csv}}}, run: {until: {time: 10s}}}";
     let trace = "time;entity;x;y\n0.3;a;0;0\n5;a;1;1\n0.30000000000000004;b;0;0\n";
-    let ended =
-        Place::with(&[("it.yaml", text), ("it.csv", trace)]).run("run --no-charts --format json it.yaml");
+    let ended = Place::with(&[("it.yaml", text), ("it.csv", trace)])
+        .run("run --no-charts --format json it.yaml");
     assert_eq!(ended.json_lines()[0]["entities"], 2, "{ended:?}");
 }
 
 /// The summary of a run with two traces.
 fn with_traces(one: &str, other: &str) -> serde_json::Value {
-    let text = "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
+    let text =
+        "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
         entities: {one: {trace: {file: one.csv}}, other: {trace: {file: other.csv}}}}";
     let place = Place::with(&[("it.yaml", text), ("one.csv", one), ("other.csv", other)]);
-    place.run("run --no-charts --format json it.yaml").json_lines().remove(0)
+    place
+        .run("run --no-charts --format json it.yaml")
+        .json_lines()
+        .remove(0)
 }
 
 #[test]
@@ -167,15 +200,24 @@ fn traces_with_dates_share_one_clock_unless_they_are_weeks_apart() {
         let summary = with_traces(&trace("2024-05-01 08"), &trace(hour));
         (summary["ended_at_ms"].as_f64().unwrap() / 60e3).round()
     };
-    assert_eq!(["2024-05-01 09", "2024-06-01 09"].map(minutes), [70.0, 10.0]);
+    assert_eq!(
+        ["2024-05-01 09", "2024-06-01 09"].map(minutes),
+        [70.0, 10.0]
+    );
 }
 
 #[test]
 fn a_column_of_a_trace_that_seems_to_name_entities_is_pointed_out() {
     let cabs = "time,hired,cab,x,y\n0,0,a,0,0\n1,0,b,900,0\n2,1,a,1,0\n3,1,b,901,0\n";
-    let summary = with_traces(cabs, "time,hired,x,y\n0,0,0,0\n1,0,5,0\n2,1,10,0\n3,1,15,0\n");
+    let summary = with_traces(
+        cabs,
+        "time,hired,x,y\n0,0,0,0\n1,0,5,0\n2,1,10,0\n3,1,15,0\n",
+    );
     let notices = summary["notices"].to_string();
-    assert!(notices.contains("{entity: cab}") && !notices.contains("hired"), "{notices}");
+    assert!(
+        notices.contains("{entity: cab}") && !notices.contains("hired"),
+        "{notices}"
+    );
 }
 
 #[test]
@@ -183,7 +225,10 @@ fn beats_do_not_pile_up_on_a_slow_link() {
     // The hub tells `far` of twelve leaders, which takes longer than the time between two beats.
     let (mut nodes, mut edges) = (String::new(), String::new());
     for arm in 0..12 {
-        nodes += &format!("m{arm}: {{x: 0, y: 10, w: 0}}, l{arm}: {{x: -100, y: 0, w: {}}}, ", 100 - arm);
+        nodes += &format!(
+            "m{arm}: {{x: 0, y: 10, w: 0}}, l{arm}: {{x: -100, y: 0, w: {}}}, ",
+            100 - arm
+        );
         edges += &format!("[hub, m{arm}], [m{arm}, l{arm}], ");
     }
     let text = format!(
@@ -211,15 +256,31 @@ bidding: {strategy: {contract_net: {reach: 1}}}
 events: [{at: 25s, crash: c, lasts: 20s}]
 ";
     let place = Place::with(&[("it.yaml", text)]);
-    let folder = place
-        .path(place.run("run --no-charts --format json it.yaml").json_lines()[0]["output"].as_str().unwrap());
+    let folder = place.path(
+        place
+            .run("run --no-charts --format json it.yaml")
+            .json_lines()[0]["output"]
+            .as_str()
+            .unwrap(),
+    );
     let column = |file: &str, name: &str| -> Vec<String> {
         let mut table = csv::Reader::from_path(folder.join(file)).unwrap();
-        let position = table.headers().unwrap().iter().position(|head| head == name).unwrap();
-        table.records().map(|row| row.unwrap()[position].to_owned()).collect()
+        let position = table
+            .headers()
+            .unwrap()
+            .iter()
+            .position(|head| head == name)
+            .unwrap();
+        table
+            .records()
+            .map(|row| row.unwrap()[position].to_owned())
+            .collect()
     };
     let moments = column("load.csv", "time_ms");
-    for ended in column("jobs.csv", "ended_ms").iter().filter(|ended| !ended.is_empty()) {
+    for ended in column("jobs.csv", "ended_ms")
+        .iter()
+        .filter(|ended| !ended.is_empty())
+    {
         assert!(moments.contains(ended), "{ended} is not among {moments:?}");
     }
 }
@@ -232,23 +293,42 @@ fn traced(rows: impl Iterator<Item = String>, gap: &str) -> serde_json::Value {
     );
     let place = Place::with(&[
         ("it.yaml", &text),
-        ("it.csv", &format!("time,entity,x,y\n{}", String::from_iter(rows))),
+        (
+            "it.csv",
+            &format!("time,entity,x,y\n{}", String::from_iter(rows)),
+        ),
     ]);
-    place.run("run --no-charts --format json it.yaml").json_lines().remove(0)
+    place
+        .run("run --no-charts --format json it.yaml")
+        .json_lines()
+        .remove(0)
 }
 
 #[test]
 fn a_gap_as_long_as_the_steps_of_a_trace_with_dates_keeps_all_legs() {
-    let rows = (0..=100)
-        .map(|step| format!("2024-05-01T08:00:{:04.1}Z,a,{},0\n", f64::from(step) / 10.0, step * 10));
+    let rows = (0..=100).map(|step| {
+        format!(
+            "2024-05-01T08:00:{:04.1}Z,a,{},0\n",
+            f64::from(step) / 10.0,
+            step * 10
+        )
+    });
     assert_eq!(traced(rows, ", gap: 100ms")["km"], 1.0);
 }
 
 #[test]
 fn ways_of_centuries_in_all_are_summed_up_and_rows_without_a_date_are_named() {
-    let summary = traced((0..12).map(|car| format!("0,{car},0,0\n1714550400,{car},10,0\n")), "");
+    let summary = traced(
+        (0..12).map(|car| format!("0,{car},0,0\n1714550400,{car},10,0\n")),
+        "",
+    );
     assert_eq!(summary["no_leader_ms"], 0.0);
-    assert!(summary["notices"].to_string().contains("without a real date"), "{summary}");
+    assert!(
+        summary["notices"]
+            .to_string()
+            .contains("without a real date"),
+        "{summary}"
+    );
 }
 
 #[test]
@@ -275,11 +355,19 @@ fn nobody_obeys_a_given_leader_before_it_has_joined() {
 
 #[test]
 fn no_leg_is_longer_than_the_gap_by_rounding_alone() {
-    let rows: String =
-        (0..=100).map(|step| format!("{:.1},{step},0\n", 2e7 + f64::from(step) / 10.0)).collect();
-    let scenario = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: all},
+    let rows: String = (0..=100)
+        .map(|step| format!("{:.1},{step},0\n", 2e7 + f64::from(step) / 10.0))
+        .collect();
+    let scenario =
+        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: all},
         entities: {car: {trace: {file: ways.csv, gap: 100ms}}}}";
-    let place = Place::with(&[("it.yaml", scenario), ("ways.csv", &format!("time,x,y\n{rows}"))]);
+    let place = Place::with(&[
+        ("it.yaml", scenario),
+        ("ways.csv", &format!("time,x,y\n{rows}")),
+    ]);
     let ended = place.run("run it.yaml --no-charts --format json");
-    assert!((ended.json_lines()[0]["km"].as_f64().unwrap() - 0.1).abs() < 1e-6, "{ended:?}");
+    assert!(
+        (ended.json_lines()[0]["km"].as_f64().unwrap() - 0.1).abs() < 1e-6,
+        "{ended:?}"
+    );
 }

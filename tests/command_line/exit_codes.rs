@@ -15,8 +15,16 @@ fn a_run_that_meets_every_expectation_ends_with_0() {
 #[test]
 fn a_single_unmet_expectation_ends_with_1() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("shortfall.yaml", SHORTFALL)]);
-    assert_eq!(place.run("run --no-charts shortfall.yaml two.yaml").code, Some(1));
-    assert_eq!(place.run("run --no-charts --set expect.complete=false two.yaml").code, Some(1));
+    assert_eq!(
+        place.run("run --no-charts shortfall.yaml two.yaml").code,
+        Some(1)
+    );
+    assert_eq!(
+        place
+            .run("run --no-charts --set expect.complete=false two.yaml")
+            .code,
+        Some(1)
+    );
 }
 
 #[test]
@@ -37,8 +45,15 @@ fn bad_usage_ends_with_2() {
     ];
     for arguments in bad {
         let ended = place.run(arguments);
-        assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{arguments}: {ended:?}");
-        assert!(ended.error.contains("Usage") || ended.error.contains("--help"), "{arguments}: {ended:?}");
+        assert_eq!(
+            (ended.code, ended.output.as_str()),
+            (Some(2), ""),
+            "{arguments}: {ended:?}"
+        );
+        assert!(
+            ended.error.contains("Usage") || ended.error.contains("--help"),
+            "{arguments}: {ended:?}"
+        );
     }
 }
 
@@ -49,17 +64,38 @@ fn bad_input_ends_with_2_and_reports_all_mistakes() {
     fs::write(place.path("binary.yaml"), b"\x7fELF\0\0").unwrap();
     let ended = place.run("run bad.yaml empty.yaml binary.yaml missing.yaml");
     assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""));
-    for part in ["bad.yaml:5:", "bad.yaml:6:1", "`conditions`", "empty.yaml", "binary.yaml", "missing.yaml"] {
-        assert!(ended.error.contains(part), "{part} is missing from {}", ended.error);
+    for part in [
+        "bad.yaml:5:",
+        "bad.yaml:6:1",
+        "`conditions`",
+        "empty.yaml",
+        "binary.yaml",
+        "missing.yaml",
+    ] {
+        assert!(
+            ended.error.contains(part),
+            "{part} is missing from {}",
+            ended.error
+        );
     }
 }
 
 #[test]
 fn nothing_is_run_if_one_of_several_files_is_invalid() {
-    let place = Place::with(&[("two.yaml", TWO_GROUPS), ("bad.yaml", BAD), ("shortfall.yaml", SHORTFALL)]);
+    let place = Place::with(&[
+        ("two.yaml", TWO_GROUPS),
+        ("bad.yaml", BAD),
+        ("shortfall.yaml", SHORTFALL),
+    ]);
     let ended = place.run("run two.yaml bad.yaml shortfall.yaml");
     assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""));
-    assert!(ended.error.contains("1 of 3 scenarios cannot be run, so none was run"), "{}", ended.error);
+    assert!(
+        ended
+            .error
+            .contains("1 of 3 scenarios cannot be run, so none was run"),
+        "{}",
+        ended.error
+    );
     assert!(!place.path("output").exists());
 }
 
@@ -67,11 +103,22 @@ fn nothing_is_run_if_one_of_several_files_is_invalid() {
 fn scenarios_that_would_overwrite_each_other_are_refused() {
     let renamed = TWO_GROUPS.replace("seed: 42", "seed: 43");
     let place = Place::with(&[("one.yaml", TWO_GROUPS), ("other.yaml", &renamed)]);
-    assert_eq!(place.run("run --no-charts one.yaml other.yaml").code, Some(0), "the seeds differ");
-    for arguments in ["run one.yaml ./one.yaml", "run --repeat 2 one.yaml other.yaml"] {
+    assert_eq!(
+        place.run("run --no-charts one.yaml other.yaml").code,
+        Some(0),
+        "the seeds differ"
+    );
+    for arguments in [
+        "run one.yaml ./one.yaml",
+        "run --repeat 2 one.yaml other.yaml",
+    ] {
         let ended = place.run(arguments);
         assert_eq!(ended.code, Some(2));
-        assert!(ended.error.contains("would write to the same folder"), "{}", ended.error);
+        assert!(
+            ended.error.contains("would write to the same folder"),
+            "{}",
+            ended.error
+        );
     }
 }
 
@@ -87,18 +134,31 @@ fn an_output_folder_that_cannot_be_created_ends_with_3() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let ended = place.run("run --output two.yaml/output two.yaml");
     assert_eq!((ended.code, ended.output.as_str()), (Some(3), ""));
-    assert!(ended.error.starts_with("error: cannot create two.yaml/output"), "{}", ended.error);
+    assert!(
+        ended
+            .error
+            .starts_with("error: cannot create two.yaml/output"),
+        "{}",
+        ended.error
+    );
 }
 
 #[test]
 fn validate_says_what_is_to_be_placed() {
     let scenarios = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
-    for (name, work) in
-        [("web-shop", "kinds of jobs"), ("step-response", "1 framework"), ("which-cluster", "1 entity")]
-    {
+    for (name, work) in [
+        ("web-shop", "kinds of jobs"),
+        ("step-response", "1 framework"),
+        ("which-cluster", "1 entity"),
+    ] {
         let text = std::fs::read_to_string(format!("{scenarios}/{name}.yaml")).unwrap();
-        let told = Place::with(&[("a.yaml", &text)]).run("validate a.yaml").output;
-        assert!(told.contains(&format!(" {work}; ")) && !told.contains("request"), "{told}");
+        let told = Place::with(&[("a.yaml", &text)])
+            .run("validate a.yaml")
+            .output;
+        assert!(
+            told.contains(&format!(" {work}; ")) && !told.contains("request"),
+            "{told}"
+        );
     }
 }
 
@@ -113,8 +173,15 @@ fn validate_ends_with_0_or_2() {
     );
     let bad = place.run("validate bad.yaml two.yaml");
     assert_eq!((bad.code, bad.error.as_str()), (Some(2), ""));
-    assert!(bad.output.contains("bad.yaml:6:1") && bad.output.ends_with(&good.output), "{}", bad.output);
-    assert_eq!(place.run("validate --set run.seed=x two.yaml").code, Some(2));
+    assert!(
+        bad.output.contains("bad.yaml:6:1") && bad.output.ends_with(&good.output),
+        "{}",
+        bad.output
+    );
+    assert_eq!(
+        place.run("validate --set run.seed=x two.yaml").code,
+        Some(2)
+    );
     assert!(!place.path("output").exists());
 }
 
@@ -125,7 +192,10 @@ fn help_documents_every_exit_code() {
         let ended = place.run(arguments);
         assert_eq!(ended.code, Some(0));
         for code in ["0  ", "1  ", "2  ", "3  ", "130", "101"] {
-            assert!(ended.output.contains(&format!("\n  {code}  ")), "{arguments}: {code} is missing");
+            assert!(
+                ended.output.contains(&format!("\n  {code}  ")),
+                "{arguments}: {code} is missing"
+            );
         }
     }
 }

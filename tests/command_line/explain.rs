@@ -40,7 +40,9 @@ fn wrong_runs_and_request_nodes_are_refused_with_a_suggestion() {
     assert!(refused("explain two.yaml").contains("run the scenario first"));
     assert!(refused("explain output").contains("it has no summary.json"));
     let several = refused("explain output/two-groups");
-    assert!(several.contains("seed42-coalition-virtual") && several.contains("seed7-coalition-virtual"));
+    assert!(
+        several.contains("seed42-coalition-virtual") && several.contains("seed7-coalition-virtual")
+    );
     let unknown = refused("explain output/two-groups/seed7-coalition-virtual q");
     assert!(unknown.contains("the request has r1, r2"), "{unknown}");
 }
@@ -55,7 +57,11 @@ fn the_error_on_a_damaged_recording_names_the_file() {
     std::fs::write(&file, text.replace("\"X\"", "\"Q\"")).unwrap();
     let other = place.run("explain output/two-groups");
     assert_eq!(other.code, Some(2));
-    assert!(other.error.contains("no container node \"Q\""), "{}", other.error);
+    assert!(
+        other.error.contains("no container node \"Q\""),
+        "{}",
+        other.error
+    );
     std::fs::write(&file, &text[..text.len() / 2]).unwrap();
     let cut = place.run("explain output/two-groups");
     assert_eq!(cut.code, Some(2));
@@ -84,8 +90,13 @@ fn the_explanation_of_an_invalid_stitching_says_what_would_repair_it() {
     place.run("run --no-charts copies.yaml");
     let told = place.run("explain output/copies copy1").output;
     insta::assert_snapshot!(told);
-    let line = &place.run("explain --format json output/copies copy1").json_lines()[0];
-    assert_eq!((&line["valid"], &line["violations"][0]["condition"]), (&false.into(), &"nshare zone".into()));
+    let line = &place
+        .run("explain --format json output/copies copy1")
+        .json_lines()[0];
+    assert_eq!(
+        (&line["valid"], &line["violations"][0]["condition"]),
+        (&false.into(), &"nshare zone".into())
+    );
     let rival = |name: &str| {
         let rivals = line["rivals"].as_array().unwrap();
         rivals
@@ -94,8 +105,14 @@ fn the_explanation_of_an_invalid_stitching_says_what_would_repair_it() {
             .unwrap_or_else(|| panic!("{name} is missing"))
             .clone()
     };
-    assert_eq!((&rival("B")["valid"], &rival("A")["valid"]), (&true.into(), &false.into()));
-    assert_eq!(rival("B")["mends"], serde_json::json!(["`nshare zone` over copy1, copy2"]));
+    assert_eq!(
+        (&rival("B")["valid"], &rival("A")["valid"]),
+        (&true.into(), &false.into())
+    );
+    assert_eq!(
+        rival("B")["mends"],
+        serde_json::json!(["`nshare zone` over copy1, copy2"])
+    );
 }
 
 #[test]
@@ -107,11 +124,16 @@ container: {generate: {topology: complete, nodes: 9}, attributes: {type: {consta
 request: {nodes: {x: {type: s}}}
 mapping: {s: h}
 ";
-    let soft = format!("{ties}conditions: [gte: {{node: x, attribute: rank, value: 0, enforce: soft}}]\n");
+    let soft =
+        format!("{ties}conditions: [gte: {{node: x, attribute: rank, value: 0, enforce: soft}}]\n");
     let place = Place::with(&[("ties.yaml", ties), ("soft.yaml", &soft)]);
     let left_out = |file: &str, rivals: u32| {
-        place.run(&format!("run --no-charts --output {file}-{rivals} {file}.yaml"));
-        place.run(&format!("explain {file}-{rivals}/ties --rivals {rivals}")).output
+        place.run(&format!(
+            "run --no-charts --output {file}-{rivals} {file}.yaml"
+        ));
+        place
+            .run(&format!("explain {file}-{rivals}/ties --rivals {rivals}"))
+            .output
     };
     assert!(left_out("ties", 3).contains("and 5 nodes with as many credits\n"));
     assert!(left_out("soft", 2).contains("and 3 nodes with as many credits, 3 with fewer\n"));
@@ -129,7 +151,10 @@ fn jobs_are_not_explained_if_their_run_does_not_repeat() {
         assert_eq!(place.run("explain output/it 1").code, Some(0));
         std::fs::write(place.path("jobs.csv"), format!("at,cores\n0,1\n{row}\n")).unwrap();
         let ended = place.run("explain output/it 1");
-        assert!(ended.code == Some(2) && ended.error.contains("ends differently"), "{ended:?}");
+        assert!(
+            ended.code == Some(2) && ended.error.contains("ends differently"),
+            "{ended:?}"
+        );
     }
 }
 
@@ -139,7 +164,10 @@ fn a_job_of_several_tasks_is_explained_task_by_task() {
         workload: {order: listed, jobs: {pair: {request: {nodes: {x: {demand: {cpu: 3}}, y: {demand: {cpu: 2}}}}},
             late: {demand: {cpu: 1}, replicas: 2, together: true}}}}";
     let place = Place::with(&[("it.yaml", text)]);
-    let [pair, late] = &place.run("explain it.yaml pair late --format json").json_lines()[..] else {
+    let [pair, late] = &place
+        .run("explain it.yaml pair late --format json")
+        .json_lines()[..]
+    else {
         panic!()
     };
     let tasks = serde_json::json!([
@@ -155,8 +183,13 @@ fn a_job_of_several_tasks_is_explained_task_by_task() {
 fn no_node_is_said_to_bid_on_a_job_whose_room_others_took_first() {
     let scenario = "{version: 1, name: full, container: {pools: {n: {count: 2, cpu: 1}}, generate: {topology: complete}}, resources: {cpu: {}},
         workload: {order: listed, jobs: {j: {replicas: 3, demand: {cpu: 1}}}}, bidding: {strategy: contract_net}}";
-    let jobs = Place::with(&[("full.yaml", scenario)]).run("explain --format json full.yaml j").json_lines();
-    let refused = jobs.iter().find(|job| job["node"].is_null()).expect("one of three is refused");
+    let jobs = Place::with(&[("full.yaml", scenario)])
+        .run("explain --format json full.yaml j")
+        .json_lines();
+    let refused = jobs
+        .iter()
+        .find(|job| job["node"].is_null())
+        .expect("one of three is refused");
     assert_eq!(refused["bids"], serde_json::json!([]));
 }
 
@@ -175,9 +208,17 @@ bidding: {strategy: contract_net}
 fn a_node_out_of_reach_makes_no_bid_and_a_job_that_follows_without_having_started_is_reported() {
     let place = Place::with(&[("apart.yaml", UNLINKED)]);
     let screen = place.run("run apart.yaml --no-charts").output;
-    assert!(screen.contains("1 job did not start within a second"), "{screen}");
-    let told = place.run("explain output/apart/seed0-contract_net-virtual 0").output;
-    assert!(told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"), "{told}");
+    assert!(
+        screen.contains("1 job did not start within a second"),
+        "{screen}"
+    );
+    let told = place
+        .run("explain output/apart/seed0-contract_net-virtual 0")
+        .output;
+    assert!(
+        told.ends_with("  no node bid\n  with room, but out of reach: 1 node\n"),
+        "{told}"
+    );
 }
 
 #[test]
@@ -197,16 +238,31 @@ workload:
   when_full: wait
   until: {jobs: 100}
 ";
-    let faulty =
-        format!("{scenario}events: [{{at: 20s, crash: c, lasts: 17s}}, {{at: 61s, drain: b, lasts: 15s}}]");
+    let faulty = format!(
+        "{scenario}events: [{{at: 20s, crash: c, lasts: 17s}}, {{at: 61s, drain: b, lasts: 15s}}]"
+    );
     let place = Place::with(&[("busy.yaml", scenario), ("faulty.yaml", &faulty)]);
     let jobs = Vec::from_iter((0..100).map(|job| job.to_string())).join(" ");
-    for (file, what) in [("busy.yaml", "was evicted from"), ("faulty.yaml", "lost c after 20 s")] {
-        assert!(place.run(&format!("explain {file} {jobs}")).output.contains(what));
-        for job in place.run(&format!("explain --format json {file} {jobs}")).json_lines() {
+    for (file, what) in [
+        ("busy.yaml", "was evicted from"),
+        ("faulty.yaml", "lost c after 20 s"),
+    ] {
+        assert!(
+            place
+                .run(&format!("explain {file} {jobs}"))
+                .output
+                .contains(what)
+        );
+        for job in place
+            .run(&format!("explain --format json {file} {jobs}"))
+            .json_lines()
+        {
             let bids = job["bids"].as_array().expect("it is a list");
             let own = bids.iter().find(|bid| bid["node"] == job["node"]);
-            assert!(own.is_some_and(|own| own["credits"] == bids[0]["credits"]), "{job}");
+            assert!(
+                own.is_some_and(|own| own["credits"] == bids[0]["credits"]),
+                "{job}"
+            );
         }
     }
 }
@@ -214,23 +270,35 @@ workload:
 #[test]
 fn explain_knows_what_jobs_count_as_whom_they_preempt_and_which_never_needed_a_bid() {
     let explain = |jobs: &str, rest: &str, job: &str| {
-        Place::with(&[("it.yaml", &two_nodes(jobs, rest))]).run(&format!("explain it.yaml {job}")).output
+        Place::with(&[("it.yaml", &two_nodes(jobs, rest))])
+            .run(&format!("explain it.yaml {job}"))
+            .output
     };
     let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, third: {demand: {cpu: 1}}";
     let told = explain(jobs, "credits: least_allocated", "third");
-    assert!(told.contains("2 nodes bid") && !told.contains("other room"), "{told}");
+    assert!(
+        told.contains("2 nodes bid") && !told.contains("other room"),
+        "{told}"
+    );
     let jobs = "low: {demand: {cpu: 4}, replicas: 2, running: [a, b]}, high: {demand: {cpu: 4}, priority: 1}";
     let told = explain(jobs, "", "0 1 2");
-    assert!(told.contains("It preempted job") && told.contains("ran there from the start"), "{told}");
+    assert!(
+        told.contains("It preempted job") && told.contains("ran there from the start"),
+        "{told}"
+    );
 }
 
 #[test]
 fn the_screen_has_only_the_first_tasks_of_a_wide_job() {
     let text = "{version: 1, name: it, container: {pools: {n: {count: 30, cpu: 1}}}, resources: {cpu: {}},
         workload: {file: it.csv, columns: {demand: {cpu: cpu}, parts: parts}, arrivals: {rate: 1}}}";
-    let screen =
-        Place::with(&[("it.yaml", text), ("it.csv", "cpu,parts\n1,30\n")]).run("explain it.yaml 0").output;
-    assert!(screen.contains("and 10 more") && screen.lines().count() == 23, "{screen}");
+    let screen = Place::with(&[("it.yaml", text), ("it.csv", "cpu,parts\n1,30\n")])
+        .run("explain it.yaml 0")
+        .output;
+    assert!(
+        screen.contains("and 10 more") && screen.lines().count() == 23,
+        "{screen}"
+    );
 }
 
 #[test]
@@ -240,7 +308,8 @@ fn jobs_that_still_wait_come_first_among_those_of_their_kind_and_say_why() {
     let ended = Place::with(&[("it.yaml", text)]).run("explain it.yaml web");
     let first = ended.output.lines().take(3).collect::<String>();
     assert!(
-        first.contains("waiting  no node bid at the end") && first.contains("1 with too little cpu"),
+        first.contains("waiting  no node bid at the end")
+            && first.contains("1 with too little cpu"),
         "{ended:?}"
     );
     assert!(ended.error.contains("10 of the 12 jobs"), "{ended:?}");
@@ -262,7 +331,10 @@ conditions:
     let place = Place::with(&[("it.yaml", text)]);
     place.run("run --no-charts it.yaml");
     let told = place.run("explain output/it db2").output;
-    assert!(told.contains("spread") && !told.contains("not the best"), "{told}");
+    assert!(
+        told.contains("spread") && !told.contains("not the best"),
+        "{told}"
+    );
 }
 
 /// No node can take `y`, to which a condition ties `x`.
@@ -276,14 +348,18 @@ conditions: [share: {nodes: [x, y], attribute: type}, eq: {node: y, attribute: t
 ";
 
 #[test]
-fn an_explanation_names_the_request_nodes_that_are_tied_to_one_and_counts_the_nodes_that_are_gone() {
+fn an_explanation_names_the_request_nodes_that_are_tied_to_one_and_counts_the_nodes_that_are_gone()
+{
     let explained = |more: &str| {
         let place = Place::with(&[("tied.yaml", &format!("{TIED}{more}"))]);
         place.run("run --no-charts tied.yaml");
         place.run("explain output/tied x").output
     };
     let screen = explained("");
-    let conflict = screen.lines().find(|line| line.contains("demands conflict")).expect("there is one");
+    let conflict = screen
+        .lines()
+        .find(|line| line.contains("demands conflict"))
+        .expect("there is one");
     assert!(conflict.contains("a condition ties it to y;"), "{screen}");
     assert!(explained("events: [{at: 1s, crash: B}]").contains("1 of 2 container nodes"));
 }
@@ -294,7 +370,9 @@ fn nothing_runs_if_the_faults_of_a_later_scenario_cannot_happen() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS), ("dead.yaml", &dead)]);
     let ended = place.run("run two.yaml dead.yaml");
     assert!(
-        ended.code == Some(2) && ended.error.contains("dead.yaml:7") && !place.path("output").exists(),
+        ended.code == Some(2)
+            && ended.error.contains("dead.yaml:7")
+            && !place.path("output").exists(),
         "{ended:?}"
     );
 }
@@ -313,10 +391,18 @@ bidding: {strategy: contract_net}
 events: [{at: 10s, crash: c}]",
     );
     for text in [preempted, broken] {
-        let told = Place::with(&[("it.yaml", &text)]).run("explain it.yaml 1").output;
-        assert!(told.contains("no node bid") && told.contains("with too little cpu"), "{told}");
+        let told = Place::with(&[("it.yaml", &text)])
+            .run("explain it.yaml 1")
+            .output;
+        assert!(
+            told.contains("no node bid") && told.contains("with too little cpu"),
+            "{told}"
+        );
         let why = crate::place::summary(&text, "")["unplaced"].to_string();
-        assert!(why.contains("with too little cpu") && !why.contains("with room, but out of reach"), "{why}");
+        assert!(
+            why.contains("with too little cpu") && !why.contains("with room, but out of reach"),
+            "{why}"
+        );
     }
 }
 
@@ -324,7 +410,10 @@ events: [{at: 10s, crash: c}]",
 fn a_job_from_a_list_is_explained_with_its_id() {
     let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}},
         workload: {file: jobs.csv, columns: {demand: {cpu: cores}, arrival: at}}}";
-    let place = Place::with(&[("it.yaml", scenario), ("jobs.csv", "JobID,at,cores\n42,9,1\n41,0,2\n")]);
+    let place = Place::with(&[
+        ("it.yaml", scenario),
+        ("jobs.csv", "JobID,at,cores\n42,9,1\n41,0,2\n"),
+    ]);
     let ended = place.run("explain it.yaml 1");
     assert!(ended.output.starts_with("job 1 (id 42, "), "{ended:?}");
 }

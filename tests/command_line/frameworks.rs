@@ -22,7 +22,9 @@ fn hosts_that_a_framework_gives_back_are_neither_jobs_nor_refused() {
     let place = Place::with(&[("queue.yaml", &STUCK.replace("always", "outward"))]);
     let screen = place.run("run queue.yaml").output;
     assert!(
-        screen.contains("12 of 12") && screen.contains("\n  hosts ") && !screen.contains("\n  jobs "),
+        screen.contains("12 of 12")
+            && screen.contains("\n  hosts ")
+            && !screen.contains("\n  jobs "),
         "{screen}"
     );
     assert!(!screen.contains("refused"), "{screen}");
@@ -35,8 +37,13 @@ fn a_controller_that_lets_jobs_wait_for_ever_is_not_the_faster_one() {
     let words: Vec<&str> = screen.split_whitespace().collect();
     assert!(words.join(" ").contains("1 of 12 ≥ "), "{screen}");
     let vary = "--vary frameworks.queue.control.pid.windup=always,outward";
-    let screen = place.run(&format!("compare --no-charts --seeds 2 {vary} stuck.yaml")).output;
-    assert!(screen.contains("queue: waiting jobs −11") && screen.contains("≥ "), "{screen}");
+    let screen = place
+        .run(&format!("compare --no-charts --seeds 2 {vary} stuck.yaml"))
+        .output;
+    assert!(
+        screen.contains("queue: waiting jobs −11") && screen.contains("≥ "),
+        "{screen}"
+    );
     assert!(screen.contains("queue: mean wait so far −"), "{screen}");
 }
 
@@ -45,7 +52,10 @@ fn a_controller_that_swings_to_the_end_has_not_settled_and_jobs_that_are_left_ar
     let scenario = include_str!("../../scenarios/step-response.yaml");
     let run = "run step.yaml --no-charts --set frameworks.tasks.control.pid.gains=[100,1,0]";
     let screen = Place::with(&[("step.yaml", scenario)]).run(run).output;
-    assert!(screen.contains("never settled") && screen.contains("still waiting"), "{screen}");
+    assert!(
+        screen.contains("never settled") && screen.contains("still waiting"),
+        "{screen}"
+    );
 }
 
 #[test]
@@ -63,7 +73,14 @@ frameworks:
       until: {jobs: 1}
 ";
     let refused = Place::with(&[("idle.yaml", scenario)]).run("run idle.yaml");
-    assert_eq!(refused.error.matches("has no effect on the jobs of a framework").count(), 3, "{refused:?}");
+    assert_eq!(
+        refused
+            .error
+            .matches("has no effect on the jobs of a framework")
+            .count(),
+        3,
+        "{refused:?}"
+    );
 }
 
 /// Two frameworks with one job each.
@@ -79,52 +96,89 @@ bidding: {strategy: central}
 
 #[test]
 fn a_framework_waits_for_a_job_that_runs_again_and_for_a_host_that_starts() {
-    for (events, options) in
-        [("events: [{at: 2d, crash: w, lasts: 1s}]", ""), ("", "--set frameworks.a.startup=25h")]
-    {
+    for (events, options) in [
+        ("events: [{at: 2d, crash: w, lasts: 1s}]", ""),
+        ("", "--set frameworks.a.startup=25h"),
+    ] {
         let notices = summary(&format!("{QUEUES}{events}"), options)["notices"].to_string();
-        assert!(!notices.contains("given up"), "{events}{options}: {notices}");
+        assert!(
+            !notices.contains("given up"),
+            "{events}{options}: {notices}"
+        );
     }
 }
 
 #[test]
 fn the_best_random_bid_for_a_host_is_that_of_the_node_that_got_it() {
-    let nodes =
-        "container: {pools: {node: {count: 6, cpu: 1}}, generate: {topology: complete}}\ncredits: random";
-    let text = QUEUES.replace("container: {nodes: {q: {cpu: 0}, w: {cpu: 1}}, edges: [[q, w]]}", nodes);
-    let text = text.replace("entry: q", "idle: 1s").replace("3d", "1s").replace("1min", "1s");
+    let nodes = "container: {pools: {node: {count: 6, cpu: 1}}, generate: {topology: complete}}\ncredits: random";
+    let text = QUEUES.replace(
+        "container: {nodes: {q: {cpu: 0}, w: {cpu: 1}}, edges: [[q, w]]}",
+        nodes,
+    );
+    let text = text
+        .replace("entry: q", "idle: 1s")
+        .replace("3d", "1s")
+        .replace("1min", "1s");
     let text = text.replacen("1s}, until: {jobs: 1}", "100s}, until: {jobs: 4}", 1);
     let place = Place::with(&[("it.yaml", &text)]);
     place.run("run --no-charts --strategy contract_net it.yaml");
-    let hosts =
-        place.run("explain --format json output/queues/seed0-contract_net-virtual 2 3 4").json_lines();
+    let hosts = place
+        .run("explain --format json output/queues/seed0-contract_net-virtual 2 3 4")
+        .json_lines();
     assert!(
-        hosts.len() == 3 && hosts.iter().all(|host| host["node"] == host["bids"][0]["node"]),
+        hosts.len() == 3
+            && hosts
+                .iter()
+                .all(|host| host["node"] == host["bids"][0]["node"]),
         "{hosts:?}"
     );
 }
 
 #[test]
 fn a_run_lasts_until_a_framework_gives_up_whoever_places_its_hosts() {
-    let end = |strategy| summary(STUCK, &format!("--strategy {strategy}"))["ended_at_ms"].as_f64().unwrap();
+    let end = |strategy| {
+        summary(STUCK, &format!("--strategy {strategy}"))["ended_at_ms"]
+            .as_f64()
+            .unwrap()
+    };
     assert!(end("central") >= 86_400e3 && (end("central") - end("contract_net")).abs() < 1e3);
 }
 
 #[test]
 fn a_run_does_not_wait_for_a_framework_that_is_done_to_give_up() {
-    let text = STUCK.replace("pid: {interval: 10s, windup: always}", "backlog: {maximum: 3}");
+    let text = STUCK.replace(
+        "pid: {interval: 10s, windup: always}",
+        "backlog: {maximum: 3}",
+    );
     let text = text.replace("10min", "30s").replace("jobs: 12", "jobs: 2");
-    let end = |strategy| summary(&text, &format!("--strategy {strategy}"))["ended_at_ms"].as_f64().unwrap();
+    let end = |strategy| {
+        summary(&text, &format!("--strategy {strategy}"))["ended_at_ms"]
+            .as_f64()
+            .unwrap()
+    };
     assert!((end("central") - end("contract_net")).abs() < 10e3);
 }
 
 #[test]
 fn every_host_that_starts_has_arrived_in_the_table_of_events() {
     let place = Place::with(&[("it.yaml", QUEUES)]);
-    assert_eq!(place.run("run --no-charts --events csv --strategy contract_net it.yaml").code, Some(0));
-    let folder = fs::read_dir(place.path("output")).unwrap().next().unwrap().unwrap().path();
+    assert_eq!(
+        place
+            .run("run --no-charts --events csv --strategy contract_net it.yaml")
+            .code,
+        Some(0)
+    );
+    let folder = fs::read_dir(place.path("output"))
+        .unwrap()
+        .next()
+        .unwrap()
+        .unwrap()
+        .path();
     let events = fs::read_to_string(folder.join("seed0-contract_net-virtual/events.csv")).unwrap();
-    assert!((1..=events.matches("job_arrived").count()).contains(&events.matches("job_started").count()));
+    assert!(
+        (1..=events.matches("job_arrived").count())
+            .contains(&events.matches("job_started").count())
+    );
 }
 
 #[test]
@@ -153,9 +207,15 @@ bidding: {strategy: {contract_net: {reach: all}}}
 #[test]
 fn a_verdict_that_such_a_run_never_has_is_refused() {
     for (text, verdict) in [(APART, "completed"), (STUCK, "converged")] {
-        let place = Place::with(&[("it.yaml", &format!("{text}expect: {{verdict: {verdict}}}\n"))]);
+        let place = Place::with(&[(
+            "it.yaml",
+            &format!("{text}expect: {{verdict: {verdict}}}\n"),
+        )]);
         let ended = place.run("validate it.yaml");
-        assert!(ended.code == Some(2) && format!("{ended:?}").contains("never has the verdict"), "{ended:?}");
+        assert!(
+            ended.code == Some(2) && format!("{ended:?}").contains("never has the verdict"),
+            "{ended:?}"
+        );
     }
 }
 
@@ -163,11 +223,19 @@ fn a_verdict_that_such_a_run_never_has_is_refused() {
 fn a_framework_says_why_it_refuses_a_large_job() {
     let large = STUCK.replace("demand: {cpu: 1}", "demand: {cpu: 3}");
     let notices = |text: &str| summary(text, "")["notices"].to_string();
-    let limited =
-        notices(&large.replace("{pid: {interval: 10s, windup: always}}", "{backlog: {maximum: 2}}"));
-    assert!(limited.contains("need 3 hosts or more: its controller holds at most 2"), "{limited}");
+    let limited = notices(&large.replace(
+        "{pid: {interval: 10s, windup: always}}",
+        "{backlog: {maximum: 2}}",
+    ));
+    assert!(
+        limited.contains("need 3 hosts or more: its controller holds at most 2"),
+        "{limited}"
+    );
     let small = notices(&large.replace("cpu: 3", "cpu: 5"));
-    assert!(small.contains("need 5 hosts or more: the nodes in its reach"), "{small}");
+    assert!(
+        small.contains("need 5 hosts or more: the nodes in its reach"),
+        "{small}"
+    );
 }
 
 #[test]
@@ -183,10 +251,16 @@ fn tables_with_dates_share_one_clock_unless_they_are_weeks_apart() {
         framework("night")
     );
     let wait = |night: &str| {
-        let [day, night] = ["2024-05-01 08:00:00", night].map(|at| format!("at,cpus,runs\n{at},1,3600\n"));
+        let [day, night] =
+            ["2024-05-01 08:00:00", night].map(|at| format!("at,cpus,runs\n{at},1,3600\n"));
         let place = Place::with(&[("it.yaml", &text), ("day.csv", &day), ("night.csv", &night)]);
-        let summary = place.run("run --no-charts --format json it.yaml").json_lines().remove(0);
-        summary["frameworks"]["night"]["wait_s"]["mean"].as_f64().unwrap()
+        let summary = place
+            .run("run --no-charts --format json it.yaml")
+            .json_lines()
+            .remove(0);
+        summary["frameworks"]["night"]["wait_s"]["mean"]
+            .as_f64()
+            .unwrap()
     };
     assert!(wait("2024-05-01 20:00:00") < 1.0 && wait("2024-06-01 20:00:00") > 3_000.0);
 }
@@ -201,17 +275,37 @@ frameworks:
   q: {workload: {jobs: {big: {demand: {cpu: 3}, lifetime: 60s}}, arrivals: {interval: 10s}, until: {jobs: 3}}, host: {cpu: 1}}
 events: [{at: 30s, crash: c}]
 ";
-    let place = Place::with(&[("it.yaml", text), ("entry.yaml", &text.replace("crash: c", "crash: a"))]);
+    let place = Place::with(&[
+        ("it.yaml", text),
+        ("entry.yaml", &text.replace("crash: c", "crash: a")),
+    ]);
     let screen = place.run("run --no-charts it.yaml").output;
-    assert!(screen.contains("no other node for 1 q: 0 of 3 nodes"), "{screen}");
+    assert!(
+        screen.contains("no other node for 1 q: 0 of 3 nodes"),
+        "{screen}"
+    );
     let told = place.run("explain it.yaml 2").output;
-    assert!(told.starts_with("host 2 (q)") && told.contains("2 with too little cpu"), "{told}");
+    assert!(
+        told.starts_with("host 2 (q)") && told.contains("2 with too little cpu"),
+        "{told}"
+    );
     let told = place.run("explain entry.yaml 0").output;
     assert!(told.contains("its framework went down"), "{told}");
-    let back = text.replace("crash: c", "crash: a, lasts: 5s") + "bidding: {strategy: contract_net}\n";
-    let told = Place::with(&[("it.yaml", &back)]).run("explain it.yaml q").output;
-    assert!(told.matches("its framework went down").count() == 3, "{told}");
-    assert!(place.run("explain it.yaml big").error.contains("there is no host `big`"));
+    let back =
+        text.replace("crash: c", "crash: a, lasts: 5s") + "bidding: {strategy: contract_net}\n";
+    let told = Place::with(&[("it.yaml", &back)])
+        .run("explain it.yaml q")
+        .output;
+    assert!(
+        told.matches("its framework went down").count() == 3,
+        "{told}"
+    );
+    assert!(
+        place
+            .run("explain it.yaml big")
+            .error
+            .contains("there is no host `big`")
+    );
 }
 
 #[test]

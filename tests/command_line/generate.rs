@@ -12,10 +12,20 @@ fn the_generated_scenario_is_reproducible_and_contains_its_command() {
     let [first, second] = [place.run(arguments), place.run(arguments)];
     assert_eq!((first.code, first.error.as_str()), (Some(0), ""));
     assert_eq!(first.output, second.output);
-    let command = first.output.lines().next().unwrap().split('`').nth(1).unwrap();
+    let command = first
+        .output
+        .lines()
+        .next()
+        .unwrap()
+        .split('`')
+        .nth(1)
+        .unwrap();
     let again = place.run(command.strip_prefix("huddle ").unwrap());
     assert_eq!(again.output, first.output, "{command}");
-    assert_ne!(place.run(&arguments.replace("--seed 7", "--seed 8")).output, first.output);
+    assert_ne!(
+        place.run(&arguments.replace("--seed 7", "--seed 8")).output,
+        first.output
+    );
 }
 
 #[test]
@@ -31,7 +41,11 @@ fn feasible_scenarios_pass_their_own_test() {
     assert_eq!(tested.code, Some(0), "{tested:?}");
     assert_eq!(place.run("generate -o any.yaml").code, Some(0));
     let run = place.run("run --no-charts any.yaml");
-    assert_eq!((run.code, run.output.contains("any: converged")), (Some(0), true), "{run:?}");
+    assert_eq!(
+        (run.code, run.output.contains("any: converged")),
+        (Some(0), true),
+        "{run:?}"
+    );
 }
 
 #[test]
@@ -39,12 +53,21 @@ fn an_existing_file_is_replaced_only_with_force() {
     let place = Place::with(&[("a.yaml", "mine")]);
     let kept = place.run("generate -o a.yaml");
     assert_eq!((kept.code, kept.output.as_str()), (Some(2), ""));
-    assert!(kept.error.contains("a.yaml already exists; --force replaces it"), "{}", kept.error);
+    assert!(
+        kept.error
+            .contains("a.yaml already exists; --force replaces it"),
+        "{}",
+        kept.error
+    );
     let bad = place.run("generate --nodes 2 -o a.yaml --force");
     assert_eq!(bad.code, Some(2), "{bad:?}");
     assert_eq!(fs::read_to_string(place.path("a.yaml")).unwrap(), "mine");
     assert_eq!(place.run("generate -o a.yaml --force").code, Some(0));
-    assert!(fs::read_to_string(place.path("a.yaml")).unwrap().contains("\nname: a\n"));
+    assert!(
+        fs::read_to_string(place.path("a.yaml"))
+            .unwrap()
+            .contains("\nname: a\n")
+    );
     for target in [".", "/dev/null"] {
         let refused = place.run(&format!("generate --name x -o {target} --force"));
         assert_eq!(refused.code, Some(2), "{refused:?}");
@@ -62,23 +85,36 @@ fn wrong_options_are_refused_with_a_suggestion() {
         ("--soft 1.5", "from 0 to 1"),
         ("--requests 0", "1..=1000"),
         ("--nodes 2", "3 types are more than the 2 nodes"),
-        ("--nodes 1", "`barabasi_albert` needs at least 2 nodes, not 1; ask for more"),
-        ("--nodes 2 --topology watts-strogatz", "`watts_strogatz` needs at least 3 nodes, not 2"),
+        (
+            "--nodes 1",
+            "`barabasi_albert` needs at least 2 nodes, not 1; ask for more",
+        ),
+        (
+            "--nodes 2 --topology watts-strogatz",
+            "`watts_strogatz` needs at least 3 nodes, not 2",
+        ),
         ("--nodes 4000000000 --topology complete", "too many"),
         ("--requests 1 --compositions diff", "there is only one"),
-        ("--feasible --groups 1 --compositions nshare", "none of 1000 stitchings"),
+        (
+            "--feasible --groups 1 --compositions nshare",
+            "none of 1000 stitchings",
+        ),
         ("--force", "--output"),
         ("--name a/b", "cannot be the name of a scenario"),
     ] {
         let ended = place.run(&format!("generate {arguments}"));
-        assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{arguments}");
+        assert_eq!(
+            (ended.code, ended.output.as_str()),
+            (Some(2), ""),
+            "{arguments}"
+        );
         assert!(ended.error.contains(told), "{arguments}: {}", ended.error);
     }
 }
 
 #[test]
 fn a_feasible_scenario_may_ask_for_one_of_thousands_of_groups() {
-    let ended =
-        Place::with(&[]).run("generate --groups 2000 --nodes 100 --kinds eq --conditions 8 --feasible");
+    let ended = Place::with(&[])
+        .run("generate --groups 2000 --nodes 100 --kinds eq --conditions 8 --feasible");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }

@@ -28,15 +28,19 @@ const LATE: &str = "{at: 600s, link_down: [a, b], lasts: 1s}";
 fn a_group_gets_a_coordinator_although_its_entry_was_down() {
     let web = "web: {demand: {cpu: 1}, replicas: 2, running: [a, b], where: [{diff: {}}]}";
     for (seed, drained) in (0..8).zip(["0s", "60s"].into_iter().cycle()) {
-        let found =
-            run(web, &format!("{{at: 0s, crash: [c, d], lasts: 5s}}, {{at: {drained}, drain: a}}"), seed);
+        let found = run(
+            web,
+            &format!("{{at: 0s, crash: [c, d], lasts: 5s}}, {{at: {drained}, drain: a}}"),
+            seed,
+        );
         assert_eq!(found["jobs"]["running"], 2, "seed {seed}");
     }
 }
 
 #[test]
 fn jobs_that_have_run_side_by_side_rightly_stay() {
-    let from_the_start = "web: {demand: {cpu: 1}, replicas: 2, running: [a, a], where: [{diff: {}}]}";
+    let from_the_start =
+        "web: {demand: {cpu: 1}, replicas: 2, running: [a, a], where: [{diff: {}}]}";
     let joined_later = "hog: {demand: {cpu: 3}, running: [a], lifetime: 100s}, db: {demand: {cpu: 1.5}, replicas: 2, where: {disk: ssd}}, \
         web: {demand: {cpu: 1}, where: [{at_most: {jobs: [db], count: 1}}]}";
     let renamed = "web: {demand: {cpu: 1}, replicas: 2, where: [{nshare: {attribute: rack}}]}";
@@ -51,8 +55,18 @@ fn jobs_that_have_run_side_by_side_rightly_stay() {
 fn jobs_that_a_cut_has_brought_together_part_as_soon_as_there_is_room() {
     let jobs = "batch: {demand: {cpu: 4}, running: [c], lifetime: 300s}, db: {demand: {cpu: 3}, running: [a], where: {disk: ssd}}, \
         web: {demand: {cpu: 3}, where: [{nshare: {attribute: rack, jobs: [db]}}]}";
-    let found = run(jobs, &format!("{{at: 10s, partition: [a], lasts: 60s}}, {LATE}"), 0);
-    assert_eq!((&found["jobs"]["running"], &found["disturbed"]["interrupted"]), (&2.into(), &1.into()));
+    let found = run(
+        jobs,
+        &format!("{{at: 10s, partition: [a], lasts: 60s}}, {LATE}"),
+        0,
+    );
+    assert_eq!(
+        (
+            &found["jobs"]["running"],
+            &found["disturbed"]["interrupted"]
+        ),
+        (&2.into(), &1.into())
+    );
 }
 
 #[test]
@@ -64,7 +78,14 @@ fn a_job_tries_again_if_its_room_was_only_reserved_for_tasks_that_did_not_start(
     // With these seeds, it once waited beside empty nodes.
     for seed in [274, 526, 1_461] {
         let found = summary(text, &format!("--seed {seed}"));
-        assert!(found["unplaced"].as_array().unwrap().iter().all(|it| it["kind"] == "all"), "{found}");
+        assert!(
+            found["unplaced"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .all(|it| it["kind"] == "all"),
+            "{found}"
+        );
     }
 }
 

@@ -71,7 +71,11 @@ fn assert_harmless(ended: &Ended, command: &str) {
 
 /// Runs a command as on a terminal with colours, where nothing takes escapes out of what is printed.
 fn run(place: &Place, command: &str) -> Ended {
-    let output = place.huddle(command).env("CLICOLOR_FORCE", "1").output().expect("huddle starts and ends");
+    let output = place
+        .huddle(command)
+        .env("CLICOLOR_FORCE", "1")
+        .output()
+        .expect("huddle starts and ends");
     let ended = Ended::from(output);
     assert_harmless(&ended, command);
     ended
@@ -79,7 +83,10 @@ fn run(place: &Place, command: &str) -> Ended {
 
 #[test]
 fn names_cannot_control_a_terminal_or_forge_lines_in_any_command() {
-    let place = Place::with(&[("hostile.yaml", &scenario()), ("mistaken.yaml", &mistaken())]);
+    let place = Place::with(&[
+        ("hostile.yaml", &scenario()),
+        ("mistaken.yaml", &mistaken()),
+    ]);
     let study = format!(
         "version: 1\nname: study\ndescription: {HOSTILE}\nscenario: hostile.yaml\nseeds: 2\n\
          vary:\n  conditions[2].eq.value: [{HOSTILE}, w]\n"
@@ -103,7 +110,10 @@ fn names_cannot_control_a_terminal_or_forge_lines_in_any_command() {
         "test --bless hostile.yaml",
     ] {
         let ended = run(&place, command);
-        assert!(ended.output.contains("evil") || ended.error.contains("evil"), "{command}: {ended:?}");
+        assert!(
+            ended.output.contains("evil") || ended.error.contains("evil"),
+            "{command}: {ended:?}"
+        );
     }
     let charts = files_below(&place.path("output"))
         .into_iter()
@@ -135,12 +145,18 @@ fn names_in_imported_files_cannot_control_a_terminal() {
         ("request.json", &evil(request)),
         ("stitch.json", &evil("{EVIL: EVIL}")),
         ("wrong.json", &evil("{EVIL: \"EVIL2\", \"x\": EVIL}")),
-        ("conditions.py", &evil("{'attributes': [('eq', (EVIL, (EVIL, 1)))], EVIL: 2}")),
+        (
+            "conditions.py",
+            &evil("{'attributes': [('eq', (EVIL, (EVIL, 1)))], EVIL: 2}"),
+        ),
         (
             "graph.gml",
             "graph [ node [ id \"\u{1b}[35mevil\u{7}\" ] edge [ source \"\u{1b}[35mevil\u{9b}\" target 2 ] ]",
         ),
-        ("graph.csv", "source,target\n\u{1b}[35mevil\u{7},b\nb\u{202e}\n"),
+        (
+            "graph.csv",
+            "source,target\n\u{1b}[35mevil\u{7},b\nb\u{202e}\n",
+        ),
     ]);
     for file in ["graph.gml", "graph.csv"] {
         let text = format!(

@@ -16,7 +16,10 @@ fn start(place: &Place, arguments: &str) -> Running {
 
 /// Starts a command and waits until shortly after it has logged these words.
 fn run_until(place: &Place, arguments: &str, words: &str) -> Running {
-    wait_for(place.huddle_process(arguments).stdout(Stdio::piped()), words)
+    wait_for(
+        place.huddle_process(arguments).stdout(Stdio::piped()),
+        words,
+    )
 }
 
 /// The same for a process that is set up already.
@@ -26,7 +29,10 @@ fn wait_for(process: &mut std::process::Command, words: &str) -> Running {
     let mut line = String::new();
     while !line.contains(words) {
         line.clear();
-        assert!(error.read_line(&mut line).unwrap() > 0, "huddle ended before it said `{words}`");
+        assert!(
+            error.read_line(&mut line).unwrap() > 0,
+            "huddle ended before it said `{words}`"
+        );
     }
     std::thread::spawn(move || std::io::copy(&mut error, &mut std::io::sink()));
     std::thread::sleep(Duration::from_millis(300));
@@ -36,15 +42,25 @@ fn wait_for(process: &mut std::process::Command, words: &str) -> Running {
 #[test]
 fn an_interrupted_run_leaves_a_result_marked_as_partial() {
     let place = Place::with(&[("long.yaml", LONG)]);
-    let running = start(&place, "run -v --no-charts --format json --repeat 500 long.yaml");
+    let running = start(
+        &place,
+        "run -v --no-charts --format json --repeat 500 long.yaml",
+    );
     running.interrupt();
     let ended = running.ended();
     assert_eq!(ended.code, Some(130));
     let lines: Vec<&str> = ended.output.lines().collect();
     let cores = std::thread::available_parallelism().map_or(1, |cores| cores.get());
-    assert!((1..=cores).contains(&lines.len()), "{} runs were begun, none of them later", lines.len());
+    assert!(
+        (1..=cores).contains(&lines.len()),
+        "{} runs were begun, none of them later",
+        lines.len()
+    );
     let summary: serde_json::Value = serde_json::from_str(lines[0]).unwrap();
-    assert_eq!((&summary["partial"], &summary["verdict"]), (&true.into(), &"exhausted".into()));
+    assert_eq!(
+        (&summary["partial"], &summary["verdict"]),
+        (&true.into(), &"exhausted".into())
+    );
     let folder = place.path("output/long/seed0-coalition-virtual");
     for file in ["summary.json", "timeline.csv", "scenario.yaml"] {
         assert!(folder.join(file).exists(), "{file} is missing");
@@ -56,10 +72,17 @@ fn hard() -> Place {
     let scenario = "version: 1\nname: hard\ncontainer:\n  generate: {topology: random_regular, degree: 4, nodes: 300}\n  attributes: {type: \
         {constant: a}, load: {uniform: [0.0, 100.0]}}\nmapping: {t: a}\nexpect: {optimal: true}\n";
     let parts = Vec::from_iter((0..12).map(|part| format!("p{part}")));
-    let nodes = parts.iter().map(|part| format!("{part}: {{type: t}}")).join(", ");
-    let loads = parts.iter().map(|part| format!("lt: {{node: {part}, attribute: load, value: 90}}"));
-    let apart =
-        parts.iter().tuple_combinations().map(|(one, other)| format!("diff: {{nodes: [{one}, {other}]}}"));
+    let nodes = parts
+        .iter()
+        .map(|part| format!("{part}: {{type: t}}"))
+        .join(", ");
+    let loads = parts
+        .iter()
+        .map(|part| format!("lt: {{node: {part}, attribute: load, value: 90}}"));
+    let apart = parts
+        .iter()
+        .tuple_combinations()
+        .map(|(one, other)| format!("diff: {{nodes: [{one}, {other}]}}"));
     let scenario = format!(
         "{scenario}request: {{nodes: {{{nodes}}}}}\nconditions: [{}]\n",
         loads.chain(apart).join(", ")
@@ -85,7 +108,10 @@ fn keeps_one_of_two_runs(running: Running) {
     running.interrupt();
     let ended = running.ended();
     let study = &serde_json::from_str::<serde_json::Value>(&ended.output).unwrap()["study"];
-    assert_eq!((ended.code, &study["runs"], &study["interrupted"]), (Some(130), &1.into(), &1.into()));
+    assert_eq!(
+        (ended.code, &study["runs"], &study["interrupted"]),
+        (Some(130), &1.into(), &1.into())
+    );
 }
 
 #[test]
@@ -96,7 +122,8 @@ fn a_comparison_that_is_interrupted_in_the_search_for_an_optimum_keeps_the_finis
         .replace("diff:", "same:")
         .replace("nodes: 300", "nodes: 10");
     std::fs::write(place.path("easy.yaml"), easy).unwrap();
-    let arguments = "compare -v -j 1 --no-charts --format json --with exact --problems 1 easy.yaml hard.yaml";
+    let arguments =
+        "compare -v -j 1 --no-charts --format json --with exact --problems 1 easy.yaml hard.yaml";
     keeps_one_of_two_runs(run_until(&place, arguments, "nodes=300"));
 }
 
@@ -114,12 +141,24 @@ fn an_interrupt_ends_a_heuristic_and_its_result_does_not_count() {
 #[test]
 fn a_run_is_saved_if_the_search_for_its_optimum_is_interrupted() {
     let place = hard();
-    let running = run_until(&place, "run -v --no-charts --format json hard.yaml", "run ended");
+    let running = run_until(
+        &place,
+        "run -v --no-charts --format json hard.yaml",
+        "run ended",
+    );
     running.interrupt();
     let ended = running.ended();
     let summary: serde_json::Value = serde_json::from_str(&ended.output).unwrap();
-    assert_eq!((ended.code, &summary["verdict"]), (Some(130), &"converged".into()));
-    assert!(summary["partial"] == true && summary["notices"].to_string().contains("optimum was interrupted"));
+    assert_eq!(
+        (ended.code, &summary["verdict"]),
+        (Some(130), &"converged".into())
+    );
+    assert!(
+        summary["partial"] == true
+            && summary["notices"]
+                .to_string()
+                .contains("optimum was interrupted")
+    );
 }
 
 #[test]
@@ -131,8 +170,15 @@ fn an_interrupted_run_replaces_no_earlier_result() {
     let running = start(&place, "run -v --no-charts long.yaml");
     running.interrupt();
     assert_eq!(running.ended().code, Some(130));
-    assert_eq!(std::fs::read_to_string(earlier.join("summary.json")).unwrap(), "earlier");
-    assert!(place.path("output/long/seed0-coalition-virtual-interrupted/summary.json").exists());
+    assert_eq!(
+        std::fs::read_to_string(earlier.join("summary.json")).unwrap(),
+        "earlier"
+    );
+    assert!(
+        place
+            .path("output/long/seed0-coalition-virtual-interrupted/summary.json")
+            .exists()
+    );
 }
 
 #[test]
@@ -152,15 +198,24 @@ fn two_signals_at_once_count_as_one() {
     let place = Place::with(&[("long.yaml", LONG)]);
     let running = start(&place, "run -v --no-charts long.yaml");
     // A stopped process gets both when it goes on, however slowly they are sent.
-    ["STOP", "INT", "TERM", "CONT"].into_iter().for_each(|signal| running.signal(signal));
+    ["STOP", "INT", "TERM", "CONT"]
+        .into_iter()
+        .for_each(|signal| running.signal(signal));
     assert_eq!(running.ended().code, Some(130));
-    assert!(place.path("output/long/seed0-coalition-virtual/summary.json").exists());
+    assert!(
+        place
+            .path("output/long/seed0-coalition-virtual/summary.json")
+            .exists()
+    );
 }
 
 #[test]
 fn runs_that_have_not_begun_count_as_missing_and_replace_no_earlier_study() {
     let place = Place::with(&[("it.yaml", TWO_GROUPS)]);
-    for command in ["run --repeat 100000 --record summary", "compare --with greedy --seeds 100000"] {
+    for command in [
+        "run --repeat 100000 --record summary",
+        "compare --with greedy --seeds 100000",
+    ] {
         let interrupted = || {
             let mut process =
                 place.huddle_process(&format!("{command} -v --no-charts --format json it.yaml"));
@@ -175,6 +230,13 @@ fn runs_that_have_not_begun_count_as_missing_and_replace_no_earlier_study() {
         let (first, second) = (interrupted(), interrupted());
         let runs = |key: &str| first["study"][key].as_u64().unwrap();
         assert_eq!(runs("runs") + runs("interrupted"), 100_000, "{command}");
-        assert!(second["output"].as_str().unwrap().ends_with("virtual-interrupted"), "{}", second["output"]);
+        assert!(
+            second["output"]
+                .as_str()
+                .unwrap()
+                .ends_with("virtual-interrupted"),
+            "{}",
+            second["output"]
+        );
     }
 }

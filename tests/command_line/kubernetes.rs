@@ -23,7 +23,9 @@ fn import(place: &Place, files: &[&Path]) -> Ended {
 
 /// Runs `made.yaml`, and returns the folder of the run.
 fn run(place: &Place, strategy: &str) -> PathBuf {
-    let ended = place.run(&format!("run made.yaml --no-charts --format json --strategy {strategy}"));
+    let ended = place.run(&format!(
+        "run made.yaml --no-charts --format json --strategy {strategy}"
+    ));
     assert_eq!(ended.code, Some(0), "{ended:?}");
     place.path(ended.json_lines()[0]["output"].as_str().expect("a folder"))
 }
@@ -46,8 +48,9 @@ fn outcome(folder: &Path) -> BTreeMap<String, String> {
 
 /// A Python that can read manifests. `python3` is often a script that looks for it, which takes longer than a check.
 static PYTHON: LazyLock<Option<String>> = LazyLock::new(|| {
-    let ended =
-        Command::new("python3").args(["-c", "import sys, yaml; print(sys.executable, end='')"]).output();
+    let ended = Command::new("python3")
+        .args(["-c", "import sys, yaml; print(sys.executable, end='')"])
+        .output();
     let found = ended.ok().filter(|ended| ended.status.success());
     if found.is_none() {
         eprintln!("placements are not checked by themselves: there is no Python with PyYAML");
@@ -58,14 +61,24 @@ static PYTHON: LazyLock<Option<String>> = LazyLock::new(|| {
 /// What a program of `tests/kubernetes` prints if it finds something wrong.
 pub fn judged(program: &str, arguments: &[&Path]) -> Option<String> {
     let script = tests().join(program);
-    let checked = Command::new(PYTHON.as_ref()?).arg(script).args(arguments).output().expect("Python starts");
+    let checked = Command::new(PYTHON.as_ref()?)
+        .arg(script)
+        .args(arguments)
+        .output()
+        .expect("Python starts");
     let told = String::from_utf8_lossy(&checked.stdout) + String::from_utf8_lossy(&checked.stderr);
     (!checked.status.success()).then(|| told.into_owned())
 }
 
 #[test]
 fn the_independent_checker_allows_what_the_scheduler_of_kubernetes_does_and_nothing_else() {
-    assert_eq!(judged("check_placements.py", &[Path::new("--compare-with-scheduler")]), None);
+    assert_eq!(
+        judged(
+            "check_placements.py",
+            &[Path::new("--compare-with-scheduler")]
+        ),
+        None
+    );
 }
 
 #[test]
@@ -83,11 +96,16 @@ fn pods_run_where_the_scheduler_of_kubernetes_puts_them() {
             let folder = run(&place, strategy);
             let found = outcome(&folder);
             if !possible.contains(&found) {
-                different.push(format!("{name}, {strategy}: {found:?} is none of {possible:?}"));
+                different.push(format!(
+                    "{name}, {strategy}: {found:?} is none of {possible:?}"
+                ));
             }
             // One is enough to see whether it agrees with the answers.
-            let wrong =
-                if strategy == "central" { None } else { judged("check_placements.py", &[&folder, &case]) };
+            let wrong = if strategy == "central" {
+                None
+            } else {
+                judged("check_placements.py", &[&folder, &case])
+            };
             different.extend(wrong.map(|wrong| format!("{name}, {strategy}: {wrong}")));
         }
     }
@@ -101,7 +119,8 @@ fn the_same_pods_wait_in_random_clusters_as_under_the_scheduler_of_kubernetes() 
     let mut different = Vec::new();
     for line in stored.lines() {
         let case: Value = serde_json::from_str(line).expect("it is JSON");
-        let objects = serde_json::json!({"apiVersion": "v1", "kind": "List", "items": case["objects"]});
+        let objects =
+            serde_json::json!({"apiVersion": "v1", "kind": "List", "items": case["objects"]});
         let place = Place::with(&[("objects.json", &objects.to_string())]);
         let imported = import(&place, &[&place.path("objects.json")]);
         assert_eq!(imported.code, Some(0), "{imported:?}");
@@ -110,11 +129,15 @@ fn the_same_pods_wait_in_random_clusters_as_under_the_scheduler_of_kubernetes() 
         let mut waiting: BTreeMap<String, usize> = BTreeMap::new();
         for (kind, nodes) in outcome(&run(&place, "central")) {
             let owner = kind.split('.').next().unwrap_or_default().to_owned();
-            *waiting.entry(owner).or_default() += nodes.split(' ').filter(|node| *node == "-").count();
+            *waiting.entry(owner).or_default() +=
+                nodes.split(' ').filter(|node| *node == "-").count();
         }
         waiting.retain(|_, number| *number > 0);
         if serde_json::json!(waiting) != case["waiting"] {
-            different.push(format!("seed {}: {waiting:?} wait, and not {}", case["seed"], case["waiting"]));
+            different.push(format!(
+                "seed {}: {waiting:?} wait, and not {}",
+                case["seed"], case["waiting"]
+            ));
         }
     }
     assert!(different.is_empty(), "{}", different.join("\n"));
@@ -129,8 +152,14 @@ fn a_running_cluster_becomes_a_scenario_to_read_and_edit() {
     insta::assert_snapshot!(printed.output);
     insta::assert_snapshot!(printed.error);
     let text = fs::read_to_string(place.path("cluster.yaml")).expect("it is there");
-    let piped = place.huddle("import -").write_stdin(text).output().expect("huddle starts");
-    let piped = Ended::from(piped).output.replace("standard input", "cluster.yaml");
+    let piped = place
+        .huddle("import -")
+        .write_stdin(text)
+        .output()
+        .expect("huddle starts");
+    let piped = Ended::from(piped)
+        .output
+        .replace("standard input", "cluster.yaml");
     assert_eq!(piped, printed.output);
 }
 
@@ -150,22 +179,36 @@ fn mistakes_in_objects_are_located() {
 #[test]
 fn too_many_pods_are_refused_where_they_are_asked_for() {
     let error = |group: &str, kind: &str, spec: &str| {
-        let object =
-            format!("apiVersion: {group}/v1\nkind: {kind}\nmetadata: {{name: many}}\nspec: {{{spec}}}\n");
-        let ended = Place::with(&[("many.yaml", &(object + &zones()))]).run("ask pending -f many.yaml");
+        let object = format!(
+            "apiVersion: {group}/v1\nkind: {kind}\nmetadata: {{name: many}}\nspec: {{{spec}}}\n"
+        );
+        let ended =
+            Place::with(&[("many.yaml", &(object + &zones()))]).run("ask pending -f many.yaml");
         assert_eq!(ended.code == Some(2), !ended.error.is_empty(), "{ended:?}");
         ended.error
     };
-    for (group, kind, field) in
-        [("apps", "Deployment", "replicas"), ("autoscaling", "HorizontalPodAutoscaler", "minReplicas")]
-    {
+    for (group, kind, field) in [
+        ("apps", "Deployment", "replicas"),
+        ("autoscaling", "HorizontalPodAutoscaler", "minReplicas"),
+    ] {
         let error = error(group, kind, &format!("{field}: 4294967296"));
         assert!(error.contains("many.yaml:4:"), "{error}");
-        assert!(error.contains(&format!("spec.{field}: expected a whole number from 0 to 65535")), "{error}");
+        assert!(
+            error.contains(&format!(
+                "spec.{field}: expected a whole number from 0 to 65535"
+            )),
+            "{error}"
+        );
     }
     let job = error("batch", "Job", "parallelism: 2147483647");
-    assert!(job.contains("many.yaml:1:1") && job.contains("2147483647 pods at once"), "{job}");
-    assert_eq!(error("batch", "Job", "parallelism: 2147483647, completions: 3"), "");
+    assert!(
+        job.contains("many.yaml:1:1") && job.contains("2147483647 pods at once"),
+        "{job}"
+    );
+    assert_eq!(
+        error("batch", "Job", "parallelism: 2147483647, completions: 3"),
+        ""
+    );
 }
 
 /// 200 nodes in three zones.
@@ -188,15 +231,27 @@ fn real_clusters_and_a_real_shop_run() {
         return;
     }
     let place = Place::with(&[("zones.yaml", &zones())]);
-    let [small, large, shop] =
-        ["test-cluster.yaml", "openb-nodes.yaml", "kubernetes-manifests.yaml"].map(|name| data.join(name));
-    for (files, pods) in [(vec![small], 3), (vec![large], 100), (vec![place.path("zones.yaml"), shop], 12)] {
+    let [small, large, shop] = [
+        "test-cluster.yaml",
+        "openb-nodes.yaml",
+        "kubernetes-manifests.yaml",
+    ]
+    .map(|name| data.join(name));
+    for (files, pods) in [
+        (vec![small], 3),
+        (vec![large], 100),
+        (vec![place.path("zones.yaml"), shop], 12),
+    ] {
         let files: Vec<&Path> = files.iter().map(PathBuf::as_path).collect();
         let imported = import(&place, &files);
         assert_eq!(imported.code, Some(0), "{imported:?}");
         let folder = run(&place, "contract_net");
         let placed = outcome(&folder).into_values().collect::<Vec<_>>().join(" ");
-        assert_eq!(placed.split(' ').filter(|node| *node != "-").count(), pods, "{files:?}: {placed}");
+        assert_eq!(
+            placed.split(' ').filter(|node| *node != "-").count(),
+            pods,
+            "{files:?}: {placed}"
+        );
         // The 100 pods of the large cluster are made up.
         if pods < 100 {
             let arguments: Vec<&Path> = [folder.as_path()].into_iter().chain(files).collect();

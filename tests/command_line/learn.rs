@@ -23,78 +23,121 @@ fn earned(place: &Place, credits: &str) -> f64 {
     let mut run = place.huddle("run --no-charts --format json slot.yaml --set");
     let ended = run.arg(format!("credits={credits}")).assert().success();
     let summary: Json = serde_json::from_slice(&ended.get_output().stdout).unwrap();
-    summary["earned"].as_f64().expect("some jobs are worth more than others")
+    summary["earned"]
+        .as_f64()
+        .expect("some jobs are worth more than others")
 }
 
 #[test]
 fn nodes_that_bid_by_the_table_beside_the_scenario_earn_more_than_those_that_take_every_job() {
     let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
     let learn = |output: &str| {
-        let ended = place.run(&format!("learn slot.yaml --episodes 400 --seed 1 -o {output}"));
+        let ended = place.run(&format!(
+            "learn slot.yaml --episodes 400 --seed 1 -o {output}"
+        ));
         assert_eq!(ended.code, Some(0), "{}", ended.error);
         std::fs::read(place.path(output)).unwrap()
     };
-    assert!(learn("room.json") == learn("again.json"), "the same seed gives the same table");
+    assert!(
+        learn("room.json") == learn("again.json"),
+        "the same seed gives the same table"
+    );
     assert!(place.path("room-reward.png").exists());
-    let (learned, all) = (earned(&place, "{learned: room.json}"), earned(&place, "best_fit"));
-    assert!(learned > 1.1 * all, "{learned} is earned, and {all} with every job that fits");
+    let (learned, all) = (
+        earned(&place, "{learned: room.json}"),
+        earned(&place, "best_fit"),
+    );
+    assert!(
+        learned > 1.1 * all,
+        "{learned} is earned, and {all} with every job that fits"
+    );
 }
 
 #[test]
 fn a_table_keeps_room_only_where_jobs_have_a_worth_and_the_run_says_that_it_does() {
     let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
     place.run("learn slot.yaml --episodes 400");
-    let run =
-        "run --no-charts slot.yaml --set credits.learned=learned.json --set workload.arrivals.interval=4s";
+    let run = "run --no-charts slot.yaml --set credits.learned=learned.json --set workload.arrivals.interval=4s";
     let output = place.run(run).output;
-    assert!(output.contains("1 with room that is kept for better jobs"), "{output}");
-    let output = place.run(&format!("{run} --set workload.jobs.large.worth=1")).output;
+    assert!(
+        output.contains("1 with room that is kept for better jobs"),
+        "{output}"
+    );
+    let output = place
+        .run(&format!("{run} --set workload.jobs.large.worth=1"))
+        .output;
     assert!(output.contains("1,000 arrived: 1,000 finished"), "{output}");
 }
 
 #[test]
 fn a_table_gets_a_price_when_it_goes_on_learning_with_jobs_that_have_a_worth() {
-    let place =
-        Place::with(&[("slot.yaml", ONE_SLOT), ("plain.yaml", &ONE_SLOT.replace("worth: 4", "worth: 1"))]);
+    let place = Place::with(&[
+        ("slot.yaml", ONE_SLOT),
+        ("plain.yaml", &ONE_SLOT.replace("worth: 4", "worth: 1")),
+    ]);
     let has_price = |command: &str, table: &str| {
         let ended = place.run(&format!("learn --episodes 4 -o {table} {command}"));
         assert_eq!(ended.code, Some(0), "{ended:?}");
-        std::fs::read_to_string(place.path(table)).unwrap().contains(r#""price":"#)
+        std::fs::read_to_string(place.path(table))
+            .unwrap()
+            .contains(r#""price":"#)
     };
     assert!(
-        !has_price("plain.yaml", "first.json") && has_price("slot.yaml --from first.json", "second.json")
+        !has_price("plain.yaml", "first.json")
+            && has_price("slot.yaml --from first.json", "second.json")
     );
 }
 
 #[test]
 fn jobs_of_a_list_are_not_called_new() {
-    let scenario = "version: 1\nname: list\ncontainer: {nodes: {A: {slots: 3}}}\nresources: {slots: {}}
+    let scenario =
+        "version: 1\nname: list\ncontainer: {nodes: {A: {slots: 3}}}\nresources: {slots: {}}
 workload: {file: list.csv, columns: {demand: {slots: slots}}, arrivals: {rate: 1}, lifetime: 3s}";
-    let place = Place::with(&[("list.yaml", scenario), ("list.csv", "slots\n1\n2\n1\n3\n1\n")]);
+    let place = Place::with(&[
+        ("list.yaml", scenario),
+        ("list.csv", "slots\n1\n2\n1\n3\n1\n"),
+    ]);
     let ended = place.run("learn list.yaml --episodes 4");
-    assert!(ended.output.contains("every draw has the same list"), "{ended:?}");
+    assert!(
+        ended.output.contains("every draw has the same list"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn an_option_that_replaces_a_file_does_not_replace_the_scenario() {
     let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
-    for command in ["learn slot.yaml -o", "test slot.yaml --junit", "ask pending -f slot.yaml --page"] {
+    for command in [
+        "learn slot.yaml -o",
+        "test slot.yaml --junit",
+        "ask pending -f slot.yaml --page",
+    ] {
         let ended = place.run(&format!("{command} slot.yaml"));
-        assert!(ended.code == Some(2) && ended.error.contains("slot.yaml exists, and is not"), "{ended:?}");
+        assert!(
+            ended.code == Some(2) && ended.error.contains("slot.yaml exists, and is not"),
+            "{ended:?}"
+        );
     }
-    assert_eq!(std::fs::read_to_string(place.path("slot.yaml")).unwrap(), ONE_SLOT);
+    assert_eq!(
+        std::fs::read_to_string(place.path("slot.yaml")).unwrap(),
+        ONE_SLOT
+    );
 }
 
 #[cfg(unix)]
 #[test]
 fn an_interrupt_keeps_the_table_that_was_there() {
     let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
-    assert_eq!(place.run("learn slot.yaml --episodes 16 -o room.json").code, Some(0));
+    assert_eq!(
+        place.run("learn slot.yaml --episodes 16 -o room.json").code,
+        Some(0)
+    );
     let before = std::fs::read(place.path("room.json")).unwrap();
     // An interrupt before the end of the first round saves nothing.
     for seconds in [1, 4, 16] {
         let mut command = place.huddle_process("learn slot.yaml --episodes 1000000 -o room.json");
-        let mut running = crate::place::Running(command.stderr(std::process::Stdio::null()).spawn().unwrap());
+        let mut running =
+            crate::place::Running(command.stderr(std::process::Stdio::null()).spawn().unwrap());
         std::thread::sleep(std::time::Duration::from_secs(seconds));
         running.interrupt();
         running.wait();
@@ -118,17 +161,23 @@ fn a_table_that_cannot_be_written_is_refused_before_the_first_episode() {
 #[test]
 fn a_table_that_knows_one_of_two_tasks_knows_half_of_the_job() {
     let jobs = "{small: {worth: 1, demand: {slots: 1}}, large: {worth: 4, demand: {slots: 1}}}";
-    let pair = "{pair: {request: {nodes: {a: {demand: {slots: 0.5}}, b: {demand: {slots: 0.25}}}}}}";
+    let pair =
+        "{pair: {request: {nodes: {a: {demand: {slots: 0.5}}, b: {demand: {slots: 0.25}}}}}}";
     let place = Place::with(&[("slot.yaml", &ONE_SLOT.replace(jobs, pair))]);
     assert_eq!(place.run("learn slot.yaml --episodes 4").code, Some(0));
     let other = "--set workload.jobs.pair.request.nodes.b.demand.slots=0.125";
-    let ended = place.run(&format!("run slot.yaml --set credits.learned=learned.json {other}"));
+    let ended = place.run(&format!(
+        "run slot.yaml --set credits.learned=learned.json {other}"
+    ));
     assert!(ended.error.contains("knows only 50 %"), "{ended:?}");
 }
 
 /// The reward of a rule in the table that `learn` prints, in percent.
 fn reward(output: &str, rule: &str) -> f64 {
-    let row = output.lines().find_map(|line| line.strip_prefix(&format!("  {rule} "))).expect(output);
+    let row = output
+        .lines()
+        .find_map(|line| line.strip_prefix(&format!("  {rule} ")))
+        .expect(output);
     row.split_whitespace().next().unwrap().parse().unwrap()
 }
 
@@ -139,9 +188,14 @@ fn a_rule_gains_nothing_from_refusing_long_jobs() {
         workload: {arrivals: {rate: 8}, until: {jobs: 1000}, jobs: {
             short: {weight: 200, demand: {cpu: 1}, lifetime: {exponential: {mean: 10s}}},
             long: {weight: 1, demand: {cpu: 8}, lifetime: 1000s}, nowhere: {demand: {gpu: 1}, lifetime: 1s}}}}";
-    let output = Place::with(&[("it.yaml", text)]).run("learn it.yaml --episodes 4").output;
+    let output = Place::with(&[("it.yaml", text)])
+        .run("learn it.yaml --episodes 4")
+        .output;
     assert!(output.contains("cpu allocated"), "{output}");
-    assert!(reward(&output, "best_fit") > 2.0 * reward(&output, "spread"), "{output}");
+    assert!(
+        reward(&output, "best_fit") > 2.0 * reward(&output, "spread"),
+        "{output}"
+    );
 }
 
 #[test]
@@ -149,14 +203,21 @@ fn an_idle_cluster_learns_to_refuse_nothing() {
     let text = "{version: 1, name: it, container: {pools: {n: {count: 40, cpu: 8, mem: 16}}}, resources: {cpu: {}, mem: {}},
         workload: {arrivals: {rate: 1}, lifetime: 5s, until: {jobs: 100}, jobs: {
             a: {weight: 3, worth: 1, demand: {cpu: 1, mem: 2}}, b: {worth: 100, demand: {cpu: 8, mem: 4}}}}}";
-    let output = Place::with(&[("it.yaml", text)]).run("learn it.yaml --episodes 4").output;
-    assert!(reward(&output, "untrained") < 99.0 && reward(&output, "learned") == 100.0, "{output}");
+    let output = Place::with(&[("it.yaml", text)])
+        .run("learn it.yaml --episodes 4")
+        .output;
+    assert!(
+        reward(&output, "untrained") < 99.0 && reward(&output, "learned") == 100.0,
+        "{output}"
+    );
 }
 
 #[test]
 fn the_map_of_an_earlier_table_does_not_stay_beside_one_without_a_map() {
-    let place =
-        Place::with(&[("slot.yaml", ONE_SLOT), ("learned.svg", "<svg><text>learned on other</text></svg>")]);
+    let place = Place::with(&[
+        ("slot.yaml", ONE_SLOT),
+        ("learned.svg", "<svg><text>learned on other</text></svg>"),
+    ]);
     assert_eq!(place.run("learn slot.yaml --episodes 4").code, Some(0));
     assert!(!place.path("learned.svg").exists());
 }
@@ -176,24 +237,34 @@ fn the_reward_is_the_resource_that_jobs_hold_longest() {
 fn only_pictures_of_an_earlier_table_are_replaced() {
     let place = Place::with(&[("it.yaml", ONE_SLOT), ("mine.png", "a photo")]);
     let refused = place.run("learn it.yaml --episodes 4 -o mine.json");
-    assert!(refused.error.contains("mine.png exists") && place.path("mine.png").exists(), "{refused:?}");
+    assert!(
+        refused.error.contains("mine.png exists") && place.path("mine.png").exists(),
+        "{refused:?}"
+    );
     for _ in 0..2 {
-        assert_eq!(place.run("learn it.yaml --episodes 4 -o other.json").code, Some(0));
+        assert_eq!(
+            place.run("learn it.yaml --episodes 4 -o other.json").code,
+            Some(0)
+        );
     }
 }
 
 #[test]
 fn there_is_said_to_be_nothing_to_earn_where_all_jobs_wait_until_they_run() {
-    let options = "--episodes 8 --set workload.when_full=wait --set workload.until.jobs=20 -o room.json";
+    let options =
+        "--episodes 8 --set workload.when_full=wait --set workload.until.jobs=20 -o room.json";
     let ended = Place::with(&[("slot.yaml", ONE_SLOT)]).run(&format!("learn slot.yaml {options}"));
     assert!(ended.output.contains("no rule can earn more"), "{ended:?}");
 }
 
 #[test]
 fn credits_cannot_be_set_since_they_are_what_is_learned() {
-    let ended =
-        Place::with(&[("it.yaml", ONE_SLOT)]).run("learn it.yaml --episodes 4 --set credits=first_fit");
-    assert!(ended.code == Some(2) && ended.error.contains("use --from"), "{ended:?}");
+    let ended = Place::with(&[("it.yaml", ONE_SLOT)])
+        .run("learn it.yaml --episodes 4 --set credits=first_fit");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("use --from"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -215,16 +286,30 @@ fn a_time_limit_that_cuts_episodes_short_is_named() {
 #[test]
 fn a_table_to_learn_on_from_is_judged_as_it_is_and_gains_rows_for_new_kinds() {
     let plain = ONE_SLOT.replace("worth: 4", "worth: 1");
-    let more =
-        ONE_SLOT.replace("jobs: {small", "jobs: {rare: {weight: 0.2, worth: 2, demand: {slots: 0.5}}, small");
+    let more = ONE_SLOT.replace(
+        "jobs: {small",
+        "jobs: {rare: {weight: 0.2, worth: 2, demand: {slots: 0.5}}, small",
+    );
     let place = Place::with(&[("plain.yaml", &plain), ("slot.yaml", &more)]);
     place.run("learn plain.yaml --episodes 4 -o old.json");
-    let output = place.run("learn slot.yaml --episodes 4 --from old.json -o new.json").output;
-    let reward =
-        |name| output.lines().find_map(|line| line.trim().strip_prefix(name)?.split_whitespace().next());
+    let output = place
+        .run("learn slot.yaml --episodes 4 --from old.json -o new.json")
+        .output;
+    let reward = |name| {
+        output
+            .lines()
+            .find_map(|line| line.trim().strip_prefix(name)?.split_whitespace().next())
+    };
     // Without a price, it takes every job that fits.
-    assert!(reward("starting").is_some() && reward("starting") == reward("best_fit"), "{output}");
-    assert!(std::fs::read_to_string(place.path("new.json")).unwrap().contains("rare"));
+    assert!(
+        reward("starting").is_some() && reward("starting") == reward("best_fit"),
+        "{output}"
+    );
+    assert!(
+        std::fs::read_to_string(place.path("new.json"))
+            .unwrap()
+            .contains("rare")
+    );
 }
 
 #[test]
@@ -233,8 +318,15 @@ fn a_misspelt_name_in_a_table_is_refused() {
     place.run("learn it.yaml --episodes 4 -o room.json");
     let table = std::fs::read_to_string(place.path("room.json")).unwrap();
     for (right, wrong) in [("\"price\"", "prize"), ("\"slots slots\"", "slots, slots")] {
-        std::fs::write(place.path("room.json"), table.replace(right, &format!("{wrong:?}"))).unwrap();
+        std::fs::write(
+            place.path("room.json"),
+            table.replace(right, &format!("{wrong:?}")),
+        )
+        .unwrap();
         let ended = place.run("validate it.yaml --set credits.learned=room.json");
-        assert!(ended.code == Some(2) && ended.output.contains(wrong), "{ended:?}");
+        assert!(
+            ended.code == Some(2) && ended.output.contains(wrong),
+            "{ended:?}"
+        );
     }
 }

@@ -6,8 +6,9 @@ use crate::place::summary;
 
 /// The summary of a workload under `contract_net`, on three zones with so many nodes of eight cores each.
 fn by_bidding(nodes: u32, workload: &str, options: &str) -> Json {
-    let pools =
-        ["a", "b", "c"].map(|zone| format!("{zone}: {{count: {nodes}, zone: {zone}, cpu: 8}}")).join(", ");
+    let pools = ["a", "b", "c"]
+        .map(|zone| format!("{zone}: {{count: {nodes}, zone: {zone}, cpu: 8}}"))
+        .join(", ");
     let text = format!(
         "{{version: 1, name: it, container: {{pools: {{{pools}}}, generate: {{topology: random_regular, degree: 4}}}}, resources: {{cpu: {{}}}},
         bidding: {{strategy: {{contract_net: {{reach: all}}}}}}, workload: {{{workload}}}}}"
@@ -22,9 +23,14 @@ fn a_job_is_not_preempted_while_less_important_ones_of_a_drawn_kind_could_go() {
         db: {demand: {cpu: 2}, priority: 5}, urgent: {demand: {cpu: 2}, priority: 10}}}}";
     for seed in 0..10 {
         let preempted = |strategy| {
-            summary(text, &format!("--seed {seed} --strategy {strategy}"))["disturbed"]["preempted"].clone()
+            summary(text, &format!("--seed {seed} --strategy {strategy}"))["disturbed"]["preempted"]
+                .clone()
         };
-        assert_eq!(preempted("contract_net"), preempted("central"), "seed {seed}");
+        assert_eq!(
+            preempted("contract_net"),
+            preempted("central"),
+            "seed {seed}"
+        );
     }
 }
 
@@ -47,9 +53,13 @@ fn jobs_that_spread_over_zones_preempt_nobody_while_nodes_are_empty() {
 
 #[test]
 fn a_burst_of_jobs_with_a_wish_is_not_refused_beside_free_nodes() {
-    let jobs = "jobs: {web: {demand: {cpu: 4}, where: [eq: {attribute: zone, value: a, enforce: soft}]}},
+    let jobs =
+        "jobs: {web: {demand: {cpu: 4}, where: [eq: {attribute: zone, value: a, enforce: soft}]}},
         arrivals: {interval: 1us}, until: {jobs: 240}";
-    assert_eq!(by_bidding(50, jobs, "--set credits=least_allocated")["jobs"]["refused"], 0);
+    assert_eq!(
+        by_bidding(50, jobs, "--set credits=least_allocated")["jobs"]["refused"],
+        0
+    );
 }
 
 #[test]
@@ -57,7 +67,11 @@ fn a_long_queue_does_not_keep_a_new_job_of_its_group_from_its_turn() {
     let jobs = "when_full: wait, order: listed, arrivals: {interval: 200s}, jobs: {
         batch: {replicas: 100, demand: {cpu: 7}, lifetime: 1h, where: [diff: {jobs: [db]}]},
         web: {demand: {cpu: 1}, where: [diff: {jobs: [db]}]}, db: {demand: {cpu: 9}}}";
-    let summary = by_bidding(2, jobs, "--set network.latency=100ms --set run.until.time=205s");
+    let summary = by_bidding(
+        2,
+        jobs,
+        "--set network.latency=100ms --set run.until.time=205s",
+    );
     assert_eq!(summary["jobs"]["running"], 7);
 }
 
@@ -72,7 +86,9 @@ fn a_job_starts_beside_a_short_one_that_it_waits_for() {
 fn jobs_that_arrive_together_do_not_all_sleep_at_the_same_time() {
     // If all tried every 20 s, twelve would start each time, and the last ones would wait for six minutes.
     let jobs = "when_full: wait, lifetime: 2s, jobs: {short: {demand: {cpu: 4}}}, arrivals: {interval: 1us}, until: {jobs: 240}";
-    let waited = by_bidding(2, jobs, "")["time_to_place_ms"]["p99"].as_f64().unwrap();
+    let waited = by_bidding(2, jobs, "")["time_to_place_ms"]["p99"]
+        .as_f64()
+        .unwrap();
     assert!(waited < 120_000.0, "{waited} ms");
 }
 
@@ -90,9 +106,16 @@ fn a_short_job_that_is_woken_by_its_partner_starts_once() {
 fn a_job_that_has_lost_its_node_has_its_turn_before_new_ones() {
     let jobs = "order: listed, arrivals: {interval: 1s}, jobs: {db: {replicas: 3, running: [a-0, b-0, c-0], demand: {cpu: 2}, where: [diff: {}]},
         task: {replicas: 100, demand: {cpu: 0.1}, where: [diff: {jobs: [db]}]}}";
-    let summary =
-        by_bidding(4, jobs, r#"--set network.latency=15ms --set events=[{"at":"5s","drain":"a-0"}]"#);
-    assert!(summary["disturbed"]["median_outage_ms"].as_f64().unwrap() < 4_000.0, "{}", summary["disturbed"]);
+    let summary = by_bidding(
+        4,
+        jobs,
+        r#"--set network.latency=15ms --set events=[{"at":"5s","drain":"a-0"}]"#,
+    );
+    assert!(
+        summary["disturbed"]["median_outage_ms"].as_f64().unwrap() < 4_000.0,
+        "{}",
+        summary["disturbed"]
+    );
 }
 
 #[test]
@@ -103,8 +126,13 @@ fn a_zone_that_is_down_counts_for_no_spread_although_a_node_there_could_not_run_
         running: [a, a, b, b, c, c], demand: {cpu: 1}, where: [not_exists: {attribute: taint}, spread: {attribute: zone, skew: 1, over: any}]}}}}";
     for (crash, waiting) in [(r#"{"zone":"a"}"#, 0), (r#""a""#, 2)] {
         for strategy in ["central", "contract_net"] {
-            let options = format!(r#"--strategy {strategy} --set events=[{{"at":"5s","crash":{crash}}}]"#);
-            assert_eq!(summary(text, &options)["jobs"]["waiting"], waiting, "{options}");
+            let options =
+                format!(r#"--strategy {strategy} --set events=[{{"at":"5s","crash":{crash}}}]"#);
+            assert_eq!(
+                summary(text, &options)["jobs"]["waiting"],
+                waiting,
+                "{options}"
+            );
         }
     }
 }

@@ -19,7 +19,10 @@ bidding: {{strategy: {{contract_net: {{reach: all}}}}}}
 }
 
 fn number(summary: &Value, pointer: &str) -> f64 {
-    summary.pointer(pointer).and_then(Value::as_f64).unwrap_or_else(|| panic!("no {pointer} in {summary}"))
+    summary
+        .pointer(pointer)
+        .and_then(Value::as_f64)
+        .unwrap_or_else(|| panic!("no {pointer} in {summary}"))
 }
 
 #[test]
@@ -40,11 +43,16 @@ events: [{at: 20s, crash: a}]";
 
 #[test]
 fn duplicates_do_not_multiply_with_every_hop() {
-    let text =
-        row(20, "workload: {jobs: {j: {demand: {cpu: 0.1}}}, arrivals: {interval: 10s}, until: {jobs: 10}}");
+    let text = row(
+        20,
+        "workload: {jobs: {j: {demand: {cpu: 0.1}}}, arrivals: {interval: 10s}, until: {jobs: 10}}",
+    );
     let [without, with] =
         [0.0, 0.3].map(|share| summary(&text, &format!("--set network.duplication={share}")));
-    assert!(number(&with, "/messages") < 3.0 * number(&without, "/messages"), "{with}");
+    assert!(
+        number(&with, "/messages") < 3.0 * number(&without, "/messages"),
+        "{with}"
+    );
 }
 
 #[test]
@@ -53,7 +61,10 @@ fn a_loss_that_never_happens_lets_no_job_wait_longer() {
 network: {latency: 1s}";
     let [without, with] =
         ["0", "0.000001"].map(|loss| summary(&row(1, rest), &format!("--set network.loss={loss}")));
-    assert!(number(&with, "/ended_at_ms") < 2.0 * number(&without, "/ended_at_ms"), "{with}");
+    assert!(
+        number(&with, "/ended_at_ms") < 2.0 * number(&without, "/ended_at_ms"),
+        "{with}"
+    );
 }
 
 #[test]
@@ -88,9 +99,14 @@ network: {latency: 1ms, loss: 0.3, processing: 10ms}";
 
 /// What Huddle prints if a run with one of so many seeds breaks a property or misses an expectation.
 fn broken(text: &str, seeds: u32) -> String {
-    let ended = Place::with(&[("it.yaml", text)])
-        .run(&format!("run --no-charts --record summary it.yaml --repeat {seeds}"));
-    if ended.code == Some(0) { String::new() } else { format!("{ended:?}") }
+    let ended = Place::with(&[("it.yaml", text)]).run(&format!(
+        "run --no-charts --record summary it.yaml --repeat {seeds}"
+    ));
+    if ended.code == Some(0) {
+        String::new()
+    } else {
+        format!("{ended:?}")
+    }
 }
 
 #[test]
@@ -155,11 +171,29 @@ events: [{at: 1h, crash: b-0}]";
     let text = row(1, rest);
     let place = Place::with(&[("it.yaml", &text)]);
     place.run("run --no-charts it.yaml");
-    let jobs = std::fs::read_to_string(place.path("output/it/seed0-contract_net-virtual/jobs.csv")).unwrap();
-    let started: f64 = jobs.lines().nth(1).unwrap().split(',').nth(4).unwrap().parse().unwrap();
-    let stop = format!("{{at: {}ms, crash: a-0, lasts: 50ms, memory: true}}", started + 2_005.0);
+    let jobs = std::fs::read_to_string(place.path("output/it/seed0-contract_net-virtual/jobs.csv"))
+        .unwrap();
+    let started: f64 = jobs
+        .lines()
+        .nth(1)
+        .unwrap()
+        .split(',')
+        .nth(4)
+        .unwrap()
+        .parse()
+        .unwrap();
+    let stop = format!(
+        "{{at: {}ms, crash: a-0, lasts: 50ms, memory: true}}",
+        started + 2_005.0
+    );
     let stopped = summary(&text.replace("{at: 1h, crash: b-0}", &stop), "");
-    assert_eq!([number(&stopped, "/jobs/finished"), number(&stopped, "/disturbed/repeated")], [1.0, 0.0]);
+    assert_eq!(
+        [
+            number(&stopped, "/jobs/finished"),
+            number(&stopped, "/disturbed/repeated")
+        ],
+        [1.0, 0.0]
+    );
 }
 
 #[test]
@@ -194,13 +228,25 @@ fn a_cut_that_is_shorter_than_the_patience_of_the_detector_restarts_no_auction()
         events: [{at: 1ms, partition: c, lasts: 4s}]}";
     let bids = |text: &str| {
         let place = Place::with(&[("it.yaml", text)]);
-        let summary = place.run("run --no-charts --format json --events csv it.yaml").json_lines().remove(0);
-        let events =
-            std::fs::read_to_string(place.path(summary["output"].as_str().unwrap()).join("events.csv"));
-        events.unwrap().lines().filter(|line| line.contains(",bid,")).count()
+        let summary = place
+            .run("run --no-charts --format json --events csv it.yaml")
+            .json_lines()
+            .remove(0);
+        let events = std::fs::read_to_string(
+            place
+                .path(summary["output"].as_str().unwrap())
+                .join("events.csv"),
+        );
+        events
+            .unwrap()
+            .lines()
+            .filter(|line| line.contains(",bid,"))
+            .count()
     };
     let calm = bids(&text.replace("lasts: 4s", "lasts: 1ms"));
-    assert!(calm > 0 && bids(text) == calm && bids(&text.replace("lasts: 4s", "lasts: 20s")) > calm);
+    assert!(
+        calm > 0 && bids(text) == calm && bids(&text.replace("lasts: 4s", "lasts: 20s")) > calm
+    );
 }
 
 #[test]
@@ -208,10 +254,14 @@ fn a_patient_detector_sends_a_dead_neighbour_little_more_than_probes() {
     let text = "{version: 1, name: it, container: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, B]]}, request: {nodes: {x: {type: t}}},
         mapping: {t: h}, network: {latency: 100us, detector: {interval: 10s, lost_after: 5min}}, events: [{at: 0s, crash: B}],
         run: {until: {time: 1h}}}";
-    let messages = crate::place::summary(text, "")["messages"].as_u64().unwrap();
+    let messages = crate::place::summary(text, "")["messages"]
+        .as_u64()
+        .unwrap();
     assert!(messages < 300, "{messages}");
     // After a cut, the first probe ends the wait.
     let cut = text.replace("crash: B", "link_down: [A, B], lasts: 25s");
-    let converged = crate::place::summary(&cut, "")["converged_at_ms"].as_f64().unwrap();
+    let converged = crate::place::summary(&cut, "")["converged_at_ms"]
+        .as_f64()
+        .unwrap();
     assert!(converged < 30_100.0, "{converged}");
 }

@@ -78,7 +78,8 @@ spec:
 ";
 
 /// What `perf script` prints, with two kinds of events.
-const TRACE: &str = "fn 1 [000] 1.5: cycles:\n\t1 main (/fn)\n\nfn 1 [000] 1.6: faults:\n\t1 other (/fn)\n";
+const TRACE: &str =
+    "fn 1 [000] 1.5: cycles:\n\t1 main (/fn)\n\nfn 1 [000] 1.6: faults:\n\t1 other (/fn)\n";
 
 /// What `--processes` says where it cannot help.
 const UNDIVIDED: &str = "notice: s.yaml: `central` sends no messages, so every process simulates the whole run, and it has no checkpoints\n";
@@ -97,11 +98,19 @@ struct Kind {
 
 static KINDS: LazyLock<[Kind; 6]> = LazyLock::new(|| {
     let scenario = |text: &str| format!("version: 1\nname: s\n{text}");
-    let imported = Place::with(&[("objects.yaml", OBJECTS)]).run("import objects.yaml --name s").output;
+    let imported = Place::with(&[("objects.yaml", OBJECTS)])
+        .run("import objects.yaml --name s")
+        .output;
     [
         Kind::new("request", &scenario(REQUEST)),
-        Kind::new("central", &scenario(&format!("{JOBS}bidding: {{strategy: central}}\n"))),
-        Kind::new("contract_net", &scenario(&format!("{JOBS}bidding: {{strategy: contract_net}}\n"))),
+        Kind::new(
+            "central",
+            &scenario(&format!("{JOBS}bidding: {{strategy: central}}\n")),
+        ),
+        Kind::new(
+            "contract_net",
+            &scenario(&format!("{JOBS}bidding: {{strategy: contract_net}}\n")),
+        ),
         Kind::new("frameworks", &scenario(FRAMEWORKS)),
         Kind::new("entities", &scenario(ENTITIES)),
         Kind::new("cluster", &imported),
@@ -111,7 +120,10 @@ static KINDS: LazyLock<[Kind; 6]> = LazyLock::new(|| {
 impl Kind {
     fn new(name: &'static str, scenario: &str) -> Self {
         // A test only shows what a run did if that is not as expected.
-        let unmet = format!("{}\nexpect: {{messages: 999}}\n", scenario.split("\nexpect:").next().unwrap());
+        let unmet = format!(
+            "{}\nexpect: {{messages: 999}}\n",
+            scenario.split("\nexpect:").next().unwrap()
+        );
         let place = Place::with(&[
             ("s.yaml", scenario),
             ("unmet.yaml", &unmet),
@@ -120,25 +132,38 @@ impl Kind {
             ("pair.yaml", PAIR),
             ("trace.txt", TRACE),
             ("hosts", "localhost:1\n"),
-            ("graph.json", r#"{"nodes": [{"id": "A", "type": "a", "rank": 1}], "links": []}"#),
+            (
+                "graph.json",
+                r#"{"nodes": [{"id": "A", "type": "a", "rank": 1}], "links": []}"#,
+            ),
             ("mapping.json", r#"{"a": "a"}"#),
-            ("conditions.py", "{'attributes': [('lg', ('A', ('rank', 0)))]}"),
+            (
+                "conditions.py",
+                "{'attributes': [('lg', ('A', ('rank', 0)))]}",
+            ),
         ]);
         fs::create_dir(place.path("learned.svg"))
             .and_then(|()| fs::write(place.path("learned.svg/in-the-way"), ""))
             .unwrap();
         let ran = place.run("run --no-charts --format json --output runs s.yaml");
         assert_eq!(ran.code, Some(0), "{name}: {ran:?}");
-        let swept =
-            place.run("sweep s.yaml --vary network.latency=1ms,2ms --name s --no-charts --output swept");
+        let swept = place
+            .run("sweep s.yaml --vary network.latency=1ms,2ms --name s --no-charts --output swept");
         assert_eq!(swept.code, Some(0), "{name}: {swept:?}");
         let node = if name == "request" { "n0" } else { "a" }.to_owned();
         let steps = json!([{"node": node, "start": true}]);
         let schedule = json!({"version": 1, "scenario": "s", "strategy": ran.json_lines()[0]["strategy"], "steps": steps});
         fs::write(place.path("schedule.yaml"), schedule.to_string()).unwrap();
-        fs::write(place.path("answer.json"), place.run("ask pending -f s.yaml --format json").output)
-            .unwrap();
-        Self { name, node, files: read(&place) }
+        fs::write(
+            place.path("answer.json"),
+            place.run("ask pending -f s.yaml --format json").output,
+        )
+        .unwrap();
+        Self {
+            name,
+            node,
+            files: read(&place),
+        }
     }
 
     /// A new folder with its files.
@@ -146,7 +171,9 @@ impl Kind {
         let place = Place::with(&[]);
         for (file, bytes) in &self.files {
             let file = place.path(file.to_str().unwrap());
-            fs::create_dir_all(file.parent().unwrap()).and_then(|()| fs::write(file, bytes)).unwrap();
+            fs::create_dir_all(file.parent().unwrap())
+                .and_then(|()| fs::write(file, bytes))
+                .unwrap();
         }
         place
     }
@@ -156,23 +183,37 @@ impl Kind {
         let (place, lines) = (self.place(), lines.replace("NODE", &self.node));
         // Without a `PATH`, no browser opens, and `--open` says so.
         let run = |line| Ended::from(place.huddle(line).env("PATH", "").output().unwrap());
-        let Ended { code, output, error } = lines.split(';').map(run).collect::<Vec<_>>().pop().unwrap();
+        let Ended {
+            code,
+            output,
+            error,
+        } = lines.split(';').map(run).collect::<Vec<_>>().pop().unwrap();
         let mut files = read(&place);
         files.retain(|file, bytes| self.files.get(file) != Some(bytes));
-        let steady =
-            |(file, bytes): (PathBuf, Vec<u8>)| match file.extension().and_then(|ending| ending.to_str()) {
-                Some("json") => (file, steady(&String::from_utf8_lossy(&bytes)).into_bytes()),
-                Some("html" | "xml" | "journal") => (file, Vec::new()),
-                _ => (file, bytes),
-            };
+        let steady = |(file, bytes): (PathBuf, Vec<u8>)| match file
+            .extension()
+            .and_then(|ending| ending.to_str())
+        {
+            Some("json") => (file, steady(&String::from_utf8_lossy(&bytes)).into_bytes()),
+            Some("html" | "xml" | "journal") => (file, Vec::new()),
+            _ => (file, bytes),
+        };
         let error = error.replace(UNDIVIDED, "");
-        Done { code, output: self::steady(&output), error, files: files.into_iter().map(steady).collect() }
+        Done {
+            code,
+            output: self::steady(&output),
+            error,
+            files: files.into_iter().map(steady).collect(),
+        }
     }
 }
 
 fn read(place: &Place) -> Files {
     let root = place.path("");
-    files_below(&root).into_iter().map(|file| (file.clone(), fs::read(root.join(file)).unwrap())).collect()
+    files_below(&root)
+        .into_iter()
+        .map(|file| (file.clone(), fs::read(root.join(file)).unwrap()))
+        .collect()
 }
 
 /// A screen or JSON without what depends on the machine.
@@ -183,18 +224,35 @@ fn steady(text: &str) -> String {
             object.values_mut().for_each(strip);
         }
     }
-    if let Ok(mut values) =
-        serde_json::Deserializer::from_str(text).into_iter().collect::<Result<Vec<Json>, _>>()
+    if let Ok(mut values) = serde_json::Deserializer::from_str(text)
+        .into_iter()
+        .collect::<Result<Vec<Json>, _>>()
     {
         values.iter_mut().for_each(strip);
         return Json::from(values).to_string();
     }
-    let is_timed =
-        |line: &&str| ["took ", "s)", "episodes in", "states"].iter().any(|word| line.contains(word));
+    let is_timed = |line: &&str| {
+        ["took ", "s)", "episodes in", "states"]
+            .iter()
+            .any(|word| line.contains(word))
+    };
     let (timed, others): (Vec<&str>, Vec<&str>) = text.lines().partition(is_timed);
-    let timed = timed.iter().map(|line| line.split(['(', ';']).next().unwrap());
-    let timed = timed.map(|line| line.split("took ").next().unwrap().split(" in ").next().unwrap());
-    others.into_iter().chain(timed).collect::<Vec<_>>().join("\n")
+    let timed = timed
+        .iter()
+        .map(|line| line.split(['(', ';']).next().unwrap());
+    let timed = timed.map(|line| {
+        line.split("took ")
+            .next()
+            .unwrap()
+            .split(" in ")
+            .next()
+            .unwrap()
+    });
+    others
+        .into_iter()
+        .chain(timed)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 /// What a command printed and wrote.
@@ -211,9 +269,13 @@ impl Done {
     fn is_refusal(&self, what: &str) -> bool {
         let said = format!("{}{}", self.error, self.output);
         assert!(matches!(self.code, Some(0..=3)), "{what}: {said}");
-        assert!(!said.contains("For more information, try"), "{what} is not understood: {said}");
         assert!(
-            self.code != Some(2) || (said.contains("error") || said.contains("refused")) && said.len() > 30,
+            !said.contains("For more information, try"),
+            "{what} is not understood: {said}"
+        );
+        assert!(
+            self.code != Some(2)
+                || (said.contains("error") || said.contains("refused")) && said.len() > 30,
             "{what}: {said}"
         );
         self.code == Some(2)
@@ -247,10 +309,15 @@ fn help(command: &str) -> String {
 /// The options that the help of a command lists.
 fn options(command: &str) -> BTreeSet<String> {
     let help = help(command);
-    let lines =
-        help.lines().take_while(|line| *line != "Examples:").filter(|line| !line.starts_with("        "));
-    let lines = lines.map(str::trim_start).filter(|line| line.starts_with('-'));
-    let names = lines.filter_map(|line| line.split_whitespace().find(|word| word.starts_with("--")));
+    let lines = help
+        .lines()
+        .take_while(|line| *line != "Examples:")
+        .filter(|line| !line.starts_with("        "));
+    let lines = lines
+        .map(str::trim_start)
+        .filter(|line| line.starts_with('-'));
+    let names =
+        lines.filter_map(|line| line.split_whitespace().find(|word| word.starts_with("--")));
     names
         .map(|name| name.trim_end_matches('.').to_owned())
         .filter(|name| !COMMON.contains(&&**name))
@@ -261,10 +328,18 @@ fn options(command: &str) -> BTreeSet<String> {
 /// tried; the command runs without it and with it. What stands before a `;` prepares the folder.
 fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
     let split = |row: &'_ str| {
-        row.split_once('+').map(|(given, option)| (given.to_owned(), option.to_owned())).unwrap()
+        row.split_once('+')
+            .map(|(given, option)| (given.to_owned(), option.to_owned()))
+            .unwrap()
     };
-    let tried = table.iter().map(|(row, _)| split(row).1.split_whitespace().next().unwrap().to_owned());
-    assert_eq!(tried.collect::<BTreeSet<_>>(), options(command), "the table and the help of `{command}`");
+    let tried = table
+        .iter()
+        .map(|(row, _)| split(row).1.split_whitespace().next().unwrap().to_owned());
+    assert_eq!(
+        tried.collect::<BTreeSet<_>>(),
+        options(command),
+        "the table and the help of `{command}`"
+    );
     let (mut known, mut wrong) = (BTreeMap::new(), Vec::new());
     for &(row, effect) in table {
         let (given, option) = split(row);
@@ -277,11 +352,21 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
             let what = format!("{}: {line} {option}", kind.name);
             let with = kind.did(&format!("{line} {option}"));
             if effect == OmitsCharts && kind.name != kinds[0].name {
-                let has_chart = with.files.keys().any(|file| file.extension() == Some("svg".as_ref()));
+                let has_chart = with
+                    .files
+                    .keys()
+                    .any(|file| file.extension() == Some("svg".as_ref()));
                 assert!(with.code == Some(0) && !has_chart, "{what}");
             } else if !with.is_refusal(&what) {
-                let without = known.entry((kind.name, line.clone())).or_insert_with(|| kind.did(&line));
-                if with == *without { &mut kept } else { &mut changed }.push(kind.name);
+                let without = known
+                    .entry((kind.name, line.clone()))
+                    .or_insert_with(|| kind.did(&line));
+                if with == *without {
+                    &mut kept
+                } else {
+                    &mut changed
+                }
+                .push(kind.name);
             }
         }
         let is_right = match effect {
@@ -290,7 +375,9 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
             Keeps => changed.is_empty() && !kept.is_empty(),
             Refused => changed.is_empty() && kept.is_empty(),
         };
-        wrong.extend((!is_right).then(|| format!("{command} {row}: changes {changed:?}, keeps {kept:?}")));
+        wrong.extend(
+            (!is_right).then(|| format!("{command} {row}: changes {changed:?}, keeps {kept:?}")),
+        );
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
@@ -299,20 +386,40 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
 fn every_command_has_a_table_and_the_common_options() {
     let commands = |command: &str| {
         let help = help(command);
-        let lines =
-            help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-        let names =
-            lines.filter(|line| !line.starts_with("   ")).filter_map(|line| line.split_whitespace().next());
-        names.map(|name| format!("{command} {name}").trim().to_owned()).collect::<Vec<_>>()
+        let lines = help
+            .lines()
+            .skip_while(|line| *line != "Commands:")
+            .skip(1)
+            .take_while(|line| !line.is_empty());
+        let names = lines
+            .filter(|line| !line.starts_with("   "))
+            .filter_map(|line| line.split_whitespace().next());
+        names
+            .map(|name| format!("{command} {name}").trim().to_owned())
+            .collect::<Vec<_>>()
     };
-    for command in [commands(""), commands("ask")].concat().into_iter().filter(|command| command != "ask") {
+    for command in [commands(""), commands("ask")]
+        .concat()
+        .into_iter()
+        .filter(|command| command != "ask")
+    {
         let is_tried = include_str!("options.rs").contains(&format!("\"{command}\","));
-        assert!(is_tried && COMMON.iter().all(|option| help(&command).contains(option)), "{command}");
         assert!(
-            Place::with(&[]).run(&format!("{command} --version")).output.contains(env!("CARGO_PKG_VERSION"))
+            is_tried && COMMON.iter().all(|option| help(&command).contains(option)),
+            "{command}"
+        );
+        assert!(
+            Place::with(&[])
+                .run(&format!("{command} --version"))
+                .output
+                .contains(env!("CARGO_PKG_VERSION"))
         );
     }
-    assert!(KINDS.iter().all(|kind| kind.did("validate s.yaml --verbose").error.contains("scenario read")));
+    assert!(KINDS.iter().all(|kind| {
+        kind.did("validate s.yaml --verbose")
+            .error
+            .contains("scenario read")
+    }));
 }
 
 #[test]
@@ -329,7 +436,10 @@ fn options_of_run() {
         ("s.yaml --no-charts +--events-sample 1", Changes),
         ("s.yaml --no-charts +--schedule schedule.yaml", Changes),
         ("s.yaml --no-charts +--seed 77", Changes),
-        ("s.yaml --no-charts --set run.until.time=50ms +--runtime live", Changes),
+        (
+            "s.yaml --no-charts --set run.until.time=50ms +--runtime live",
+            Changes,
+        ),
         ("s.yaml --no-charts +--strategy cbba", Changes),
         ("s.yaml --no-charts +--threads 2", Changes),
         ("s.yaml --no-charts +--repeat 2", Changes),
@@ -339,12 +449,25 @@ fn options_of_run() {
         ("s.yaml --no-charts --processes 1 +--checkpoint 1ms", Keeps),
         ("s.yaml --no-charts +--hosts hosts --process 0", Keeps),
         ("s.yaml --no-charts +--process 1 --hosts hosts", Refused),
-        ("s.yaml --no-charts +--wait 1s --hosts hosts --process 0", Keeps),
+        (
+            "s.yaml --no-charts +--wait 1s --hosts hosts --process 0",
+            Keeps,
+        ),
     ];
     try_all("run", &*KINDS, &table);
-    assert_eq!(KINDS[1].place().run("run s.yaml --no-charts --processes 2").error, UNDIVIDED);
+    assert_eq!(
+        KINDS[1]
+            .place()
+            .run("run s.yaml --no-charts --processes 2")
+            .error,
+        UNDIVIDED
+    );
     for alone in ["--wait 1s", "--wait 1s --processes 2", "--checkpoint 1s"] {
-        assert_eq!(KINDS[0].did(&format!("run s.yaml {alone}")).code, Some(2), "{alone}");
+        assert_eq!(
+            KINDS[0].did(&format!("run s.yaml {alone}")).code,
+            Some(2),
+            "{alone}"
+        );
     }
 }
 
@@ -359,7 +482,10 @@ fn options_of_test_and_validate() {
         ("unmet.yaml +--format json", Changes),
         ("unmet.yaml +--quiet", Changes),
         ("unmet.yaml +--seed 77", Changes),
-        ("unmet.yaml --set run.until.time=50ms +--runtime live", Changes),
+        (
+            "unmet.yaml --set run.until.time=50ms +--runtime live",
+            Changes,
+        ),
         ("unmet.yaml +--strategy cbba", Changes),
         ("unmet.yaml +--threads 2", Changes),
         ("unmet.yaml +--repeat 2", Changes),
@@ -390,7 +516,10 @@ fn options_of_compare() {
         ("+--seeds 2", Changes),
         ("--seeds 1 +--seed 77", Changes),
         ("--seeds 1 +--problems 2", Changes),
-        ("--problems 2 --seed 2 +--draw container.generate.nodes", Changes),
+        (
+            "--problems 2 --seed 2 +--draw container.generate.nodes",
+            Changes,
+        ),
         ("--problems 1 +--draw run.seed", Refused),
         ("--seeds 1 +--exact-limit 0s", Changes),
         ("--seeds 1 +--conflict-limit 0s", Changes),
@@ -404,8 +533,14 @@ fn options_of_compare() {
         ("--seeds 1 +--quiet", Changes),
     ];
     let rows = rows.map(|(row, effect)| (format!("{given} {row}"), effect));
-    let mut table: Vec<_> = rows.iter().map(|(row, effect)| (row.as_str(), *effect)).collect();
-    table.push(("s.yaml --vary network.latency=1ms,2ms --seeds 1 +--no-charts", OmitsCharts));
+    let mut table: Vec<_> = rows
+        .iter()
+        .map(|(row, effect)| (row.as_str(), *effect))
+        .collect();
+    table.push((
+        "s.yaml --vary network.latency=1ms,2ms --seeds 1 +--no-charts",
+        OmitsCharts,
+    ));
     try_all("compare", &*KINDS, &table);
 }
 
@@ -424,15 +559,24 @@ fn options_of_sweep_and_merge() {
         ("+--name other", Changes),
         ("+--exact-limit 1s", Changes),
         ("+--shard 1/2", Changes),
-        ("--name s --output swept --set run.seed=77 +--fresh", Changes),
+        (
+            "--name s --output swept --set run.seed=77 +--fresh",
+            Changes,
+        ),
         ("+--parallel 1", Keeps),
         ("+--output other", Changes),
         ("+--format json", Changes),
         ("+--quiet", Changes),
     ];
     let rows = rows.map(|(row, effect)| (format!("{given} {row}"), effect));
-    let mut table: Vec<_> = rows.iter().map(|(row, effect)| (row.as_str(), *effect)).collect();
-    table.push(("s.yaml --vary network.latency=1ms,2ms +--no-charts", OmitsCharts));
+    let mut table: Vec<_> = rows
+        .iter()
+        .map(|(row, effect)| (row.as_str(), *effect))
+        .collect();
+    table.push((
+        "s.yaml --vary network.latency=1ms,2ms +--no-charts",
+        OmitsCharts,
+    ));
     try_all("sweep", &*KINDS, &table);
     let table = [
         ("swept/s/journal +--no-charts", OmitsCharts),
@@ -446,13 +590,19 @@ fn options_of_sweep_and_merge() {
 #[test]
 fn options_of_check() {
     let table = [
-        ("pair.yaml --strategy classic --states 2000 +--output other", Changes),
+        (
+            "pair.yaml --strategy classic --states 2000 +--output other",
+            Changes,
+        ),
         ("s.yaml --states 50 --random 1 +--format json", Changes),
         ("s.yaml --states 50 --random 1 +--quiet", ChangesSome),
         ("s.yaml --states 50 --random 1 +--links fifo", Changes),
         ("s.yaml --states 50 --random 1 +--losses 1", Changes),
         ("s.yaml --states 50 --random 1 +--crashes 1", Changes),
-        ("s.yaml --states 50 --random 1 --crashes 1 +--restarts", Changes),
+        (
+            "s.yaml --states 50 --random 1 --crashes 1 +--restarts",
+            Changes,
+        ),
         ("s.yaml --states 50 --random 1 +--false-alarms 1", Changes),
         ("s.yaml --random 1 +--states 1", Changes),
         ("s.yaml --states 1 +--random 2", ChangesSome),
@@ -470,7 +620,10 @@ fn options_of_learn() {
         ("s.yaml +--episodes 4", Changes),
         ("s.yaml --episodes 4 +--seed 77", Changes),
         ("s.yaml --episodes 4 +--output learned.other", Changes),
-        ("learn s.yaml --episodes 4; s.yaml --episodes 4 +--from learned.json", Changes),
+        (
+            "learn s.yaml --episodes 4; s.yaml --episodes 4 +--from learned.json",
+            Changes,
+        ),
         ("s.yaml --episodes 4 +--set name=other", Changes),
         ("s.yaml --episodes 4 +--parallel 1", Keeps),
         ("s.yaml --episodes 4 +--quiet", ChangesSome),
@@ -478,7 +631,11 @@ fn options_of_learn() {
     try_all("learn", &*KINDS, &table);
     let [told, quiet] = ["", "--quiet"]
         .map(|quiet| KINDS[1].did(&format!("learn s.yaml --episodes 4 -o table.json {quiet}")));
-    assert!(told.output.contains("Learning") && quiet.code == Some(0) && !quiet.output.contains("Learning"));
+    assert!(
+        told.output.contains("Learning")
+            && quiet.code == Some(0)
+            && !quiet.output.contains("Learning")
+    );
 }
 
 #[test]
@@ -490,10 +647,21 @@ fn options_of_ask() {
             (format!("-f s.yaml {given} +--format json"), Changes),
             (format!("-f s.yaml {given} +--quiet"), Changes),
             (format!("-f s.yaml {given} +--page page.html"), Changes),
-            (against, if command == "ask pending" { Changes } else { Refused }),
+            (
+                against,
+                if command == "ask pending" {
+                    Changes
+                } else {
+                    Refused
+                },
+            ),
         ];
         let common = rows.iter().map(|(row, effect)| (row.as_str(), *effect));
-        try_all(command, &*KINDS, &common.chain(own.iter().copied()).collect::<Vec<_>>());
+        try_all(
+            command,
+            &*KINDS,
+            &common.chain(own.iter().copied()).collect::<Vec<_>>(),
+        );
     };
     let pods = [
         ("-f s.yaml +--namespace default", ChangesSome),
@@ -501,11 +669,18 @@ fn options_of_ask() {
         ("-f objects.yaml +--selector app=web", Changes),
     ];
     ask("ask pending", "", &pods);
-    ask("ask fit", "web", &[("-f s.yaml web +--namespace other", Refused)]);
+    ask(
+        "ask fit",
+        "web",
+        &[("-f s.yaml web +--namespace other", Refused)],
+    );
     ask(
         "ask lose",
         "NODE",
-        &[("-f s.yaml +--selector zone=b", Changes), ("-f s.yaml +--each zone", Changes)],
+        &[
+            ("-f s.yaml +--selector zone=b", Changes),
+            ("-f s.yaml +--each zone", Changes),
+        ],
     );
     ask("ask shrink", "", &[("-f few.yaml +--keep zone", Changes)]);
     ask("ask upgrade", "", &[("-f few.yaml +--at-once 2", Changes)]);
@@ -547,23 +722,35 @@ fn options_of_commands_that_read_a_run() {
 #[test]
 fn options_of_figure() {
     let chart = "run s.yaml --record summary; output/s/seed0-coalition-virtual/stitching.svg";
-    let (title, metric) = (format!("{chart} +--no-title"), format!("{chart} +--metric messages"));
+    let (title, metric) = (
+        format!("{chart} +--no-title"),
+        format!("{chart} +--metric messages"),
+    );
     let table = [
         ("swept/s/sweep/study.json +--width 90mm", Changes),
         ("swept/s/sweep/study.json +--metric bytes", Changes),
         ("swept/s/sweep/study.json +--metric messages,bytes", Refused),
         ("swept/s/sweep/study.json +--letters 6", Changes),
-        ("swept/s/sweep/study.json +--name network.latency=delay", Changes),
+        (
+            "swept/s/sweep/study.json +--name network.latency=delay",
+            Changes,
+        ),
         ("swept/s/sweep/study.json +--format latex", Changes),
-        ("swept/s/sweep/study.json --format latex +--width 90mm", Refused),
+        (
+            "swept/s/sweep/study.json --format latex +--width 90mm",
+            Refused,
+        ),
         ("swept/s/sweep/study.json +--no-title", Refused),
         ("swept/s/sweep/study.json +--quiet", Changes),
     ];
     try_all("figure", &*KINDS, &table);
-    let [plain, untitled, refused] =
-        [chart, &title, &metric].map(|row| KINDS[0].did(&row.replace(';', "; figure").replace('+', "")));
+    let [plain, untitled, refused] = [chart, &title, &metric]
+        .map(|row| KINDS[0].did(&row.replace(';', "; figure").replace('+', "")));
     assert!(
-        plain.code == Some(0) && untitled.code == Some(0) && plain != untitled && refused.is_refusal(&metric)
+        plain.code == Some(0)
+            && untitled.code == Some(0)
+            && plain != untitled
+            && refused.is_refusal(&metric)
     );
 }
 
@@ -590,7 +777,10 @@ fn options_of_commands_that_take_no_scenario() {
     ];
     try_all("generate", any, &table);
     let table = [
-        ("graph.json graph.json mapping.json +--conditions conditions.py", Changes),
+        (
+            "graph.json graph.json mapping.json +--conditions conditions.py",
+            Changes,
+        ),
         ("objects.yaml +--conditions conditions.py", Refused),
         ("objects.yaml +--name other", Changes),
         ("objects.yaml +--output other.yaml", Changes),
@@ -600,7 +790,11 @@ fn options_of_commands_that_take_no_scenario() {
     try_all("import", any, &table);
     try_all("new", any, &[("+--quiet", Changes)]);
     // These print nothing but their result.
-    try_all("schema", any, &[("+--format markdown", Changes), ("+--quiet", Keeps)]);
+    try_all(
+        "schema",
+        any,
+        &[("+--format markdown", Changes), ("+--quiet", Keeps)],
+    );
     try_all("completions", any, &[("bash +--quiet", Keeps)]);
 }
 
@@ -615,12 +809,28 @@ fn options_of_serve() {
         ("--open +--port 0", Changes),
     ];
     try_all("serve", &KINDS[..1], &table);
-    assert!(KINDS[0].did("serve --port 0 --open --quiet").error.contains("cannot open http://127.0.0.1:"));
+    assert!(
+        KINDS[0]
+            .did("serve --port 0 --open --quiet")
+            .error
+            .contains("cannot open http://127.0.0.1:")
+    );
     for kind in &*KINDS {
         let place = kind.place();
         let serving = Serving::of(&place, "runs --scenario s.yaml");
         let run = serving.start(&json!({"scenario": "s.yaml", "paused": true}));
-        assert!(serving.follow(&run).next()["phase"].is_string(), "{}", kind.name);
-        assert!(serving.get(&format!("/live?run={run}")).body.contains("\"isLive\":true"), "{}", kind.name);
+        assert!(
+            serving.follow(&run).next()["phase"].is_string(),
+            "{}",
+            kind.name
+        );
+        assert!(
+            serving
+                .get(&format!("/live?run={run}"))
+                .body
+                .contains("\"isLive\":true"),
+            "{}",
+            kind.name
+        );
     }
 }

@@ -8,7 +8,10 @@ use crate::place::{Place, TWO_GROUPS, files_below};
 const RUN: &str = "two-groups/seed42-coalition-virtual";
 
 fn names(folder: &Path) -> Vec<String> {
-    files_below(folder).iter().map(|file| file.display().to_string()).collect()
+    files_below(folder)
+        .iter()
+        .map(|file| file.display().to_string())
+        .collect()
 }
 
 /// The content of a file; of a summary, all but what stands under `measured`.
@@ -18,7 +21,11 @@ fn comparable(file: &Path) -> Vec<u8> {
         return bytes;
     }
     let mut summary: serde_json::Value = serde_json::from_slice(&bytes).expect("JSON");
-    summary.as_object_mut().expect("an object").remove("measured").expect("what was measured");
+    summary
+        .as_object_mut()
+        .expect("an object")
+        .remove("measured")
+        .expect("what was measured");
     serde_json::to_vec(&summary).expect("JSON")
 }
 
@@ -26,7 +33,10 @@ fn comparable(file: &Path) -> Vec<u8> {
 fn the_same_seed_gives_the_same_bytes_in_every_file() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let [one, other]: [PathBuf; 2] = ["one", "other"].map(|output| {
-        assert_eq!(place.run(&format!("run --output {output} two.yaml")).code, Some(0));
+        assert_eq!(
+            place.run(&format!("run --output {output} two.yaml")).code,
+            Some(0)
+        );
         place.path(output).join(RUN)
     });
     let files = files_below(&one);
@@ -47,7 +57,9 @@ fn different_seeds_give_different_events_in_separate_folders() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     place.run("run --no-charts --events csv --repeat 2 two.yaml");
     let events = |seed: u32| {
-        fs::read(place.path(&format!("output/two-groups/seed{seed}-coalition-virtual/events.csv")))
+        fs::read(place.path(&format!(
+            "output/two-groups/seed{seed}-coalition-virtual/events.csv"
+        )))
     };
     assert_ne!(events(42).unwrap(), events(43).unwrap());
 }
@@ -61,19 +73,39 @@ fn one_of_several_runs_can_be_repeated_by_its_seed_on_the_same_random_container(
          network: {{latency: {{uniform: [1ms, 9ms]}}}}\nrun: {{seed: 42}}\n"
     );
     let place = Place::with(&[("drawn.yaml", &drawn)]);
-    assert_eq!(place.run("run --no-charts --repeat 2 --output repeated drawn.yaml").code, Some(0));
-    assert_eq!(place.run("run --no-charts --seed 43 --output replayed drawn.yaml").code, Some(0));
+    assert_eq!(
+        place
+            .run("run --no-charts --repeat 2 --output repeated drawn.yaml")
+            .code,
+        Some(0)
+    );
+    assert_eq!(
+        place
+            .run("run --no-charts --seed 43 --output replayed drawn.yaml")
+            .code,
+        Some(0)
+    );
     let run = "drawn/seed43-coalition-virtual";
-    for file in ["graph.json", "events.parquet", "timeline.csv", "summary.json"] {
-        let [one, other] =
-            ["repeated", "replayed"].map(|output| comparable(&place.path(output).join(run).join(file)));
+    for file in [
+        "graph.json",
+        "events.parquet",
+        "timeline.csv",
+        "summary.json",
+    ] {
+        let [one, other] = ["repeated", "replayed"]
+            .map(|output| comparable(&place.path(output).join(run).join(file)));
         assert_eq!(one, other, "{file} differs");
     }
     let recorded = place.path("replayed").join(run).join("scenario.yaml");
     fs::copy(recorded, place.path("recorded.yaml")).expect("a copy");
-    assert_eq!(place.run("run --no-charts --output again recorded.yaml").code, Some(0));
-    let [one, other] =
-        ["replayed", "again"].map(|output| comparable(&place.path(output).join(run).join("summary.json")));
+    assert_eq!(
+        place
+            .run("run --no-charts --output again recorded.yaml")
+            .code,
+        Some(0)
+    );
+    let [one, other] = ["replayed", "again"]
+        .map(|output| comparable(&place.path(output).join(run).join("summary.json")));
     assert_eq!(one, other);
 }
 
@@ -81,20 +113,30 @@ fn one_of_several_runs_can_be_repeated_by_its_seed_on_the_same_random_container(
 fn parallel_runs_write_the_same_bytes_as_single_runs() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let runs = |output: &str| {
-        let ended = place.run(&format!("run --no-charts --repeat 12 --output {output} two.yaml"));
+        let ended = place.run(&format!(
+            "run --no-charts --repeat 12 --output {output} two.yaml"
+        ));
         assert_eq!(ended.code, Some(0));
         ended.output.replace(output, "")
     };
-    assert_eq!(runs("alpha"), runs("omega"), "the order of the seeds is that of the lines");
+    assert_eq!(
+        runs("alpha"),
+        runs("omega"),
+        "the order of the seeds is that of the lines"
+    );
     for seed in [42, 47, 53] {
         assert_eq!(
-            place.run(&format!("run --no-charts --seed {seed} --output single two.yaml")).code,
+            place
+                .run(&format!(
+                    "run --no-charts --seed {seed} --output single two.yaml"
+                ))
+                .code,
             Some(0)
         );
         let run = format!("two-groups/seed{seed}-coalition-virtual");
         for file in ["events.parquet", "timeline.csv", "summary.json"] {
-            let [one, other] =
-                ["alpha", "single"].map(|output| comparable(&place.path(output).join(&run).join(file)));
+            let [one, other] = ["alpha", "single"]
+                .map(|output| comparable(&place.path(output).join(&run).join(file)));
             assert_eq!(one, other, "{file} of seed {seed} differs");
         }
     }
@@ -104,8 +146,8 @@ fn parallel_runs_write_the_same_bytes_as_single_runs() {
         ["runs.csv", "runs.parquet", "study.json", "variants.csv"]
     );
     for file in ["runs.csv", "variants.csv"] {
-        let [one, other] =
-            ["alpha", "omega"].map(|output| comparable(&place.path(output).join(repetition).join(file)));
+        let [one, other] = ["alpha", "omega"]
+            .map(|output| comparable(&place.path(output).join(repetition).join(file)));
         assert_eq!(one, other, "{file} differs");
     }
 }
@@ -113,10 +155,26 @@ fn parallel_runs_write_the_same_bytes_as_single_runs() {
 #[test]
 fn repeated_runs_have_charts_that_fit_the_recording_level() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    assert_eq!(place.run("run --record summary --repeat 2 two.yaml").code, Some(0));
+    assert_eq!(
+        place.run("run --record summary --repeat 2 two.yaml").code,
+        Some(0)
+    );
     let left = names(&place.path("output/two-groups/repeat-seed42to43-coalition-virtual"));
-    assert_eq!(left, ["ecdf.png", "ecdf.svg", "runs.csv", "runs.parquet", "study.json", "variants.csv"]);
-    assert_eq!(place.run("run --record metrics --repeat 2 two.yaml").code, Some(0));
+    assert_eq!(
+        left,
+        [
+            "ecdf.png",
+            "ecdf.svg",
+            "runs.csv",
+            "runs.parquet",
+            "study.json",
+            "variants.csv"
+        ]
+    );
+    assert_eq!(
+        place.run("run --record metrics --repeat 2 two.yaml").code,
+        Some(0)
+    );
     let left = names(&place.path("output/two-groups/repeat-seed42to43-coalition-virtual"));
     let all = [
         "ecdf.png",
@@ -135,7 +193,11 @@ fn repeated_runs_have_charts_that_fit_the_recording_level() {
 fn options_choose_the_recording_level_and_the_charts() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let left = |options: &str| {
-        assert_eq!(place.run(&format!("run {options} two.yaml")).code, Some(0), "{options}");
+        assert_eq!(
+            place.run(&format!("run {options} two.yaml")).code,
+            Some(0),
+            "{options}"
+        );
         names(&place.path("output").join(RUN))
     };
     let always = ["graph.json", "scenario.yaml", "summary.json"].map(str::to_owned);
@@ -148,8 +210,17 @@ fn options_choose_the_recording_level_and_the_charts() {
     events.insert(2, "reasons.json".to_owned());
     assert_eq!(left("--no-charts --events csv"), events);
     let charted = left("--record events");
-    for chart in ["convergence.svg", "convergence.png", "stitching.svg", "stability.png", "events.parquet"] {
-        assert!(charted.contains(&chart.to_owned()), "{chart} is missing from {charted:?}");
+    for chart in [
+        "convergence.svg",
+        "convergence.png",
+        "stitching.svg",
+        "stability.png",
+        "events.parquet",
+    ] {
+        assert!(
+            charted.contains(&chart.to_owned()),
+            "{chart} is missing from {charted:?}"
+        );
     }
 }
 
@@ -157,12 +228,23 @@ fn options_choose_the_recording_level_and_the_charts() {
 fn events_of_a_large_container_are_not_recorded_by_default() {
     let large = TWO_GROUPS.replace("seed: 42", "seed: 42, until: {messages: 100}");
     let nodes = "container:\n  generate: {topology: ring, nodes: 20001}\n  attributes: {type: {cycle: [a, b]}, group: {constant: g}, rank: {constant: 3}}\n";
-    let (start, end) = (large.find("container:").unwrap(), large.find("request:").unwrap());
-    let large = format!("{}{nodes}{}", &large[..start], &large[end..large.find("expect:").unwrap()]);
+    let (start, end) = (
+        large.find("container:").unwrap(),
+        large.find("request:").unwrap(),
+    );
+    let large = format!(
+        "{}{nodes}{}",
+        &large[..start],
+        &large[end..large.find("expect:").unwrap()]
+    );
     let place = Place::with(&[("large.yaml", &large)]);
     let ended = place.run("run --no-charts large.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
-    assert!(ended.output.contains("events are not recorded, as the container has more than 20,000 nodes"));
+    assert!(
+        ended
+            .output
+            .contains("events are not recorded, as the container has more than 20,000 nodes")
+    );
     assert!(!names(&place.path("output").join(RUN)).contains(&"events.parquet".to_owned()));
     place.run("run --no-charts --record events large.yaml");
     assert!(names(&place.path("output").join(RUN)).contains(&"events.parquet".to_owned()));
@@ -179,26 +261,56 @@ fn events_can_be_recorded_for_some_nodes_which_the_summary_names() {
         serde_json::from_slice(&fs::read(place.path(output).join(RUN).join(file)).unwrap()).unwrap()
     };
     place.run("run --no-charts --events csv --output all two.yaml");
-    let ended = place.run("run --no-charts --events csv --output some --events-of X --events-of X two.yaml");
+    let ended = place
+        .run("run --no-charts --events csv --output some --events-of X --events-of X two.yaml");
     assert_eq!(ended.code, Some(0));
-    let nodes = json("all", "graph.json")["container"].as_array().unwrap().clone();
-    let position = nodes.iter().position(|node| node["name"] == "X").unwrap().to_string();
+    let nodes = json("all", "graph.json")["container"]
+        .as_array()
+        .unwrap()
+        .clone();
+    let position = nodes
+        .iter()
+        .position(|node| node["name"] == "X")
+        .unwrap()
+        .to_string();
     let is_wanted = |row: &String| {
         let fields: Vec<&str> = row.split(',').collect();
         let is_of_a_message = ["sent", "delivered"].contains(&fields[2]);
         fields[0] == "time_ns" || fields[1] == position || is_of_a_message && fields[3] == position
     };
     let (all, some) = (rows("all"), rows("some"));
-    assert_eq!(some, all.iter().filter(|row| is_wanted(row)).cloned().collect::<Vec<_>>());
+    assert_eq!(
+        some,
+        all.iter()
+            .filter(|row| is_wanted(row))
+            .cloned()
+            .collect::<Vec<_>>()
+    );
     assert!(some.len() > 5 && some.len() < all.len());
-    assert_eq!(json("some", "summary.json")["event_nodes"], serde_json::json!(["X"]));
+    assert_eq!(
+        json("some", "summary.json")["event_nodes"],
+        serde_json::json!(["X"])
+    );
     assert_eq!(json("all", "summary.json").get("event_nodes"), None);
-    assert!(ended.output.contains("recorded for 1 of "), "{}", ended.output);
+    assert!(
+        ended.output.contains("recorded for 1 of "),
+        "{}",
+        ended.output
+    );
 
     place.run("run --no-charts --events csv --output drawn --events-sample 2 two.yaml");
-    assert_eq!(json("drawn", "summary.json")["event_nodes"].as_array().unwrap().len(), 2);
+    assert_eq!(
+        json("drawn", "summary.json")["event_nodes"]
+            .as_array()
+            .unwrap()
+            .len(),
+        2
+    );
     let explained = place.run("explain some/two-groups").output;
-    assert!(explained.contains("Bids were recorded for 1 of "), "{explained}");
+    assert!(
+        explained.contains("Bids were recorded for 1 of "),
+        "{explained}"
+    );
 }
 
 #[test]
@@ -206,12 +318,19 @@ fn wrong_event_options_are_refused_before_anything_is_run() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let refused = |options: &str| {
         let ended = place.run(&format!("run --no-charts {options} two.yaml"));
-        assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{options}");
+        assert_eq!(
+            (ended.code, ended.output.as_str()),
+            (Some(2), ""),
+            "{options}"
+        );
         assert!(!place.path("output").exists(), "{options}");
         ended.error
     };
     let unknown = refused("--events-of Q");
-    assert!(unknown.contains("two.yaml: unknown container node `Q`; these fit: "), "{unknown}");
+    assert!(
+        unknown.contains("two.yaml: unknown container node `Q`; these fit: "),
+        "{unknown}"
+    );
     assert!(refused("--events-of X --record metrics").contains("only work with --record events"));
     assert!(refused("--events-sample 0").contains("0 is not in 1.."));
 }
@@ -221,8 +340,10 @@ fn no_temporary_files_are_left_behind() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     place.run("run --no-charts two.yaml");
     place.run("run --no-charts --record summary two.yaml");
-    let left: Vec<String> =
-        names(&place.path("output")).into_iter().filter(|file| !file.contains(RUN)).collect();
+    let left: Vec<String> = names(&place.path("output"))
+        .into_iter()
+        .filter(|file| !file.contains(RUN))
+        .collect();
     assert!(left.iter().all(|file| file.ends_with(".lock")), "{left:?}");
 }
 
@@ -245,7 +366,10 @@ fn a_run_whose_request_loses_a_node_is_recorded_with_all_nodes_and_can_be_read()
     let summary: serde_json::Value =
         serde_json::from_slice(&fs::read(folder.join("summary.json")).unwrap()).unwrap();
     assert_eq!(
-        (&summary["request_nodes"], summary["withdrawn"].as_array().map(Vec::len)),
+        (
+            &summary["request_nodes"],
+            summary["withdrawn"].as_array().map(Vec::len)
+        ),
         (&1.into(), Some(1))
     );
     for command in ["report", "explain"] {

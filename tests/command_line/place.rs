@@ -107,10 +107,18 @@ impl Place {
     /// As [`Place::huddle`], for the standard library.
     pub fn huddle_process(&self, arguments: &str) -> std::process::Command {
         let mut command = std::process::Command::new(assert_cmd::cargo::cargo_bin!("huddle"));
-        command.current_dir(self.folder.path()).args(arguments.split_whitespace());
-        for variable in
-            ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS", "RUST_LOG", "RUST_BACKTRACE", "CI"]
-        {
+        command
+            .current_dir(self.folder.path())
+            .args(arguments.split_whitespace());
+        for variable in [
+            "NO_COLOR",
+            "CLICOLOR",
+            "CLICOLOR_FORCE",
+            "COLUMNS",
+            "RUST_LOG",
+            "RUST_BACKTRACE",
+            "CI",
+        ] {
             command.env_remove(variable);
         }
         command
@@ -118,7 +126,11 @@ impl Place {
 
     /// Runs huddle to its end.
     pub fn run(&self, arguments: &str) -> Ended {
-        Ended::from(self.huddle(arguments).output().expect("huddle starts and ends in time"))
+        Ended::from(
+            self.huddle(arguments)
+                .output()
+                .expect("huddle starts and ends in time"),
+        )
     }
 }
 
@@ -135,7 +147,9 @@ impl Running {
     /// Sends the signal with this name.
     #[cfg(unix)]
     pub fn signal(&self, name: &str) {
-        let kill = std::process::Command::new("kill").args(["-s", name, &self.0.id().to_string()]).status();
+        let kill = std::process::Command::new("kill")
+            .args(["-s", name, &self.0.id().to_string()])
+            .status();
         assert!(kill.expect("kill runs").success());
     }
 
@@ -146,7 +160,10 @@ impl Running {
             if let Some(status) = self.0.try_wait().expect("its end can be waited for") {
                 return status;
             }
-            assert!(begun.elapsed() < Duration::from_secs(300), "it does not end");
+            assert!(
+                begun.elapsed() < Duration::from_secs(300),
+                "it does not end"
+            );
             thread::sleep(Duration::from_millis(10));
         }
     }
@@ -165,7 +182,11 @@ impl Running {
         let stderr = reading(self.0.stderr.take().map(|stream| Box::new(stream) as _));
         let status = self.wait();
         let [stdout, stderr] = [stdout, stderr].map(|reader| reader.join().expect("a reader"));
-        Ended::from(Output { status, stdout, stderr })
+        Ended::from(Output {
+            status,
+            stdout,
+            stderr,
+        })
     }
 }
 
@@ -200,7 +221,10 @@ impl From<Output> for Ended {
 impl Ended {
     /// The lines of standard output as JSON.
     pub fn json_lines(&self) -> Vec<serde_json::Value> {
-        self.output.lines().map(|line| serde_json::from_str(line).expect("a line of JSON")).collect()
+        self.output
+            .lines()
+            .map(|line| serde_json::from_str(line).expect("a line of JSON"))
+            .collect()
     }
 }
 
@@ -248,8 +272,8 @@ mapping: {t: a}
 
 /// The summary of a run that must succeed.
 pub fn summary(text: &str, options: &str) -> serde_json::Value {
-    let ended =
-        Place::with(&[("it.yaml", text)]).run(&format!("run --no-charts --format json it.yaml {options}"));
+    let ended = Place::with(&[("it.yaml", text)])
+        .run(&format!("run --no-charts --format json it.yaml {options}"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
     ended.json_lines().remove(0)
 }

@@ -20,8 +20,14 @@ const SECONDS: Duration = Duration::from_secs(15);
 /// Two groups and a long run, and a file that names this many processes on this machine.
 fn place(processes: usize) -> (Place, Vec<String>) {
     let place = Place::with(&[("two-groups.yaml", TWO_GROUPS), ("long.yaml", LONG)]);
-    let addresses: Vec<_> = (0..processes).map(|_| format!("127.0.0.1:{}", free_port())).collect();
-    fs::write(place.path("hosts"), format!("# this machine\n{}\n", addresses.join("\n"))).unwrap();
+    let addresses: Vec<_> = (0..processes)
+        .map(|_| format!("127.0.0.1:{}", free_port()))
+        .collect();
+    fs::write(
+        place.path("hosts"),
+        format!("# this machine\n{}\n", addresses.join("\n")),
+    )
+    .unwrap();
     (place, addresses)
 }
 
@@ -30,12 +36,20 @@ fn free_port() -> u16 {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     let first = 10_000 + std::process::id() as u16 % 20_000;
     let mut ports = std::iter::repeat_with(|| first + NEXT.fetch_add(1, Ordering::Relaxed));
-    ports.find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).unwrap()
+    ports
+        .find(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok())
+        .unwrap()
 }
 
 fn start(place: &Place, arguments: &str) -> Running {
     let mut process = place.huddle_process(arguments);
-    Running(process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap())
+    Running(
+        process
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap(),
+    )
 }
 
 /// Connects to a process that may not listen yet.
@@ -56,7 +70,10 @@ fn wait_for_run(running: &mut Running) {
     let mut line = String::new();
     while !line.contains("run begins") {
         line.clear();
-        assert!(error.read_line(&mut line).unwrap() > 0, "huddle ended before the run began");
+        assert!(
+            error.read_line(&mut line).unwrap() > 0,
+            "huddle ended before the run began"
+        );
     }
     running.0.stderr = Some(error.into_inner());
 }
@@ -72,7 +89,11 @@ fn assert_refused(ended: &Ended, message: &str) {
 /// Checks that no folder of a run is left, nor a part of one.
 fn assert_no_folder(place: &Place) {
     let output = place.path("output");
-    let left = if output.exists() { files_below(&output) } else { Vec::new() };
+    let left = if output.exists() {
+        files_below(&output)
+    } else {
+        Vec::new()
+    };
     assert!(left.iter().all(|file| file.ends_with(".lock")), "{left:?}");
 }
 
@@ -80,7 +101,9 @@ fn assert_no_folder(place: &Place) {
 fn several_processes_find_what_one_finds_and_only_the_first_prints_it() {
     let (place, _) = place(2);
     let summaries = ["", "--processes 3"].map(|option| {
-        let ended = place.run(&format!("run --no-charts --format json --repeat 2 {option} two-groups.yaml"));
+        let ended = place.run(&format!(
+            "run --no-charts --format json --repeat 2 {option} two-groups.yaml"
+        ));
         assert_eq!((ended.code, ended.error.as_str()), (Some(0), ""));
         let lines = ended.json_lines();
         assert_eq!(lines.len(), 3, "two runs and their summary");
@@ -98,25 +121,39 @@ fn several_processes_find_what_one_finds_and_only_the_first_prints_it() {
     assert_eq!(summaries[0], summaries[1]);
     let other = start(&place, "run --hosts hosts --process 1 two-groups.yaml");
     let first = place.run("run --no-charts --hosts hosts --process 0 two-groups.yaml");
-    assert!(first.output.starts_with("two-groups: converged"), "{first:?}");
+    assert!(
+        first.output.starts_with("two-groups: converged"),
+        "{first:?}"
+    );
     let other = other.ended();
-    assert_eq!((other.code, other.output.as_str(), other.error.as_str()), (Some(0), "", ""));
+    assert_eq!(
+        (other.code, other.output.as_str(), other.error.as_str()),
+        (Some(0), "", "")
+    );
 }
 
 #[test]
 fn every_process_returns_the_exit_code_of_the_first() {
     let (place, _) = place(2);
-    let other =
-        start(&place, "run --set expect.verdict=oscillating --hosts hosts --process 1 two-groups.yaml");
-    let first = place.run("run --set expect.verdict=oscillating --hosts hosts --process 0 two-groups.yaml");
+    let other = start(
+        &place,
+        "run --set expect.verdict=oscillating --hosts hosts --process 1 two-groups.yaml",
+    );
+    let first =
+        place.run("run --set expect.verdict=oscillating --hosts hosts --process 0 two-groups.yaml");
     let other = other.ended();
-    assert_eq!((first.code, other.code), (Some(1), Some(1)), "{first:?} {other:?}");
+    assert_eq!(
+        (first.code, other.code),
+        (Some(1), Some(1)),
+        "{first:?} {other:?}"
+    );
 }
 
 #[test]
 fn all_processes_end_when_one_is_killed() {
     let (place, _) = place(3);
-    let arguments = |process| format!("run -v --no-charts --hosts hosts --process {process} long.yaml");
+    let arguments =
+        |process| format!("run -v --no-charts --hosts hosts --process {process} long.yaml");
     let mut processes = [0, 1, 2].map(|process| start(&place, &arguments(process)));
     processes.iter_mut().for_each(wait_for_run);
     let [first, mut killed, other] = processes;
@@ -146,7 +183,12 @@ fn a_killed_child_is_named_with_its_signal_and_no_child_outlives_a_killed_parent
     assert!(status.unwrap().success());
     let ended = running.ended();
     assert_eq!(ended.code, Some(3), "{ended:?}");
-    assert!(ended.error.contains("lost process 2: it has ended early (signal: 9 (SIGKILL))"), "{ended:?}");
+    assert!(
+        ended
+            .error
+            .contains("lost process 2: it has ended early (signal: 9 (SIGKILL))"),
+        "{ended:?}"
+    );
     assert_no_folder(&place);
 
     let mut running = start(&place, "run -v --no-charts --processes 3 long.yaml");
@@ -155,7 +197,8 @@ fn a_killed_child_is_named_with_its_signal_and_no_child_outlives_a_killed_parent
     running.0.kill().unwrap();
     let begun = Instant::now();
     // A process that has ended, but that nobody has asked for its exit code, has no command line.
-    let lives = |id: &String| fs::read(format!("/proc/{id}/cmdline")).is_ok_and(|line| !line.is_empty());
+    let lives =
+        |id: &String| fs::read(format!("/proc/{id}/cmdline")).is_ok_and(|line| !line.is_empty());
     while orphans.iter().any(lives) {
         assert!(begun.elapsed() < SECONDS, "a child goes on");
         thread::sleep(Duration::from_millis(20));
@@ -164,7 +207,9 @@ fn a_killed_child_is_named_with_its_signal_and_no_child_outlives_a_killed_parent
 
 /// All files of runs, without what was measured.
 fn recorded(output: &Path) -> Vec<(PathBuf, Vec<u8>)> {
-    let files = files_below(output).into_iter().filter(|file| !file.ends_with(".lock"));
+    let files = files_below(output)
+        .into_iter()
+        .filter(|file| !file.ends_with(".lock"));
     let read = |file: PathBuf| {
         let mut bytes = fs::read(output.join(&file)).unwrap();
         if file.ends_with("summary.json") {
@@ -215,7 +260,10 @@ fn a_run_that_saves_checkpoints_cannot_be_started_twice() {
         let mut first = start(&place, &format!("run -v --no-charts {division} long.yaml"));
         wait_for_run(&mut first);
         let second = place.run(&format!("run --no-charts {division} long.yaml"));
-        assert!(second.code == Some(3) && second.error.contains("another huddle"), "{second:?}");
+        assert!(
+            second.code == Some(3) && second.error.contains("another huddle"),
+            "{second:?}"
+        );
         first.interrupt();
         assert_eq!(first.ended().code, Some(130));
     }
@@ -226,7 +274,10 @@ fn every_process_refuses_a_list_of_hosts_with_a_wrong_line() {
     let (place, addresses) = place(2);
     fs::write(place.path("hosts"), format!("{}\nnode2\n", addresses[0])).unwrap();
     let ended = place.run("run --hosts hosts --process 0 long.yaml");
-    assert!(ended.code == Some(2) && ended.error.contains("`node2` is no address"), "{ended:?}");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("`node2` is no address"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -246,7 +297,8 @@ bidding: {strategy: contract_net}
     let (mut running, begun) = (start(&place, command), Instant::now());
     // The election takes a few turns, so a long log is that of the jobs.
     let all = place.path("output/led/seed0-contract_net-virtual.checkpoint");
-    let is_long = |folder: PathBuf| fs::metadata(folder.join("log")).is_ok_and(|log| log.len() > 20_000);
+    let is_long =
+        |folder: PathBuf| fs::metadata(folder.join("log")).is_ok_and(|log| log.len() > 20_000);
     while !saved_in(&all).is_some_and(is_long) {
         assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
         thread::sleep(Duration::from_millis(1));
@@ -254,7 +306,10 @@ bidding: {strategy: contract_net}
     running.0.kill().unwrap();
     running.ended();
     let resumed = place.run(command);
-    assert!(resumed.code == Some(0) && resumed.error.contains("resumed from"), "{resumed:?}");
+    assert!(
+        resumed.code == Some(0) && resumed.error.contains("resumed from"),
+        "{resumed:?}"
+    );
     let [alone, killed] = ["alone", "output"].map(|output| recorded(&place.path(output)));
     assert!(alone == killed, "the files differ");
 }
@@ -263,11 +318,18 @@ bidding: {strategy: contract_net}
 fn a_process_without_its_checkpoints_does_not_cost_the_others_theirs() {
     let (place, _) = place(2);
     let command = |process, output| {
-        format!("run --no-charts --hosts hosts --process {process} --checkpoint 1ms -o {output} long.yaml")
+        format!(
+            "run --no-charts --hosts hosts --process {process} --checkpoint 1ms -o {output} long.yaml"
+        )
     };
-    let running = [start(&place, &command(0, "first")), start(&place, &command(1, "second"))];
-    let is_late = |file: &PathBuf| file.to_string_lossy().contains("state-") && !file.ends_with("state-1");
-    let has_saved = || place.path("first").exists() && files_below(&place.path("first")).iter().any(is_late);
+    let running = [
+        start(&place, &command(0, "first")),
+        start(&place, &command(1, "second")),
+    ];
+    let is_late =
+        |file: &PathBuf| file.to_string_lossy().contains("state-") && !file.ends_with("state-1");
+    let has_saved =
+        || place.path("first").exists() && files_below(&place.path("first")).iter().any(is_late);
     let begun = Instant::now();
     while !has_saved() {
         assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
@@ -276,7 +338,10 @@ fn a_process_without_its_checkpoints_does_not_cost_the_others_theirs() {
     drop(running);
     let other = start(&place, &command(1, "empty"));
     let refused = place.run(&command(0, "first"));
-    assert!(refused.code == Some(2) && refused.error.contains("process 1 has no checkpoint"), "{refused:?}");
+    assert!(
+        refused.code == Some(2) && refused.error.contains("process 1 has no checkpoint"),
+        "{refused:?}"
+    );
     assert!(other.ended().code == Some(2) && has_saved());
 }
 
@@ -292,7 +357,11 @@ fn each_process_may_have_the_scenario_and_its_files_in_another_folder() {
     }
     let other = start(&place, "run --hosts hosts --process 1 there/listed.yaml");
     let first = place.run("run --no-charts --hosts hosts --process 0 here/listed.yaml");
-    assert_eq!((first.code, other.ended().code), (Some(0), Some(0)), "{first:?}");
+    assert_eq!(
+        (first.code, other.ended().code),
+        (Some(0), Some(0)),
+        "{first:?}"
+    );
 }
 
 #[test]
@@ -300,9 +369,14 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");
     // One process leaves no children that could change its files while they are copied.
-    let command = format!("run {scenario} --record summary --no-charts --processes 1 --checkpoint 10ms");
+    let command =
+        format!("run {scenario} --record summary --no-charts --processes 1 --checkpoint 10ms");
     let (mut running, begun) = (start(&place, &command), Instant::now());
-    let all = |output: &str| place.path(output).join("ten-thousand/seed1-coalition-virtual.checkpoint");
+    let all = |output: &str| {
+        place
+            .path(output)
+            .join("ten-thousand/seed1-coalition-virtual.checkpoint")
+    };
     while saved_in(&all("output")).is_none() {
         assert!(begun.elapsed() < 4 * SECONDS, "nothing was saved");
         thread::sleep(Duration::from_millis(5));
@@ -310,7 +384,11 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     running.0.kill().unwrap();
     running.ended();
     let execute = |program: &Path, arguments: &[&str]| {
-        let ended = Command::new(program).args(arguments).current_dir(place.path("")).output().unwrap();
+        let ended = Command::new(program)
+            .args(arguments)
+            .current_dir(place.path(""))
+            .output()
+            .unwrap();
         assert!(ended.status.success(), "{ended:?}");
         String::from_utf8(ended.stderr).unwrap()
     };
@@ -321,10 +399,16 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     bytes[14] ^= 1;
     fs::write(log, bytes).unwrap();
     let refused = place.run(&format!("{command} -o damaged"));
-    assert!(refused.code == Some(3) && refused.error.contains("log is missing or damaged"), "{refused:?}");
+    assert!(
+        refused.code == Some(3) && refused.error.contains("log is missing or damaged"),
+        "{refused:?}"
+    );
     execute("cp".as_ref(), &[env!("CARGO_BIN_EXE_huddle"), "rebuilt"]);
     let said = execute(&place.path("rebuilt"), &Vec::from_iter(command.split(' ')));
-    assert!(said.contains("starts over"), "another build may have saved its nodes differently");
+    assert!(
+        said.contains("starts over"),
+        "another build may have saved its nodes differently"
+    );
     assert!(!all("output").exists());
     let resumed = place.run(&format!("{command} -o killed"));
     assert!(resumed.error.contains("resumed from"), "{resumed:?}");
@@ -334,18 +418,27 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
 fn an_interrupted_process_ends_all() {
     let (place, _) = place(2);
     let other = start(&place, "run --hosts hosts --process 1 long.yaml");
-    let mut first = start(&place, "run -v --no-charts --hosts hosts --process 0 long.yaml");
+    let mut first = start(
+        &place,
+        "run -v --no-charts --hosts hosts --process 0 long.yaml",
+    );
     wait_for_run(&mut first);
     let begun = Instant::now();
     other.interrupt();
-    assert_eq!((other.ended().code, first.ended().code), (Some(130), Some(130)));
+    assert_eq!(
+        (other.ended().code, first.ended().code),
+        (Some(130), Some(130))
+    );
     assert!(begun.elapsed() < SECONDS, "{:?}", begun.elapsed());
 }
 
 #[test]
 fn a_process_that_waits_for_others_can_be_interrupted() {
     let (place, addresses) = place(2);
-    let first = start(&place, "run --wait 5min --hosts hosts --process 0 two-groups.yaml");
+    let first = start(
+        &place,
+        "run --wait 5min --hosts hosts --process 0 two-groups.yaml",
+    );
     let _stranger = connect(&addresses[0]);
     first.interrupt();
     assert_eq!(first.ended().code, Some(130));
@@ -354,13 +447,19 @@ fn a_process_that_waits_for_others_can_be_interrupted() {
 #[test]
 fn a_process_that_never_starts_is_named_by_the_others() {
     let (place, addresses) = place(3);
-    let other = start(&place, "run --wait 2s --hosts hosts --process 1 two-groups.yaml");
+    let other = start(
+        &place,
+        "run --wait 2s --hosts hosts --process 1 two-groups.yaml",
+    );
     let first = place.run("run --wait 2s --hosts hosts --process 0 two-groups.yaml");
     let message = format!("error: process 2 ({}) did not come within 2s", addresses[2]);
     assert_refused(&first, &message);
     assert_refused(&other.ended(), &message);
     let alone = place.run("run --wait 1s --hosts hosts --process 2 two-groups.yaml");
-    assert_refused(&alone, &format!("process 0 ({}) cannot be reached within 1s", addresses[0]));
+    assert_refused(
+        &alone,
+        &format!("process 0 ({}) cannot be reached within 1s", addresses[0]),
+    );
     assert_no_folder(&place);
 }
 
@@ -368,14 +467,29 @@ fn a_process_that_never_starts_is_named_by_the_others() {
 fn processes_that_run_something_else_are_refused_on_both_sides() {
     let (place, _) = place(2);
     let cases = [
-        ("--seed 7 two-groups.yaml", "the seed of the scenario two-groups: 42 and 7"),
-        ("--set network.latency=1ms two-groups.yaml", "the content (checksum) of the scenario two-groups"),
+        (
+            "--seed 7 two-groups.yaml",
+            "the seed of the scenario two-groups: 42 and 7",
+        ),
+        (
+            "--set network.latency=1ms two-groups.yaml",
+            "the content (checksum) of the scenario two-groups",
+        ),
         ("long.yaml", "the scenario: two-groups and long"),
-        ("two-groups.yaml long.yaml", "the number of scenarios: 1 and 2"),
-        ("--record summary two-groups.yaml", "--record: none and summary"),
+        (
+            "two-groups.yaml long.yaml",
+            "the number of scenarios: 1 and 2",
+        ),
+        (
+            "--record summary two-groups.yaml",
+            "--record: none and summary",
+        ),
     ];
     for (arguments, difference) in cases {
-        let other = start(&place, &format!("run --hosts hosts --process 1 {arguments}"));
+        let other = start(
+            &place,
+            &format!("run --hosts hosts --process 1 {arguments}"),
+        );
         let first = place.run("run --hosts hosts --process 0 two-groups.yaml");
         let message = format!("error: processes 0 and 1 differ in {difference}");
         assert_refused(&first, &message);
@@ -388,12 +502,16 @@ fn processes_that_run_something_else_are_refused_on_both_sides() {
 fn another_version_is_refused_and_strangers_are_ignored() {
     let (place, addresses) = place(2);
     let first = start(&place, "run --hosts hosts --process 0 two-groups.yaml");
-    connect(&addresses[0]).write_all(b"GET / HTTP/1.1\r\n\r\n").unwrap();
-    let greeting =
-        json!({"process": 1, "port": 1, "facts": [["the version of huddle", "99.0.0"]]}).to_string();
+    connect(&addresses[0])
+        .write_all(b"GET / HTTP/1.1\r\n\r\n")
+        .unwrap();
+    let greeting = json!({"process": 1, "port": 1, "facts": [["the version of huddle", "99.0.0"]]})
+        .to_string();
     let mut other = connect(&addresses[0]);
     other.write_all(b"huddle\x00\x01").unwrap();
-    other.write_all(&(greeting.len() as u32).to_be_bytes()).unwrap();
+    other
+        .write_all(&(greeting.len() as u32).to_be_bytes())
+        .unwrap();
     other.write_all(greeting.as_bytes()).unwrap();
     let mut answers = Vec::new();
     other.read_to_end(&mut answers).unwrap();
@@ -406,7 +524,10 @@ fn another_version_is_refused_and_strangers_are_ignored() {
 fn a_port_in_use_ends_all_processes() {
     let (place, addresses) = place(2);
     let taken = TcpListener::bind(&addresses[0]).unwrap();
-    let other = start(&place, "run --wait 2s --hosts hosts --process 1 two-groups.yaml");
+    let other = start(
+        &place,
+        "run --wait 2s --hosts hosts --process 1 two-groups.yaml",
+    );
     let first = place.run("run --wait 2s --hosts hosts --process 0 two-groups.yaml");
     assert_refused(&first, &format!("cannot listen on {}: ", addresses[0]));
     assert_refused(&other.ended(), "another program uses the port of process 0");
@@ -418,11 +539,20 @@ fn a_port_in_use_ends_all_processes() {
 fn what_cannot_be_divided_is_bad_input() {
     let (place, _) = place(2);
     let cases = [
-        ("--processes 2 --runtime live", "a live run cannot be divided among processes"),
+        (
+            "--processes 2 --runtime live",
+            "a live run cannot be divided among processes",
+        ),
         ("--processes 2 --schedule s.yaml", "cannot be used with"),
-        ("--processes 2 --hosts hosts --process 0", "cannot be used with"),
+        (
+            "--processes 2 --hosts hosts --process 0",
+            "cannot be used with",
+        ),
         ("--hosts hosts", "--process <NUMBER>"),
-        ("--hosts hosts --process 2", "hosts names 2 processes, which are counted from 0"),
+        (
+            "--hosts hosts --process 2",
+            "hosts names 2 processes, which are counted from 0",
+        ),
         ("--hosts none --process 0", "cannot read none"),
     ];
     for (arguments, message) in cases {
@@ -456,12 +586,22 @@ impl Hosts {
 
     fn start(&self, place: &Place, process: usize, arguments: &str) -> Running {
         fs::write(place.path("hosts"), "10.77.0.1:7400\n10.77.0.2:7400\n").unwrap();
-        let huddle =
-            place.huddle_process(&format!("run --no-charts --hosts hosts --process {process} {arguments}"));
+        let huddle = place.huddle_process(&format!(
+            "run --no-charts --hosts hosts --process {process} {arguments}"
+        ));
         let mut command = std::process::Command::new("ip");
-        command.args(["netns", "exec", &self.0[process]]).arg(huddle.get_program()).args(huddle.get_args());
+        command
+            .args(["netns", "exec", &self.0[process]])
+            .arg(huddle.get_program())
+            .args(huddle.get_args());
         command.current_dir(place.path("")).env_remove("RUST_LOG");
-        Running(command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap())
+        Running(
+            command
+                .stdout(Stdio::piped())
+                .stderr(Stdio::piped())
+                .spawn()
+                .unwrap(),
+        )
     }
 }
 
@@ -477,7 +617,10 @@ impl Drop for Hosts {
 /// Runs `ip` of iproute2, and returns whether it did what it was told.
 #[cfg(target_os = "linux")]
 fn ip(arguments: &str) -> bool {
-    let command = std::process::Command::new("ip").args(arguments.split(' ')).stderr(Stdio::null()).status();
+    let command = std::process::Command::new("ip")
+        .args(arguments.split(' '))
+        .stderr(Stdio::null())
+        .status();
     command.is_ok_and(|status| status.success())
 }
 
@@ -485,7 +628,9 @@ fn ip(arguments: &str) -> bool {
 #[cfg(target_os = "linux")]
 fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_cut() {
     let Some(hosts) = Hosts::new() else {
-        eprintln!("notice: there are no network namespaces here, so runs on several machines are not tested");
+        eprintln!(
+            "notice: there are no network namespaces here, so runs on several machines are not tested"
+        );
         return;
     };
     let (place, _) = place(0);
@@ -496,7 +641,10 @@ fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_c
     assert_eq!(found.code, Some(0), "{found:?}");
     place.run(&format!("run --no-charts -o alone {shipped}"));
     let [alone, apart] = ["alone", "apart"].map(|output| recorded(&place.path(output)));
-    assert!(alone.len() >= 4 && alone == apart, "two hosts find something else");
+    assert!(
+        alone.len() >= 4 && alone == apart,
+        "two hosts find something else"
+    );
 
     let mut processes = [0, 1].map(|process| hosts.start(&place, process, "-v long.yaml"));
     processes.iter_mut().for_each(wait_for_run);
@@ -517,9 +665,12 @@ fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_c
 fn an_interrupt_between_two_runs_loses_no_process() {
     for _ in 0..3 {
         let (place, _) = place(2);
-        let arguments = "run -q --no-charts --repeat 100000 two-groups.yaml --hosts hosts --process";
-        let (other, first) =
-            (start(&place, &format!("{arguments} 1")), start(&place, &format!("{arguments} 0")));
+        let arguments =
+            "run -q --no-charts --repeat 100000 two-groups.yaml --hosts hosts --process";
+        let (other, first) = (
+            start(&place, &format!("{arguments} 1")),
+            start(&place, &format!("{arguments} 0")),
+        );
         let begun = Instant::now();
         while fs::read_dir(place.path("output/two-groups")).map_or(0, Iterator::count) < 9
             && begun.elapsed() < SECONDS
@@ -527,6 +678,9 @@ fn an_interrupt_between_two_runs_loses_no_process() {
             thread::sleep(Duration::from_millis(5));
         }
         other.interrupt();
-        assert_eq!((other.ended().code, first.ended().code), (Some(130), Some(130)));
+        assert_eq!(
+            (other.ended().code, first.ended().code),
+            (Some(130), Some(130))
+        );
     }
 }

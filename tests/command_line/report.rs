@@ -14,7 +14,10 @@ fn a_rebuilt_page_equals_the_one_from_the_run() {
     let written = fs::read(&page).unwrap();
     fs::remove_file(&page).unwrap();
     let ended = place.run("report output/two-groups");
-    assert_eq!((ended.code, ended.output.trim_end()), (Some(0), &*format!("{FOLDER}/report.html")));
+    assert_eq!(
+        (ended.code, ended.output.trim_end()),
+        (Some(0), &*format!("{FOLDER}/report.html"))
+    );
     assert!(fs::read(&page).unwrap() == written);
 }
 
@@ -25,11 +28,19 @@ fn no_page_is_written_without_charts_or_for_damaged_runs() {
     assert!(!place.path(FOLDER).join("report.html").exists());
     let ended = place.run("report output");
     assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""));
-    assert!(ended.error.contains("it has no summary.json"), "{}", ended.error);
+    assert!(
+        ended.error.contains("it has no summary.json"),
+        "{}",
+        ended.error
+    );
     fs::write(place.path(FOLDER).join("events.parquet"), "no table").unwrap();
     let damaged = place.run("report output/two-groups");
     assert_eq!(damaged.code, Some(2));
-    assert!(damaged.error.contains("events.parquet"), "{}", damaged.error);
+    assert!(
+        damaged.error.contains("events.parquet"),
+        "{}",
+        damaged.error
+    );
     assert!(!place.path(FOLDER).join("report.html").exists());
 }
 
@@ -51,7 +62,10 @@ fn files_of_another_run_are_refused() {
         let (own, other) = (folder("-o own"), folder(&format!("-o other --set {other}")));
         fs::copy(place.path(&other).join(file), place.path(&own).join(file)).unwrap();
         let ended = place.run(&format!("report {own}"));
-        assert!(ended.error.contains(file) && ended.error.contains("another run"), "{ended:?}");
+        assert!(
+            ended.error.contains(file) && ended.error.contains("another run"),
+            "{ended:?}"
+        );
     }
 }
 
@@ -75,7 +89,10 @@ fn the_comparison_page_is_written_to_the_folder_that_contains_the_runs() {
     );
     let page = fs::read_to_string(place.path("output/two-groups/comparison.html")).unwrap();
     assert!(page.contains("\"name\":\"seed7-coalition-virtual\""));
-    assert!(!place.path(one).join("report.html").exists(), "the pages of the runs are left alone");
+    assert!(
+        !place.path(one).join("report.html").exists(),
+        "the pages of the runs are left alone"
+    );
     let again = place.run(&format!("report --quiet {one} {other}"));
     assert_eq!((again.code, again.output.as_str()), (Some(0), ""));
     assert!(fs::read_to_string(place.path("output/two-groups/comparison.html")).unwrap() == page);
@@ -87,7 +104,12 @@ fn runs_in_different_folders_are_compared_above_them_or_in_a_named_file() {
     place.run("run --no-charts --set name=changed two.yaml");
     let changed = "output/changed/seed42-coalition-virtual";
     let ended = place.run(&format!("report {one} {changed}"));
-    assert_eq!((ended.code, ended.output.trim_end()), (Some(0), "output/comparison.html"), "{}", ended.error);
+    assert_eq!(
+        (ended.code, ended.output.trim_end()),
+        (Some(0), "output/comparison.html"),
+        "{}",
+        ended.error
+    );
     let page = fs::read_to_string(place.path("output/comparison.html")).unwrap();
     assert!(
         page.contains("two-groups/seed42-coalition-virtual")
@@ -102,7 +124,12 @@ fn runs_in_different_folders_are_compared_above_them_or_in_a_named_file() {
         nowhere.error
     );
     let asked = place.run(&format!("report {one} moved -o pages/both.html"));
-    assert_eq!((asked.code, asked.output.trim_end()), (Some(0), "pages/both.html"), "{}", asked.error);
+    assert_eq!(
+        (asked.code, asked.output.trim_end()),
+        (Some(0), "pages/both.html"),
+        "{}",
+        asked.error
+    );
 }
 
 #[test]
@@ -112,11 +139,26 @@ fn a_page_replaces_an_existing_file_only_with_force() {
         fs::write(place.path("page.html"), "mine").unwrap();
         let refused = place.run(&format!("report {runs} -o page.html"));
         assert_eq!(refused.code, Some(2));
-        assert!(refused.error.contains("page.html already exists; --force replaces it"), "{}", refused.error);
+        assert!(
+            refused
+                .error
+                .contains("page.html already exists; --force replaces it"),
+            "{}",
+            refused.error
+        );
         assert_eq!(fs::read_to_string(place.path("page.html")).unwrap(), "mine");
         let forced = place.run(&format!("report {runs} -o page.html --force"));
-        assert_eq!((forced.code, forced.output.trim_end()), (Some(0), "page.html"), "{}", forced.error);
-        assert!(fs::read_to_string(place.path("page.html")).unwrap().starts_with("<!DOCTYPE html>"));
+        assert_eq!(
+            (forced.code, forced.output.trim_end()),
+            (Some(0), "page.html"),
+            "{}",
+            forced.error
+        );
+        assert!(
+            fs::read_to_string(place.path("page.html"))
+                .unwrap()
+                .starts_with("<!DOCTYPE html>")
+        );
     }
 }
 
@@ -125,15 +167,25 @@ fn runs_that_cannot_be_compared_are_refused_with_the_reason() {
     let (place, [one, other]) = two_runs();
     let refused = |arguments: &str, reason: &str| {
         let ended = place.run(&format!("report {arguments}"));
-        assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""), "{arguments}");
+        assert_eq!(
+            (ended.code, ended.output.as_str()),
+            (Some(2), ""),
+            "{arguments}"
+        );
         assert!(ended.error.contains(reason), "{arguments}: {}", ended.error);
         assert!(!place.path("output/two-groups/comparison.html").exists());
     };
     refused(&format!("{one} {other} {one}/"), "is named twice");
-    refused(&format!("{one} output/nothing"), "cannot read output/nothing");
+    refused(
+        &format!("{one} output/nothing"),
+        "cannot read output/nothing",
+    );
     refused(&[one; 13].join(" "), "one page can compare 12 runs, not 13");
     fs::write(place.path(other).join("scenario.yaml"), "a: [").unwrap();
-    refused(&format!("{one} {other}"), "seed7-coalition-virtual/scenario.yaml:");
+    refused(
+        &format!("{one} {other}"),
+        "seed7-coalition-virtual/scenario.yaml:",
+    );
     fs::write(place.path(other).join("timeline.csv"), "nonsense").unwrap();
     fs::remove_file(place.path(other).join("scenario.yaml")).unwrap();
     refused(&format!("{one} {other}"), "timeline.csv");

@@ -9,8 +9,13 @@ use crate::place::{APART, Place, ROW, TWO_GROUPS, summary};
 #[test]
 fn a_key_in_quotes_is_set_whatever_it_holds() {
     let place = Place::with(&[("it.yaml", &APART.replace("right", "k8s.io"))]);
-    let ended = place.run(r#"run --no-charts --format json it.yaml --set container.nodes."k8s.io".cores=40"#);
-    assert_eq!(ended.json_lines()[0]["welfare"].as_f64(), Some(48.0), "{ended:?}");
+    let ended = place
+        .run(r#"run --no-charts --format json it.yaml --set container.nodes."k8s.io".cores=40"#);
+    assert_eq!(
+        ended.json_lines()[0]["welfare"].as_f64(),
+        Some(48.0),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -24,28 +29,43 @@ bidding: {strategy: contract_net}
 network: {duplication: 0.9}
 run: {until: {messages: 10}}
 ";
-    let ended = Place::with(&[("doubled.yaml", scenario)]).run("run doubled.yaml --no-charts --format json");
-    assert!(ended.json_lines()[0]["ended_at_ms"].as_f64().unwrap() < 1e3, "{ended:?}");
+    let ended = Place::with(&[("doubled.yaml", scenario)])
+        .run("run doubled.yaml --no-charts --format json");
+    assert!(
+        ended.json_lines()[0]["ended_at_ms"].as_f64().unwrap() < 1e3,
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn a_request_that_runs_out_of_time_names_the_limit() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    let screen = place.run("run two.yaml --no-charts --set run.until.time=1ms").output;
+    let screen = place
+        .run("run two.yaml --no-charts --set run.until.time=1ms")
+        .output;
     assert!(screen.contains("`run.until.time`"), "{screen}");
 }
 
 #[test]
 fn a_walk_spreads_the_only_bid() {
-    let text =
-        ROW.replace("A: {type: a}, B: {type: a}", "A: {type: b}, B: {type: b}").replace("A: 10, B: 5, ", "");
-    assert_eq!(summary(&text, "--strategy classic_sync")["verdict"], "converged");
+    let text = ROW
+        .replace("A: {type: a}, B: {type: a}", "A: {type: b}, B: {type: b}")
+        .replace("A: 10, B: 5, ", "");
+    assert_eq!(
+        summary(&text, "--strategy classic_sync")["verdict"],
+        "converged"
+    );
 }
 
 #[test]
 fn a_walk_cannot_begin_at_a_node_that_does_not_start() {
     let text = format!("{ROW}bidding: {{strategy: {{classic_sync: {{start: C}}}}, start: A}}");
-    assert!(Place::with(&[("it.yaml", &text)]).run("run it.yaml").error.contains("should begin at `C`"));
+    assert!(
+        Place::with(&[("it.yaml", &text)])
+            .run("run it.yaml")
+            .error
+            .contains("should begin at `C`")
+    );
 }
 
 #[test]
@@ -67,7 +87,12 @@ fn a_dutch_clock_falls_from_the_start_of_the_nodes() {
 #[test]
 fn the_latency_of_a_link_also_counts_in_a_live_run() {
     let text = format!("{ROW}network: {{links: [{{from: A, to: B, latency: 200ms}}]}}");
-    assert!(summary(&text, "--runtime live")["converged_at_ms"].as_f64().unwrap() >= 200.0);
+    assert!(
+        summary(&text, "--runtime live")["converged_at_ms"]
+            .as_f64()
+            .unwrap()
+            >= 200.0
+    );
 }
 
 #[test]
@@ -75,18 +100,34 @@ fn a_way_without_a_step_to_its_goal_is_not_complete_and_no_way_is_explained_as_a
     assert_eq!(summary(ROW, "--strategy q_routing")["complete"], false);
     let place = Place::with(&[("it.yaml", ROW)]);
     place.run("run --no-charts --strategy q_routing it.yaml");
-    assert!(place.run("explain output/row/seed0-q_routing-virtual").error.contains("finds a way"));
+    assert!(
+        place
+            .run("explain output/row/seed0-q_routing-virtual")
+            .error
+            .contains("finds a way")
+    );
 }
 
 #[test]
 fn other_components_neither_take_a_request_node_from_its_holder_nor_make_equal_outcomes_differ() {
     let place = Place::with(&[("it.yaml", &ROW.replace("[A, B], ", ""))]);
     place.run("run --no-charts it.yaml");
-    let told = place.run("explain output/row/seed0-coalition-virtual").output;
-    assert!(told.contains("held by A") && !told.contains("then B"), "{told}");
-    let study =
-        place.run("compare --no-charts --format json --with coalition,exact --seeds 1 it.yaml").json_lines();
-    let runs = fs::read_to_string(place.path(study[0]["output"].as_str().unwrap()).join("runs.csv")).unwrap();
+    let told = place
+        .run("explain output/row/seed0-coalition-virtual")
+        .output;
+    assert!(
+        told.contains("held by A") && !told.contains("then B"),
+        "{told}"
+    );
+    let study = place
+        .run("compare --no-charts --format json --with coalition,exact --seeds 1 it.yaml")
+        .json_lines();
+    let runs = fs::read_to_string(
+        place
+            .path(study[0]["output"].as_str().unwrap())
+            .join("runs.csv"),
+    )
+    .unwrap();
     let rows: Vec<Vec<&str>> = runs.lines().map(|row| row.split(',').collect()).collect();
     let outcome = rows[0].iter().position(|name| *name == "outcome").unwrap();
     assert_eq!(rows[1][outcome], rows[2][outcome]);
@@ -102,8 +143,9 @@ mapping: {t: a}
 conditions: [{same: {nodes: [x]}}]
 ";
     let with = "evolutionary:population=4:max_steps=0,evolutionary:population=4:max_steps=1000";
-    let ended = Place::with(&[("it.yaml", text)])
-        .run(&format!("compare --no-charts --format json --with {with} it.yaml"));
+    let ended = Place::with(&[("it.yaml", text)]).run(&format!(
+        "compare --no-charts --format json --with {with} it.yaml"
+    ));
     let valid = |variant: usize| {
         ended.json_lines()[0]["study"]["variants"][variant]["metrics"]["valid"]["mean"].as_f64()
     };
@@ -114,7 +156,10 @@ conditions: [{same: {nodes: [x]}}]
 fn options_for_events_are_refused_where_there_are_none() {
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/taxi-day.yaml");
     let refused = Place::with(&[]).run(&format!("run {scenario} --events csv"));
-    assert!(refused.code == Some(2) && refused.error.contains("have no events"), "{refused:?}");
+    assert!(
+        refused.code == Some(2) && refused.error.contains("have no events"),
+        "{refused:?}"
+    );
 }
 
 #[test]
@@ -125,8 +170,16 @@ fn a_formula_reads_true_as_one_and_tells_of_text() {
 request: {{nodes: {{x: {{type: a}}}}}}\nmapping: {{a: a}}\ncredits: 1 + 10 * ssd"
     );
     let summary = summary(&text, "");
-    assert_eq!((&summary["stitching"]["x"], &summary["welfare"]), (&"B".into(), &11.0.into()));
-    assert!(summary["notices"].to_string().contains("`ssd` of the node `C` is the text `fast`"), "{summary}");
+    assert_eq!(
+        (&summary["stitching"]["x"], &summary["welfare"]),
+        (&"B".into(), &11.0.into())
+    );
+    assert!(
+        summary["notices"]
+            .to_string()
+            .contains("`ssd` of the node `C` is the text `fast`"),
+        "{summary}"
+    );
 }
 
 #[test]
@@ -135,11 +188,21 @@ fn the_timeline_of_a_live_run_has_the_last_change_when_it_happened() {
         request: {nodes: {x: {type: t}}}, mapping: {t: s}, network: {latency: 5ms}, events: [{at: 200ms, crash: A}]}";
     let place = Place::with(&[("it.yaml", text)]);
     let ended = place.run("run --no-charts --runtime live --format json it.yaml");
-    let converged = ended.json_lines()[0]["converged_at_ms"].as_f64().expect("it converges");
-    let timeline = fs::read_to_string(place.path("output/it/seed0-coalition-live/timeline.csv")).unwrap();
-    let rows = timeline.lines().skip(1).map(|row| Vec::from_iter(row.split(',').take(2)));
+    let converged = ended.json_lines()[0]["converged_at_ms"]
+        .as_f64()
+        .expect("it converges");
+    let timeline =
+        fs::read_to_string(place.path("output/it/seed0-coalition-live/timeline.csv")).unwrap();
+    let rows = timeline
+        .lines()
+        .skip(1)
+        .map(|row| Vec::from_iter(row.split(',').take(2)));
     let mut until_then = rows.filter(|row| row[0].parse::<f64>().unwrap() <= converged + 100.0);
-    assert_eq!(until_then.by_ref().last().unwrap()[1], "1", "{converged}: {timeline}");
+    assert_eq!(
+        until_then.by_ref().last().unwrap()[1],
+        "1",
+        "{converged}: {timeline}"
+    );
 }
 
 #[test]
@@ -150,13 +213,17 @@ fn busy_nodes_are_not_taken_for_dead_after_a_crash() {
             attributes: {type: {constant: a}, rank: {uniform_int: [0, 10000]}}},
         conditions: [{gte: {node: x, attribute: rank, value: 0}}],
         network: {latency: 5ms, processing: 5ms}, events: [{at: 30s, crash: n20}]}";
-    let converged = summary(text, "--set run.until.time=1h")["converged_at_ms"].as_f64().unwrap();
+    let converged = summary(text, "--set run.until.time=1h")["converged_at_ms"]
+        .as_f64()
+        .unwrap();
     assert!(converged < 60e3, "{converged}");
 }
 
 #[test]
 fn one_anchor_may_serve_thousands_of_nodes() {
-    let nodes: String = (1..12_000).map(|node| format!("    n{node}: {{<<: *host}}\n")).collect();
+    let nodes: String = (1..12_000)
+        .map(|node| format!("    n{node}: {{<<: *host}}\n"))
+        .collect();
     let text = format!(
         "version: 1\nname: it\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: a}}\ncontainer:\n  nodes:\n    n0: &host {{type: a, cpu: 4}}\n{nodes}"
     );
@@ -193,7 +260,10 @@ fn neighbours_find_each_other_again_if_their_link_was_busy_while_nodes_probed() 
 
 #[test]
 fn a_message_that_takes_longer_than_all_attempts_does_not_start_epochs_for_ever() {
-    assert_eq!(summary(&star_with_a_slow_link(150, "crash: n5"), "")["verdict"], "converged");
+    assert_eq!(
+        summary(&star_with_a_slow_link(150, "crash: n5"), "")["verdict"],
+        "converged"
+    );
 }
 
 #[test]
@@ -205,19 +275,31 @@ fn a_share_of_0_messages_that_are_held_back_changes_nothing() {
 }
 
 #[test]
-fn a_mobile_core_finds_its_nodes_although_the_parts_that_must_be_near_each_other_are_listed_apart() {
-    let nodes =
-        (0..36).map(|node| format!("z{0}-{1}: {{type: host, zone: z{0}, cpu: 16}}", node / 12, node % 12));
+fn a_mobile_core_finds_its_nodes_although_the_parts_that_must_be_near_each_other_are_listed_apart()
+{
+    let nodes = (0..36).map(|node| {
+        format!(
+            "z{0}-{1}: {{type: host, zone: z{0}, cpu: 16}}",
+            node / 12,
+            node % 12
+        )
+    });
     let within = (0..3).flat_map(|zone| {
         (1..12).map(move |node| format!("{{from: z{zone}-0, to: z{zone}-{node}, delay: 1ms}}"))
     });
     let between = (1..3).map(|zone| format!("{{from: z0-0, to: z{zone}-0, delay: 10ms}}"));
-    let parts = [("amf", 2), ("smf", 2), ("upf", 8)].into_iter().flat_map(|(part, cpu)| {
-        (0..3).map(move |site| format!("{part}{site}: {{type: part, demand: {{cpu: {cpu}}}}}"))
-    });
-    let near = [("amf", "smf"), ("smf", "upf")].into_iter().flat_map(|(from, to)| {
-        (0..3).map(move |site| format!("{{from: {from}{site}, to: {to}{site}, latency: {{at_most: 4ms}}}}"))
-    });
+    let parts = [("amf", 2), ("smf", 2), ("upf", 8)]
+        .into_iter()
+        .flat_map(|(part, cpu)| {
+            (0..3).map(move |site| format!("{part}{site}: {{type: part, demand: {{cpu: {cpu}}}}}"))
+        });
+    let near = [("amf", "smf"), ("smf", "upf")]
+        .into_iter()
+        .flat_map(|(from, to)| {
+            (0..3).map(move |site| {
+                format!("{{from: {from}{site}, to: {to}{site}, latency: {{at_most: 4ms}}}}")
+            })
+        });
     let core = format!(
         "request: {{nodes: {{{}}}, edges: [{}]}}, mapping: {{part: host}}, conditions: [{{nshare: {{nodes: [upf0, upf1, upf2], attribute: zone}}}}]",
         parts.format(", "),
@@ -228,7 +310,10 @@ fn a_mobile_core_finds_its_nodes_although_the_parts_that_must_be_near_each_other
         nodes.format(", "),
         within.chain(between).format(", ")
     );
-    assert_eq!(summary(&format!("{{{cluster}, {core}}}"), "")["complete"], true);
+    assert_eq!(
+        summary(&format!("{{{cluster}, {core}}}"), "")["complete"],
+        true
+    );
     let job = format!("{{{cluster}, workload: {{order: listed, jobs: {{core: {{{core}}}}}}}}}");
     assert_eq!(summary(&job, "--strategy central")["jobs"]["running"], 1);
 }

@@ -4,10 +4,13 @@ use crate::place::{Ended, Place, SHORTFALL, TWO_GROUPS};
 
 /// Standard output without what depends on the machine and the moment.
 fn screen(ended: &Ended) -> String {
-    let lines = ended.output.lines().map(|line| match line.strip_prefix("  measured") {
-        Some(_) => "  measured    <depends on the machine>\n".to_owned(),
-        None => format!("{line}\n"),
-    });
+    let lines = ended
+        .output
+        .lines()
+        .map(|line| match line.strip_prefix("  measured") {
+            Some(_) => "  measured    <depends on the machine>\n".to_owned(),
+            None => format!("{line}\n"),
+        });
     lines.collect()
 }
 
@@ -26,7 +29,9 @@ fn the_screen_of_a_run_with_unstitched_nodes() {
 #[test]
 fn repeated_runs_have_one_line_each_and_a_summary() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    insta::assert_snapshot!(screen(&place.run("run --no-charts --repeat 3 --seed 7 two.yaml")));
+    insta::assert_snapshot!(screen(
+        &place.run("run --no-charts --repeat 3 --seed 7 two.yaml")
+    ));
 }
 
 #[test]
@@ -46,7 +51,9 @@ fn quiet_prints_unmet_expectations_only() {
 fn descriptions_cannot_control_a_terminal() {
     let place = Place::with(&[(
         "two.yaml",
-        &TWO_GROUPS.replace("Two groups;", "\"Two \\e[31mgroups").replace("total wins", "total wins\""),
+        &TWO_GROUPS
+            .replace("Two groups;", "\"Two \\e[31mgroups")
+            .replace("total wins", "total wins\""),
     )]);
     let ended = place.run("run --no-charts two.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");

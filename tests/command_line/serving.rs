@@ -45,13 +45,21 @@ impl Serving {
     /// Starts a server in a folder, on any port, and waits until it prints its address.
     pub fn of(place: &Place, arguments: &str) -> Self {
         let mut command = place.huddle_process(&format!("serve --port 0 {arguments}"));
-        let mut process = Running(command.stdout(Stdio::piped()).spawn().expect("huddle starts"));
+        let mut process = Running(
+            command
+                .stdout(Stdio::piped())
+                .spawn()
+                .expect("huddle starts"),
+        );
         let mut line = String::new();
         let mut output = BufReader::new(process.0.stdout.take().expect("it has an output"));
         output.read_line(&mut line).expect("its output can be read");
-        let host = line.strip_prefix("http://").and_then(|rest| rest.strip_suffix("/\n"));
-        let host =
-            host.unwrap_or_else(|| panic!("the first line is its address, and not {line:?}")).to_owned();
+        let host = line
+            .strip_prefix("http://")
+            .and_then(|rest| rest.strip_suffix("/\n"));
+        let host = host
+            .unwrap_or_else(|| panic!("the first line is its address, and not {line:?}"))
+            .to_owned();
         Self { process, host }
     }
 
@@ -63,33 +71,62 @@ impl Serving {
     /// Sends a request as a page of the server does.
     pub fn post(&self, path: &str, body: &Json) -> Answer {
         let origin = format!("http://{}", self.host);
-        let headers = [("Host", &*self.host), ("Origin", &*origin), ("Content-Type", "application/json")];
+        let headers = [
+            ("Host", &*self.host),
+            ("Origin", &*origin),
+            ("Content-Type", "application/json"),
+        ];
         self.request("POST", path, &headers, &body.to_string())
     }
 
     /// Sends a request with these headers.
-    pub fn request(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
+    pub fn request(
+        &self,
+        method: &str,
+        path: &str,
+        headers: &[(&str, &str)],
+        body: &str,
+    ) -> Answer {
         let mut stream = TcpStream::connect(&self.host).expect("it listens");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a socket takes a time limit");
-        let mut text =
-            format!("{method} {path} HTTP/1.1\r\nConnection: close\r\nContent-Length: {}\r\n", body.len());
-        headers.iter().for_each(|(name, value)| text.push_str(&format!("{name}: {value}\r\n")));
-        stream.write_all(format!("{text}\r\n{body}").as_bytes()).expect("it takes a request");
+        stream
+            .set_read_timeout(Some(PATIENCE))
+            .expect("a socket takes a time limit");
+        let mut text = format!(
+            "{method} {path} HTTP/1.1\r\nConnection: close\r\nContent-Length: {}\r\n",
+            body.len()
+        );
+        headers
+            .iter()
+            .for_each(|(name, value)| text.push_str(&format!("{name}: {value}\r\n")));
+        stream
+            .write_all(format!("{text}\r\n{body}").as_bytes())
+            .expect("it takes a request");
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it answers");
         let answer = String::from_utf8_lossy(&answer);
-        let (head, body) =
-            answer.split_once("\r\n\r\n").unwrap_or_else(|| panic!("no answer to {path}: {answer:?}"));
-        let status = head.split(' ').nth(1).and_then(|status| status.parse().ok());
+        let (head, body) = answer
+            .split_once("\r\n\r\n")
+            .unwrap_or_else(|| panic!("no answer to {path}: {answer:?}"));
+        let status = head
+            .split(' ')
+            .nth(1)
+            .and_then(|status| status.parse().ok());
         let status = status.unwrap_or_else(|| panic!("no status in {head}"));
-        Answer { status, head: head.to_lowercase(), body: body.to_owned() }
+        Answer {
+            status,
+            head: head.to_lowercase(),
+            body: body.to_owned(),
+        }
     }
 
     /// Starts a run and returns its id.
     pub fn start(&self, request: &Json) -> String {
         let answer = self.post("/start", request);
         assert_eq!(answer.status, 200, "{}", answer.body);
-        answer.json()["run"].as_str().expect("a run has a name").to_owned()
+        answer.json()["run"]
+            .as_str()
+            .expect("a run has a name")
+            .to_owned()
     }
 
     /// Sends a command to a run.
@@ -106,8 +143,13 @@ impl Serving {
 
     /// Opens a socket that follows a run.
     pub fn follow(&self, run: &str) -> Followed {
-        let socket = self.socket(&format!("/socket?run={run}"), None).expect("the server takes the socket");
-        Followed { socket, points: Vec::new() }
+        let socket = self
+            .socket(&format!("/socket?run={run}"), None)
+            .expect("the server takes the socket");
+        Followed {
+            socket,
+            points: Vec::new(),
+        }
     }
 
     /// Opens a socket; with an origin, like a foreign page.
@@ -116,9 +158,13 @@ impl Serving {
         path: &str,
         origin: Option<&str>,
     ) -> Result<WebSocket<MaybeTlsStream<TcpStream>>, Box<tungstenite::Error>> {
-        let mut request = format!("ws://{}{path}", self.host).into_client_request().expect("an address");
+        let mut request = format!("ws://{}{path}", self.host)
+            .into_client_request()
+            .expect("an address");
         if let Some(origin) = origin {
-            request.headers_mut().insert("Origin", origin.parse().expect("a header"));
+            request
+                .headers_mut()
+                .insert("Origin", origin.parse().expect("a header"));
         }
         let (socket, _) = loop {
             match tungstenite::connect(request.clone()) {
@@ -127,7 +173,9 @@ impl Serving {
             }
         };
         if let MaybeTlsStream::Plain(stream) = socket.get_ref() {
-            stream.set_read_timeout(Some(PATIENCE)).expect("a socket takes a time limit");
+            stream
+                .set_read_timeout(Some(PATIENCE))
+                .expect("a socket takes a time limit");
         }
         Ok(socket)
     }
@@ -161,8 +209,10 @@ impl Followed {
                 Message::Text(text) => {
                     let message: Json = serde_json::from_str(&text).expect("a message is JSON");
                     let trail = &message["trail"];
-                    self.points.truncate(trail["from"].as_u64().unwrap_or(0) as usize);
-                    self.points.extend(trail["points"].as_array().into_iter().flatten().cloned());
+                    self.points
+                        .truncate(trail["from"].as_u64().unwrap_or(0) as usize);
+                    self.points
+                        .extend(trail["points"].as_array().into_iter().flatten().cloned());
                     return message;
                 }
                 Message::Close(_) => panic!("the server closed the socket"),
@@ -186,7 +236,10 @@ impl Followed {
             if is_it(&message, self.points.len()) {
                 return message;
             }
-            assert!(begun.elapsed() < PATIENCE, "the expected message does not come; the latest: {message}");
+            assert!(
+                begun.elapsed() < PATIENCE,
+                "the expected message does not come; the latest: {message}"
+            );
         }
     }
 

@@ -56,10 +56,18 @@ struct Drawn {
 fn pictures(text: &str) -> Vec<Picture> {
     let mut pictures: Vec<Picture> = Vec::new();
     for line in text.lines() {
-        if let Some((told, rest)) = line.strip_prefix("![").and_then(|line| line.split_once("](")) {
+        if let Some((told, rest)) = line
+            .strip_prefix("![")
+            .and_then(|line| line.split_once("]("))
+        {
             let file = rest.trim_end_matches(')').to_owned();
             let told = told.to_owned();
-            pictures.push(Picture { told, file, commands: Vec::new(), source: String::new() });
+            pictures.push(Picture {
+                told,
+                file,
+                commands: Vec::new(),
+                source: String::new(),
+            });
         } else if let Some(picture) = pictures.last_mut() {
             if let Some(command) = line.strip_prefix("    huddle ") {
                 picture.commands.push(format!("huddle {}", command.trim()));
@@ -75,14 +83,21 @@ fn pictures(text: &str) -> Vec<Picture> {
 
 /// What an SVG says it shows.
 fn title(svg: &str) -> String {
-    let title = svg.split_once("<title>").and_then(|(_, rest)| rest.split_once("</title>"));
+    let title = svg
+        .split_once("<title>")
+        .and_then(|(_, rest)| rest.split_once("</title>"));
     let (title, _) = title.expect("a chart has a title");
-    title.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&")
+    title
+        .replace("&lt;", "<")
+        .replace("&gt;", ">")
+        .replace("&amp;", "&")
 }
 
 /// Runs a command of the page as a shell does, its results into a folder.
 fn run(command: &str, output: &Path) {
-    let program = Path::new(env!("CARGO_BIN_EXE_huddle")).parent().expect("the program lies in a folder");
+    let program = Path::new(env!("CARGO_BIN_EXE_huddle"))
+        .parent()
+        .expect("the program lies in a folder");
     let path = std::env::var("PATH").unwrap_or_default();
     let ended = Command::new("sh")
         .arg("-c")
@@ -99,13 +114,23 @@ fn run(command: &str, output: &Path) {
 #[test]
 fn every_picture_is_there_with_its_commands_and_no_other_lies_beside_them() {
     let pictures = pictures(&read(&page()));
-    let named: BTreeSet<String> = pictures.iter().map(|picture| picture.file.clone()).collect();
+    let named: BTreeSet<String> = pictures
+        .iter()
+        .map(|picture| picture.file.clone())
+        .collect();
     assert_eq!(named.len(), pictures.len(), "no picture is shown twice");
     assert!(pictures.len() >= 8, "{}", pictures.len());
     for picture in &pictures {
-        assert!(!picture.commands.is_empty() && !picture.source.is_empty(), "{}", picture.file);
+        assert!(
+            !picture.commands.is_empty() && !picture.source.is_empty(),
+            "{}",
+            picture.file
+        );
         if picture.file.ends_with(".svg") {
-            assert_eq!(picture.told, title(&read(&workspace().join("docs").join(&picture.file))));
+            assert_eq!(
+                picture.told,
+                title(&read(&workspace().join("docs").join(&picture.file)))
+            );
         }
     }
     let (mut there, mut bytes) = (BTreeSet::new(), 0);
@@ -132,8 +157,12 @@ fn photographed(page: &str, output: &Path) -> Option<Drawn> {
     let (_, top, _, high) = tab.place("#timeline");
     let scrolled = tab.value("scrollY").as_f64().expect("a number");
     let clip = json!({"x": 0, "y": 0, "width": WIDTH, "height": (scrolled + top + high).ceil(), "scale": 1});
-    let options = json!({"captureBeyondViewport": true, "clip": clip, "format": "webp", "quality": 90});
-    Some(Drawn { told, bytes: tab.drawn(options) })
+    let options =
+        json!({"captureBeyondViewport": true, "clip": clip, "format": "webp", "quality": 90});
+    Some(Drawn {
+        told,
+        bytes: tab.drawn(options),
+    })
 }
 
 /// The pictures, by file, as their commands draw them; without a browser only charts.
@@ -149,20 +178,33 @@ fn draw(pictures: &[Picture]) -> BTreeMap<&str, Drawn> {
         true => photographed(&picture.source, output.path()),
         false => {
             let svg = read(&output.path().join(&picture.source));
-            Some(Drawn { told: title(&svg), bytes: svg.into_bytes() })
+            Some(Drawn {
+                told: title(&svg),
+                bytes: svg.into_bytes(),
+            })
         }
     };
-    pictures.iter().filter_map(|picture| Some((picture.file.as_str(), drawn(picture)?))).collect()
+    pictures
+        .iter()
+        .filter_map(|picture| Some((picture.file.as_str(), drawn(picture)?)))
+        .collect()
 }
 
 fn compare(pictures: &[Picture]) {
     let drawn = draw(pictures);
     for picture in pictures {
-        let Some(drawn) = drawn.get(&*picture.file) else { continue };
-        let there = fs::read(workspace().join("docs").join(&picture.file)).expect("the picture is there");
+        let Some(drawn) = drawn.get(&*picture.file) else {
+            continue;
+        };
+        let there =
+            fs::read(workspace().join("docs").join(&picture.file)).expect("the picture is there");
         assert_eq!(picture.told, drawn.told, "docs/{}", picture.file);
         let is_same = there == drawn.bytes || picture.source.contains(".html");
-        assert!(is_same, "docs/{} is not what its commands draw: `just gallery` draws it anew", picture.file);
+        assert!(
+            is_same,
+            "docs/{} is not what its commands draw: `just gallery` draws it anew",
+            picture.file
+        );
     }
 }
 
@@ -170,7 +212,8 @@ fn compare(pictures: &[Picture]) {
 #[test]
 fn every_picture_of_a_single_run_is_the_one_that_its_commands_draw() {
     let is_single = |command: &String| {
-        command.starts_with("huddle run") && !command.contains("--repeat") || command.contains("--seeds 1 ")
+        command.starts_with("huddle run") && !command.contains("--repeat")
+            || command.contains("--seeds 1 ")
     };
     let mut pictures = pictures(&read(&page()));
     pictures.retain(|picture| picture.commands.iter().all(is_single));
@@ -189,12 +232,19 @@ fn all_pictures_are_those_that_their_commands_draw() {
     let folder = workspace().join("docs");
     fs::create_dir_all(folder.join("gallery")).expect("the folder can be made");
     let drawn = draw(&pictures);
-    assert_eq!(drawn.len(), pictures.len(), "pictures of pages need a browser");
+    assert_eq!(
+        drawn.len(),
+        pictures.len(),
+        "pictures of pages need a browser"
+    );
     for (text, prefix) in [(page(), ""), (workspace().join("README.md"), "docs/")] {
         let mut shown = read(&text);
         for Picture { told, file, .. } in &pictures {
             let place = format!("]({prefix}{file})");
-            shown = shown.replace(&format!("![{told}{place}"), &format!("![{}{place}", drawn[&**file].told));
+            shown = shown.replace(
+                &format!("![{told}{place}"),
+                &format!("![{}{place}", drawn[&**file].told),
+            );
         }
         fs::write(text, shown).expect("the text can be written");
     }

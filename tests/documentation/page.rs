@@ -18,7 +18,8 @@ pub struct Page {
 impl Page {
     /// Reads a page.
     pub fn read(path: &Path) -> Self {
-        let text = fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+        let text =
+            fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
         let mut is_code = false;
         let mut lines = Vec::new();
         for line in text.lines() {
@@ -28,7 +29,10 @@ impl Page {
                 lines.push(line.to_owned());
             }
         }
-        Self { path: path.to_owned(), lines }
+        Self {
+            path: path.to_owned(),
+            lines,
+        }
     }
 
     /// The targets of its links and images, but those that leave the project.
@@ -50,15 +54,23 @@ impl Page {
         let mut seen: BTreeMap<String, usize> = BTreeMap::new();
         let headings = self.lines.iter().filter_map(|line| {
             let text = line.trim_start_matches('#');
-            (text.len() < line.len()).then(|| text.strip_prefix(' ')).flatten()
+            (text.len() < line.len())
+                .then(|| text.strip_prefix(' '))
+                .flatten()
         });
         let anchors = headings.map(|heading| {
             let words = heading.trim().to_lowercase().replace(' ', "-");
-            let anchor: String =
-                words.chars().filter(|letter| letter.is_alphanumeric() || "-_".contains(*letter)).collect();
+            let anchor: String = words
+                .chars()
+                .filter(|letter| letter.is_alphanumeric() || "-_".contains(*letter))
+                .collect();
             let times = seen.entry(anchor.clone()).or_default();
             *times += 1;
-            if *times == 1 { anchor } else { format!("{anchor}-{}", *times - 1) }
+            if *times == 1 {
+                anchor
+            } else {
+                format!("{anchor}-{}", *times - 1)
+            }
         });
         anchors.collect()
     }

@@ -15,7 +15,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::Description;
 use crate::strategy::coalition::sets_once;
-use crate::strategy::{Decision, Footprint, Input, Insight, Portable, Speed, Strategy, Timer, World};
+use crate::strategy::{
+    Decision, Footprint, Input, Insight, Portable, Speed, Strategy, Timer, World,
+};
 
 /// A strategy of any type.
 pub struct AnyStrategy(Arc<dyn Object>);
@@ -88,7 +90,10 @@ impl Serialize for AnyValue {
 impl<'de> Deserialize<'de> for AnyValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let bytes = Vec::deserialize(deserializer)?;
-        Ok(Self(Box::new(Serialized { bytes, value: OnceCell::new() })))
+        Ok(Self(Box::new(Serialized {
+            bytes,
+            value: OnceCell::new(),
+        })))
     }
 }
 
@@ -130,7 +135,10 @@ impl Serialized {
 
 impl Value for Serialized {
     fn duplicate(&self) -> AnyValue {
-        AnyValue(Box::new(Self { bytes: self.bytes.clone(), value: OnceCell::new() }))
+        AnyValue(Box::new(Self {
+            bytes: self.bytes.clone(),
+            value: OnceCell::new(),
+        }))
     }
 
     fn write(&self) -> Vec<u8> {
@@ -162,7 +170,10 @@ impl<S: Insight> Object for Erased<S> {
     ) {
         let input = match input {
             Input::Start => Input::Start,
-            Input::Message { neighbour, message } => Input::Message { neighbour, message: message.take() },
+            Input::Message { neighbour, message } => Input::Message {
+                neighbour,
+                message: message.take(),
+            },
             Input::Timer(timer) => Input::Timer(timer),
             Input::Disturbed(disturbance) => Input::Disturbed(disturbance),
         };
@@ -212,10 +223,16 @@ impl<S: Insight> Strategy for Erased<S> {
 }
 
 impl<S: Insight> Insight for Erased<S> {
-    fn recurrence(&self, agents: &[&AnyValue], messages: &[(ContainerId, usize, &AnyValue)]) -> Option<u64> {
+    fn recurrence(
+        &self,
+        agents: &[&AnyValue],
+        messages: &[(ContainerId, usize, &AnyValue)],
+    ) -> Option<u64> {
         let agents: Vec<&S::Agent> = agents.iter().map(|agent| agent.get()).collect();
-        let messages: Vec<_> =
-            messages.iter().map(|(node, neighbour, message)| (*node, *neighbour, message.get())).collect();
+        let messages: Vec<_> = messages
+            .iter()
+            .map(|(node, neighbour, message)| (*node, *neighbour, message.get()))
+            .collect();
         self.0.recurrence(&agents, &messages)
     }
 
@@ -230,10 +247,16 @@ impl<S: Insight> Insight for Erased<S> {
         message: &AnyValue,
         state: &mut Description,
     ) {
-        self.0.describe_message((node, receiver.get()), neighbour, message.get(), state);
+        self.0
+            .describe_message((node, receiver.get()), neighbour, message.get(), state);
     }
 
-    fn describe_content(&self, way: (ContainerId, ContainerId), message: &AnyValue, state: &mut Description) {
+    fn describe_content(
+        &self,
+        way: (ContainerId, ContainerId),
+        message: &AnyValue,
+        state: &mut Description,
+    ) {
         self.0.describe_content(way, message.get(), state);
     }
 
@@ -344,7 +367,11 @@ impl Strategy for AnyStrategy {
 }
 
 impl Insight for AnyStrategy {
-    fn recurrence(&self, agents: &[&AnyValue], messages: &[(ContainerId, usize, &AnyValue)]) -> Option<u64> {
+    fn recurrence(
+        &self,
+        agents: &[&AnyValue],
+        messages: &[(ContainerId, usize, &AnyValue)],
+    ) -> Option<u64> {
         self.0.recurrence(agents, messages)
     }
 
@@ -362,7 +389,12 @@ impl Insight for AnyStrategy {
         self.0.describe_message(receiver, neighbour, message, state);
     }
 
-    fn describe_content(&self, way: (ContainerId, ContainerId), message: &AnyValue, state: &mut Description) {
+    fn describe_content(
+        &self,
+        way: (ContainerId, ContainerId),
+        message: &AnyValue,
+        state: &mut Description,
+    ) {
         self.0.describe_content(way, message, state);
     }
 

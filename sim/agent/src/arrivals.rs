@@ -18,10 +18,17 @@ impl Arrivals {
     /// Leaves out jobs that arrive on demand.
     pub fn new(jobs: &Arc<[Job]>) -> Self {
         let mut entering: FxHashMap<ContainerId, Vec<u32>> = FxHashMap::default();
-        for (number, job) in jobs.iter().enumerate().filter(|(_, job)| job.arrives < Job::ON_DEMAND) {
+        for (number, job) in jobs
+            .iter()
+            .enumerate()
+            .filter(|(_, job)| job.arrives < Job::ON_DEMAND)
+        {
             entering.entry(job.entry).or_default().push(number as u32);
         }
-        Self { jobs: Arc::clone(jobs), entering }
+        Self {
+            jobs: Arc::clone(jobs),
+            entering,
+        }
     }
 
     fn at(&self, node: ContainerId) -> &[u32] {
@@ -30,12 +37,17 @@ impl Arrivals {
 
     /// When the last job arrives.
     pub fn last(&self) -> Option<Nanos> {
-        self.jobs.iter().map(|job| job.arrives).filter(|at| *at < Job::ON_DEMAND).max()
+        self.jobs
+            .iter()
+            .map(|job| job.arrives)
+            .filter(|at| *at < Job::ON_DEMAND)
+            .max()
     }
 
     /// How many jobs arrive at a node before a moment.
     pub fn before(&self, node: ContainerId, at: Nanos) -> usize {
-        self.at(node).partition_point(|job| self.jobs[*job as usize].arrives < at)
+        self.at(node)
+            .partition_point(|job| self.jobs[*job as usize].arrives < at)
     }
 
     /// The next job at a node at which so many have arrived, and when it does.

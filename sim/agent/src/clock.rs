@@ -19,15 +19,29 @@ pub struct DutchClock {
 impl DutchClock {
     /// The clock of an auction in which bids of these credits are possible; `None` for an English auction.
     pub fn new(bidding: &Bidding, possible: impl Iterator<Item = Credits>) -> Option<Self> {
-        let Auction::Dutch { duration, start } = bidding.auction else { return None };
+        let Auction::Dutch { duration, start } = bidding.auction else {
+            return None;
+        };
         let range = possible.fold(None, |range: Option<(Credits, Credits)>, credits| {
             let (lowest, highest) = range.unwrap_or((credits, credits));
             Some((lowest.min(credits), highest.max(credits)))
         });
         let (lowest, computed) = range.unwrap_or_default();
-        let highest = start.and_then(Credits::from_f64).unwrap_or(computed).max(lowest);
-        let begins = if let Start::All(time) = &bidding.start { time.least() } else { 0 };
-        Some(Self { highest, lowest, begins, duration })
+        let highest = start
+            .and_then(Credits::from_f64)
+            .unwrap_or(computed)
+            .max(lowest);
+        let begins = if let Start::All(time) = &bidding.start {
+            time.least()
+        } else {
+            0
+        };
+        Some(Self {
+            highest,
+            lowest,
+            begins,
+            duration,
+        })
     }
 
     /// When the price reaches these credits: at the start if they are above the range, at the end if they are below it.

@@ -48,7 +48,9 @@ use std::sync::Arc;
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::{Container, ContainerId, Instance, Value};
 use huddle_problem::order::Ordered;
-use huddle_problem::parameter::{ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes, whole};
+use huddle_problem::parameter::{
+    ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes, whole,
+};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::placement::{Place, Shape};
 use huddle_problem::workload::relation::settled;
@@ -290,7 +292,9 @@ impl Reliability {
 
     /// Within this time a packet reaches a node on a way, and its answer returns. Searches take long, as they are costly.
     fn within(&self, way: Option<&Route>) -> Nanos {
-        way.map_or(self.lease / 16, |way| self.round_trip.saturating_mul(way.len() as u64 + 1))
+        way.map_or(self.lease / 16, |way| {
+            self.round_trip.saturating_mul(way.len() as u64 + 1)
+        })
     }
 }
 
@@ -487,8 +491,13 @@ const LEASE: &str = "lease";
 
 /// A number of hops within which all connected nodes lie: twice as many as from one node to the furthest.
 fn hops_max(container: &Container) -> usize {
-    let reached = container.components().iter().flat_map(|nodes| container.by_hops(nodes[0], |_| true));
-    reached.map(|(_, hops)| 2 * hops as usize).fold(1, usize::max)
+    let reached = container
+        .components()
+        .iter()
+        .flat_map(|nodes| container.by_hops(nodes[0], |_| true));
+    reached
+        .map(|(_, hops)| 2 * hops as usize)
+        .fold(1, usize::max)
 }
 
 impl ContractNet {
@@ -555,18 +564,26 @@ impl ContractNet {
             scorer: Scorer::new(workload, instance, seed),
         };
         let problems: Vec<Problem> = problems.iter().map(problem).collect();
-        let lease = reliability.map_or_else(|| Self::lease(parameters), |reliability| reliability.lease);
+        let lease =
+            reliability.map_or_else(|| Self::lease(parameters), |reliability| reliability.lease);
         let last_arrival = arrivals.last();
         // A node waits for answers as long as they may take from so many hops away.
         let hops = match reliability {
             // The way around a broken link can be long.
-            Some(Reliability { has_outages: true, .. }) => usize::from(MOST_HOPS),
+            Some(Reliability {
+                has_outages: true, ..
+            }) => usize::from(MOST_HOPS),
             _ => hops_max(&problems[0].instance.container),
         };
         let mut net = Self {
             known_at_start: FxHashMap::default(),
-            settled: settled(workload, &jobs, &problems[0].instance.container, &problems[0].scorer)
-                .collect_one_by_one(),
+            settled: settled(
+                workload,
+                &jobs,
+                &problems[0].instance.container,
+                &problems[0].scorer,
+            )
+            .collect_one_by_one(),
             workload: Arc::clone(workload),
             jobs,
             arrivals,
@@ -586,8 +603,15 @@ impl ContractNet {
                 .filter(|it| it.has_outages || it.has_queues)
                 .map_or(Self::lease(parameters), |it| it.lease)
                 / 4,
-            lowest_priority: workload.kinds.iter().map(|kind| kind.priority).min().unwrap_or_default(),
-            last_eviction: last_arrival.filter(|_| workload.has_priorities()).map_or(0, |last| last + lease),
+            lowest_priority: workload
+                .kinds
+                .iter()
+                .map(|kind| kind.priority)
+                .min()
+                .unwrap_or_default(),
+            last_eviction: last_arrival
+                .filter(|_| workload.has_priorities())
+                .map_or(0, |last| last + lease),
             reliability,
             #[cfg(test)]
             without: None,
@@ -604,20 +628,32 @@ impl ContractNet {
     /// faster by about a tenth.
     #[must_use]
     pub fn with_delays(self, usual: Nanos, slow: Nanos, longest: Option<Nanos>) -> Self {
-        let [crossing, slow, longest] =
-            [usual, slow, longest.unwrap_or(Nanos::MAX)].map(|hop| hop.saturating_mul(self.reach.into()));
+        let [crossing, slow, longest] = [usual, slow, longest.unwrap_or(Nanos::MAX)]
+            .map(|hop| hop.saturating_mul(self.reach.into()));
         // A neighbour repeats its question if the answer gets lost.
         let repeats = self.reliability.filter(Reliability::has_losses);
-        let repeats = repeats
-            .map_or(0, |it| it.round_trip.saturating_mul(2 * u64::from(it.attempts) * u64::from(self.reach)));
-        Self { memory: self.memory.max(slow).max(repeats).min(longest), crossing, ..self }
+        let repeats = repeats.map_or(0, |it| {
+            it.round_trip
+                .saturating_mul(2 * u64::from(it.attempts) * u64::from(self.reach))
+        });
+        Self {
+            memory: self.memory.max(slow).max(repeats).min(longest),
+            crossing,
+            ..self
+        }
     }
 
     /// For how long nodes remember a message, so that they know its copies. In a queue, a copy can wait for any number of leases. With
     /// outages, nodes must still forget: after a cut or a restart, another message can have the same version.
     fn recalls_for(&self, leases: u64) -> Nanos {
-        let is_for_ever = self.reliability.is_some_and(|it| it.has_queues && !it.has_outages);
-        if is_for_ever { Nanos::MAX } else { self.lease * leases }
+        let is_for_ever = self
+            .reliability
+            .is_some_and(|it| it.has_queues && !it.has_outages);
+        if is_for_ever {
+            Nanos::MAX
+        } else {
+            self.lease * leases
+        }
     }
 
     /// Whether nodes follow a rule. Outside of tests they follow all.
@@ -674,7 +710,12 @@ impl ContractNet {
     /// One step. This is the only way in which a node changes.
     pub fn step(&self, node: &mut Node, input: JobInput, now: Nanos, world: &mut dyn JobWorld) {
         node.auctions.forget(now, self.memory);
-        let mut step = Step { net: self, node, now, world };
+        let mut step = Step {
+            net: self,
+            node,
+            now,
+            world,
+        };
         match input {
             JobInput::Start => step.start(),
             JobInput::Resumed => step.resume(),
@@ -710,7 +751,9 @@ impl ContractNet {
                     + kind.demands.len() * self.workload.resources.len() * 8
                     + kind.conditions.len() * 16
             }
-            Message::Answer { bids, .. } => AUCTION + 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>(),
+            Message::Answer { bids, .. } => {
+                AUCTION + 1 + bids.iter().map(Bid::wire_bytes).sum::<usize>()
+            }
             Message::Wait(_) => AUCTION,
             Message::Hello(hello) => hello.wire_bytes(),
             Message::Packet(packet) => AUCTION + packet.wire_bytes(),
@@ -724,19 +767,40 @@ impl ContractNet {
     pub fn summarise(&self, message: &Message) -> String {
         let name = |node: ContainerId| self.container(0).name(node);
         let say = |packet: &Packet| {
-            format!("job {}, from {}: {}", packet.job, name(packet.from), packet.content.summarise(name))
+            format!(
+                "job {}, from {}: {}",
+                packet.job,
+                name(packet.from),
+                packet.content.summarise(name)
+            )
         };
         match message {
             Message::Announce { auction, hops } => {
-                format!("job {} of {}: bids, up to {hops} hops further?", auction.job, name(auction.by))
+                format!(
+                    "job {} of {}: bids, up to {hops} hops further?",
+                    auction.job,
+                    name(auction.by)
+                )
             }
             Message::Answer { auction, bids, .. } => {
                 let from: Vec<&str> = bids.iter().map(|bid| name(bid.node)).collect();
-                let from = if from.is_empty() { "nobody".to_owned() } else { from.join(", ") };
-                format!("job {} of {}: bids from {from}", auction.job, name(auction.by))
+                let from = if from.is_empty() {
+                    "nobody".to_owned()
+                } else {
+                    from.join(", ")
+                };
+                format!(
+                    "job {} of {}: bids from {from}",
+                    auction.job,
+                    name(auction.by)
+                )
             }
             Message::Wait(auction) => {
-                format!("job {} of {}: bids will follow", auction.job, name(auction.by))
+                format!(
+                    "job {} of {}: bids will follow",
+                    auction.job,
+                    name(auction.by)
+                )
             }
             Message::Hello(hello) => hello.summarise(name),
             Message::Packet(packet) | Message::Copy { packet, .. } => say(packet),
@@ -750,7 +814,8 @@ impl ContractNet {
 
     /// Whether nodes or links can fail, so that neighbours watch each other.
     fn has_outages(&self) -> bool {
-        self.reliability.is_some_and(|reliability| reliability.has_outages)
+        self.reliability
+            .is_some_and(|reliability| reliability.has_outages)
     }
 
     /// Sends a message to a neighbour, unless the link has a long queue. Where nodes can fail, what gets lost is repeated anyway. If all
@@ -811,10 +876,20 @@ impl ContractNet {
             if shape.alike[item] < item {
                 continue;
             }
-            let credits = if tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), id)) {
+            let credits = if tasks
+                .iter()
+                .all(|task| scorer.may_run(kind, usize::from(*task), id))
+            {
                 let usual = scorer.bid(job as usize, kind, tasks, id, room);
-                usual.or_else(|| self.victims(node, job).map(|victims| self.last_resort(&victims)))
-            } else if scorer.affinities().spreads_over(kind, id).any(|counts| counts) {
+                usual.or_else(|| {
+                    self.victims(node, job)
+                        .map(|victims| self.last_resort(&victims))
+                })
+            } else if scorer
+                .affinities()
+                .spreads_over(kind, id)
+                .any(|counts| counts)
+            {
                 // It only shows that its place is still there.
                 None
             } else {
@@ -857,22 +932,30 @@ struct Step<'s> {
 impl Step<'_> {
     /// Whether neighbours still watch each other.
     fn is_watched(&self) -> bool {
-        self.net.reliability.is_some_and(|reliability| reliability.watches(self.now))
+        self.net
+            .reliability
+            .is_some_and(|reliability| reliability.watches(self.now))
     }
 
     /// Whether the last fault was so long ago that what is out of reach now will stay so.
     fn is_late(&self) -> bool {
-        self.net.reliability.is_some_and(|reliability| self.now >= reliability.until)
+        self.net
+            .reliability
+            .is_some_and(|reliability| self.now >= reliability.until)
     }
 
     fn set(&mut self, at: Nanos, alarm: Alarm) {
-        self.world.wake_after(at.saturating_sub(self.now), alarm.into());
+        self.world
+            .wake_after(at.saturating_sub(self.now), alarm.into());
     }
 
     fn start(&mut self) {
         if !std::mem::replace(&mut self.node.has_started, true) {
             self.node.started = self.now;
-            self.node.neighbours.iter_mut().for_each(|neighbour| neighbour.is_heard_again(self.now));
+            self.node
+                .neighbours
+                .iter_mut()
+                .for_each(|neighbour| neighbour.is_heard_again(self.now));
             let is_back = self.node.incarnation > 0;
             self.skip_arrivals(if is_back {
                 Reliability::takes_jobs_from(self.net.reliability, self.now)
@@ -893,7 +976,10 @@ impl Step<'_> {
         // It may have stopped before it started.
         self.start();
         self.skip_arrivals(Reliability::takes_jobs_from(self.net.reliability, self.now));
-        self.node.neighbours.iter_mut().for_each(|neighbour| neighbour.is_heard_again(self.now));
+        self.node
+            .neighbours
+            .iter_mut()
+            .for_each(|neighbour| neighbour.is_heard_again(self.now));
         self.claim_all();
         self.watch_again();
     }
@@ -929,7 +1015,12 @@ impl Step<'_> {
         self.node.auctions.is_heard(from);
         match message {
             Message::Announce { auction, hops } => self.announced(from, auction, hops),
-            Message::Answer { auction, hops, bids, outlook } => {
+            Message::Answer {
+                auction,
+                hops,
+                bids,
+                outlook,
+            } => {
                 self.collect(from, (auction, hops), bids, outlook);
             }
             Message::Wait(auction) => self.wait_longer(from, auction),

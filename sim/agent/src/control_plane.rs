@@ -319,7 +319,11 @@ impl ControlPlane {
         let at = "the node on which the scheduler runs, or up to seven, of which one leads; by default it sees everything at once";
         vec![
             ParameterSpec::new(AT, ParameterKind::ContainerNodes(7), at),
-            seconds(HEARTBEAT, "with `at`: every so many seconds nodes report to the scheduler", 10),
+            seconds(
+                HEARTBEAT,
+                "with `at`: every so many seconds nodes report to the scheduler",
+                10,
+            ),
             seconds(
                 NOT_READY_AFTER,
                 "with `at`: a node that is silent for so many seconds gets no more jobs",
@@ -330,7 +334,11 @@ impl ControlPlane {
                 "with `at`: after so many further seconds its jobs are started elsewhere",
                 300,
             ),
-            seconds(TAKEOVER_AFTER, "with `at`: a leader that is silent for so many seconds is replaced", 15),
+            seconds(
+                TAKEOVER_AFTER,
+                "with `at`: a leader that is silent for so many seconds is replaced",
+                15,
+            ),
         ]
     }
 
@@ -354,7 +362,9 @@ impl ControlPlane {
 
     /// The nodes that these parameters name as servers.
     pub fn servers(parameters: &Parameters, container: &Container) -> Vec<ContainerId> {
-        names(parameters, AT).filter_map(|name| container.find(name)).collect()
+        names(parameters, AT)
+            .filter_map(|name| container.find(name))
+            .collect()
     }
 
     /// The longest time until the jobs of a node that is lost are started elsewhere.
@@ -374,8 +384,9 @@ impl ControlPlane {
         reliability: Option<Reliability>,
     ) -> Self {
         let workload = workload.with_counts();
-        let problem =
-            |instance: &Arc<Instance>| (Arc::clone(instance), Scorer::new(&workload, instance, seed));
+        let problem = |instance: &Arc<Instance>| {
+            (Arc::clone(instance), Scorer::new(&workload, instance, seed))
+        };
         let problems: Vec<_> = problems.iter().map(problem).collect();
         let (first, scorer) = &problems[0];
         Self {
@@ -395,7 +406,10 @@ impl ControlPlane {
     /// must still be heard, and told to stop the jobs that run elsewhere now.
     #[must_use]
     pub fn with_losses(mut self) -> Self {
-        if let Some(Reliability { until, attempts, .. }) = &mut self.reliability {
+        if let Some(Reliability {
+            until, attempts, ..
+        }) = &mut self.reliability
+        {
             self.monitors_until = *until;
             *until = until.saturating_add(2 * u64::from(*attempts) * self.times.heartbeat);
         }
@@ -431,7 +445,11 @@ impl ControlPlane {
             repeats: (0, 0),
             server: None,
         };
-        for (job, place) in self.settled.iter().filter(|(_, place)| place.node == id && incarnation == 0) {
+        for (job, place) in self
+            .settled
+            .iter()
+            .filter(|(_, place)| place.node == id && incarnation == 0)
+        {
             node.room.take_held(self.demand(*job), &place.held);
             node.running.insert(*job, (place.held.clone(), 0));
         }
@@ -446,7 +464,12 @@ impl ControlPlane {
         now: Nanos,
         world: &mut impl JobWorld<Message>,
     ) {
-        let mut step = Step { net: self, node, now, world };
+        let mut step = Step {
+            net: self,
+            node,
+            now,
+            world,
+        };
         match input {
             JobInput::Start => step.start(),
             JobInput::Resumed => step.resume(),
@@ -475,7 +498,11 @@ impl ControlPlane {
         const HEADER: usize = 12;
         let spec = |job: u32| {
             let kind = self.kind(job);
-            kind.demands.iter().map(|demand| demand.len() * 8).sum::<usize>() + kind.conditions.len() * 16
+            kind.demands
+                .iter()
+                .map(|demand| demand.len() * 8)
+                .sum::<usize>()
+                + kind.conditions.len() * 16
         };
         let bytes = match message {
             Message::Beacon { .. } => 9,
@@ -483,18 +510,27 @@ impl ControlPlane {
                 let content = match content {
                     Content::Report(report) => {
                         let news = |news: &JobUpdate| {
-                            9 + if news.what == What::Arrived { spec(news.job) } else { 0 }
+                            9 + if news.what == What::Arrived {
+                                spec(news.job)
+                            } else {
+                                0
+                            }
                         };
                         20 + report.news.iter().map(news).sum::<usize>()
                     }
-                    Content::Append { changes, lost, .. } => 10 + changes.len() * 14 + lost.len() * 8,
+                    Content::Append { changes, lost, .. } => {
+                        10 + changes.len() * 14 + lost.len() * 8
+                    }
                     Content::Appended { .. } | Content::Granted { .. } => 9,
                     Content::Vote { .. } => 13,
                 };
                 HEADER + back.len() * 2 + content
             }
             Message::Down { way, orders } => {
-                let start = orders.start.iter().map(|(job, held)| 4 + held.len() * 3 + spec(*job));
+                let start = orders
+                    .start
+                    .iter()
+                    .map(|(job, held)| 4 + held.len() * 3 + spec(*job));
                 HEADER + way.len() * 2 + 19 + start.sum::<usize>() + orders.stop.len() * 4
             }
         };
@@ -505,11 +541,17 @@ impl ControlPlane {
     pub fn summarise(&self, message: &Message) -> String {
         let name = |server: u8| self.container(0).name(self.servers[usize::from(server)]);
         match message {
-            Message::Beacon { server, term: 0, .. } => format!("the way to {}", name(*server)),
+            Message::Beacon {
+                server, term: 0, ..
+            } => format!("the way to {}", name(*server)),
             Message::Beacon { server, .. } => format!("the way to {}, which leads", name(*server)),
             Message::Up { content, .. } => match content {
                 Content::Report(Report { node, news, .. }) => {
-                    format!("{} is up, {} news", self.container(0).name(*node), news.len())
+                    format!(
+                        "{} is up, {} news",
+                        self.container(0).name(*node),
+                        news.len()
+                    )
                 }
                 Content::Append { resigns: true, .. } => "the leader resigns".to_owned(),
                 Content::Append { changes, .. } => format!("{} jobs changed", changes.len()),
@@ -518,7 +560,11 @@ impl ControlPlane {
                 Content::Granted { .. } => "yes, lead".to_owned(),
             },
             Message::Down { orders, .. } => {
-                format!("start {} jobs, stop {}", orders.start.len(), orders.stop.len())
+                format!(
+                    "start {} jobs, stop {}",
+                    orders.start.len(),
+                    orders.stop.len()
+                )
             }
         }
     }
@@ -537,10 +583,18 @@ impl ControlPlane {
     }
 
     /// [`Room::refill`] with jobs and what they hold.
-    fn refill<'h>(&'h self, room: &mut Room, jobs: impl Iterator<Item = (u32, &'h Held)>) -> Vec<u32> {
-        room.refill(
-            jobs.map(|(job, held)| (job, self.kind(job).priority, std::iter::once((self.demand(job), held)))),
-        )
+    fn refill<'h>(
+        &'h self,
+        room: &mut Room,
+        jobs: impl Iterator<Item = (u32, &'h Held)>,
+    ) -> Vec<u32> {
+        room.refill(jobs.map(|(job, held)| {
+            (
+                job,
+                self.kind(job).priority,
+                std::iter::once((self.demand(job), held)),
+            )
+        }))
     }
 
     fn container(&self, problem: u32) -> &Container {
@@ -551,17 +605,37 @@ impl ControlPlane {
 impl Message {
     /// What it is about.
     pub fn topic(&self) -> Topic {
-        let only = |jobs: &mut dyn Iterator<Item = u32>| jobs.next().filter(|_| jobs.next().is_none());
+        let only =
+            |jobs: &mut dyn Iterator<Item = u32>| jobs.next().filter(|_| jobs.next().is_none());
         match self {
-            Self::Beacon { .. } => Topic { kind: MessageKind::Hello, about: None },
-            Self::Up { content: Content::Report(report), .. } => Topic {
-                kind: if report.news.is_empty() { MessageKind::Hello } else { MessageKind::Report },
+            Self::Beacon { .. } => Topic {
+                kind: MessageKind::Hello,
+                about: None,
+            },
+            Self::Up {
+                content: Content::Report(report),
+                ..
+            } => Topic {
+                kind: if report.news.is_empty() {
+                    MessageKind::Hello
+                } else {
+                    MessageKind::Report
+                },
                 about: only(&mut report.news.iter().map(|news| news.job)),
             },
-            Self::Up { .. } => Topic { kind: MessageKind::Replicate, about: None },
+            Self::Up { .. } => Topic {
+                kind: MessageKind::Replicate,
+                about: None,
+            },
             Self::Down { orders, .. } => Topic {
                 kind: MessageKind::Orders,
-                about: only(&mut orders.start.iter().map(|(job, _)| *job).chain(orders.stop.iter().copied())),
+                about: only(
+                    &mut orders
+                        .start
+                        .iter()
+                        .map(|(job, _)| *job)
+                        .chain(orders.stop.iter().copied()),
+                ),
             },
         }
     }
@@ -577,12 +651,15 @@ struct Step<'s, W> {
 
 impl<W: JobWorld<Message>> Step<'_, W> {
     fn set(&mut self, at: Nanos, alarm: Alarm) {
-        self.world.wake_after(at.saturating_sub(self.now), alarm.into());
+        self.world
+            .wake_after(at.saturating_sub(self.now), alarm.into());
     }
 
     /// Whether messages may get lost, and something can still fail.
     fn is_watchful(&self) -> bool {
-        self.net.reliability.is_some_and(|reliability| self.now < reliability.until)
+        self.net
+            .reliability
+            .is_some_and(|reliability| self.now < reliability.until)
     }
 
     fn start(&mut self) {
@@ -609,11 +686,17 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.skip_arrivals();
         self.expect_arrival();
         // The leader may not have heard that it left.
-        let what = if std::mem::take(&mut self.node.has_left) { What::Refused } else { What::Stopped };
+        let what = if std::mem::take(&mut self.node.has_left) {
+            What::Refused
+        } else {
+            What::Stopped
+        };
         let stopped: Vec<u32> = self.node.running.keys().copied().collect();
         stopped.iter().for_each(|job| self.stop(*job));
         self.reopen_server();
-        stopped.into_iter().for_each(|job| self.tell_leader(job, what));
+        stopped
+            .into_iter()
+            .for_each(|job| self.tell_leader(job, what));
         if self.is_watchful() {
             self.set(self.now, Alarm::Beat);
         }
@@ -649,9 +732,25 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// A job is not lost as long as some node looks after it: its entry until a leader confirms it, and every server that knows it.
     fn tell_whether_held(&mut self, job: u32) {
-        let is_listed = self.node.server.as_ref().is_some_and(|server| server.holds(job));
-        let is_held = is_listed || self.node.news.iter().any(|it| it.job == job && it.what == What::Arrived);
-        self.world.tell(job, if is_held { JobEvent::Waits } else { JobEvent::LetGo });
+        let is_listed = self
+            .node
+            .server
+            .as_ref()
+            .is_some_and(|server| server.holds(job));
+        let is_held = is_listed
+            || self
+                .node
+                .news
+                .iter()
+                .any(|it| it.job == job && it.what == What::Arrived);
+        self.world.tell(
+            job,
+            if is_held {
+                JobEvent::Waits
+            } else {
+                JobEvent::LetGo
+            },
+        );
     }
 
     fn beat(&mut self) {
@@ -677,13 +776,18 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.node.unanswered_since = self.now;
         }
         self.node.told += 1;
-        self.node.news.push(JobUpdate { number: self.node.told, job, what });
+        self.node.news.push(JobUpdate {
+            number: self.node.told,
+            job,
+            what,
+        });
         self.node.repeats.1 = 0;
     }
 
     /// Whether it has many updates, and the leader has confirmed none for this long.
     fn has_backlog(&self, time: Nanos) -> bool {
-        self.node.news.len() > FEW_UPDATES && self.now >= self.node.unanswered_since.saturating_add(time)
+        self.node.news.len() > FEW_UPDATES
+            && self.now >= self.node.unanswered_since.saturating_add(time)
     }
 
     /// Whether it puts off its reports until the next beacon of the leader. Otherwise traffic would grow with the square of an outage.
@@ -701,13 +805,29 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.node.reported += 1;
         let is_put_off = !leaves && self.is_cut_off();
         if let Some(leader) = self.node.leader.filter(|_| !is_put_off) {
-            let Node { id, incarnation, reported: number, problem, orders, ref news, .. } = *self.node;
-            let report =
-                Report { node: id, incarnation, number, problem, orders, leaves, news: news.clone() };
+            let Node {
+                id,
+                incarnation,
+                reported: number,
+                problem,
+                orders,
+                ref news,
+                ..
+            } = *self.node;
+            let report = Report {
+                node: id,
+                incarnation,
+                number,
+                problem,
+                orders,
+                leaves,
+                news: news.clone(),
+            };
             self.post(leader, Route::new(), Content::Report(report));
         }
         let (at, times) = self.node.repeats;
-        let may_be_lost = self.is_watchful() || self.net.reliability.is_some() && times < MOST_REPEATS;
+        let may_be_lost =
+            self.is_watchful() || self.net.reliability.is_some() && times < MOST_REPEATS;
         if may_be_lost && !self.node.news.is_empty() && at <= self.now {
             let pause = (REPEAT << times.min(10)).min(self.net.times.heartbeat);
             self.node.repeats = (self.now + pause, times + u32::from(!is_put_off));
@@ -723,14 +843,29 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if let (Some(next), _) = self.node.ways[usize::from(server)]
             && back.len() < self.net.container(0).len() + SPARE_HOPS
         {
-            self.world.send(next, Message::Up { server, back, content });
+            self.world.send(
+                next,
+                Message::Up {
+                    server,
+                    back,
+                    content,
+                },
+            );
         }
     }
 
     fn receive(&mut self, from: u16, message: Message) {
         match message {
-            Message::Beacon { server, term, number } => self.see(from, (server, term, number)),
-            Message::Up { server, mut back, content } => {
+            Message::Beacon {
+                server,
+                term,
+                number,
+            } => self.see(from, (server, term, number)),
+            Message::Up {
+                server,
+                mut back,
+                content,
+            } => {
                 back.push(from);
                 self.post(server, back, content);
             }
@@ -761,15 +896,24 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     fn spread_beacon(&mut self, from: Option<u16>, (server, term, number): (u8, u32, u64)) {
         let neighbours = self.net.container(0).neighbours(self.node.id).len() as u16;
         for neighbour in (0..neighbours).filter(|neighbour| Some(*neighbour) != from) {
-            self.world.send(neighbour, Message::Beacon { server, term, number });
+            self.world.send(
+                neighbour,
+                Message::Beacon {
+                    server,
+                    term,
+                    number,
+                },
+            );
         }
         self.follow(server, term);
     }
 
     fn follow(&mut self, server: u8, term: u32) {
-        let is_back = self.node.leader == Some(server) && term == self.node.term && self.is_cut_off();
+        let is_back =
+            self.node.leader == Some(server) && term == self.node.term && self.is_cut_off();
         if term > self.node.term || is_back {
-            (self.node.term, self.node.leader, self.node.unanswered_since) = (term, Some(server), self.now);
+            (self.node.term, self.node.leader, self.node.unanswered_since) =
+                (term, Some(server), self.now);
             self.report(false);
         } else if self.node.leader == Some(server) && term < self.node.term {
             self.node.leader = None;
@@ -778,14 +922,27 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Runs what the leader wants.
     fn obey(&mut self, orders: Orders) {
-        let Orders { incarnation, reported, term, version, is_complete, start, stop, heard } = orders;
+        let Orders {
+            incarnation,
+            reported,
+            term,
+            version,
+            is_complete,
+            start,
+            stop,
+            heard,
+        } = orders;
         let is_outdated = (term, version) < self.node.orders || term < self.node.term;
         // When the leader hears that a node leaves, it places the jobs of its earlier orders elsewhere.
         let is_from_before_leaving = reported < self.node.farewell;
         if is_outdated || is_from_before_leaving || incarnation != self.node.incarnation {
             return;
         }
-        let known: Vec<_> = self.node.news.extract_if(.., |news| news.number <= heard).collect();
+        let known: Vec<_> = self
+            .node
+            .news
+            .extract_if(.., |news| news.number <= heard)
+            .collect();
         if !known.is_empty() {
             self.node.unanswered_since = self.now;
         }
@@ -796,10 +953,20 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let is_new = (term, version) > self.node.orders;
         self.node.orders = (term, version);
         let is_meant = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();
-        let others = self.node.running.keys().copied().filter(|job| is_complete && !is_meant(job));
+        let others = self
+            .node
+            .running
+            .keys()
+            .copied()
+            .filter(|job| is_complete && !is_meant(job));
         // The leader may have evicted a job while it did not hear this node, and then have given it other units here.
         let has_moved = |(job, held): &&(u32, Held)| {
-            is_new && self.node.running.get(job).is_some_and(|(present, _)| present != held)
+            is_new
+                && self
+                    .node
+                    .running
+                    .get(job)
+                    .is_some_and(|(present, _)| present != held)
         };
         let moved = start.iter().filter(has_moved).map(|(job, _)| *job);
         for job in others.chain(stop).chain(moved).collect::<Vec<_>>() {
@@ -807,7 +974,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         // A late copy of the last orders may still list a job whose end the leader has confirmed.
         for (job, held) in start.into_iter().filter(|_| is_new) {
-            let has_ended = self.node.news.iter().any(|news| news.job == job && news.what != What::Arrived);
+            let has_ended = self
+                .node
+                .news
+                .iter()
+                .any(|news| news.job == job && news.what != What::Arrived);
             if !has_ended && !self.node.running.contains_key(&job) {
                 self.begin(job, held);
             }
@@ -820,17 +991,34 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Whether the present attributes of this node allow a job. A new leader knows them only from the first report on.
     fn admits(&self, job: u32) -> bool {
         let Node { id, problem, .. } = *self.node;
-        self.net.problems[problem as usize].1.may_run(self.net.job(job).kind as usize, 0, id)
-            || self.net.settled.get(&job).is_some_and(|place| place.node == id)
+        self.net.problems[problem as usize]
+            .1
+            .may_run(self.net.job(job).kind as usize, 0, id)
+            || self
+                .net
+                .settled
+                .get(&job)
+                .is_some_and(|place| place.node == id)
     }
 
     fn begin(&mut self, job: u32, held: Held) {
-        if !self.admits(job) || !self.node.room.keep(std::iter::once((self.net.demand(job), &held))) {
+        if !self.admits(job)
+            || !self
+                .node
+                .room
+                .keep(std::iter::once((self.net.demand(job), &held)))
+        {
             self.world.tell(job, JobEvent::Denied);
             return self.tell_leader(job, What::Refused);
         }
         self.world.tell(job, JobEvent::Reserved(tasks(&held)));
-        self.world.tell(job, JobEvent::Started(vec![Place { node: self.node.id, held: held.clone() }]));
+        self.world.tell(
+            job,
+            JobEvent::Started(vec![Place {
+                node: self.node.id,
+                held: held.clone(),
+            }]),
+        );
         self.node.running.insert(job, (held, self.now));
         self.expect_end(job);
     }
@@ -868,17 +1056,32 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// The node has other amounts from now on. Jobs for which they are too small must go.
     fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
-        let mut room = self.net.workload.room(self.net.container(problem), self.node.id);
-        let (ended, running): (Vec<_>, Vec<_>) =
-            self.node.running.iter().partition(|(job, _)| self.is_due(**job));
-        ended.iter().for_each(|(job, _)| self.world.tell(**job, JobEvent::Finished));
-        let too_many = self.net.refill(&mut room, running.into_iter().map(|(job, (held, _))| (*job, held)));
+        let mut room = self
+            .net
+            .workload
+            .room(self.net.container(problem), self.node.id);
+        let (ended, running): (Vec<_>, Vec<_>) = self
+            .node
+            .running
+            .iter()
+            .partition(|(job, _)| self.is_due(**job));
+        ended
+            .iter()
+            .for_each(|(job, _)| self.world.tell(**job, JobEvent::Finished));
+        let too_many = self.net.refill(
+            &mut room,
+            running.into_iter().map(|(job, (held, _))| (*job, held)),
+        );
         let ended = ended.into_iter().map(|(job, _)| (*job, What::Ended));
-        let leaving: Vec<_> = ended.chain(too_many.into_iter().map(|job| (job, What::Refused))).collect();
+        let leaving: Vec<_> = ended
+            .chain(too_many.into_iter().map(|job| (job, What::Refused)))
+            .collect();
         leaving.iter().for_each(|(job, _)| self.stop(*job));
         self.node.room = room;
         // If the leader is on this node, its orders come at once. So the leader must hear of all these jobs together.
-        leaving.into_iter().for_each(|(job, what)| self.note(job, what));
+        leaving
+            .into_iter()
+            .for_each(|(job, what)| self.note(job, what));
         self.report(false);
     }
 }

@@ -38,7 +38,11 @@ pub struct Reading {
 
 impl Default for Description {
     fn default() -> Self {
-        Self { lanes: [0x243f_6a88_85a3_08d3, 0x1319_8a2e_0370_7344], aside: 0, readings: Vec::new() }
+        Self {
+            lanes: [0x243f_6a88_85a3_08d3, 0x1319_8a2e_0370_7344],
+            aside: 0,
+            readings: Vec::new(),
+        }
     }
 }
 
@@ -48,7 +52,9 @@ impl Description {
     pub fn word(&mut self, word: u64) {
         let [first, second] = &mut self.lanes;
         *first = mix(*first ^ word).wrapping_add(0x9e37_79b9_7f4a_7c15);
-        *second = mix(second.rotate_left(23).wrapping_add(word.wrapping_mul(0xd6e8_feb8_6659_fd93)));
+        *second = mix(second
+            .rotate_left(23)
+            .wrapping_add(word.wrapping_mul(0xd6e8_feb8_6659_fd93)));
     }
 
     /// Writes several numbers or flags, each as a word.
@@ -71,13 +77,21 @@ impl Description {
     /// Writes a reading of a counter. Only its order among all readings of this counter in the state is compared.
     pub fn reading(&mut self, counter: u64, value: u64) {
         self.word(counter);
-        self.readings.push(Reading { counter, value, mark: false });
+        self.readings.push(Reading {
+            counter,
+            value,
+            mark: false,
+        });
     }
 
     /// Marks all readings of a counter that have this value; without such a reading it has no effect. So of a set, such as the
     /// numbers of received messages, only those values count that another part of the state refers to.
     pub fn mark(&mut self, counter: u64, value: u64) {
-        self.readings.push(Reading { counter, value, mark: true });
+        self.readings.push(Reading {
+            counter,
+            value,
+            mark: true,
+        });
     }
 
     /// Writes something that does not influence behaviour but distinguishes local states, such as how far one of the node's own
@@ -106,7 +120,11 @@ impl Description {
 
     /// A 128-bit hash of everything, including the values of readings.
     pub fn exact(&self) -> u128 {
-        let mut all = Self { lanes: self.lanes, aside: 0, readings: Vec::new() };
+        let mut all = Self {
+            lanes: self.lanes,
+            aside: 0,
+            readings: Vec::new(),
+        };
         all.word(self.aside);
         for reading in &self.readings {
             all.word(reading.counter);
@@ -141,7 +159,18 @@ mod tests {
             description.mark(counter, 3);
             description.exact()
         };
-        assert_ne!(marked(7), marked(8), "marks of different counters were confused");
-        assert_eq!(written([1, 2], 3).readings(), [Reading { counter: 7, value: 3, mark: false }]);
+        assert_ne!(
+            marked(7),
+            marked(8),
+            "marks of different counters were confused"
+        );
+        assert_eq!(
+            written([1, 2], 3).readings(),
+            [Reading {
+                counter: 7,
+                value: 3,
+                mark: false
+            }]
+        );
     }
 }

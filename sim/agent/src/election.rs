@@ -38,7 +38,9 @@ pub struct Beat {
 impl Beat {
     /// The first span that ends after a time.
     fn span(&self, at: Nanos) -> Option<(Nanos, Nanos)> {
-        self.spans.get(self.spans.partition_point(|(_, end)| *end <= at)).copied()
+        self.spans
+            .get(self.spans.partition_point(|(_, end)| *end <= at))
+            .copied()
     }
 }
 
@@ -130,14 +132,23 @@ impl Election {
 
     /// The first election among these nodes, in which nothing fails.
     pub fn new(container: &Container, preference: &Preference) -> Self {
-        let weight = |node| container.attribute(node, preference.attribute.as_deref()?)?.number();
+        let weight = |node| {
+            container
+                .attribute(node, preference.attribute.as_deref()?)?
+                .number()
+        };
         // Adding zero makes −0 equal to 0.
-        let weights: Vec<f64> =
-            container.nodes().map(|node| weight(node).unwrap_or(f64::MIN) + 0.0).collect();
+        let weights: Vec<f64> = container
+            .nodes()
+            .map(|node| weight(node).unwrap_or(f64::MIN) + 0.0)
+            .collect();
         let mut order: Vec<ContainerId> = container.nodes().collect();
         order.sort_by(|one, other| weights[other.index()].total_cmp(&weights[one.index()]));
         let mut ranks = vec![0; container.len()];
-        order.iter().enumerate().for_each(|(rank, node)| ranks[node.index()] = rank as u32);
+        order
+            .iter()
+            .enumerate()
+            .for_each(|(rank, node)| ranks[node.index()] = rank as u32);
         Self {
             container: container.clone(),
             ranks,
@@ -149,15 +160,26 @@ impl Election {
 
     /// Goes on after the first election, while nodes and links can fail. It has ended with these `leaders`, in ascending order. `is_open` says
     /// for each link whether it worked then.
-    pub fn after(self, leaders: impl Iterator<Item = ContainerId>, is_open: Vec<bool>, beat: Beat) -> Self {
+    pub fn after(
+        self,
+        leaders: impl Iterator<Item = ContainerId>,
+        is_open: Vec<bool>,
+        beat: Beat,
+    ) -> Self {
         let mut known = vec![Vec::new(); self.container.len()];
         for leader in leaders {
-            let near = self.container.by_hops(leader, |link| is_open[link as usize]);
+            let near = self
+                .container
+                .by_hops(leader, |link| is_open[link as usize]);
             for (node, hops) in near.take_while(|(_, hops)| *hops < self.hops.into()) {
                 known[node.index()].push((leader, hops as u8));
             }
         }
-        Self { beat: Some(beat), earlier: (known.into_iter().map(Arc::from).collect(), is_open), ..self }
+        Self {
+            beat: Some(beat),
+            earlier: (known.into_iter().map(Arc::from).collect(), is_open),
+            ..self
+        }
     }
 
     /// Concludes from what neighbours have said which leaders are in reach, and which one to obey. Tells the neighbours if they
@@ -166,18 +188,34 @@ impl Election {
         if std::mem::replace(&mut elector.mentions.is_seen, true) {
             return;
         }
-        let others = elector.mentions.counts.keys().filter(|(leader, _)| *leader != elector.node);
+        let others = elector
+            .mentions
+            .counts
+            .keys()
+            .filter(|(leader, _)| *leader != elector.node);
         let mut known = Vec::from_iter(others.map(|(leader, hops)| (*leader, hops + 1)));
         // The least distance of each leader comes first.
         known.dedup_by_key(|(leader, _)| *leader);
         let rank = |node: ContainerId| self.ranks[node.index()];
-        if known.iter().all(|(leader, _)| rank(*leader) > rank(elector.node)) {
-            known.insert(known.partition_point(|(leader, _)| *leader < elector.node), (elector.node, 0));
+        if known
+            .iter()
+            .all(|(leader, _)| rank(*leader) > rank(elector.node))
+        {
+            known.insert(
+                known.partition_point(|(leader, _)| *leader < elector.node),
+                (elector.node, 0),
+            );
         }
-        let nearest = known.iter().min_by_key(|(leader, hops)| (*hops, rank(*leader)));
+        let nearest = known
+            .iter()
+            .min_by_key(|(leader, hops)| (*hops, rank(*leader)));
         let leader = nearest.map(|(leader, _)| *leader);
         if leader != std::mem::replace(&mut elector.leader, leader) {
-            world.note(EventKind::Assigned { request: Self::ROLE, holder: leader, credits: Credits::ZERO });
+            world.note(EventKind::Assigned {
+                request: Self::ROLE,
+                holder: leader,
+                credits: Credits::ZERO,
+            });
         }
         known.retain(|(_, hops)| *hops < self.hops);
         if *known != *elector.known {
@@ -194,7 +232,9 @@ impl Election {
         // of the detector, give up the old one.
         let shift = if timer == LISTEN { interval / 2 } else { 0 };
         let after = |at: Nanos| (at + interval - shift) / interval * interval + shift;
-        let next = beat.span(after(now)).map(|(start, _)| after(now).max(after(start)));
+        let next = beat
+            .span(after(now))
+            .map(|(start, _)| after(now).max(after(start)));
         if let Some(next) = next {
             world.wake_after(next - now, timer);
         }
@@ -221,14 +261,20 @@ impl Elector {
             if beat.is_none_or(|now| world.busy_until(neighbour) <= now) {
                 world.send(
                     neighbour,
-                    Announcement { known: Arc::clone(&self.known), number: self.number, leaves },
+                    Announcement {
+                        known: Arc::clone(&self.known),
+                        number: self.number,
+                        leaves,
+                    },
                 );
             }
         }
     }
 
     fn is_old(&self, neighbour: usize, news: &Announcement) -> bool {
-        self.heard[neighbour].as_ref().is_some_and(|(latest, _)| news.number <= latest.number)
+        self.heard[neighbour]
+            .as_ref()
+            .is_some_and(|(latest, _)| news.number <= latest.number)
     }
 }
 
@@ -239,14 +285,29 @@ impl Strategy for Election {
 
     fn agent(&self, node: ContainerId, incarnation: u16) -> Elector {
         let (known, is_open) = &self.earlier;
-        let known = |node: ContainerId| known.get(node.index()).filter(|_| incarnation == 0).cloned();
+        let known = |node: ContainerId| {
+            known
+                .get(node.index())
+                .filter(|_| incarnation == 0)
+                .cloned()
+        };
         let heard = |link| {
             let known = known(self.container.target(link)).filter(|_| is_open[link as usize])?;
-            Some((Announcement { known, number: (0, 0), leaves: false }, 0))
+            Some((
+                Announcement {
+                    known,
+                    number: (0, 0),
+                    leaves: false,
+                },
+                0,
+            ))
         };
         let heard = Vec::from_iter(self.container.links(node).map(heard));
         let mut mentions = Mentions::default();
-        heard.iter().flatten().for_each(|(news, _)| mentions.replace(None, Some(news)));
+        heard
+            .iter()
+            .flatten()
+            .for_each(|(news, _)| mentions.replace(None, Some(news)));
         Elector {
             node,
             has_started: false,
@@ -273,15 +334,24 @@ impl Strategy for Election {
             world.note(EventKind::Started);
             if let Some(beat) = self.beat.as_ref().filter(|_| now > 0) {
                 elector.listens_until = Some(now + beat.interval / 2);
-                world.note(EventKind::Assigned { request: Self::ROLE, holder: None, credits: Credits::ZERO });
+                world.note(EventKind::Assigned {
+                    request: Self::ROLE,
+                    holder: None,
+                    credits: Credits::ZERO,
+                });
             }
             self.expect(now, TELL, world);
             self.expect(now, LISTEN, world);
         }
         match input {
             Input::Message { neighbour, message } if !elector.is_old(neighbour, &message) => {
-                let (heard, news) = (&mut elector.heard[neighbour], (!message.leaves).then_some(message));
-                elector.mentions.replace(heard.as_ref().map(|(old, _)| old), news.as_ref());
+                let (heard, news) = (
+                    &mut elector.heard[neighbour],
+                    (!message.leaves).then_some(message),
+                );
+                elector
+                    .mentions
+                    .replace(heard.as_ref().map(|(old, _)| old), news.as_ref());
                 *heard = news.map(|news| (news, now));
             }
             Input::Timer(TELL) => {
@@ -297,7 +367,11 @@ impl Strategy for Election {
             }
             // It has heard nobody during the pause, which says nothing about them.
             Input::Disturbed(Disturbance::Resumed) => {
-                elector.heard.iter_mut().flatten().for_each(|(_, at)| *at = now);
+                elector
+                    .heard
+                    .iter_mut()
+                    .flatten()
+                    .for_each(|(_, at)| *at = now);
             }
             _ => {}
         }
@@ -324,9 +398,17 @@ impl Strategy for Election {
     }
 
     fn footprint(&self, elector: &Elector) -> Footprint {
-        let heard = elector.heard.iter().flatten().map(|(news, _)| size_of_val(&*news.known)).sum::<usize>();
+        let heard = elector
+            .heard
+            .iter()
+            .flatten()
+            .map(|(news, _)| size_of_val(&*news.known))
+            .sum::<usize>();
         let bytes = size_of_val(elector) + size_of_val(&*elector.heard) + heard;
-        Footprint { bytes, ..Footprint::default() }
+        Footprint {
+            bytes,
+            ..Footprint::default()
+        }
     }
 }
 
@@ -378,16 +460,24 @@ impl Insight for Election {
     fn summarise(&self, news: &Announcement) -> String {
         let known = news.known.iter();
         let known: Vec<String> = known
-            .map(|(leader, hops)| format!("{} leads, {hops} hops away", self.container.name(*leader)))
+            .map(|(leader, hops)| {
+                format!("{} leads, {hops} hops away", self.container.name(*leader))
+            })
             .collect();
-        if known.is_empty() { "knows no leader".to_owned() } else { known.join("; ") }
+        if known.is_empty() {
+            "knows no leader".to_owned()
+        } else {
+            known.join("; ")
+        }
     }
 }
 
 impl Announcement {
     fn describe(&self, sender: ContainerId, state: &mut Description) {
         state.word(self.known.len() as u64 * 2 + u64::from(self.leaves));
-        self.known.iter().for_each(|(leader, hops)| state.word(u64::from(leader.0) << 8 | u64::from(*hops)));
+        self.known
+            .iter()
+            .for_each(|(leader, hops)| state.word(u64::from(leader.0) << 8 | u64::from(*hops)));
         state.reading(counter(NEWS, u64::from(sender.0), 0), number(self.number));
     }
 }

@@ -34,7 +34,12 @@ impl Link {
     /// neighbour is assumed to hold; with `None` nothing is assumed, and this node must send its state.
     pub fn new(silence_means: Option<u64>, present: u64) -> Self {
         let known = silence_means.unwrap_or(!present);
-        Self { heard: known, told: known, heard_number: 0, told_number: 0 }
+        Self {
+            heard: known,
+            told: known,
+            heard_number: 0,
+            told_number: 0,
+        }
     }
 
     /// Whether this state must be sent: the neighbour has not reported it, and was not sent it.
@@ -59,7 +64,11 @@ impl Link {
     pub fn tell(&mut self, fingerprint: u64) -> Stamp {
         self.told = fingerprint;
         self.told_number += 1;
-        Stamp { fingerprint, number: self.told_number, heard: self.heard_number }
+        Stamp {
+            fingerprint,
+            number: self.told_number,
+            heard: self.heard_number,
+        }
     }
 
     /// The fingerprint that the neighbour last reported.
@@ -81,7 +90,9 @@ impl Link {
     /// Writes aside everything that the link remembers. A stored state stands for all with the same description, so its numbers
     /// must be those that its neighbours know.
     pub fn set_aside(&self, state: &mut Description) {
-        [self.heard, self.told].into_iter().for_each(|fingerprint| state.aside(fingerprint));
+        [self.heard, self.told]
+            .into_iter()
+            .for_each(|fingerprint| state.aside(fingerprint));
         state.aside(u64::from(self.heard_number) << 32 | u64::from(self.told_number));
     }
 

@@ -43,7 +43,11 @@ impl Member {
     /// `None` if the node belongs to no cluster.
     fn of(mast: &Mast, leader_of: &[Option<ContainerId>]) -> Option<Self> {
         let [x, y] = *mast.geom();
-        Some(Self { leader: leader_of[mast.data.index()]?, node: mast.data, place: Point { x, y } })
+        Some(Self {
+            leader: leader_of[mast.data.index()]?,
+            node: mast.data,
+            place: Point { x, y },
+        })
     }
 }
 
@@ -67,16 +71,30 @@ impl Listener {
         let envelope = masts.root().envelope();
         let area: f64 = match masts.size() {
             0 => 0.0,
-            _ => (0..2).map(|axis| envelope.upper()[axis] - envelope.lower()[axis]).product(),
+            _ => (0..2)
+                .map(|axis| envelope.upper()[axis] - envelope.lower()[axis])
+                .product(),
         };
         let spacing = (area / masts.size().max(1) as f64).sqrt().max(1.0);
-        Self { masts, spacing, lead: Lead::of(rule.signal, rule.hysteresis), rule: rule.clone() }
+        Self {
+            masts,
+            spacing,
+            lead: Lead::of(rule.signal, rule.hysteresis),
+            rule: rule.clone(),
+        }
     }
 
     /// Whom an entity obeys. `clusters` begin at 0.
     pub fn obey(&self, entity: &Entity, clusters: &[Clusters]) -> Vec<Term> {
         let (better, terms) = (Better::new(), Vec::new());
-        let mut traveller = Traveller { all: self, own: None, last: None, better, rests_until: 0.0, terms };
+        let mut traveller = Traveller {
+            all: self,
+            own: None,
+            last: None,
+            better,
+            rests_until: 0.0,
+            terms,
+        };
         let (mut now, mut steps_now) = (0, 0);
         for [from, to] in entity.legs() {
             if from.at > now {
@@ -86,7 +104,9 @@ impl Listener {
             now = from.at;
             while now < to.at {
                 let next = clusters.partition_point(|clusters| clusters.from <= now);
-                let until = clusters.get(next).map_or(to.at, |clusters| clusters.from.min(to.at));
+                let until = clusters
+                    .get(next)
+                    .map_or(to.at, |clusters| clusters.from.min(to.at));
                 let reached = traveller.go([from, to], now, until, &clusters[next - 1].leader_of);
                 steps_now = if reached > now { 0 } else { steps_now + 1 };
                 // Who crosses many borders within a nanosecond goes on to the next one.
@@ -108,18 +128,27 @@ impl Listener {
     ) -> impl Iterator<Item = (Member, Curve)> {
         let Point { x, y } = leg.middle();
         let near = self.masts.locate_within_distance([x, y], metres * metres);
-        near.filter_map(|mast| Member::of(mast, leader_of)).map(|it| (it, leg.squared_distance(it.place)))
+        near.filter_map(|mast| Member::of(mast, leader_of))
+            .map(|it| (it, leg.squared_distance(it.place)))
     }
 
     /// The nodes of clusters, the nearest first.
-    fn nearest(&self, place: Point, leader_of: &[Option<ContainerId>]) -> impl Iterator<Item = Member> {
-        self.masts.nearest_neighbor_iter([place.x, place.y]).filter_map(|mast| Member::of(mast, leader_of))
+    fn nearest(
+        &self,
+        place: Point,
+        leader_of: &[Option<ContainerId>],
+    ) -> impl Iterator<Item = Member> {
+        self.masts
+            .nearest_neighbor_iter([place.x, place.y])
+            .filter_map(|mast| Member::of(mast, leader_of))
     }
 
     /// Within the first seconds of a leg, when a node is heard and better than each of the own cluster that is heard.
     fn ahead(&self, node: Curve, own: &[Curve], seconds: f64) -> Spans {
         let range = Some(self.rule.range).filter(|range| range.is_finite());
-        let mut ahead = range.map_or(smallvec![(0.0, seconds)], |range| node.within(range, seconds));
+        let mut ahead = range.map_or(smallvec![(0.0, seconds)], |range| {
+            node.within(range, seconds)
+        });
         for mine in own {
             if ahead.is_empty() {
                 break;
@@ -127,8 +156,17 @@ impl Listener {
             let mut leads = node.leads(*mine, self.lead, seconds);
             if let Some(range) = range {
                 // Where the own node is not heard, nothing needs to be compared.
-                let heard = mine.within(range, seconds).into_iter().flat_map(|(from, to)| [from, to]);
-                leads.extend([0.0].into_iter().chain(heard).chain([seconds]).tuples::<Span>());
+                let heard = mine
+                    .within(range, seconds)
+                    .into_iter()
+                    .flat_map(|(from, to)| [from, to]);
+                leads.extend(
+                    [0.0]
+                        .into_iter()
+                        .chain(heard)
+                        .chain([seconds])
+                        .tuples::<Span>(),
+                );
                 leads = leg::joined(leads);
             }
             ahead = leg::both(&ahead, &leads);
@@ -164,68 +202,115 @@ impl Traveller<'_> {
         let whole = Leg::between(way[0].place, way[1].place, way[1].at - way[0].at);
         let start = whole.place(seconds(now - way[0].at));
         // Only the nodes around a short leg need to be looked at.
-        let nearest = self.own.or_else(|| self.all.nearest(start, leader_of).next());
+        let nearest = self
+            .own
+            .or_else(|| self.all.nearest(start, leader_of).next());
         let nearest = nearest.map_or(f64::INFINITY, |member| start.distance(member.place));
         let longest = self.all.spacing.max(nearest) / whole.speed.distance(Point::default());
         let left = seconds(until - now);
-        let leg = Leg { start, seconds: left.min(longest), ..whole };
+        let leg = Leg {
+            start,
+            seconds: left.min(longest),
+            ..whole
+        };
         let passed = match self.own {
             None => self.look_around(&leg, now, leader_of),
             Some(own) => self.listen(&leg, now, leader_of, own),
         };
-        if passed >= left { until } else { until.min(now + nanos(passed)) }
+        if passed >= left {
+            until
+        } else {
+            until.min(now + nanos(passed))
+        }
     }
 
     /// Without a leader: obeys that of the first node in range. Returns the seconds that have passed.
     fn look_around(&mut self, leg: &Leg, now: Nanos, leader_of: &[Option<ContainerId>]) -> f64 {
         let range = self.all.rule.range;
         let found = if range.is_finite() {
-            let near = self.all.near(leg, range + leg.middle().distance(leg.start), leader_of);
+            let near = self
+                .all
+                .near(leg, range + leg.middle().distance(leg.start), leader_of);
             let heard = near.filter_map(|(member, distance)| {
                 let at = distance.within(range, leg.seconds).first()?.0;
                 Some((at, distance.at(at), member))
             });
             heard.min_by(|one, other| {
-                one.0.total_cmp(&other.0).then(one.1.total_cmp(&other.1)).then(one.2.node.cmp(&other.2.node))
+                one.0
+                    .total_cmp(&other.0)
+                    .then(one.1.total_cmp(&other.1))
+                    .then(one.2.node.cmp(&other.2.node))
             })
         } else {
-            self.all.nearest(leg.start, leader_of).next().map(|member| (0.0, 0.0, member))
+            self.all
+                .nearest(leg.start, leader_of)
+                .next()
+                .map(|member| (0.0, 0.0, member))
         };
-        let Some((at, _, member)) = found else { return leg.seconds };
+        let Some((at, _, member)) = found else {
+            return leg.seconds;
+        };
         self.obey(member, now + nanos(at));
         at
     }
 
     /// Compares its own cluster with the others. Returns the seconds until it changes, or all of the leg.
-    fn listen(&mut self, leg: &Leg, now: Nanos, leader_of: &[Option<ContainerId>], own: Member) -> f64 {
+    fn listen(
+        &mut self,
+        leg: &Leg,
+        now: Nanos,
+        leader_of: &[Option<ContainerId>],
+        own: Member,
+    ) -> f64 {
         let (range, leader) = (self.all.rule.range, own.leader);
         let known = Some(own).filter(|own| leader_of[own.node.index()] == Some(leader));
-        let Some(own) =
-            known.or_else(|| self.all.nearest(leg.start, leader_of).find(|it| it.leader == leader))
-        else {
+        let Some(own) = known.or_else(|| {
+            self.all
+                .nearest(leg.start, leader_of)
+                .find(|it| it.leader == leader)
+        }) else {
             self.lose_leader(now);
             return 0.0;
         };
         // Nodes further away than one of its own cluster cannot be better.
-        let farthest =
-            own.place.distance(leg.start).max(own.place.distance(leg.place(leg.seconds))).min(range);
+        let farthest = own
+            .place
+            .distance(leg.start)
+            .max(own.place.distance(leg.place(leg.seconds)))
+            .min(range);
         let metres = farthest * (1.0 + 1e-9) + leg.middle().distance(leg.start) + 1e-3;
         let near: SmallVec<[_; 16]> = self.all.near(leg, metres, leader_of).collect();
-        let of_cluster = |leader| near.iter().filter(move |(member, _)| member.leader == leader);
+        let of_cluster = |leader| {
+            near.iter()
+                .filter(move |(member, _)| member.leader == leader)
+        };
         let own: SmallVec<[Curve; 8]> = of_cluster(leader).map(|(_, distance)| *distance).collect();
         let heard_until = match range.is_finite() {
-            true => leg::covered_until(own.iter().flat_map(|distance| distance.within(range, leg.seconds))),
+            true => leg::covered_until(
+                own.iter()
+                    .flat_map(|distance| distance.within(range, leg.seconds)),
+            ),
             false => leg.seconds,
         };
-        let mut others: SmallVec<[ContainerId; 16]> = near.iter().map(|(member, _)| member.leader).collect();
+        let mut others: SmallVec<[ContainerId; 16]> =
+            near.iter().map(|(member, _)| member.leader).collect();
         others.order();
-        let ahead = others.into_iter().dedup().filter(|other| *other != leader).flat_map(|other| {
-            let spans =
-                of_cluster(other).flat_map(|(_, distance)| self.all.ahead(*distance, &own, heard_until));
-            leg::joined(spans).into_iter().map(move |span| (other, span))
-        });
+        let ahead = others
+            .into_iter()
+            .dedup()
+            .filter(|other| *other != leader)
+            .flat_map(|other| {
+                let spans = of_cluster(other)
+                    .flat_map(|(_, distance)| self.all.ahead(*distance, &own, heard_until));
+                leg::joined(spans)
+                    .into_iter()
+                    .map(move |span| (other, span))
+            });
         let triggers = self.triggers(ahead.collect(), seconds(now), leg.seconds);
-        let at = triggers.iter().map(|(at, _)| *at).fold(f64::INFINITY, f64::min);
+        let at = triggers
+            .iter()
+            .map(|(at, _)| *at)
+            .fold(f64::INFINITY, f64::min);
         // After a rest, several clusters can be better for long enough.
         let ready = triggers.iter().filter(|(other, _)| *other <= at + SHORTEST);
         if let Some(new) = nearest_at(ready.flat_map(|(_, leader)| of_cluster(*leader)), at) {
@@ -250,12 +335,16 @@ impl Traveller<'_> {
     ) -> SmallVec<[(f64, ContainerId); 4]> {
         let (before, mut triggers) = (std::mem::take(&mut self.better), SmallVec::new());
         for (leader, (from, to)) in ahead {
-            let before = before.iter().find(|(other, _)| *other == leader && from <= SHORTEST);
+            let before = before
+                .iter()
+                .find(|(other, _)| *other == leader && from <= SHORTEST);
             let since = before.map_or(start + from, |(_, since)| *since);
-            let at =
-                ((since + seconds(self.all.rule.time_to_trigger)).max(self.rests_until) - start).max(from);
+            let at = ((since + seconds(self.all.rule.time_to_trigger)).max(self.rests_until)
+                - start)
+                .max(from);
             triggers.extend((at <= to).then_some((at, leader)));
-            self.better.extend((to >= length - SHORTEST).then_some((leader, since)));
+            self.better
+                .extend((to >= length - SHORTEST).then_some((leader, since)));
         }
         triggers
     }
@@ -267,10 +356,18 @@ impl Traveller<'_> {
             self.terms.clear();
             self.last = None;
         }
-        if self.last.replace(member.leader).is_some_and(|last| last != member.leader) {
+        if self
+            .last
+            .replace(member.leader)
+            .is_some_and(|last| last != member.leader)
+        {
             self.rests_until = seconds(now.saturating_add(self.all.rule.rest));
         }
-        self.terms.push(Term { leader: member.leader, from: now, to: now });
+        self.terms.push(Term {
+            leader: member.leader,
+            from: now,
+            to: now,
+        });
         self.own = Some(member);
     }
 
@@ -284,5 +381,7 @@ impl Traveller<'_> {
 
 /// The node that is nearest after some seconds; of several, the first.
 fn nearest_at<'a>(nodes: impl Iterator<Item = &'a (Member, Curve)>, at: f64) -> Option<Member> {
-    nodes.min_by(|one, other| one.1.at(at).total_cmp(&other.1.at(at))).map(|(member, _)| *member)
+    nodes
+        .min_by(|one, other| one.1.at(at).total_cmp(&other.1.at(at)))
+        .map(|(member, _)| *member)
 }

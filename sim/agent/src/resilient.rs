@@ -76,8 +76,15 @@ impl<S: Insight> Resilient<S> {
     /// If there is no strategy.
     pub fn new(strategies: Vec<S>, container: &Container, timing: Timing) -> Self {
         assert!(!strategies.is_empty(), "a run starts with a problem");
-        let degrees = container.nodes().map(|node| container.neighbours(node).len() as u32).collect();
-        Self { strategies, degrees, timing }
+        let degrees = container
+            .nodes()
+            .map(|node| container.neighbours(node).len() as u32)
+            .collect();
+        Self {
+            strategies,
+            degrees,
+            timing,
+        }
     }
 
     /// The strategy for a problem.
@@ -105,13 +112,23 @@ impl<S: Insight> Strategy for Resilient<S> {
         now: Nanos,
         world: &mut W,
     ) {
-        node::AgentStep { agent, resilient: self, now, world }.handle(input);
+        node::AgentStep {
+            agent,
+            resilient: self,
+            now,
+            world,
+        }
+        .handle(input);
     }
 
     fn fingerprint(&self, agent: &ResilientAgent<S>) -> u64 {
         let problem = agent.tag().problem;
         let inner = self.strategy(problem).fingerprint(agent.inner());
-        if problem == 0 { inner } else { combine(inner, u64::from(problem)) }
+        if problem == 0 {
+            inner
+        } else {
+            combine(inner, u64::from(problem))
+        }
     }
 
     fn snapshot(&self, agent: &ResilientAgent<S>) -> Snapshot<S> {
@@ -132,7 +149,10 @@ impl<S: Insight> Strategy for Resilient<S> {
     fn footprint(&self, agent: &ResilientAgent<S>) -> Footprint {
         let inner = self.strategy(agent.tag().problem).footprint(agent.inner());
         let own = size_of_val(agent) - size_of_val(&agent.inner) + size_of_val(&*agent.lines);
-        Footprint { bytes: inner.bytes + own, ..inner }
+        Footprint {
+            bytes: inner.bytes + own,
+            ..inner
+        }
     }
 }
 
@@ -140,16 +160,27 @@ impl<S: Insight> Insight for Resilient<S> {
     fn topic(&self, packet: &Packet<S::Message>) -> Topic {
         match &packet.body {
             Some((_, message)) => self.strategy(packet.tag.problem).topic(message),
-            None => Topic { kind: MessageKind::Receipt, about: None },
+            None => Topic {
+                kind: MessageKind::Receipt,
+                about: None,
+            },
         }
     }
 
     fn notices(&self) -> Vec<String> {
         let mut notices = self.strategies[self.strategies.len() - 1].notices();
-        let Timing { retry, probe_interval, probe_until, lost_after, .. } = self.timing;
+        let Timing {
+            retry,
+            probe_interval,
+            probe_until,
+            lost_after,
+            ..
+        } = self.timing;
         let [retry, every, until, silence] =
             [retry, probe_interval, probe_until, lost_after].map(|time| time.div_ceil(MILLISECOND));
-        notices.push(format!("Messages that are not acknowledged are sent again after {retry} ms or more."));
+        notices.push(format!(
+            "Messages that are not acknowledged are sent again after {retry} ms or more."
+        ));
         notices.extend((probe_until > 0).then(|| {
             format!("Neighbours probe each other every {every} ms until {until} ms; one silent for {silence} ms counts as lost.")
         }));

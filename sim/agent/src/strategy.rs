@@ -40,9 +40,12 @@ fn ignored(
     instance: &Instance,
     knows: impl Fn(&CompositionCondition) -> bool,
 ) -> Option<String> {
-    let unknown = instance.composition_conditions().filter(|(_, condition)| !knows(condition));
-    let mut names: Vec<String> =
-        unknown.map(|(position, _)| format!("`{}`", instance.describe_condition(position))).collect();
+    let unknown = instance
+        .composition_conditions()
+        .filter(|(_, condition)| !knows(condition));
+    let mut names: Vec<String> = unknown
+        .map(|(position, _)| format!("`{}`", instance.describe_condition(position)))
+        .collect();
     names.order();
     names.dedup();
     let names = names.join(", ");
@@ -162,7 +165,11 @@ pub struct Decision {
 impl Decision {
     /// A stitching that took no search.
     pub fn of(stitching: Stitching) -> Self {
-        Self { stitching, budget_exhausted: false, steps: 0 }
+        Self {
+            stitching,
+            budget_exhausted: false,
+            steps: 0,
+        }
     }
 }
 

@@ -32,7 +32,14 @@ impl Evolution {
     /// Tries so many pairs of settings in each round; at least 2.
     pub fn new(settings: usize, pairs: usize, seed: u64) -> Self {
         let (centre, deviations) = (vec![0.0; settings], vec![1.0; settings]);
-        Self { seed, round: 0, pairs: pairs.max(2), centre, deviations, tries: Vec::new() }
+        Self {
+            seed,
+            round: 0,
+            pairs: pairs.max(2),
+            centre,
+            deviations,
+            tries: Vec::new(),
+        }
     }
 
     /// The same, but it starts from these settings and not from 0.
@@ -47,11 +54,21 @@ impl Learner for Evolution {
         for pair in 0..self.pairs {
             let number = self.round * self.pairs as u64 + pair as u64;
             let step = |(setting, deviation): (usize, &f64)| {
-                deviation * standard_normal(draw(self.seed, Purpose::Learning, number, 1 + setting as u64))
+                deviation
+                    * standard_normal(draw(
+                        self.seed,
+                        Purpose::Learning,
+                        number,
+                        1 + setting as u64,
+                    ))
             };
             let steps: Vec<f64> = self.deviations.iter().enumerate().map(step).collect();
             for side in [1.0, -1.0] {
-                let tried = self.centre.iter().zip(&steps).map(|(centre, step)| centre + side * step);
+                let tried = self
+                    .centre
+                    .iter()
+                    .zip(&steps)
+                    .map(|(centre, step)| centre + side * step);
                 self.tries.push(tried.collect());
             }
         }
@@ -64,13 +81,20 @@ impl Learner for Evolution {
         order.order_by(|one, other| rewards[*other].total_cmp(&rewards[*one]));
         let best = &order[..self.pairs.div_ceil(2)];
         let mean = |of: &dyn Fn(&[f64]) -> f64| {
-            best.iter().map(|position| of(&self.tries[*position])).sum::<f64>() / best.len() as f64
+            best.iter()
+                .map(|position| of(&self.tries[*position]))
+                .sum::<f64>()
+                / best.len() as f64
         };
-        for (setting, (centre, deviation)) in self.centre.iter_mut().zip(&mut self.deviations).enumerate() {
+        for (setting, (centre, deviation)) in
+            self.centre.iter_mut().zip(&mut self.deviations).enumerate()
+        {
             let before = *centre;
             let spread = mean(&|tried| (tried[setting] - before).powi(2));
             *centre += STEP * (mean(&|tried| tried[setting]) - before);
-            *deviation = ((1.0 - NEW) * deviation.powi(2) + NEW * spread).sqrt().max(LEAST);
+            *deviation = ((1.0 - NEW) * deviation.powi(2) + NEW * spread)
+                .sqrt()
+                .max(LEAST);
         }
     }
 
@@ -89,13 +113,27 @@ mod tests {
         let mut learner = Evolution::new(3, 10, 7);
         for round in 0..60 {
             let reward = |(number, tried): (usize, &Vec<f64>)| {
-                let noise = 0.01 * standard_normal(draw(round, Purpose::Learning, number as u64, 0));
-                noise - tried.iter().zip(top).map(|(tried, top)| (tried - top).powi(2)).sum::<f64>()
+                let noise =
+                    0.01 * standard_normal(draw(round, Purpose::Learning, number as u64, 0));
+                noise
+                    - tried
+                        .iter()
+                        .zip(top)
+                        .map(|(tried, top)| (tried - top).powi(2))
+                        .sum::<f64>()
             };
             let rewards: Vec<f64> = learner.tries().iter().enumerate().map(reward).collect();
             learner.learn(&rewards);
         }
-        let missed = learner.settings().iter().zip(top).map(|(found, top)| (found - top).abs());
-        assert!(missed.clone().all(|missed| missed < 0.1), "{:?}", learner.settings());
+        let missed = learner
+            .settings()
+            .iter()
+            .zip(top)
+            .map(|(found, top)| (found - top).abs());
+        assert!(
+            missed.clone().all(|missed| missed < 0.1),
+            "{:?}",
+            learner.settings()
+        );
     }
 }

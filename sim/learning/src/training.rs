@@ -45,17 +45,27 @@ impl Training {
         let worth = workload.relative_worth();
         let mut traits: Vec<Vec<f64>> = vec![Vec::new(); base.rows.len()];
         for resource in 0..workload.resources.len() {
-            let needs =
-                |row: &Row| workload.kinds[row.kind as usize].demands[usize::from(row.task)][resource] as f64;
+            let needs = |row: &Row| {
+                workload.kinds[row.kind as usize].demands[usize::from(row.task)][resource] as f64
+            };
             let mean = base.rows.iter().map(needs).sum::<f64>() / base.rows.len().max(1) as f64;
             let of_rows = traits.iter_mut().zip(&base.rows);
-            of_rows.for_each(|(traits, row)| traits.push((needs(row) / mean.max(1.0)).max(TRAIT_LEAST)));
+            of_rows.for_each(|(traits, row)| {
+                traits.push((needs(row) / mean.max(1.0)).max(TRAIT_LEAST))
+            });
         }
         if workload.has_worth() {
             let of_rows = traits.iter_mut().zip(&base.rows);
-            of_rows.for_each(|(traits, row)| traits.push(worth[row.kind as usize].max(TRAIT_LEAST)));
+            of_rows
+                .for_each(|(traits, row)| traits.push(worth[row.kind as usize].max(TRAIT_LEAST)));
         }
-        Self { plan: plan.clone(), base, seed, scarcest: scarcest(plan), traits }
+        Self {
+            plan: plan.clone(),
+            base,
+            seed,
+            scarcest: scarcest(plan),
+            traits,
+        }
     }
 
     /// How many settings a learner has to find.
@@ -69,7 +79,8 @@ impl Training {
     /// Settings to start from: first those of 0, then the same with ever lower prices. Where the price is far too high, all tries
     /// near it refuse the same jobs, and a learner sees no way out.
     pub fn starts(&self) -> Vec<Vec<f64>> {
-        let mut starts = vec![vec![0.0; self.settings()]; if self.base.price.is_some() { PRICES } else { 1 }];
+        let mut starts =
+            vec![vec![0.0; self.settings()]; if self.base.price.is_some() { PRICES } else { 1 }];
         for (start, tenths) in starts.iter_mut().zip(0..) {
             start[self.settings() - 1] = f64::from(-tenths) * std::f64::consts::LN_10;
         }
@@ -84,11 +95,14 @@ impl Training {
         table.exponent = (table.exponent + EXPONENT_STEP * exponent[0]).clamp(0.0, 2.0);
         for (row, of_row) in table.rows.iter_mut().zip(&self.traits) {
             let factors = of_row.iter().zip(traits);
-            row.worth *=
-                factors.map(|(of_row, setting)| libm::pow(*of_row, TRAIT_STEP * setting)).product::<f64>();
+            row.worth *= factors
+                .map(|(of_row, setting)| libm::pow(*of_row, TRAIT_STEP * setting))
+                .product::<f64>();
         }
         let others = table.together.iter_mut().flatten().chain(&mut table.price);
-        others.zip(settings).for_each(|(number, setting)| *number *= libm::exp(*setting));
+        others
+            .zip(settings)
+            .for_each(|(number, setting)| *number *= libm::exp(*setting));
         table
     }
 
@@ -99,14 +113,26 @@ impl Training {
     pub fn episode(&self, rule: Rule, round: u64, control: &Control) -> io::Result<f64> {
         let mut plan = self.plan.clone();
         let workload = plan.workload().expect("the plan has a workload");
-        let workload = Workload { seed: None, rule, ..Workload::clone(workload) };
+        let workload = Workload {
+            seed: None,
+            rule,
+            ..Workload::clone(workload)
+        };
         plan.work = workload.into();
         let outcome = central::run(&plan, draw(self.seed, Purpose::Learning, round, 0), control)?;
         // A rule must not gain from a shorter episode by refusing long jobs.
         let mut outcome = outcome.into_jobs();
-        let possible = outcome.jobs.iter().filter(|it| it.state != JobState::TooLarge);
+        let possible = outcome
+            .jobs
+            .iter()
+            .filter(|it| it.state != JobState::TooLarge);
         let ends = possible.map(|it| it.job.arrives.saturating_add(it.job.runs.unwrap_or(0)));
-        outcome.extend_to(ends.max().unwrap_or(0).min(plan.run.until.time).max(outcome.ended_at));
+        outcome.extend_to(
+            ends.max()
+                .unwrap_or(0)
+                .min(plan.run.until.time)
+                .max(outcome.ended_at),
+        );
         Ok(self.reward(&outcome))
     }
 
@@ -117,10 +143,15 @@ impl Training {
         if workload.has_worth() {
             return outcome.earned(workload);
         }
-        let Some(last) = outcome.course.last() else { return 0.0 };
+        let Some(last) = outcome.course.last() else {
+            return 0.0;
+        };
         let most = outcome.most_amounts(workload, &self.plan.instance.container);
-        let total =
-            most.iter().map(|amounts| amounts[self.scarcest]).fold(0, u64::saturating_add).max(1) as f64;
+        let total = most
+            .iter()
+            .map(|amounts| amounts[self.scarcest])
+            .fold(0, u64::saturating_add)
+            .max(1) as f64;
         match outcome.has_run_times() {
             true => outcome.mean_allocated[self.scarcest] / total,
             false => last.allocated[self.scarcest] as f64 / total,
@@ -141,21 +172,37 @@ pub fn reward_in_words(plan: &Plan) -> String {
 /// it runs, but no longer than jobs keep arriving. All episodes go by the same draw of jobs.
 fn scarcest(plan: &Plan) -> usize {
     let workload = plan.workload().expect("the plan has a workload");
-    let jobs = Workload { seed: None, ..Workload::clone(workload) }.jobs(&plan.instance.container, 0);
+    let jobs = Workload {
+        seed: None,
+        ..Workload::clone(workload)
+    }
+    .jobs(&plan.instance.container, 0);
     let mut shares = workload.shares();
     if let Some(longest) = jobs.iter().filter_map(|job| job.runs).max() {
-        let last = jobs.iter().map(|job| job.arrives).max().filter(|last| *last > 0).unwrap_or(longest);
+        let last = jobs
+            .iter()
+            .map(|job| job.arrives)
+            .max()
+            .filter(|last| *last > 0)
+            .unwrap_or(longest);
         shares.fill(0.0);
-        jobs.iter().for_each(|job| shares[job.kind as usize] += job.runs.unwrap_or(last).min(last) as f64);
+        jobs.iter()
+            .for_each(|job| shares[job.kind as usize] += job.runs.unwrap_or(last).min(last) as f64);
     }
     let asked = |resource: &usize| {
-        let wanted =
-            workload.kinds.iter().zip(&shares).map(|(kind, share)| share * kind.total(*resource) as f64);
+        let wanted = workload
+            .kinds
+            .iter()
+            .zip(&shares)
+            .map(|(kind, share)| share * kind.total(*resource) as f64);
         match workload.total(*resource, &plan.instance.container) {
             0 => 0.0,
             total => wanted.sum::<f64>() / total as f64,
         }
     };
     let resources = 0..workload.resources.len();
-    resources.rev().max_by(|one, other| asked(one).total_cmp(&asked(other))).unwrap_or(0)
+    resources
+        .rev()
+        .max_by(|one, other| asked(one).total_cmp(&asked(other)))
+        .unwrap_or(0)
 }

@@ -44,12 +44,20 @@ pub struct Face {
 impl Face {
     /// Regular black letters that start at their place.
     pub const fn new(size: f64) -> Self {
-        Self { size, is_bold: false, color: style::INK, anchor: 0.0 }
+        Self {
+            size,
+            is_bold: false,
+            color: style::INK,
+            anchor: 0.0,
+        }
     }
 
     /// The same in bold.
     pub const fn bold(self) -> Self {
-        Self { is_bold: true, ..self }
+        Self {
+            is_bold: true,
+            ..self
+        }
     }
 
     /// The same in another colour.
@@ -59,12 +67,18 @@ impl Face {
 
     /// The same, with the middle of a text at its place.
     pub const fn centred(self) -> Self {
-        Self { anchor: 0.5, ..self }
+        Self {
+            anchor: 0.5,
+            ..self
+        }
     }
 
     /// The same, with the end of a text at its place.
     pub const fn right_aligned(self) -> Self {
-        Self { anchor: 1.0, ..self }
+        Self {
+            anchor: 1.0,
+            ..self
+        }
     }
 
     /// The regular or the bold font.
@@ -76,12 +90,20 @@ impl Face {
     pub fn glyphs(self, text: &str) -> impl Iterator<Item = (GlyphId, f64, f64)> {
         let (font, mut previous, mut right) = (self.font(), None, 0.0);
         text.chars().map(move |letter| {
-            let (glyph, points) =
-                (font.glyph_id(letter), |units| f64::from(units) / UNITS_PER_EM * self.size);
-            let kerning = previous.replace(glyph).map_or(0.0, |before| font.kern_unscaled(before, glyph));
+            let (glyph, points) = (font.glyph_id(letter), |units| {
+                f64::from(units) / UNITS_PER_EM * self.size
+            });
+            let kerning = previous
+                .replace(glyph)
+                .map_or(0.0, |before| font.kern_unscaled(before, glyph));
             let left = right + points(kerning);
             // Viewers take a missing letter from another font, where it may be one em wide.
-            right = left + if glyph.0 == 0 { self.size } else { points(font.h_advance_unscaled(glyph)) };
+            right = left
+                + if glyph.0 == 0 {
+                    self.size
+                } else {
+                    points(font.h_advance_unscaled(glyph))
+                };
             (glyph, left, right)
         })
     }
@@ -99,7 +121,12 @@ impl Face {
     /// The area that a text takes at a place.
     pub fn area(self, text: &str, at: Point) -> Area {
         let (width, top) = (self.width(text), at.y - self.size * (ASCENT - MIDDLE));
-        Area::new(at.x - width * self.anchor, top, at.x + width * (1.0 - self.anchor), top + self.size)
+        Area::new(
+            at.x - width * self.anchor,
+            top,
+            at.x + width * (1.0 - self.anchor),
+            top + self.size,
+        )
     }
 
     /// A name, shortened in the middle if it is wider than `width` points. Empty if not even a letter fits; `""` with its quotes if
@@ -115,8 +142,16 @@ impl Face {
             return text;
         }
         let room = width - self.width("…");
-        let fitting = self.glyphs(&text).take_while(|(_, _, right)| *right <= room).count();
-        match text.chars().take(fitting).collect::<String>().trim_end_matches([' ', '…']) {
+        let fitting = self
+            .glyphs(&text)
+            .take_while(|(_, _, right)| *right <= room)
+            .count();
+        match text
+            .chars()
+            .take(fitting)
+            .collect::<String>()
+            .trim_end_matches([' ', '…'])
+        {
             "" => String::new(),
             kept => format!("{kept}…"),
         }
@@ -127,7 +162,9 @@ impl Face {
         let mut lines: Vec<String> = Vec::new();
         for word in text.split_whitespace() {
             match lines.last_mut() {
-                Some(line) if self.width(&format!("{line} {word}")) <= width => line.extend([" ", word]),
+                Some(line) if self.width(&format!("{line} {word}")) <= width => {
+                    line.extend([" ", word])
+                }
                 _ => lines.push(self.shorten(word, width)),
             }
         }
@@ -141,7 +178,9 @@ impl Face {
 
 /// A text without invisible characters; `""` with its quotes if nothing of it is visible.
 fn visible(text: &str) -> String {
-    Some(clean(text)).filter(|text| !text.is_empty()).unwrap_or_else(|| "\"\"".to_owned())
+    Some(clean(text))
+        .filter(|text| !text.is_empty())
+        .unwrap_or_else(|| "\"\"".to_owned())
 }
 
 /// Replaces control characters and bidirectional control characters by �, and white space by single spaces.
@@ -154,7 +193,10 @@ pub fn clean(text: &str) -> String {
     };
     // Only the beginning is ever visible, so a very long name costs nothing.
     let shown: String = text.chars().take(1_000).collect();
-    shown.replace(is_hidden, "\u{fffd}").split_whitespace().join(" ")
+    shown
+        .replace(is_hidden, "\u{fffd}")
+        .split_whitespace()
+        .join(" ")
 }
 
 #[cfg(test)]
@@ -165,9 +207,15 @@ mod tests {
     fn a_text_is_shortened_to_its_width_with_an_ellipsis() {
         let face = Face::new(11.0);
         let cut = face.cut(&"N".repeat(500), 80.0);
-        assert!(cut.ends_with('…') && face.width(&cut) <= 80.0 && face.width(&cut) > 70.0, "{cut}");
+        assert!(
+            cut.ends_with('…') && face.width(&cut) <= 80.0 && face.width(&cut) > 70.0,
+            "{cut}"
+        );
         let short = face.shorten(&"N".repeat(500), 80.0);
-        assert!(short.contains('…') && face.width(&short) <= 80.0 && face.width(&short) > 70.0, "{short}");
+        assert!(
+            short.contains('…') && face.width(&short) <= 80.0 && face.width(&short) > 70.0,
+            "{short}"
+        );
         assert_eq!(face.shorten("node", 80.0), "node");
         assert_eq!(face.shorten("node", 3.0), "");
     }

@@ -32,7 +32,10 @@ impl Add for Point {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        Self { x: self.x + other.x, y: self.y + other.y }
+        Self {
+            x: self.x + other.x,
+            y: self.y + other.y,
+        }
     }
 }
 
@@ -40,7 +43,10 @@ impl Sub for Point {
     type Output = Self;
 
     fn sub(self, other: Self) -> Self {
-        Self { x: self.x - other.x, y: self.y - other.y }
+        Self {
+            x: self.x - other.x,
+            y: self.y - other.y,
+        }
     }
 }
 
@@ -48,7 +54,10 @@ impl Mul<f64> for Point {
     type Output = Self;
 
     fn mul(self, factor: f64) -> Self {
-        Self { x: self.x * factor, y: self.y * factor }
+        Self {
+            x: self.x * factor,
+            y: self.y * factor,
+        }
     }
 }
 
@@ -68,7 +77,12 @@ pub struct Area {
 impl Area {
     /// The area with these edges.
     pub const fn new(left: f64, top: f64, right: f64, bottom: f64) -> Self {
-        Self { left, top, right, bottom }
+        Self {
+            left,
+            top,
+            right,
+            bottom,
+        }
     }
 
     /// The square around a centre.
@@ -80,7 +94,12 @@ impl Area {
     pub fn of(places: &[Point]) -> Self {
         let (left, right) = range(places.iter().map(|place| place.x)).unwrap_or_default();
         let (top, bottom) = range(places.iter().map(|place| place.y)).unwrap_or_default();
-        Self { left, top, right, bottom }
+        Self {
+            left,
+            top,
+            right,
+            bottom,
+        }
     }
 
     /// From its left to its right edge.
@@ -100,7 +119,12 @@ impl Area {
 
     /// The area extended on every side.
     pub fn grown(&self, by: f64) -> Self {
-        Self::new(self.left - by, self.top - by, self.right + by, self.bottom + by)
+        Self::new(
+            self.left - by,
+            self.top - by,
+            self.right + by,
+            self.bottom + by,
+        )
     }
 
     /// Whether two areas share more than an edge.
@@ -117,7 +141,10 @@ impl Area {
 
     /// The place within that is nearest to another one.
     pub fn nearest(&self, place: Point) -> Point {
-        point(place.x.clamp(self.left, self.right), place.y.clamp(self.top, self.bottom))
+        point(
+            place.x.clamp(self.left, self.right),
+            place.y.clamp(self.top, self.bottom),
+        )
     }
 
     /// Whether a straight line touches it. It does unless they are apart across, downwards, or at a right angle to the line.
@@ -134,7 +161,10 @@ impl Area {
 
 /// The least and the greatest of the finite values; `None` if there are none.
 pub fn range(values: impl IntoIterator<Item = f64>) -> Option<(f64, f64)> {
-    let ranges = values.into_iter().filter(|value| value.is_finite()).map(|value| (value, value));
+    let ranges = values
+        .into_iter()
+        .filter(|value| value.is_finite())
+        .map(|value| (value, value));
     ranges.reduce(|(low, high), (value, _)| (low.min(value), high.max(value)))
 }
 

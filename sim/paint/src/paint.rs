@@ -14,7 +14,8 @@ use plotters::backend::{BitMapBackend, SVGBackend};
 use plotters::style::Color as _;
 use plotters_backend::text_anchor::{HPos, Pos, VPos};
 use plotters_backend::{
-    BackendColor, BackendCoord, BackendTextStyle, DrawingBackend, DrawingErrorKind, FontFamily, FontStyle,
+    BackendColor, BackendCoord, BackendTextStyle, DrawingBackend, DrawingErrorKind, FontFamily,
+    FontStyle,
 };
 
 use crate::font::{self, ASCENT, Face, MIDDLE, UNITS_PER_EM};
@@ -38,10 +39,21 @@ pub type PaintError = Box<dyn std::error::Error + Send + Sync>;
 /// When the backend refuses a mark.
 pub fn svg(scene: &Scene) -> Result<String, PaintError> {
     let (mut document, (wide, high)) = (String::new(), size(scene));
-    paint(scene, 1, SVGBackend::with_string(&mut document, (wide, high)))?;
+    paint(
+        scene,
+        1,
+        SVGBackend::with_string(&mut document, (wide, high)),
+    )?;
     let body = document.split_once('>').map_or("", |(_, body)| body);
-    let (width, height, heading) = (scene.width, scene.height.ceil(), (scene.heading * SCALE) as u32);
-    let title = font::clean(&scene.title).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    let (width, height, heading) = (
+        scene.width,
+        scene.height.ceil(),
+        (scene.heading * SCALE) as u32,
+    );
+    let title = font::clean(&scene.title)
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;");
     Ok(format!(
         "<svg width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {wide} {high}\" data-heading=\"{heading}\" role=\"img\" \
          xmlns=\"http://www.w3.org/2000/svg\">\n<title>{title}</title>{body}"
@@ -55,7 +67,11 @@ pub fn svg(scene: &Scene) -> Result<String, PaintError> {
 pub fn png(scene: &Scene, path: &Path) -> Result<(), PaintError> {
     let (wide, high) = size(scene);
     let mut large = vec![0; 4 * wide as usize * high as usize * CHANNELS];
-    paint(scene, 2, BitMapBackend::with_buffer(&mut large, (2 * wide, 2 * high)))?;
+    paint(
+        scene,
+        2,
+        BitMapBackend::with_buffer(&mut large, (2 * wide, 2 * high)),
+    )?;
     let mut encoder = png::Encoder::new(BufWriter::new(File::create(path)?), wide, high);
     encoder.set_color(png::ColorType::Rgb);
     encoder.set_compression(png::Compression::Fast);
@@ -92,7 +108,10 @@ fn halved(large: &[u8], row: usize) -> Vec<u8> {
 }
 
 fn size(scene: &Scene) -> (u32, u32) {
-    ((scene.width * SCALE) as u32, (scene.height.ceil() * SCALE) as u32)
+    (
+        (scene.width * SCALE) as u32,
+        (scene.height.ceil() * SCALE) as u32,
+    )
 }
 
 /// Paints a scene, with `finer` times [`SCALE`] units per point.
@@ -106,36 +125,67 @@ fn paint<Backend: DrawingBackend>(
     let length = |points: f64| (points * units).round().max(1.0) as u32;
     // Rectangles are on whole pixels, and at least one pixel wide and high.
     let fill = |backend: &mut Backend, area: &Area, color: &style::Color| {
-        let [left, top, right, bottom] =
-            [area.left, area.top, area.right, area.bottom].map(|edge| (edge * SCALE).round() as i32 * finer);
-        backend.draw_rect((left, top), (right.max(left + finer), bottom.max(top + finer)), color, true)
+        let [left, top, right, bottom] = [area.left, area.top, area.right, area.bottom]
+            .map(|edge| (edge * SCALE).round() as i32 * finer);
+        backend.draw_rect(
+            (left, top),
+            (right.max(left + finer), bottom.max(top + finer)),
+            color,
+            true,
+        )
     };
     backend.ensure_prepared()?;
-    fill(&mut backend, &Area::new(0.0, 0.0, scene.width, scene.height.ceil()), &style::PAPER)?;
+    fill(
+        &mut backend,
+        &Area::new(0.0, 0.0, scene.width, scene.height.ceil()),
+        &style::PAPER,
+    )?;
     for mark in &scene.marks {
         match mark {
             Mark::Filled(area, color) => fill(&mut backend, area, color)?,
             // Horizontal and vertical lines are filled as rectangles, which are sharp in both formats.
-            Mark::Line { points, width, color } if points.windows(2).all(is_upright) => {
+            Mark::Line {
+                points,
+                width,
+                color,
+            } if points.windows(2).all(is_upright) => {
                 let half = (width * SCALE).round().max(1.0) / SCALE / 2.0;
                 for piece in points.windows(2) {
                     fill(&mut backend, &Area::of(piece).grown(half), color)?;
                 }
             }
-            Mark::Line { points, width, color } => {
+            Mark::Line {
+                points,
+                width,
+                color,
+            } => {
                 let mut places: Vec<BackendCoord> = points.iter().map(place).collect();
                 places.dedup();
                 for piece in without_sharp_turns(&places) {
-                    backend.draw_path(piece.iter().copied(), &color.stroke_width(length(*width)))?;
+                    backend
+                        .draw_path(piece.iter().copied(), &color.stroke_width(length(*width)))?;
                 }
             }
-            Mark::Polygon(corners, color) => backend.fill_polygon(corners.iter().map(place), color)?,
-            Mark::Disc { centre, radius, color } => {
+            Mark::Polygon(corners, color) => {
+                backend.fill_polygon(corners.iter().map(place), color)?
+            }
+            Mark::Disc {
+                centre,
+                radius,
+                color,
+            } => {
                 backend.draw_circle(place(centre), length(*radius), color, true)?;
             }
             Mark::Text(Text { text, at, face }) => {
                 let top = point(at.x, at.y - face.size * (ASCENT - MIDDLE));
-                backend.draw_text(text, &Face { size: face.size * units, ..*face }, place(&top))?;
+                backend.draw_text(
+                    text,
+                    &Face {
+                        size: face.size * units,
+                        ..*face
+                    },
+                    place(&top),
+                )?;
             }
         }
     }
@@ -174,11 +224,18 @@ impl BackendTextStyle for Face {
     }
 
     fn style(&self) -> FontStyle {
-        if self.is_bold { FontStyle::Bold } else { FontStyle::Normal }
+        if self.is_bold {
+            FontStyle::Bold
+        } else {
+            FontStyle::Normal
+        }
     }
 
     fn anchor(&self) -> Pos {
-        Pos::new([HPos::Left, HPos::Center, HPos::Right][(self.anchor * 2.0) as usize], VPos::Top)
+        Pos::new(
+            [HPos::Left, HPos::Center, HPos::Right][(self.anchor * 2.0) as usize],
+            VPos::Top,
+        )
     }
 
     fn family(&self) -> FontFamily<'_> {
@@ -187,7 +244,10 @@ impl BackendTextStyle for Face {
     }
 
     fn layout_box(&self, text: &str) -> Result<(BackendCoord, BackendCoord), Infallible> {
-        Ok(((0, 0), (self.width(text).round() as i32, self.size.round() as i32)))
+        Ok((
+            (0, 0),
+            (self.width(text).round() as i32, self.size.round() as i32),
+        ))
     }
 
     fn draw<E, DrawFunc: FnMut(i32, i32, BackendColor) -> Result<(), E>>(
@@ -200,14 +260,21 @@ impl BackendTextStyle for Face {
         // The scale of a glyph is the distance from the lowest descender to the highest ascender, not an em.
         let scale = (self.size / UNITS_PER_EM) as f32 * font.height_unscaled();
         for (glyph, pen, _) in self.glyphs(text) {
-            let glyph = glyph.with_scale_and_position(scale, (pen as f32, (self.size * ASCENT) as f32));
-            let Some(outline) = font.outline_glyph(glyph) else { continue };
+            let glyph =
+                glyph.with_scale_and_position(scale, (pen as f32, (self.size * ASCENT) as f32));
+            let Some(outline) = font.outline_glyph(glyph) else {
+                continue;
+            };
             let corner = outline.px_bounds().min;
             let (left, top) = (left + corner.x as i32, top + corner.y as i32);
             outline.draw(|x, y, cover| {
                 if cover > 0.0 && drawn.is_ok() {
                     let alpha = color.alpha * f64::from(cover.min(1.0));
-                    drawn = draw(left + x as i32, top + y as i32, BackendColor { alpha, ..color });
+                    drawn = draw(
+                        left + x as i32,
+                        top + y as i32,
+                        BackendColor { alpha, ..color },
+                    );
                 }
             });
         }

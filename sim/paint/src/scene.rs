@@ -23,11 +23,19 @@ pub enum Mark {
     /// A filled rectangle.
     Filled(Area, Color),
     /// A line of this width through the points.
-    Line { points: Vec<Point>, width: f64, color: Color },
+    Line {
+        points: Vec<Point>,
+        width: f64,
+        color: Color,
+    },
     /// A filled polygon.
     Polygon(Vec<Point>, Color),
     /// A filled circle.
-    Disc { centre: Point, radius: f64, color: Color },
+    Disc {
+        centre: Point,
+        radius: f64,
+        color: Color,
+    },
     /// A line of text.
     Text(Text),
 }
@@ -68,7 +76,15 @@ impl Scene {
             let row = self.row(height);
             for (column, item) in items.iter().enumerate() {
                 let left = row.left + column as f64 * (width + style::GAP);
-                draw(self, item, Area { left, right: left + width, ..row });
+                draw(
+                    self,
+                    item,
+                    Area {
+                        left,
+                        right: left + width,
+                        ..row
+                    },
+                );
             }
             self.height += 8.0;
         }
@@ -81,25 +97,40 @@ impl Scene {
 
     /// Draws a line through points.
     pub fn line(&mut self, points: impl Into<Vec<Point>>, width: f64, color: Color) {
-        self.marks.push(Mark::Line { points: points.into(), width, color });
+        self.marks.push(Mark::Line {
+            points: points.into(),
+            width,
+            color,
+        });
     }
 
     /// Draws a straight line of dashes of this length.
     pub fn dashes(&mut self, [from, to]: [Point; 2], dash: f64, width: f64, color: Color) {
         let (length, pitch) = ((to - from).length(), dash + 3.0);
-        for start in (0..(length / pitch).ceil().min(5_000.0) as usize).map(|dash| dash as f64 * pitch) {
-            self.line([start, length.min(start + dash)].map(|along| from.towards(to, along)), width, color);
+        for start in
+            (0..(length / pitch).ceil().min(5_000.0) as usize).map(|dash| dash as f64 * pitch)
+        {
+            self.line(
+                [start, length.min(start + dash)].map(|along| from.towards(to, along)),
+                width,
+                color,
+            );
         }
     }
 
     /// Draws a filled circle.
     pub fn disc(&mut self, centre: Point, radius: f64, color: Color) {
-        self.marks.push(Mark::Disc { centre, radius, color });
+        self.marks.push(Mark::Disc {
+            centre,
+            radius,
+            color,
+        });
     }
 
     /// Draws a filled polygon.
     pub fn polygon(&mut self, corners: impl IntoIterator<Item = Point>, color: Color) {
-        self.marks.push(Mark::Polygon(corners.into_iter().collect(), color));
+        self.marks
+            .push(Mark::Polygon(corners.into_iter().collect(), color));
     }
 
     /// Writes a text; control characters in it are replaced.
@@ -114,7 +145,14 @@ impl Scene {
     /// Adds a row with a text.
     pub fn text_row(&mut self, text: &str, face: Face) {
         let row = self.row(face.size * 1.5);
-        self.text(&face.cut(text, row.width()), Point { x: row.left, ..row.centre() }, face);
+        self.text(
+            &face.cut(text, row.width()),
+            Point {
+                x: row.left,
+                ..row.centre()
+            },
+            face,
+        );
     }
 
     /// The texts in painting order.

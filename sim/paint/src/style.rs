@@ -50,16 +50,24 @@ pub const SKY: Color = rgb(0x56b4e9);
 
 /// Colours for unordered kinds: the palette of Okabe and Ito ("Color Universal Design", 2008) without black, the colour
 /// of text.
-pub const KINDS: [Color; 7] =
-    [BLUE, rgb(0xe69f00), rgb(0x009e73), rgb(0xcc79a7), SKY, VERMILLION, rgb(0xf0e442)];
+pub const KINDS: [Color; 7] = [
+    BLUE,
+    rgb(0xe69f00),
+    rgb(0x009e73),
+    rgb(0xcc79a7),
+    SKY,
+    VERMILLION,
+    rgb(0xf0e442),
+];
 
 /// Maximum number of distinguishable lines: the last of [`KINDS`] is too pale for one.
 pub const MOST_SERIES: usize = KINDS.len() - 1;
 
 /// Anchors of the sequential scale viridis (van der Walt and Smith, 2015), dark to bright: even in lightness, and
 /// readable with every common colour-vision deficiency.
-const VIRIDIS: [u32; 9] =
-    [0x440154, 0x472d7b, 0x3b528b, 0x2c728e, 0x21918c, 0x28ae80, 0x5ec962, 0xaddc30, 0xfde725];
+const VIRIDIS: [u32; 9] = [
+    0x440154, 0x472d7b, 0x3b528b, 0x2c728e, 0x21918c, 0x28ae80, 0x5ec962, 0xaddc30, 0xfde725,
+];
 
 /// An opaque colour, written as in CSS.
 pub const fn rgb(hex: u32) -> Color {
@@ -74,7 +82,9 @@ pub fn css(color: Color) -> String {
 
 /// The colour of an unordered kind: those of [`KINDS`] first, then others that all differ, though less clearly.
 pub fn kind(position: usize) -> Color {
-    let Some(further) = position.checked_sub(KINDS.len()) else { return KINDS[position] };
+    let Some(further) = position.checked_sub(KINDS.len()) else {
+        return KINDS[position];
+    };
     // Hues at the golden angle are spread evenly however many there are (V. Vogel, Mathematical Biosciences 44, 1979).
     let hue = (further as f64 * 137.508 + 20.0) % 360.0 / 360.0;
     HSLColor(hue, 0.6, [0.42, 0.68, 0.3, 0.56][further % 4]).to_rgba()
@@ -83,11 +93,21 @@ pub fn kind(position: usize) -> Color {
 /// The colour of a value on the sequential scale, which is dark at `low` and bright at `high`.
 pub fn sequential(value: f64, (low, high): (f64, f64)) -> Color {
     // Halving keeps the difference of two huge values finite.
-    let share = if high > low { (value / 2.0 - low / 2.0) / (high / 2.0 - low / 2.0) } else { 0.5 };
+    let share = if high > low {
+        (value / 2.0 - low / 2.0) / (high / 2.0 - low / 2.0)
+    } else {
+        0.5
+    };
     let along = share.clamp(0.0, 1.0) * (VIRIDIS.len() - 1) as f64;
     let below = (along as usize).min(VIRIDIS.len() - 2);
-    let (from, to, rest) = (rgb(VIRIDIS[below]), rgb(VIRIDIS[below + 1]), along - below as f64);
-    let mix = |from: u8, to: u8| (f64::from(from) + (f64::from(to) - f64::from(from)) * rest).round() as u8;
+    let (from, to, rest) = (
+        rgb(VIRIDIS[below]),
+        rgb(VIRIDIS[below + 1]),
+        along - below as f64,
+    );
+    let mix = |from: u8, to: u8| {
+        (f64::from(from) + (f64::from(to) - f64::from(from)) * rest).round() as u8
+    };
     plotters::style::RGBAColor(mix(from.0, to.0), mix(from.1, to.1), mix(from.2, to.2), 1.0)
 }
 
@@ -98,8 +118,13 @@ pub fn sequential_steps(steps: usize) -> impl Iterator<Item = Color> {
 
 /// Black or white, whichever is easier to read on a colour (relative luminance as in WCAG 2, linearised by squares).
 pub fn readable_on(color: Color) -> Color {
-    let [red, green, blue] = [color.0, color.1, color.2].map(|channel| (f64::from(channel) / 255.0).powi(2));
-    if 0.2126 * red + 0.7152 * green + 0.0722 * blue > 0.2 { INK } else { PAPER }
+    let [red, green, blue] =
+        [color.0, color.1, color.2].map(|channel| (f64::from(channel) / 255.0).powi(2));
+    if 0.2126 * red + 0.7152 * green + 0.0722 * blue > 0.2 {
+        INK
+    } else {
+        PAPER
+    }
 }
 
 #[cfg(test)]
@@ -133,7 +158,10 @@ mod tests {
                 [0.004733, 0.691367, 0.303900],
             ],
         ),
-        ("all cones", [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]]),
+        (
+            "all cones",
+            [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]],
+        ),
     ];
 
     /// In CIELAB (white D65) as it is seen.
@@ -144,12 +172,23 @@ mod tests {
         };
         let (red, green, blue) = color.rgb();
         let light = [red, green, blue].map(linear);
-        let times = |row: &[f64; 3]| row.iter().zip(light).map(|(factor, part)| factor * part).sum::<f64>();
+        let times = |row: &[f64; 3]| {
+            row.iter()
+                .zip(light)
+                .map(|(factor, part)| factor * part)
+                .sum::<f64>()
+        };
         let [red, green, blue] = [0, 1, 2].map(|row: usize| times(&by[row]).clamp(0.0, 1.0));
         let x = (0.4124 * red + 0.3576 * green + 0.1805 * blue) / 0.95047;
         let y = 0.2126 * red + 0.7152 * green + 0.0722 * blue;
         let z = (0.0193 * red + 0.1192 * green + 0.9505 * blue) / 1.08883;
-        let root = |part: f64| if part > 0.008856 { part.cbrt() } else { 7.787 * part + 16.0 / 116.0 };
+        let root = |part: f64| {
+            if part > 0.008856 {
+                part.cbrt()
+            } else {
+                7.787 * part + 16.0 / 116.0
+            }
+        };
         let [x, y, z] = [x, y, z].map(root);
         [116.0 * y - 16.0, 500.0 * (x - y), 200.0 * (y - z)]
     }
@@ -160,10 +199,16 @@ mod tests {
             for (position, one) in KINDS.iter().enumerate() {
                 for other in &KINDS[..position] {
                     let (one, other) = (seen(*one, by), seen(*other, by));
-                    let parts = one.iter().zip(other).map(|(one, other)| (one - other).powi(2));
+                    let parts = one
+                        .iter()
+                        .zip(other)
+                        .map(|(one, other)| (one - other).powi(2));
                     let difference = parts.sum::<f64>().sqrt();
                     // A difference of about 2.3 is just noticed.
-                    assert!(difference > 10.0, "{name}: {one:?} and {other:?} differ by {difference}");
+                    assert!(
+                        difference > 10.0,
+                        "{name}: {one:?} and {other:?} differ by {difference}"
+                    );
                 }
             }
         }
@@ -171,17 +216,20 @@ mod tests {
 
     #[test]
     fn hundreds_of_kinds_have_different_colours() {
-        let colors: std::collections::BTreeSet<_> = (0..700).map(|position| kind(position).rgb()).collect();
+        let colors: std::collections::BTreeSet<_> =
+            (0..700).map(|position| kind(position).rgb()).collect();
         assert!(colors.len() > 690, "{}", colors.len());
-        let first: std::collections::BTreeSet<_> = (0..300).map(|position| kind(position).rgb()).collect();
+        let first: std::collections::BTreeSet<_> =
+            (0..300).map(|position| kind(position).rgb()).collect();
         assert_eq!(first.len(), 300);
     }
 
     #[test]
     fn the_sequential_scale_grows_lighter_all_along_with_each_deficiency() {
         for (name, by) in &SEEN {
-            let lightness: Vec<f64> =
-                (0..=50).map(|step| seen(sequential(f64::from(step), (0.0, 50.0)), by)[0]).collect();
+            let lightness: Vec<f64> = (0..=50)
+                .map(|step| seen(sequential(f64::from(step), (0.0, 50.0)), by)[0])
+                .collect();
             assert!(lightness.is_sorted(), "{name}: {lightness:?}");
         }
     }

@@ -45,8 +45,11 @@ pub fn carry(
     status: &LinkStatus,
 ) {
     // Without a clock, a worker never sleeps.
-    let mut worker =
-        Worker::new(WorkerConfig::default(), Allocator::Tcp(builder.build()), Some(Instant::now()));
+    let mut worker = Worker::new(
+        WorkerConfig::default(),
+        Allocator::Tcp(builder.build()),
+        Some(Instant::now()),
+    );
     let (own, count) = (worker.index(), worker.peers());
     // Others are at most one call ahead: even and odd calls have an inbox each.
     let inboxes = Rc::new(RefCell::new([(); 2].map(|()| vec![Vec::new(); count])));
@@ -71,7 +74,11 @@ pub fn carry(
         inboxes.borrow_mut()[parity(call)][own] = std::mem::take(&mut given[own]);
         for (receiver, bytes) in given.into_iter().enumerate() {
             for piece in bytes.chunks(PIECE) {
-                input.send(Piece { sender: own, receiver, bytes: piece.to_vec() });
+                input.send(Piece {
+                    sender: own,
+                    receiver,
+                    bytes: piece.to_vec(),
+                });
                 input.flush();
             }
         }
@@ -83,7 +90,10 @@ pub fn carry(
             }
             worker.step_or_park(Some(LOOK));
         }
-        let got = std::mem::replace(&mut inboxes.borrow_mut()[parity(call)], vec![Vec::new(); count]);
+        let got = std::mem::replace(
+            &mut inboxes.borrow_mut()[parity(call)],
+            vec![Vec::new(); count],
+        );
         if answers.send(Some(got)).is_err() {
             return;
         }

@@ -104,7 +104,8 @@ impl Connection {
         let mut hooks = Hooks::default();
         hooks.refill.limit = Some(SPARE_BUFFERS);
         let inner = ProcessBuilder::new_typed_vector(1, hooks.refill.clone(), None);
-        let (mut builders, threads) = initialize_networking_from_sockets(inner, links, own, 1, hooks)?;
+        let (mut builders, threads) =
+            initialize_networking_from_sockets(inner, links, own, 1, hooks)?;
         // Its end would wait for threads that read from a lost process.
         std::mem::forget(threads);
         let builder = builders.remove(0);
@@ -112,8 +113,17 @@ impl Connection {
         thread::Builder::new()
             .name("peers".to_owned())
             .spawn(move || flow::carry(builder, &taken, &answer, &carrying))?;
-        let carrier = Mutex::new(Carrier { calls: Some(calls), answers, answered: Instant::now() });
-        Ok(Self { own, count, status, carrier })
+        let carrier = Mutex::new(Carrier {
+            calls: Some(calls),
+            answers,
+            answered: Instant::now(),
+        });
+        Ok(Self {
+            own,
+            count,
+            status,
+            carrier,
+        })
     }
 
     /// The number of the first lost process, and what happened to it. `None` if there is none, or if this process was cancelled before.
@@ -138,7 +148,10 @@ impl Connection {
         let said = self.exchange(vec![vec![last]; self.count])?;
         self.close();
         self.status.wait_until_closed(self.count - 1);
-        said[0].first().copied().ok_or_else(|| io::ErrorKind::InvalidData.into())
+        said[0]
+            .first()
+            .copied()
+            .ok_or_else(|| io::ErrorKind::InvalidData.into())
     }
 }
 
@@ -152,14 +165,23 @@ impl Peers for Connection {
     }
 
     fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
-        assert_eq!(given.len(), self.count, "there is one entry for each process");
+        assert_eq!(
+            given.len(),
+            self.count,
+            "there is one entry for each process"
+        );
         let mut carrier = self.carrier.lock();
         if let Some(lost) = self.status.lost() {
             return Err(lost);
         }
         // The thread at the other end only stops if it panics.
         let stopped = || io::Error::other("the connection to the other processes is closed");
-        carrier.calls.as_ref().ok_or_else(stopped)?.send(given).map_err(|_| stopped())?;
+        carrier
+            .calls
+            .as_ref()
+            .ok_or_else(stopped)?
+            .send(given)
+            .map_err(|_| stopped())?;
         loop {
             match carrier.receive() {
                 Ok(Some(got)) => return Ok(got),

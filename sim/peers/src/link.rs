@@ -58,7 +58,10 @@ impl LinkStatus {
     /// The error of every exchange once a process is lost.
     pub fn lost(&self) -> Option<io::Error> {
         let (_, why) = self.lost.get()?;
-        Some(io::Error::new(io::ErrorKind::ConnectionAborted, why.clone()))
+        Some(io::Error::new(
+            io::ErrorKind::ConnectionAborted,
+            why.clone(),
+        ))
     }
 
     /// The first lost process, and what happened to it; `None` if this process was cancelled before.
@@ -85,7 +88,8 @@ impl LinkStatus {
     /// would reset its sockets, and others could lose its last words.
     pub fn wait_until_closed(&self, links: usize) {
         let mut closed = self.closed.lock();
-        self.has_closed.wait_while_for(&mut closed, |closed| *closed < 2 * links, PARTING);
+        self.has_closed
+            .wait_while_for(&mut closed, |closed| *closed < 2 * links, PARTING);
     }
 
     /// Whether a process has closed its socket at the end, but something is still missing a while later. Then it is lost.
@@ -130,19 +134,30 @@ pub struct Link {
 
 impl Link {
     pub fn new(socket: TcpStream, process: usize, name: String, status: Arc<LinkStatus>) -> Self {
-        Self { socket, process, name, status, zeros: 0 }
+        Self {
+            socket,
+            process,
+            name,
+            status,
+            zeros: 0,
+        }
     }
 
     /// Notes that the process is gone. That is a loss, unless all have come to their end.
     fn note_end(&self, error: Option<io::Error>) {
         let why = match error {
-            Some(error) if error.kind() == io::ErrorKind::TimedOut => "it no longer answers".to_owned(),
+            Some(error) if error.kind() == io::ErrorKind::TimedOut => {
+                "it no longer answers".to_owned()
+            }
             Some(error) if error.kind() != io::ErrorKind::ConnectionReset => error.to_string(),
             _ => "it has ended early".to_owned(),
         };
         let why = format!("lost {}: {why}", self.name);
         if self.status.parting.load(Ordering::SeqCst) {
-            self.status.gone.lock().get_or_insert((self.process, why, Instant::now()));
+            self.status
+                .gone
+                .lock()
+                .get_or_insert((self.process, why, Instant::now()));
             self.status.close_direction();
         } else {
             self.status.note_loss(self.process, why);
@@ -176,8 +191,16 @@ impl Read for Link {
                 }
                 Ok(0) => self.lose(None),
                 Ok(read) => {
-                    let zeros = buffer[..read].iter().rev().take_while(|byte| **byte == 0).count();
-                    self.zeros = if zeros == read { self.zeros + zeros } else { zeros };
+                    let zeros = buffer[..read]
+                        .iter()
+                        .rev()
+                        .take_while(|byte| **byte == 0)
+                        .count();
+                    self.zeros = if zeros == read {
+                        self.zeros + zeros
+                    } else {
+                        zeros
+                    };
                     return Ok(read);
                 }
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
@@ -207,7 +230,12 @@ impl Write for Link {
 impl Stream for Link {
     fn try_clone(&self) -> io::Result<Self> {
         let socket = self.socket.try_clone()?;
-        Ok(Self::new(socket, self.process, self.name.clone(), Arc::clone(&self.status)))
+        Ok(Self::new(
+            socket,
+            self.process,
+            self.name.clone(),
+            Arc::clone(&self.status),
+        ))
     }
 
     fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {

@@ -94,10 +94,15 @@ impl Meeting<'_> {
     /// # Errors
     /// `InvalidInput` if it is no address.
     pub fn port(address: &str) -> io::Result<u16> {
-        address.rsplit_once(':').and_then(|(_, port)| port.parse().ok()).ok_or_else(|| {
-            let why = format!("`{address}` is no address: expected a host and a port, such as node1:7400");
-            io::Error::new(io::ErrorKind::InvalidInput, why)
-        })
+        address
+            .rsplit_once(':')
+            .and_then(|(_, port)| port.parse().ok())
+            .ok_or_else(|| {
+                let why = format!(
+                    "`{address}` is no address: expected a host and a port, such as node1:7400"
+                );
+                io::Error::new(io::ErrorKind::InvalidInput, why)
+            })
     }
 
     /// Waits for the other processes, and connects to them.
@@ -115,7 +120,11 @@ impl Meeting<'_> {
     /// As for [`Meeting::connect`].
     pub fn connect_from(self, listener: &TcpListener) -> io::Result<Connection> {
         listener.set_nonblocking(true)?;
-        let sockets = if self.own == 0 { self.host(listener)? } else { self.join(listener)? };
+        let sockets = if self.own == 0 {
+            self.host(listener)?
+        } else {
+            self.join(listener)?
+        };
         for (socket, _) in sockets.iter().flatten() {
             watch(socket)?;
         }
@@ -143,8 +152,13 @@ impl Meeting<'_> {
         let mut sockets: Sockets = self.addresses.iter().map(|_| None).collect();
         let come = self.hear_greetings(listener, &mut sockets);
         let answer = match &come {
-            Ok(ports) => Answer::Begin { ports: ports.clone(), secret: secret() },
-            Err(error) => Answer::End { why: error.to_string() },
+            Ok(ports) => Answer::Begin {
+                ports: ports.clone(),
+                secret: secret(),
+            },
+            Err(error) => Answer::End {
+                why: error.to_string(),
+            },
         };
         for (socket, _) in sockets.iter().flatten() {
             // If one is gone, the others notice as soon as they are connected.
@@ -154,12 +168,24 @@ impl Meeting<'_> {
     }
 
     /// Fills in the sockets of all others, and returns their ports.
-    fn hear_greetings(&self, listener: &TcpListener, sockets: &mut Sockets) -> io::Result<Vec<u16>> {
-        let (until, mut ports) = (self.wait.map(|wait| Instant::now() + wait), vec![0; sockets.len()]);
+    fn hear_greetings(
+        &self,
+        listener: &TcpListener,
+        sockets: &mut Sockets,
+    ) -> io::Result<Vec<u16>> {
+        let (until, mut ports) = (
+            self.wait.map(|wait| Instant::now() + wait),
+            vec![0; sockets.len()],
+        );
         for _ in 1..sockets.len() {
-            let Some((socket, greeting)) = self.next_caller::<Greeting>(listener, sockets, until)? else {
+            let Some((socket, greeting)) =
+                self.next_caller::<Greeting>(listener, sockets, until)?
+            else {
                 let missing = (1..sockets.len()).filter(|number| sockets[*number].is_none());
-                let missing = missing.map(|number| self.name(number)).collect::<Vec<_>>().join(", ");
+                let missing = missing
+                    .map(|number| self.name(number))
+                    .collect::<Vec<_>>()
+                    .join(", ");
                 return Err(timed_out(format!(
                     "{missing} did not come within {:?}",
                     self.wait.unwrap_or_default()
@@ -210,20 +236,33 @@ impl Meeting<'_> {
     /// What another process would run differently.
     fn difference(&self, greeting: &Greeting) -> Option<String> {
         let other = &greeting.facts;
-        let position =
-            (0..self.facts.len().max(other.len())).find(|at| self.facts.get(*at) != other.get(*at))?;
-        let value =
-            |facts: &[Fact]| facts.get(position).map_or("none".to_owned(), |(_, value)| value.clone());
+        let position = (0..self.facts.len().max(other.len()))
+            .find(|at| self.facts.get(*at) != other.get(*at))?;
+        let value = |facts: &[Fact]| {
+            facts
+                .get(position)
+                .map_or("none".to_owned(), |(_, value)| value.clone())
+        };
         let (what, _) = self.facts.get(position).or(other.get(position))?;
         let [own, other] = [value(&self.facts), value(other)];
-        Some(format!("processes 0 and {} differ in {what}: {own} and {other}", greeting.process))
+        Some(format!(
+            "processes 0 and {} differ in {what}: {own} and {other}",
+            greeting.process
+        ))
     }
 
     /// Any other process tells process 0 what it runs, and then connects to those between.
     fn join(&self, listener: &TcpListener) -> io::Result<Sockets> {
         let first = self.reach(0, &self.addresses[0], self.wait)?;
         let port = listener.local_addr()?.port();
-        send(&first, &Greeting { process: self.own, port, facts: self.facts.clone() })?;
+        send(
+            &first,
+            &Greeting {
+                process: self.own,
+                port,
+                facts: self.facts.clone(),
+            },
+        )?;
         // Process 0 says at once that it has heard, and the rest when all are here.
         let mut until = Some(Instant::now() + self.wait.unwrap_or(LAST_STEPS));
         let (ports, secret) = loop {
@@ -238,16 +277,27 @@ impl Meeting<'_> {
         sockets[0] = Some((first, self.name(0)));
         for number in 1..self.own {
             let address = &self.addresses[number];
-            let host = address.rsplit_once(':').map_or(address.as_str(), |(host, _)| host);
+            let host = address
+                .rsplit_once(':')
+                .map_or(address.as_str(), |(host, _)| host);
             let socket = self.reach(number, &format!("{host}:{}", ports[number]), None)?;
-            send(&socket, &Introduction { process: self.own, secret })?;
+            send(
+                &socket,
+                &Introduction {
+                    process: self.own,
+                    secret,
+                },
+            )?;
             sockets[number] = Some((socket, self.name(number)));
         }
         let until = Instant::now() + LAST_STEPS;
-        while let Some(missing) = (self.own + 1..sockets.len()).find(|number| sockets[*number].is_none()) {
+        while let Some(missing) =
+            (self.own + 1..sockets.len()).find(|number| sockets[*number].is_none())
+        {
             let caller = self.next_caller::<Introduction>(listener, &sockets, Some(until))?;
-            let (socket, other) =
-                caller.ok_or_else(|| timed_out(format!("{} cannot reach this one", self.name(missing))))?;
+            let (socket, other) = caller.ok_or_else(|| {
+                timed_out(format!("{} cannot reach this one", self.name(missing)))
+            })?;
             if other.secret == secret && other.process > self.own {
                 sockets[other.process] = Some((socket, self.name(other.process)));
             }
@@ -290,7 +340,10 @@ impl Meeting<'_> {
                 None if error.kind() == io::ErrorKind::ConnectionRefused => {
                     return Err(ended_early(&self.name(number)));
                 }
-                Some(wait) => format!("{} cannot be reached within {wait:?}: {error}", self.name(number)),
+                Some(wait) => format!(
+                    "{} cannot be reached within {wait:?}: {error}",
+                    self.name(number)
+                ),
                 None => format!("{} cannot be reached: {error}", self.name(number)),
             };
             if Instant::now() >= until {
@@ -306,7 +359,10 @@ fn timed_out(why: String) -> io::Error {
 }
 
 fn ended_early(name: &str) -> io::Error {
-    io::Error::new(io::ErrorKind::ConnectionAborted, format!("{name} ended before the run began"))
+    io::Error::new(
+        io::ErrorKind::ConnectionAborted,
+        format!("{name} ended before the run began"),
+    )
 }
 
 /// Listens on an address: on this address alone if it is a number, otherwise on all, since the own name of a machine often stands for
@@ -316,10 +372,14 @@ fn listen(address: &str) -> io::Result<TcpListener> {
     let own = match address.parse::<SocketAddr>() {
         Ok(address) => vec![address],
         // The first one takes IPv4 as well, where the system has both.
-        Err(_) => vec![(Ipv6Addr::UNSPECIFIED, port).into(), (Ipv4Addr::UNSPECIFIED, port).into()],
+        Err(_) => vec![
+            (Ipv6Addr::UNSPECIFIED, port).into(),
+            (Ipv4Addr::UNSPECIFIED, port).into(),
+        ],
     };
-    TcpListener::bind(&own[..])
-        .map_err(|error| io::Error::new(error.kind(), format!("cannot listen on {address}: {error}")))
+    TcpListener::bind(&own[..]).map_err(|error| {
+        io::Error::new(error.kind(), format!("cannot listen on {address}: {error}"))
+    })
 }
 
 fn connect_once(address: &str) -> io::Result<TcpStream> {
@@ -335,12 +395,17 @@ fn connect_once(address: &str) -> io::Result<TcpStream> {
 
 fn is_pause(error: &io::Error) -> bool {
     use io::ErrorKind::{ConnectionAborted, Interrupted, TimedOut, WouldBlock};
-    matches!(error.kind(), WouldBlock | TimedOut | Interrupted | ConnectionAborted)
+    matches!(
+        error.kind(),
+        WouldBlock | TimedOut | Interrupted | ConnectionAborted
+    )
 }
 
 /// Whether the other end is closed.
 fn is_closed(socket: &TcpStream) -> bool {
-    let peeked = socket.set_nonblocking(true).and_then(|()| socket.peek(&mut [0]));
+    let peeked = socket
+        .set_nonblocking(true)
+        .and_then(|()| socket.peek(&mut [0]));
     let reset = socket.set_nonblocking(false);
     match peeked {
         Ok(read) => read == 0 || reset.is_err(),

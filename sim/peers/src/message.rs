@@ -34,7 +34,9 @@ pub fn receive<T: DeserializeOwned>(mut socket: &TcpStream) -> io::Result<T> {
     let mut head = [0; MARK.len() + 4];
     socket.read_exact(&mut head)?;
     let (mark, length) = head.split_at(MARK.len());
-    let length = length.iter().fold(0, |length, byte| length << 8 | usize::from(*byte));
+    let length = length
+        .iter()
+        .fold(0, |length, byte| length << 8 | usize::from(*byte));
     if mark != MARK || length > LENGTH_MAX {
         return Err(io::ErrorKind::InvalidData.into());
     }

@@ -13,8 +13,9 @@ use crate::{Connection, Meeting};
 fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<T> {
     let listener = Meeting::listen_here().unwrap();
     let others = (1..count).map(|_| "127.0.0.1:0".to_owned());
-    let addresses: Vec<_> =
-        std::iter::once(listener.local_addr().unwrap().to_string()).chain(others).collect();
+    let addresses: Vec<_> = std::iter::once(listener.local_addr().unwrap().to_string())
+        .chain(others)
+        .collect();
     let join = |own: usize| {
         let meeting = Meeting {
             own,
@@ -24,11 +25,21 @@ fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<
             cancelled: Arc::default(),
             look: &|| Ok(()),
         };
-        act(if own == 0 { meeting.connect_from(&listener) } else { meeting.connect() }.unwrap())
+        act(if own == 0 {
+            meeting.connect_from(&listener)
+        } else {
+            meeting.connect()
+        }
+        .unwrap())
     };
     thread::scope(|scope| {
-        let threads: Vec<_> = (0..count).map(|own| scope.spawn(move || join(own))).collect();
-        threads.into_iter().map(|thread| thread.join().unwrap()).collect()
+        let threads: Vec<_> = (0..count)
+            .map(|own| scope.spawn(move || join(own)))
+            .collect();
+        threads
+            .into_iter()
+            .map(|thread| thread.join().unwrap())
+            .collect()
     })
 }
 
@@ -45,7 +56,9 @@ fn every_process_gets_what_the_others_gave_to_it_in_the_same_call() {
     let said = together(3, |connection| {
         let (own, count) = (connection.own(), connection.count());
         for call in 0..200 {
-            let got = connection.exchange((0..count).map(|to| bytes(call, own, to)).collect()).unwrap();
+            let got = connection
+                .exchange((0..count).map(|to| bytes(call, own, to)).collect())
+                .unwrap();
             let expected: Vec<_> = (0..count).map(|from| bytes(call, from, own)).collect();
             assert!(got == expected, "call {call} of process {own}");
         }

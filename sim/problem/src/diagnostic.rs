@@ -67,7 +67,13 @@ impl Finding {
         message: impl ToString,
         hint: Option<String>,
     ) -> Self {
-        Self { file: file.to_owned(), place, field: String::new(), message: message.to_string(), hint }
+        Self {
+            file: file.to_owned(),
+            place,
+            field: String::new(),
+            message: message.to_string(),
+            hint,
+        }
     }
 
     /// Field path and message, without file and place.
@@ -82,10 +88,21 @@ impl Finding {
 /// One line: `file:line:column: field: message (hint)`.
 impl fmt::Display for Finding {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let place =
-            self.place.map_or(String::new(), |TextPosition { line, column }| format!(":{line}:{column}"));
-        let hint = self.hint.as_ref().map_or(String::new(), |hint| format!(" ({})", escaped(hint)));
-        write!(formatter, "{}{place}: {}{hint}", escaped(&self.file.to_string_lossy()), self.title())
+        let place = self
+            .place
+            .map_or(String::new(), |TextPosition { line, column }| {
+                format!(":{line}:{column}")
+            });
+        let hint = self
+            .hint
+            .as_ref()
+            .map_or(String::new(), |hint| format!(" ({})", escaped(hint)));
+        write!(
+            formatter,
+            "{}{place}: {}{hint}",
+            escaped(&self.file.to_string_lossy()),
+            self.title()
+        )
     }
 }
 
@@ -104,22 +121,35 @@ impl Diagnostics {
         }
         findings.order_by(|one, other| key(one).cmp(&key(other)));
         findings.dedup_by(|later, earlier| key(later) == key(earlier));
-        Self { findings, lines: BTreeMap::new() }
+        Self {
+            findings,
+            lines: BTreeMap::new(),
+        }
     }
 
     /// Adds the text of a file, so that [`render`](Self::render) can show the lines of its findings.
     pub fn with_source(mut self, file: &Path, text: &str) -> Self {
-        let printed = self.findings.iter().take(PRINTED_MAX).filter(|finding| finding.file == file);
-        let wanted: BTreeSet<usize> =
-            printed.filter_map(|finding| Some(finding.place?.line)).collect_one_by_one();
-        let lines = (1..).zip(text.lines()).filter(|(number, _)| wanted.contains(number)).take(wanted.len());
-        self.lines.extend(lines.map(|(number, line)| ((file.to_owned(), number), line.to_owned())));
+        let printed = self
+            .findings
+            .iter()
+            .take(PRINTED_MAX)
+            .filter(|finding| finding.file == file);
+        let wanted: BTreeSet<usize> = printed
+            .filter_map(|finding| Some(finding.place?.line))
+            .collect_one_by_one();
+        let lines = (1..)
+            .zip(text.lines())
+            .filter(|(number, _)| wanted.contains(number))
+            .take(wanted.len());
+        self.lines
+            .extend(lines.map(|(number, line)| ((file.to_owned(), number), line.to_owned())));
         self
     }
 
     /// Adds the text of one line of a file that is too large to be held as a whole.
     pub fn with_line(mut self, file: &Path, number: usize, line: &str) -> Self {
-        self.lines.insert((file.to_owned(), number), line.to_owned());
+        self.lines
+            .insert((file.to_owned(), number), line.to_owned());
         self
     }
 
@@ -130,17 +160,31 @@ impl Diagnostics {
 
     /// Every finding with its line in the file and a mark below the place, coloured for a terminal or plain.
     pub fn render(&self, coloured: bool) -> String {
-        let renderer = if coloured { Renderer::styled() } else { Renderer::plain() };
+        let renderer = if coloured {
+            Renderer::styled()
+        } else {
+            Renderer::plain()
+        };
         let printed = self.findings.iter().take(PRINTED_MAX).map(|finding| {
-            let line = finding.place.and_then(|place| self.lines.get(&(finding.file.clone(), place.line)));
+            let line = finding
+                .place
+                .and_then(|place| self.lines.get(&(finding.file.clone(), place.line)));
             render::render(&renderer, finding, line.map(String::as_str))
         });
-        printed.chain(self.rest()).map(|text| text + "\n").collect::<Vec<_>>().join("\n")
+        printed
+            .chain(self.rest())
+            .map(|text| text + "\n")
+            .collect::<Vec<_>>()
+            .join("\n")
     }
 
     /// The line below the printed findings if there are more.
     fn rest(&self) -> Option<String> {
-        let rest = self.findings.len().checked_sub(PRINTED_MAX).filter(|rest| *rest > 0)?;
+        let rest = self
+            .findings
+            .len()
+            .checked_sub(PRINTED_MAX)
+            .filter(|rest| *rest > 0)?;
         Some(format!("and {rest} more"))
     }
 }
@@ -148,7 +192,11 @@ impl Diagnostics {
 /// One line per finding, at most 50.
 impl fmt::Display for Diagnostics {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let printed = self.findings.iter().take(PRINTED_MAX).map(Finding::to_string);
+        let printed = self
+            .findings
+            .iter()
+            .take(PRINTED_MAX)
+            .map(Finding::to_string);
         let lines: Vec<String> = printed.chain(self.rest()).collect();
         formatter.write_str(&lines.join("\n"))
     }
@@ -166,18 +214,21 @@ pub fn quoted(text: &str) -> String {
 
 /// The text with control characters escaped, so that it is safe to print on a terminal.
 pub fn escaped(text: &str) -> String {
-    replaced(text, drives_terminals, |character| character.escape_default().to_string())
+    replaced(text, drives_terminals, |character| {
+        character.escape_default().to_string()
+    })
 }
 
 fn replaced(text: &str, is_unsafe: fn(char) -> bool, escape: fn(char) -> String) -> String {
-    text.chars().fold(String::with_capacity(text.len()), |mut shown, character| {
-        if is_unsafe(character) {
-            shown += &escape(character)
-        } else {
-            shown.push(character)
-        }
-        shown
-    })
+    text.chars()
+        .fold(String::with_capacity(text.len()), |mut shown, character| {
+            if is_unsafe(character) {
+                shown += &escape(character)
+            } else {
+                shown.push(character)
+            }
+            shown
+        })
 }
 
 /// Whether a character is not safe to print on a terminal: control characters, bidirectional control characters, and line and
@@ -198,12 +249,17 @@ pub fn escaped_json(json: &str) -> Cow<'_, str> {
         return Cow::Borrowed(json);
     }
     // All of them fit into 16 bits.
-    Cow::Owned(replaced(json, is_unsafe, |character| format!("\\u{:04x}", u32::from(character))))
+    Cow::Owned(replaced(json, is_unsafe, |character| {
+        format!("\\u{:04x}", u32::from(character))
+    }))
 }
 
 /// Adds to an error what failed and the path: `cannot create PATH: ...`.
 pub fn located(doing: &str, path: &Path, error: io::Error) -> io::Error {
-    io::Error::new(error.kind(), format!("cannot {doing} {}: {error}", path.display()))
+    io::Error::new(
+        error.kind(),
+        format!("cannot {doing} {}: {error}", path.display()),
+    )
 }
 
 #[cfg(test)]
@@ -212,7 +268,13 @@ mod tests {
 
     fn finding(line: usize, message: &str) -> Finding {
         let place = Some(TextPosition { line, column: 3 });
-        Finding { file: "a.yaml".into(), place, field: String::new(), message: message.into(), hint: None }
+        Finding {
+            file: "a.yaml".into(),
+            place,
+            field: String::new(),
+            message: message.into(),
+            hint: None,
+        }
     }
 
     #[test]
@@ -250,24 +312,40 @@ mod tests {
             serde_json::from_str::<String>(&shown).unwrap(),
             serde_json::from_str::<String>(&json).unwrap()
         );
-        assert!(matches!(escaped_json("\u{1b}[1mplain\u{1b}[0m\n"), Cow::Borrowed(_)));
+        assert!(matches!(
+            escaped_json("\u{1b}[1mplain\u{1b}[0m\n"),
+            Cow::Borrowed(_)
+        ));
     }
 
     #[test]
     fn a_finding_in_a_long_line_shows_only_the_text_around_it() {
         let line = "x, ".repeat(100_000);
         let mut far = finding(1, "here");
-        far.place = Some(TextPosition { line: 1, column: 150_001 });
-        let shown = Diagnostics::new(vec![far]).with_source(Path::new("a.yaml"), &line).render(false);
-        assert!(shown.len() < 1_000 && shown.contains("a.yaml:1:150001"), "{shown}");
+        far.place = Some(TextPosition {
+            line: 1,
+            column: 150_001,
+        });
+        let shown = Diagnostics::new(vec![far])
+            .with_source(Path::new("a.yaml"), &line)
+            .render(false);
+        assert!(
+            shown.len() < 1_000 && shown.contains("a.yaml:1:150001"),
+            "{shown}"
+        );
     }
 
     #[test]
     fn the_mark_is_below_the_place_even_if_the_line_is_shortened() {
         let mut far = finding(1, "here");
-        far.place = Some(TextPosition { line: 1, column: 101 });
+        far.place = Some(TextPosition {
+            line: 1,
+            column: 101,
+        });
         let line = "word ".repeat(40);
-        let shown = Diagnostics::new(vec![far]).with_source(Path::new("a.yaml"), &line).render(false);
+        let shown = Diagnostics::new(vec![far])
+            .with_source(Path::new("a.yaml"), &line)
+            .render(false);
         let drawn = [
             "error: here".to_owned(),
             " --> a.yaml:1:101".to_owned(),

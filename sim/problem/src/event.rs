@@ -257,7 +257,8 @@ impl<A: Observer, B: Observer> Observer for (A, B) {
 /// Passes events on if there is an observer.
 impl<O: Observer> Observer for Option<O> {
     fn observe(&mut self, event: &Event) -> std::io::Result<()> {
-        self.as_mut().map_or(Ok(()), |observer| observer.observe(event))
+        self.as_mut()
+            .map_or(Ok(()), |observer| observer.observe(event))
     }
 
     fn wants(&self, node: ContainerId) -> bool {

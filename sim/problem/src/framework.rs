@@ -47,13 +47,18 @@ impl Framework {
         let kind = &self.workload.kinds[kind];
         let hosts = self.host.iter().enumerate().map(|(resource, amount)| {
             let needed = kind.total(resource);
-            if needed == 0 { 0 } else { needed.div_ceil((*amount).max(1)) }
+            if needed == 0 {
+                0
+            } else {
+                needed.div_ceil((*amount).max(1))
+            }
         });
         hosts.max().unwrap_or(0).clamp(1, u32::MAX.into()) as u32
     }
 
     /// Its jobs in a run with this seed, by time of arrival. `number` is its position among all frameworks, which get different jobs.
     pub fn jobs(&self, number: usize, container: &Container, seed: u64) -> Vec<Job> {
-        self.workload.jobs(container, draw(seed, Purpose::Framework, number as u64, 0))
+        self.workload
+            .jobs(container, draw(seed, Purpose::Framework, number as u64, 0))
     }
 }

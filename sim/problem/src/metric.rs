@@ -260,7 +260,9 @@ const SILENT: &str = "nothing is sent";
 
 /// Solvers have no such time.
 fn converged(summary: &Value) -> Option<Value> {
-    summary.get("converged_at_ms").map(|_| json!(summary["verdict"] == "converged"))
+    summary
+        .get("converged_at_ms")
+        .map(|_| json!(summary["verdict"] == "converged"))
 }
 
 fn stitched(summary: &Value) -> Option<Value> {
@@ -269,16 +271,28 @@ fn stitched(summary: &Value) -> Option<Value> {
 
 fn refused_share(summary: &Value) -> Option<Value> {
     let jobs = |state| summary.get("jobs")?.get(state)?.as_f64();
-    Some(json!(jobs("refused")? / jobs("arrived").filter(|arrived| *arrived > 0.0)?))
+    Some(json!(
+        jobs("refused")? / jobs("arrived").filter(|arrived| *arrived > 0.0)?
+    ))
 }
 
 /// All metrics, in the order in which they are expected, shown and written.
 pub static METRICS: LazyLock<Vec<Metric>> = LazyLock::new(|| {
     let in_group = |&Group(beginning, section, _, metrics): &Group| {
         metrics.iter().map(move |metric| {
-            let key = format!("{beginning}.{}", metric.key).leak().trim_start_matches('.');
-            let section = if metric.section == Section::Run { Section::Run } else { section };
-            Metric { key, section, ..*metric }
+            let key = format!("{beginning}.{}", metric.key)
+                .leak()
+                .trim_start_matches('.');
+            let section = if metric.section == Section::Run {
+                Section::Run
+            } else {
+                section
+            };
+            Metric {
+                key,
+                section,
+                ..*metric
+            }
         })
     };
     GROUPS.iter().flat_map(in_group).collect()
@@ -286,7 +300,10 @@ pub static METRICS: LazyLock<Vec<Metric>> = LazyLock::new(|| {
 
 /// What all metrics have in common whose keys begin like this, such as `time_to_place_ms`.
 pub fn about_group(key: &str) -> &'static str {
-    GROUPS.iter().find(|Group(beginning, ..)| *beginning == key).map_or("", |Group(_, _, about, _)| about)
+    GROUPS
+        .iter()
+        .find(|Group(beginning, ..)| *beginning == key)
+        .map_or("", |Group(_, _, about, _)| about)
 }
 
 const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
@@ -297,43 +314,77 @@ const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) 
         Credits => (f64::NEG_INFINITY, f64::INFINITY),
         _ => (0.0, f64::INFINITY),
     };
-    Metric { key, name, unit, better, section, about, is_main, absent, gap, is_of_valid, bounds, computed }
+    Metric {
+        key,
+        name,
+        unit,
+        better,
+        section,
+        about,
+        is_main,
+        absent,
+        gap,
+        is_of_valid,
+        bounds,
+        computed,
+    }
 }
 
 /// A metric that tables and charts show.
 const fn main(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
-    Metric { is_main: true, ..metric(key, name, unit, better, about) }
+    Metric {
+        is_main: true,
+        ..metric(key, name, unit, better, about)
+    }
 }
 
 impl Metric {
     /// In the summary of every run, whatever its group says.
     const fn of_every_run(self) -> Self {
-        Self { section: Section::Run, ..self }
+        Self {
+            section: Section::Run,
+            ..self
+        }
     }
 
     /// Some runs do not have it, for this reason.
     const fn or_none(self, why: Text) -> Self {
-        Self { absent: Some(why), ..self }
+        Self {
+            absent: Some(why),
+            ..self
+        }
     }
 
     /// Charts show what is missing to 100 %, under this name.
     const fn with_gap(self, name: Text) -> Self {
-        Self { gap: Some(name), ..self }
+        Self {
+            gap: Some(name),
+            ..self
+        }
     }
 
     /// It says nothing of an invalid stitching.
     const fn if_valid(self) -> Self {
-        Self { is_of_valid: true, ..self }
+        Self {
+            is_of_valid: true,
+            ..self
+        }
     }
 
     /// It can have any value from this one on, whatever is usual for its unit.
     const fn at_least(self, least: f64) -> Self {
-        Self { bounds: (least, f64::INFINITY), ..self }
+        Self {
+            bounds: (least, f64::INFINITY),
+            ..self
+        }
     }
 
     /// Computed from other fields of the summary.
     const fn computed(self, from: fn(&Value) -> Option<Value>) -> Self {
-        Self { computed: Some(from), ..self }
+        Self {
+            computed: Some(from),
+            ..self
+        }
     }
 
     /// The greatest value that it can have.
@@ -349,7 +400,10 @@ impl Metric {
     /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach below 0, or above 100 %.
     pub fn within_bounds(&self, mean: f64, (low, high): (f64, f64)) -> (f64, f64) {
         let (least, most) = self.bounds;
-        (if mean < least { low } else { low.max(least) }, if mean > most { high } else { high.min(most) })
+        (
+            if mean < least { low } else { low.max(least) },
+            if mean > most { high } else { high.min(most) },
+        )
     }
 
     /// The keys on the way to a metric: `frameworks`, `batch`, `wait_s`, `mean`. Names may have dots. `None` if the key is that of
@@ -358,18 +412,28 @@ impl Metric {
         let Some((before, after)) = self.key.split_once('*') else {
             return (self.key == key).then(|| key.split('.').map(str::to_owned).collect());
         };
-        let name = key.strip_prefix(before)?.strip_suffix(after).filter(|name| !name.is_empty())?;
-        let steps = self.key.split('.').map(|step| if step == "*" { name } else { step });
+        let name = key
+            .strip_prefix(before)?
+            .strip_suffix(after)
+            .filter(|name| !name.is_empty())?;
+        let steps = self
+            .key
+            .split('.')
+            .map(|step| if step == "*" { name } else { step });
         Some(steps.map(str::to_owned).collect())
     }
 
     /// Its name for people, with that of the resource or the framework.
     pub fn label(&self, key: &str) -> String {
         let place = self.key.split('.').position(|step| step == "*");
-        let of = place.zip(self.path(key)).map(|(place, path)| path[place].clone());
+        let of = place
+            .zip(self.path(key))
+            .map(|(place, path)| path[place].clone());
         match of {
             None => self.name.to_owned(),
-            Some(framework) if self.section == Section::Frameworks => format!("{framework}: {}", self.name),
+            Some(framework) if self.section == Section::Frameworks => {
+                format!("{framework}: {}", self.name)
+            }
             Some(resource) => format!("{resource} {}", self.name),
         }
     }
@@ -378,14 +442,25 @@ impl Metric {
 /// Adds the numbers at the end of a path below `value`, whose own key is `key`: one for each name that `*` stands for. A list counts as the
 /// number of its entries. Whatever is below `null` is `null`.
 fn follow(value: &Value, key: String, path: &[&str], metrics: &mut Metrics) {
-    let below = |step: &str| if key.is_empty() { step.to_owned() } else { format!("{key}.{step}") };
+    let below = |step: &str| {
+        if key.is_empty() {
+            step.to_owned()
+        } else {
+            format!("{key}.{step}")
+        }
+    };
     match (value, path) {
         (Value::Bool(truth), []) => _ = metrics.insert(key, Some(f64::from(*truth))),
         (Value::Array(entries), []) => _ = metrics.insert(key, Some(entries.len() as f64)),
         (_, []) => _ = metrics.insert(key, value.as_f64()),
-        (Value::Null, _) if !path.contains(&"*") => _ = metrics.insert(below(&path.join(".")), None),
+        (Value::Null, _) if !path.contains(&"*") => {
+            _ = metrics.insert(below(&path.join(".")), None)
+        }
         (Value::Object(entries), [step, rest @ ..]) => {
-            for (name, value) in entries.iter().filter(|(name, _)| *step == "*" || name == step) {
+            for (name, value) in entries
+                .iter()
+                .filter(|(name, _)| *step == "*" || name == step)
+            {
                 follow(value, below(name), rest, metrics);
             }
         }
@@ -398,7 +473,12 @@ pub fn read(summary: &Value) -> Metrics {
     let mut metrics = Metrics::new();
     for Metric { key, computed, .. } in METRICS.iter() {
         match computed.map(|compute| compute(summary)) {
-            None => follow(summary, String::new(), &Vec::from_iter(key.split('.')), &mut metrics),
+            None => follow(
+                summary,
+                String::new(),
+                &Vec::from_iter(key.split('.')),
+                &mut metrics,
+            ),
             Some(Some(value)) => follow(&value, (*key).to_owned(), &[], &mut metrics),
             Some(None) => {}
         }
@@ -432,9 +512,18 @@ mod tests {
         let summary = json!({"frameworks": {"a.b": {"wait_s": null, "hosts": {"mean": 2}}}, "allocated": {"x.y": 0.25}});
         let metrics = read(&summary);
         assert_eq!(metrics["frameworks.a.b.hosts.mean"], Some(2.0));
-        assert_eq!((metrics["frameworks.a.b.wait_s.p99"], metrics["allocated.x.y"]), (None, Some(0.25)));
+        assert_eq!(
+            (
+                metrics["frameworks.a.b.wait_s.p99"],
+                metrics["allocated.x.y"]
+            ),
+            (None, Some(0.25))
+        );
         let wait = find("frameworks.a.b.wait_s.p99").expect("it is declared");
-        assert_eq!(wait.path("frameworks.a.b.wait_s.p99").unwrap(), ["frameworks", "a.b", "wait_s", "p99"]);
+        assert_eq!(
+            wait.path("frameworks.a.b.wait_s.p99").unwrap(),
+            ["frameworks", "a.b", "wait_s", "p99"]
+        );
         assert_eq!(wait.label("frameworks.a.b.wait_s.p99"), "a.b: wait of 99 %");
     }
 
@@ -443,16 +532,32 @@ mod tests {
         let metrics = read(
             &json!({"verdict": "completed", "jobs": {"arrived": 4, "refused": 1}, "hand_offs": [{}, {}]}),
         );
-        assert_eq!((metrics["refused_share"], metrics["hand_offs"]), (Some(0.25), Some(2.0)));
+        assert_eq!(
+            (metrics["refused_share"], metrics["hand_offs"]),
+            (Some(0.25), Some(2.0))
+        );
         assert!(!metrics.contains_key("converged") && !metrics.contains_key("earned"));
     }
 
     #[test]
     fn an_interval_keeps_to_the_values_that_are_possible() {
-        let cut = |key| find(key).expect("it is declared").within_bounds(0.5, (-0.2, 1.2));
-        assert_eq!(["agreement", "allocated.cpu", "refused_share"].map(cut), [(0.0, 1.0); 3]);
-        assert_eq!(["requested.cpu", "frameworks.a.ratio.overshoot", "messages"].map(cut), [(0.0, 1.2); 3]);
-        assert_eq!(["welfare", "frameworks.a.ratio.steady_error"].map(cut), [(-0.2, 1.2); 2]);
+        let cut = |key| {
+            find(key)
+                .expect("it is declared")
+                .within_bounds(0.5, (-0.2, 1.2))
+        };
+        assert_eq!(
+            ["agreement", "allocated.cpu", "refused_share"].map(cut),
+            [(0.0, 1.0); 3]
+        );
+        assert_eq!(
+            ["requested.cpu", "frameworks.a.ratio.overshoot", "messages"].map(cut),
+            [(0.0, 1.2); 3]
+        );
+        assert_eq!(
+            ["welfare", "frameworks.a.ratio.steady_error"].map(cut),
+            [(-0.2, 1.2); 2]
+        );
     }
 
     #[test]

@@ -50,13 +50,18 @@ impl Entity {
     /// Where it is, or was last.
     pub fn place(&self, at: Nanos) -> Point {
         let next = self.way.partition_point(|point| point.at <= at);
-        let (Some(from), Some(to)) = (next.checked_sub(1).map(|last| self.way[last]), self.way.get(next))
-        else {
+        let (Some(from), Some(to)) = (
+            next.checked_sub(1).map(|last| self.way[last]),
+            self.way.get(next),
+        ) else {
             return self.way[next.min(self.way.len() - 1)].place;
         };
         let share = (at - from.at) as f64 / (to.at - from.at) as f64;
         let between = |from: f64, to: f64| from + share * (to - from);
-        Point { x: between(from.place.x, to.place.x), y: between(from.place.y, to.place.y) }
+        Point {
+            x: between(from.place.x, to.place.x),
+            y: between(from.place.y, to.place.y),
+        }
     }
 
     /// Lets its way end at a time, if it is longer.
@@ -80,7 +85,10 @@ impl Entity {
     /// Whether it is on its way.
     pub fn is_there(&self, at: Nanos) -> bool {
         let next = self.way.partition_point(|point| point.at <= at);
-        let leg = next.checked_sub(1).map(|last| self.way[last]).zip(self.way.get(next));
+        let leg = next
+            .checked_sub(1)
+            .map(|last| self.way[last])
+            .zip(self.way.get(next));
         leg.is_some_and(|(from, to)| to.at - from.at <= self.longest_leg)
     }
 
@@ -88,7 +96,10 @@ impl Entity {
     fn was_away(&self, from: Nanos, to: Nanos) -> bool {
         let first = self.way.partition_point(|point| point.at < from);
         let points = self.way[first..].iter().take_while(|point| point.at <= to);
-        points.clone().zip(points.skip(1)).any(|(from, to)| to.at - from.at > self.longest_leg)
+        points
+            .clone()
+            .zip(points.skip(1))
+            .any(|(from, to)| to.at - from.at > self.longest_leg)
     }
 
     /// How long it is on its way.
@@ -98,7 +109,9 @@ impl Entity {
 
     /// How far it goes, in metres.
     pub fn metres(&self) -> f64 {
-        self.legs().map(|[from, to]| from.place.distance(to.place)).sum()
+        self.legs()
+            .map(|[from, to]| from.place.distance(to.place))
+            .sum()
     }
 }
 
@@ -167,13 +180,25 @@ impl Mobility {
     /// What nodes elect each other for, as a request with one node. The plan's instance has this request.
     pub fn role() -> Request {
         let (name, kind) = ("leader".into(), Value::text("leader"));
-        let role = RequestNode { name, kind, ..RequestNode::default() };
-        Request { nodes: vec![role], edges: Vec::new() }
+        let role = RequestNode {
+            name,
+            kind,
+            ..RequestNode::default()
+        };
+        Request {
+            nodes: vec![role],
+            edges: Vec::new(),
+        }
     }
 
     /// When the last entity has arrived.
     pub fn ends(&self) -> Nanos {
-        self.entities.iter().filter_map(|entity| entity.way.last()).map(|point| point.at).max().unwrap_or(0)
+        self.entities
+            .iter()
+            .filter_map(|entity| entity.way.last())
+            .map(|point| point.at)
+            .max()
+            .unwrap_or(0)
     }
 }
 
@@ -248,6 +273,11 @@ impl MobilityOutcome {
             });
             hand_offs.collect::<Vec<_>>()
         };
-        self.terms.iter().zip(entities).enumerate().flat_map(of_entity).collect()
+        self.terms
+            .iter()
+            .zip(entities)
+            .enumerate()
+            .flat_map(of_entity)
+            .collect()
     }
 }

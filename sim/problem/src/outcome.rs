@@ -75,13 +75,17 @@ impl Outcome {
     /// # Panics
     /// When the plan had jobs.
     pub fn request(&self) -> &RequestOutcome {
-        let Placed::Request(request) = &self.placed else { panic!("the plan had jobs, and no request") };
+        let Placed::Request(request) = &self.placed else {
+            panic!("the plan had jobs, and no request")
+        };
         request
     }
 
     /// As [`request`](Self::request), to be changed.
     pub fn request_mut(&mut self) -> &mut RequestOutcome {
-        let Placed::Request(request) = &mut self.placed else { panic!("the plan had jobs, and no request") };
+        let Placed::Request(request) = &mut self.placed else {
+            panic!("the plan had jobs, and no request")
+        };
         request
     }
 
@@ -90,13 +94,17 @@ impl Outcome {
     /// # Panics
     /// When the plan had a request.
     pub fn jobs(&self) -> &JobsOutcome {
-        let Placed::Jobs(jobs) = &self.placed else { panic!("the plan had a request, and no jobs") };
+        let Placed::Jobs(jobs) = &self.placed else {
+            panic!("the plan had a request, and no jobs")
+        };
         jobs
     }
 
     /// As [`jobs`](Self::jobs), to be kept.
     pub fn into_jobs(self) -> JobsOutcome {
-        let Placed::Jobs(jobs) = self.placed else { panic!("the plan had a request, and no jobs") };
+        let Placed::Jobs(jobs) = self.placed else {
+            panic!("the plan had a request, and no jobs")
+        };
         *jobs
     }
 

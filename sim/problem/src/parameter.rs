@@ -27,13 +27,21 @@ pub struct ParameterSpec {
 impl ParameterSpec {
     /// A parameter whose default depends on the scenario.
     pub fn new(name: &'static str, kind: ParameterKind, summary: &'static str) -> Self {
-        Self { name, summary, kind, default: None }
+        Self {
+            name,
+            summary,
+            kind,
+            default: None,
+        }
     }
 
     /// The same with a default.
     #[must_use]
     pub fn or(self, default: impl Into<Value>) -> Self {
-        Self { default: Some(default.into()), ..self }
+        Self {
+            default: Some(default.into()),
+            ..self
+        }
     }
 }
 
@@ -89,12 +97,19 @@ impl StrategySpec {
     /// Why it cannot stitch a request if these faults happen; `None` if it can.
     pub fn refuses_for_request(&self, faults: &Faults) -> Option<String> {
         let is_refused = self.takes == Takes::Both && !faults.is_empty();
-        is_refused.then(|| format!("under `{}`, a request has no `events`: all nodes must answer", self.name))
+        is_refused.then(|| {
+            format!(
+                "under `{}`, a request has no `events`: all nodes must answer",
+                self.name
+            )
+        })
     }
 
     /// The parameter with this name.
     pub fn parameter(&self, name: &str) -> Option<&ParameterSpec> {
-        self.parameters.iter().find(|parameter| parameter.name == name)
+        self.parameters
+            .iter()
+            .find(|parameter| parameter.name == name)
     }
 
     /// Whether it can place the jobs of a workload, or else one request.
@@ -107,7 +122,10 @@ impl StrategySpec {
     /// # Panics
     /// When the strategy has no such parameter.
     pub fn integer_default(&self, name: &str) -> i64 {
-        match self.parameter(name).and_then(|parameter| parameter.default.clone()) {
+        match self
+            .parameter(name)
+            .and_then(|parameter| parameter.default.clone())
+        {
             Some(Value::Integer(number)) => number,
             other => panic!("parameter `{name}` has the default {other:?}, not an integer"),
         }
@@ -124,7 +142,10 @@ pub fn whole(parameters: &Parameters, name: &str, default: u64) -> u64 {
 
 /// The number that was given, or the default.
 pub fn number(parameters: &Parameters, name: &str, default: f64) -> f64 {
-    parameters.get(name).and_then(Value::number).unwrap_or(default)
+    parameters
+        .get(name)
+        .and_then(Value::number)
+        .unwrap_or(default)
 }
 
 /// The boolean that was given, or the default.

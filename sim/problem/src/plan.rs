@@ -77,7 +77,11 @@ pub struct Plan {
 impl Plan {
     /// A plan with default settings.
     pub fn new(name: &str, instance: Instance) -> Self {
-        Self { name: name.to_owned(), instance: Arc::new(instance), ..Self::default() }
+        Self {
+            name: name.to_owned(),
+            instance: Arc::new(instance),
+            ..Self::default()
+        }
     }
 
     /// Jobs that come and go, if there are any.
@@ -98,7 +102,9 @@ impl Plan {
     /// # Panics
     /// When the plan has a request, and no jobs.
     pub fn workload_mut(&mut self) -> &mut Workload {
-        let Work::Jobs(jobs) = &mut self.work else { panic!("the plan has a request, and no jobs") };
+        let Work::Jobs(jobs) = &mut self.work else {
+            panic!("the plan has a request, and no jobs")
+        };
         Arc::make_mut(&mut jobs.workload)
     }
 
@@ -115,7 +121,9 @@ impl Plan {
     /// What a log or a table calls each job of a run; empty if that is not known. Entities hold jobs back and cut them, so that they lose the
     /// order of the list.
     pub fn job_ids(&self) -> &[Box<str>] {
-        self.workload().filter(|_| self.mobility().is_none()).map_or(&[], |workload| &workload.ids)
+        self.workload()
+            .filter(|_| self.mobility().is_none())
+            .map_or(&[], |workload| &workload.ids)
     }
 
     /// Whether messages only have latency, and nothing happens to nodes, links or the problem.
@@ -139,7 +147,9 @@ impl Plan {
                 .all(|it| it.is_constant())
             && self.faults.churn.is_empty();
         // Even with the same jobs, bids and the pauses between auctions can be random.
-        let has_jobs = self.workload().is_some_and(|workload| !workload.kinds.is_empty());
+        let has_jobs = self
+            .workload()
+            .is_some_and(|workload| !workload.kinds.is_empty());
         !is_fixed || has_jobs || self.run.runtime == RuntimeKind::Live
     }
 
@@ -175,7 +185,11 @@ pub struct Jobs {
 
 impl From<Workload> for Work {
     fn from(workload: Workload) -> Self {
-        Self::Jobs(Jobs { workload: workload.into(), frameworks: Arc::default(), mobility: None })
+        Self::Jobs(Jobs {
+            workload: workload.into(),
+            frameworks: Arc::default(),
+            mobility: None,
+        })
     }
 }
 
@@ -197,7 +211,10 @@ pub struct Bidding {
 impl Bidding {
     /// The defaults for a plan with a workload.
     pub fn of_jobs() -> Self {
-        Self { strategy: "central".to_owned(), ..Self::default() }
+        Self {
+            strategy: "central".to_owned(),
+            ..Self::default()
+        }
     }
 }
 
@@ -322,9 +339,11 @@ impl Distribution {
             Self::Constant(always) => always as f64,
             Self::Uniform(least, most) => (least as f64 + most as f64) / 2.0,
             Self::Normal { mean, least, .. } => mean.max(least) as f64,
-            Self::LogNormal { median, sigma, least } => {
-                (median as f64 * libm::exp(sigma * sigma / 2.0)).max(least as f64)
-            }
+            Self::LogNormal {
+                median,
+                sigma,
+                least,
+            } => (median as f64 * libm::exp(sigma * sigma / 2.0)).max(least as f64),
             Self::Exponential { mean, least } => (mean + least) as f64,
         }
     }
@@ -357,7 +376,11 @@ impl Network {
 
     /// The longest time that a message takes on a directed link, if it has one.
     pub fn most_latency(&self, link: LinkId) -> Option<Nanos> {
-        let differs = self.impairment.links.get(&link).and_then(|differs| differs.latency);
+        let differs = self
+            .impairment
+            .links
+            .get(&link)
+            .and_then(|differs| differs.latency);
         differs.unwrap_or_else(|| self.latency.on(link)).most()
     }
 }
@@ -392,7 +415,11 @@ impl Latency {
         match self {
             Self::Drawn(distribution) => *distribution,
             Self::PerLink(latencies) => Distribution::Constant(latencies[link as usize]),
-            Self::Overlaid { shortcuts, is_shortcut, .. } if is_shortcut[link as usize] => *shortcuts,
+            Self::Overlaid {
+                shortcuts,
+                is_shortcut,
+                ..
+            } if is_shortcut[link as usize] => *shortcuts,
             Self::Overlaid { edges, .. } => edges.on(link),
         }
     }
@@ -402,7 +429,9 @@ impl Latency {
         match self {
             Self::Drawn(distribution) => distribution.is_constant(),
             Self::PerLink(_) => true,
-            Self::Overlaid { edges, shortcuts, .. } => edges.is_constant() && shortcuts.is_constant(),
+            Self::Overlaid {
+                edges, shortcuts, ..
+            } => edges.is_constant() && shortcuts.is_constant(),
         }
     }
 }
@@ -436,7 +465,13 @@ pub struct RunSettings {
 
 impl Default for RunSettings {
     fn default() -> Self {
-        Self { runtime: RuntimeKind::Virtual, seed: 0, repeat: 1, threads: 1, until: Limits::default() }
+        Self {
+            runtime: RuntimeKind::Virtual,
+            seed: 0,
+            repeat: 1,
+            threads: 1,
+            until: Limits::default(),
+        }
     }
 }
 
@@ -451,7 +486,10 @@ pub struct Limits {
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { time: 60 * SECOND, messages: 100_000_000 }
+        Self {
+            time: 60 * SECOND,
+            messages: 100_000_000,
+        }
     }
 }
 

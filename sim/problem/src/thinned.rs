@@ -12,7 +12,12 @@ pub struct Thinned<T> {
 impl<T> Thinned<T> {
     /// An empty list of at most `most` items.
     pub fn new(most: usize) -> Self {
-        Self { most: most.max(1), every: 1, total: 0, items: Vec::new() }
+        Self {
+            most: most.max(1),
+            every: 1,
+            total: 0,
+            items: Vec::new(),
+        }
     }
 
     /// Adds the next item, and returns whether it is kept for now.

@@ -21,13 +21,23 @@ pub fn counted(number: u64, noun: &str) -> String {
 /// A number with at most `places` decimals, without trailing zeros.
 pub fn decimal(number: f64, places: usize) -> String {
     let text = format!("{number:.places$}");
-    let short = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { &text };
-    if short == "-0" { "0".to_owned() } else { short.to_owned() }
+    let short = if text.contains('.') {
+        text.trim_end_matches('0').trim_end_matches('.')
+    } else {
+        &text
+    };
+    if short == "-0" {
+        "0".to_owned()
+    } else {
+        short.to_owned()
+    }
 }
 
 /// As [`decimal`], but with two digits of a number that would become 0.
 pub fn figure(number: f64, places: usize) -> String {
-    let first = (1..=6).find(|places| number.abs() * 10_f64.powi(*places) >= 1.0).unwrap_or(0) as usize;
+    let first = (1..=6)
+        .find(|places| number.abs() * 10_f64.powi(*places) >= 1.0)
+        .unwrap_or(0) as usize;
     decimal(number, if first > places { first + 1 } else { places })
 }
 
@@ -61,7 +71,11 @@ pub fn bytes(number: u64) -> String {
 /// A share as a percentage with one decimal. Only 1 becomes 100 %, and only 0 becomes 0 %.
 pub fn percent(share: f64) -> String {
     let tenths = (share * 1e3).round();
-    let tenths = if share > 0.0 && share < 1.0 { tenths.clamp(1.0, 999.0) } else { tenths };
+    let tenths = if share > 0.0 && share < 1.0 {
+        tenths.clamp(1.0, 999.0)
+    } else {
+        tenths
+    };
     format!("{} %", decimal(tenths / 10.0, 1))
 }
 
@@ -84,16 +98,28 @@ pub fn list(items: &[String]) -> String {
 }
 
 /// A value with the ends of its interval, and the unit once: `311 [300–320] ms`.
-pub fn with_interval(value: f64, ends: Option<(f64, f64)>, in_words: impl Fn(f64) -> String) -> String {
+pub fn with_interval(
+    value: f64,
+    ends: Option<(f64, f64)>,
+    in_words: impl Fn(f64) -> String,
+) -> String {
     let text = in_words(value);
-    let Some((low, high)) = ends.map(|(low, high)| (in_words(low), in_words(high))) else { return text };
+    let Some((low, high)) = ends.map(|(low, high)| (in_words(low), in_words(high))) else {
+        return text;
+    };
     if low == text && high == text {
         return text;
     }
     // A dash would run into a minus sign.
     let to = if low.starts_with('-') { " to " } else { "–" };
-    let unit = text.split_once(' ').map_or(String::new(), |(_, unit)| format!(" {unit}"));
-    match (text.strip_suffix(&unit), low.strip_suffix(&unit), high.strip_suffix(&unit)) {
+    let unit = text
+        .split_once(' ')
+        .map_or(String::new(), |(_, unit)| format!(" {unit}"));
+    match (
+        text.strip_suffix(&unit),
+        low.strip_suffix(&unit),
+        high.strip_suffix(&unit),
+    ) {
         (Some(text), Some(low), Some(high)) => format!("{text} [{low}{to}{high}]{unit}"),
         _ => format!("{text} [{low}{to}{high}]"),
     }
@@ -112,14 +138,23 @@ mod tests {
 
     #[test]
     fn no_dash_stands_beside_a_minus_sign() {
-        assert_eq!(with_interval(-7.0, Some((-9.0, -5.0)), milliseconds), "-7 [-9 to -5] ms");
+        assert_eq!(
+            with_interval(-7.0, Some((-9.0, -5.0)), milliseconds),
+            "-7 [-9 to -5] ms"
+        );
     }
 
     #[test]
     fn units_fit_the_size() {
         let times = [0.0, 0.0005, 0.25, 12.34, 999.0, 61_000.0].map(milliseconds);
-        assert_eq!(times, ["0 ms", "0.5 µs", "0.25 ms", "12.3 ms", "999 ms", "61 s"]);
-        assert_eq!([-0.0005, -18.92, -9_000.0].map(milliseconds), ["-0.5 µs", "-18.9 ms", "-9 s"]);
+        assert_eq!(
+            times,
+            ["0 ms", "0.5 µs", "0.25 ms", "12.3 ms", "999 ms", "61 s"]
+        );
+        assert_eq!(
+            [-0.0005, -18.92, -9_000.0].map(milliseconds),
+            ["-0.5 µs", "-18.9 ms", "-9 s"]
+        );
         let sizes = [1, 999, 1000, 999_999, 12_300_000_000].map(bytes);
         assert_eq!(sizes, ["1 byte", "999 bytes", "1 kB", "1 MB", "12.3 GB"]);
     }
@@ -128,12 +163,18 @@ mod tests {
     fn only_a_whole_share_is_100_percent_and_only_none_is_0() {
         let shown = [1.0, 0.999_99, 0.5, 0.000_01, 0.0].map(percent);
         assert_eq!(shown, ["100 %", "99.9 %", "50 %", "0.1 %", "0 %"]);
-        assert_eq!([7.0 / 12.0, 3.0 / 12.0, 2.0 / 12.0].map(percent), ["58.3 %", "25 %", "16.7 %"]);
+        assert_eq!(
+            [7.0 / 12.0, 3.0 / 12.0, 2.0 / 12.0].map(percent),
+            ["58.3 %", "25 %", "16.7 %"]
+        );
     }
 
     #[test]
     fn decimals_have_no_trailing_zeros_and_zero_has_no_sign() {
-        assert_eq!([decimal(7.0, 6), decimal(0.5, 2), decimal(-0.000_000_1, 3)], ["7", "0.5", "0"]);
+        assert_eq!(
+            [decimal(7.0, 6), decimal(0.5, 2), decimal(-0.000_000_1, 3)],
+            ["7", "0.5", "0"]
+        );
     }
 
     #[test]
@@ -145,8 +186,14 @@ mod tests {
 
     #[test]
     fn the_unit_of_an_interval_is_written_once_if_all_numbers_have_the_same() {
-        assert_eq!(with_interval(311.0, Some((300.0, 320.0)), milliseconds), "311 [300–320] ms");
-        assert_eq!(with_interval(999.0, Some((900.0, 1_100.0)), milliseconds), "999 ms [900 ms–1.1 s]");
+        assert_eq!(
+            with_interval(311.0, Some((300.0, 320.0)), milliseconds),
+            "311 [300–320] ms"
+        );
+        assert_eq!(
+            with_interval(999.0, Some((900.0, 1_100.0)), milliseconds),
+            "999 ms [900 ms–1.1 s]"
+        );
         assert_eq!(with_interval(5.0, Some((5.0, 5.0)), milliseconds), "5 ms");
     }
 }

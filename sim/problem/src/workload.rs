@@ -37,8 +37,8 @@ mod rule;
 use std::sync::Arc;
 
 use crate::model::{
-    Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Request, RequestId,
-    RequestNode, TYPE_ATTRIBUTE, Value, amount,
+    Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Request,
+    RequestId, RequestNode, TYPE_ATTRIBUTE, Value, amount,
 };
 use crate::plan::{Distribution, Nanos};
 
@@ -88,10 +88,20 @@ pub struct Kind {
 impl Kind {
     /// For each hard condition that keeps its jobs near others, the positions of their kinds.
     pub fn needs_nearby(&self) -> impl Iterator<Item = &[u32]> {
-        let is_near = |Relation { composition, enforce, .. }: &&Relation| {
-            matches!((composition, enforce), (Composition::Same | Composition::Share(_), Enforce::Hard))
+        let is_near = |Relation {
+                           composition,
+                           enforce,
+                           ..
+                       }: &&Relation| {
+            matches!(
+                (composition, enforce),
+                (Composition::Same | Composition::Share(_), Enforce::Hard)
+            )
         };
-        self.relations.iter().filter(is_near).map(|relation| &relation.kinds[..])
+        self.relations
+            .iter()
+            .filter(is_near)
+            .map(|relation| &relation.kinds[..])
     }
 
     /// The conditions that relate the tasks of one job.
@@ -101,12 +111,19 @@ impl Kind {
 
     /// Jobs of one task that may run on any node.
     pub fn single(name: &str, demand: impl IntoIterator<Item = u64>) -> Self {
-        let task = RequestNode { name: name.into(), kind: Value::text(""), ..RequestNode::default() };
+        let task = RequestNode {
+            name: name.into(),
+            kind: Value::text(""),
+            ..RequestNode::default()
+        };
         Self {
             name: name.into(),
             weight: 1.0,
             worth: 1.0,
-            request: Request { nodes: vec![task], edges: Vec::new() },
+            request: Request {
+                nodes: vec![task],
+                edges: Vec::new(),
+            },
             conditions: Vec::new(),
             demands: vec![demand.into_iter().collect()],
             lifetime: None,
@@ -124,7 +141,10 @@ impl Kind {
 
     /// The sum of its tasks' demands on a resource, in millionths.
     pub fn total(&self, resource: usize) -> u64 {
-        self.demands.iter().map(|demand| demand[resource]).fold(0, u64::saturating_add)
+        self.demands
+            .iter()
+            .map(|demand| demand[resource])
+            .fold(0, u64::saturating_add)
     }
 
     /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
@@ -140,7 +160,11 @@ impl Kind {
         task: RequestId,
     ) -> impl Fn(ContainerId) -> Option<f64> + 'a {
         let base = Condition::base_credits(&self.conditions, container, task);
-        move |node| self.request.fits_task(container, node, task).then(|| base(node, 1.0).ok())?
+        move |node| {
+            self.request
+                .fits_task(container, node, task)
+                .then(|| base(node, 1.0).ok())?
+        }
     }
 }
 
@@ -258,7 +282,8 @@ impl Workload {
     pub const MOST_JOBS: u64 = 50_000_000;
 
     /// The resources that the scores of Kubernetes look at, each with the name of what jobs count as there.
-    pub const SCORED: [[&str; 2]; 2] = [["cpu", "cpu, as counted"], ["memory", "memory, as counted"]];
+    pub const SCORED: [[&str; 2]; 2] =
+        [["cpu", "cpu, as counted"], ["memory", "memory, as counted"]];
 
     /// What nodes have of the latter, which limits nothing.
     pub(crate) const UNLIMITED: u64 = u64::MAX / 2;
@@ -281,13 +306,20 @@ impl Workload {
     /// The same workload, in which each `spread` between tasks counts the places that this container has.
     #[must_use]
     pub(crate) fn spread_over(self: &Arc<Self>, container: &Container) -> Arc<Self> {
-        let spreads =
-            |kind: &Kind| kind.between_tasks().any(|it| matches!(it.composition, Composition::Spread { .. }));
+        let spreads = |kind: &Kind| {
+            kind.between_tasks()
+                .any(|it| matches!(it.composition, Composition::Spread { .. }))
+        };
         if !self.kinds.iter().any(spreads) {
             return Arc::clone(self);
         }
         let mut workload = Self::clone(self);
-        for Kind { conditions, request, .. } in &mut workload.kinds {
+        for Kind {
+            conditions,
+            request,
+            ..
+        } in &mut workload.kinds
+        {
             Condition::find_places(conditions, container, |node, task| {
                 request.fits_task(container, node, task)
             });
@@ -297,7 +329,9 @@ impl Workload {
 
     /// Whether jobs may have to leave for more important ones.
     pub fn has_priorities(&self) -> bool {
-        self.kinds.iter().any(|kind| kind.priority != self.kinds[0].priority)
+        self.kinds
+            .iter()
+            .any(|kind| kind.priority != self.kinds[0].priority)
     }
 
     /// The same workload, with resources of their own for what jobs count as in scores. They come last and limit nothing; [`Workload::room`] has
@@ -310,13 +344,22 @@ impl Workload {
         }
         let mut workload = Self::clone(self);
         for [name, counted] in Self::SCORED {
-            let Some(position) = self.resources.iter().position(|resource| *resource.name == *name) else {
+            let Some(position) = self
+                .resources
+                .iter()
+                .position(|resource| *resource.name == *name)
+            else {
                 continue;
             };
-            workload.resources.push(Resource { name: counted.into(), in_units: false });
+            workload.resources.push(Resource {
+                name: counted.into(),
+                in_units: false,
+            });
             for kind in &mut workload.kinds {
                 let counts_as = kind.counts_as.as_ref().map(|demand| demand[position]);
-                kind.demands.iter_mut().for_each(|demand| demand.push(counts_as.unwrap_or(demand[position])));
+                kind.demands
+                    .iter_mut()
+                    .for_each(|demand| demand.push(counts_as.unwrap_or(demand[position])));
             }
         }
         Arc::new(workload)
@@ -324,8 +367,11 @@ impl Workload {
 
     /// All that a node has.
     pub fn room(&self, container: &Container, node: ContainerId) -> Room {
-        let is_own =
-            |resource: &&Resource| Self::SCORED.iter().all(|[_, counted]| *resource.name != **counted);
+        let is_own = |resource: &&Resource| {
+            Self::SCORED
+                .iter()
+                .all(|[_, counted]| *resource.name != **counted)
+        };
         let own = self.resources.iter().take_while(is_own).count();
         let mut room = Room::of(&self.resources[..own], container, node);
         (own..self.resources.len()).for_each(|_| room.push(Self::UNLIMITED));
@@ -340,7 +386,10 @@ impl Workload {
     /// What all nodes have of a resource, in millionths.
     pub fn total(&self, resource: usize, container: &Container) -> u64 {
         let name = &self.resources[resource].name;
-        container.nodes().map(|node| amount(container, node, name)).fold(0, u64::saturating_add)
+        container
+            .nodes()
+            .map(|node| amount(container, node, name))
+            .fold(0, u64::saturating_add)
     }
 
     /// The jobs of a run, by time of arrival.
@@ -361,24 +410,40 @@ impl Workload {
     pub fn guarded_over(&self) -> &str {
         let relations = self.kinds.iter().flat_map(|kind| &kind.relations);
         let spread = relations.filter(|it| matches!(it.composition, Composition::Spread { .. }));
-        let first = spread.filter_map(|relation| relation.composition.attribute()).next();
+        let first = spread
+            .filter_map(|relation| relation.composition.attribute())
+            .next();
         self.guarded_over.as_deref().or(first).unwrap_or("zone")
     }
 
     /// Whether some jobs are worth more than others.
     pub fn has_worth(&self) -> bool {
-        self.kinds.iter().any(|kind| kind.worth != self.kinds[0].worth)
+        self.kinds
+            .iter()
+            .any(|kind| kind.worth != self.kinds[0].worth)
     }
 
     /// What a job of each kind is worth, as a multiple of the mean of all jobs.
     pub fn relative_worth(&self) -> Vec<f64> {
-        let mean: f64 = self.shares().iter().zip(&self.kinds).map(|(share, kind)| share * kind.worth).sum();
-        self.kinds.iter().map(|kind| if mean > 0.0 { kind.worth / mean } else { 1.0 }).collect()
+        let mean: f64 = self
+            .shares()
+            .iter()
+            .zip(&self.kinds)
+            .map(|(share, kind)| share * kind.worth)
+            .sum();
+        self.kinds
+            .iter()
+            .map(|kind| if mean > 0.0 { kind.worth / mean } else { 1.0 })
+            .collect()
     }
 
     /// The share of each kind in the worth of all jobs; its share of all jobs where all are worth the same.
     pub fn importance(&self) -> Vec<f64> {
-        self.shares().into_iter().zip(self.relative_worth()).map(|(share, worth)| share * worth).collect()
+        self.shares()
+            .into_iter()
+            .zip(self.relative_worth())
+            .map(|(share, worth)| share * worth)
+            .collect()
     }
 
     /// Whether a node has some of any resource. A node that is drained has none.
@@ -389,7 +454,11 @@ impl Workload {
     /// How popular each kind is: its share of all jobs. The shares add up to 1.
     pub fn shares(&self) -> Vec<f64> {
         let mut shares = match &self.source {
-            Source::Kinds => self.kinds.iter().map(|kind| kind.weight * f64::from(kind.replicas)).collect(),
+            Source::Kinds => self
+                .kinds
+                .iter()
+                .map(|kind| kind.weight * f64::from(kind.replicas))
+                .collect(),
             Source::Listed(jobs) | Source::Shuffled(jobs) => {
                 let mut counts = vec![0.0; self.kinds.len()];
                 jobs.iter().for_each(|job| {
@@ -400,7 +469,11 @@ impl Workload {
         };
         // Kinds without a weight come once.
         if shares.iter().all(|share| *share == 0.0) {
-            shares = self.kinds.iter().map(|kind| f64::from(kind.replicas)).collect();
+            shares = self
+                .kinds
+                .iter()
+                .map(|kind| f64::from(kind.replicas))
+                .collect();
         }
         let total: f64 = shares.iter().sum();
         shares.iter_mut().for_each(|share| *share /= total);

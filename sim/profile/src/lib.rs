@@ -100,7 +100,10 @@ impl Profile {
     /// When there are no frames, or more than 2³² different ones.
     pub fn stack<'a>(&mut self, frames: impl IntoIterator<Item = &'a str>) -> u32 {
         let stack = frames.into_iter().fold(None, |caller, frame| {
-            let stack = Stack { caller, name: self.name(frame) };
+            let stack = Stack {
+                caller,
+                name: self.name(frame),
+            };
             Some(self.insert(stack))
         });
         stack.expect("a stack has frames")
@@ -111,10 +114,12 @@ impl Profile {
     /// # Panics
     /// When this profile has no such name.
     pub fn insert(&mut self, stack: Stack) -> u32 {
-        *self.names[stack.name as usize].entry(stack.caller).or_insert_with(|| {
-            self.stacks.push(stack);
-            position(self.stacks.len() - 1)
-        })
+        *self.names[stack.name as usize]
+            .entry(stack.caller)
+            .or_insert_with(|| {
+                self.stacks.push(stack);
+                position(self.stacks.len() - 1)
+            })
     }
 
     /// The position of a frame's name, which is added if it is new. Characters that control terminals are escaped, and `;`, which
@@ -165,18 +170,27 @@ impl Profile {
         for sample in &self.samples {
             weights[sample.stack as usize] += u128::from(sample.weight);
         }
-        let taken = weights.iter().enumerate().filter(|(_, weight)| **weight > 0);
-        let lines: BTreeMap<String, u128> =
-            taken.map(|(stack, weight)| (self.frames(position(stack)).join(";"), *weight)).collect();
-        lines.iter().map(|(stack, weight)| format!("{stack} {weight}\n")).collect()
+        let taken = weights
+            .iter()
+            .enumerate()
+            .filter(|(_, weight)| **weight > 0);
+        let lines: BTreeMap<String, u128> = taken
+            .map(|(stack, weight)| (self.frames(position(stack)).join(";"), *weight))
+            .collect();
+        lines
+            .iter()
+            .map(|(stack, weight)| format!("{stack} {weight}\n"))
+            .collect()
     }
 
     /// The frames of a stack, from the bottom.
     pub fn frames(&self, stack: u32) -> Vec<&str> {
         let above = |stack: &u32| self.stacks[*stack as usize].caller;
         let stacks = std::iter::successors(Some(stack), above);
-        let names =
-            stacks.filter_map(|stack| self.names.get_index(self.stacks[stack as usize].name as usize));
+        let names = stacks.filter_map(|stack| {
+            self.names
+                .get_index(self.stacks[stack as usize].name as usize)
+        });
         let mut frames: Vec<&str> = names.map(|(name, _)| &**name).collect();
         frames.reverse();
         frames
@@ -186,11 +200,17 @@ impl Profile {
     pub fn cells(&self) -> Vec<Cell> {
         let mut counts: BTreeMap<Nanos, u64> = BTreeMap::new();
         for sample in self.samples.iter().filter(|_| self.has_times()) {
-            *counts.entry(sample.at.saturating_sub(self.start) / CELL).or_default() += 1;
+            *counts
+                .entry(sample.at.saturating_sub(self.start) / CELL)
+                .or_default() += 1;
         }
         let rows = u64::from(ROWS);
         let row = |number| ROWS - 1 - (number % rows) as u32;
-        let cell = |(number, samples)| Cell { second: number / rows, row: row(number), samples };
+        let cell = |(number, samples)| Cell {
+            second: number / rows,
+            row: row(number),
+            samples,
+        };
         counts.into_iter().map(cell).collect()
     }
 }
@@ -210,8 +230,11 @@ mod tests {
         for at in [0, CELL - 1, CELL, SECOND - 1, SECOND] {
             profile.add(7 * SECOND + at, ["a"], 1);
         }
-        let cells: Vec<(u64, u32, u64)> =
-            profile.cells().iter().map(|cell| (cell.second, cell.row, cell.samples)).collect();
+        let cells: Vec<(u64, u32, u64)> = profile
+            .cells()
+            .iter()
+            .map(|cell| (cell.second, cell.row, cell.samples))
+            .collect();
         assert_eq!(cells, [(0, 49, 2), (0, 48, 1), (0, 0, 1), (1, 49, 1)]);
     }
 

@@ -78,8 +78,7 @@ const USER_AREAS: [&str; 6] = ["[unknown", "[heap", "[stack", "[anon", "[JIT", "
 const KINDS_LISTED_MAX: usize = 10;
 
 /// What would fit.
-const EXPECTED: &str =
-    "expected what `perf script` prints: `program 8192 [000] 5076.100000: cpu-clock:`, then its frames";
+const EXPECTED: &str = "expected what `perf script` prints: `program 8192 [000] 5076.100000: cpu-clock:`, then its frames";
 
 /// What to do if a trace is too large.
 const SHORTER: &str = "choose a shorter time: `perf script --time FROM,TO`";
@@ -93,14 +92,20 @@ const KEEP_LINES: &str =
 static HEADERS: LazyLock<[Regex; 2]> = LazyLock::new(|| {
     let process = r"^\s*(?<process>\S.*?)";
     let thread = r"\s+(?:-?\d+/)?(?<thread>-?\d+)";
-    let [cpu, period, event] = [r"(?:\s+\[\d+\])?", r"(?:\s+(?<period>\d+))?", r"(?:\s+(?<event>\S+?):+)"];
+    let [cpu, period, event] = [
+        r"(?:\s+\[\d+\])?",
+        r"(?:\s+(?<period>\d+))?",
+        r"(?:\s+(?<event>\S+?):+)",
+    ];
     let pattern = |text: String| Regex::new(&text).expect("the pattern is valid");
     [
         // The letters are those of `--fields +misc`.
         pattern(format!(
             r"{process}(?:{thread}(?:{cpu}\s+[KUHGg]\s)?)?{cpu}\s+(?<time>\d+\.[\d.]+):{period}{event}?(?:\s+(?<rest>.*))?$"
         )),
-        pattern(format!(r"{process}{thread}{cpu}{period}(?:{event}(?:\s+(?<rest>.*))?|\s+)$")),
+        pattern(format!(
+            r"{process}{thread}{cpu}{period}(?:{event}(?:\s+(?<rest>.*))?|\s+)$"
+        )),
     ]
 });
 
@@ -125,14 +130,30 @@ pub struct Trace {
 /// When a line is neither part of an event nor a comment, or the time of an event is impossible, or the last frame is cut off; when there are no events (of this kind), or
 /// too many, or one has too many frames; and when the system refuses to read on.
 pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Trace, Diagnostics> {
-    let mut reader = Reader { kind: event.map(str::to_owned), first: Some(Nanos::MAX), ..Reader::default() };
+    let mut reader = Reader {
+        kind: event.map(str::to_owned),
+        first: Some(Nanos::MAX),
+        ..Reader::default()
+    };
     let mut text = Vec::new();
-    reader.read(source, &mut text).map_err(|Mistake { column, message, hint }| {
-        let (line, field) = (reader.lines, String::new());
-        let place = column.map(|column| TextPosition { line, column });
-        let finding = Finding { file: file.to_owned(), place, field, message, hint: Some(hint) };
-        Diagnostics::new(vec![finding]).with_line(file, line, &String::from_utf8_lossy(&text))
-    })?;
+    reader.read(source, &mut text).map_err(
+        |Mistake {
+             column,
+             message,
+             hint,
+         }| {
+            let (line, field) = (reader.lines, String::new());
+            let place = column.map(|column| TextPosition { line, column });
+            let finding = Finding {
+                file: file.to_owned(),
+                place,
+                field,
+                message,
+                hint: Some(hint),
+            };
+            Diagnostics::new(vec![finding]).with_line(file, line, &String::from_utf8_lossy(&text))
+        },
+    )?;
     Ok(reader.trace)
 }
 
@@ -158,11 +179,18 @@ struct Mistake {
 
 impl Mistake {
     fn of_line(message: impl Into<String>, hint: &str) -> Self {
-        Self { column: Some(1), message: message.into(), hint: hint.to_owned() }
+        Self {
+            column: Some(1),
+            message: message.into(),
+            hint: hint.to_owned(),
+        }
     }
 
     fn of_file(message: impl Into<String>, hint: &str) -> Self {
-        Self { column: None, ..Self::of_line(message, hint) }
+        Self {
+            column: None,
+            ..Self::of_line(message, hint)
+        }
     }
 }
 
@@ -198,12 +226,17 @@ struct OpenEvent {
 impl Reader {
     /// Reads all lines. After a mistake, `line` is the last one that was read.
     fn read(&mut self, mut source: impl BufRead, line: &mut Vec<u8>) -> Result<(), Mistake> {
-        let refused =
-            |error| Mistake::of_file(format!("the trace cannot be read: {error}"), "read a copy of the file");
-        let mut source: Box<dyn BufRead> = match source.fill_buf().map_err(refused)?.starts_with(&GZIP) {
-            true => Box::new(BufReader::new(MultiGzDecoder::new(source))),
-            false => Box::new(source),
+        let refused = |error| {
+            Mistake::of_file(
+                format!("the trace cannot be read: {error}"),
+                "read a copy of the file",
+            )
         };
+        let mut source: Box<dyn BufRead> =
+            match source.fill_buf().map_err(refused)?.starts_with(&GZIP) {
+                true => Box::new(BufReader::new(MultiGzDecoder::new(source))),
+                false => Box::new(source),
+            };
         let mut size = 0;
         while let bytes @ 1.. = read_line(&mut source, line).map_err(refused)? {
             (self.lines, size) = (self.lines + 1, size + bytes as u64);
@@ -220,7 +253,10 @@ impl Reader {
                 && !line.trim_ascii_end().ends_with(b")")
             {
                 let hint = "copy the whole trace, or remove its last event";
-                return Err(Mistake::of_line("the trace ends in the middle of a frame", hint));
+                return Err(Mistake::of_line(
+                    "the trace ends in the middle of a frame",
+                    hint,
+                ));
             }
             self.take(String::from_utf8_lossy(line).trim_start_matches('\u{feff}'))?;
         }
@@ -229,13 +265,20 @@ impl Reader {
 
     fn take(&mut self, line: &str) -> Result<(), Mistake> {
         // The name of a thread can begin like a comment.
-        let is_comment = line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
+        let is_comment =
+            line.starts_with("# ") || line.starts_with('#') && !HEADERS[0].is_match(line);
         self.is_in_command =
             line.starts_with("# cmdline :") || self.is_in_command && !line.starts_with("# event :");
         // Records of processes and memory say nothing about where time goes.
-        if line.trim_end().is_empty() || is_comment || line.contains(RECORD) && !line.starts_with('\t') {
+        if line.trim_end().is_empty()
+            || is_comment
+            || line.contains(RECORD) && !line.starts_with('\t')
+        {
             if let Some((_, lost)) = line.split_once("PERF_RECORD_LOST lost ") {
-                self.trace.lost = self.trace.lost.saturating_add(lost.trim().parse().unwrap_or(0));
+                self.trace.lost = self
+                    .trace
+                    .lost
+                    .saturating_add(lost.trim().parse().unwrap_or(0));
             }
             self.close();
             return Ok(());
@@ -253,26 +296,51 @@ impl Reader {
             return Err(not_an_event(line));
         }
         self.has_files |= frame.is_some_and(|frame| !frame.file.is_empty());
-        let Some(OpenEvent { frames, .. }) = &mut self.open else { return Ok(()) };
+        let Some(OpenEvent { frames, .. }) = &mut self.open else {
+            return Ok(());
+        };
         frames.extend(frame.into_iter().flat_map(Frame::names));
         if frames.len() > FRAMES_MAX {
             let hint = format!("print fewer: `perf script --max-stack {FRAMES_MAX}`");
-            return Err(Mistake::of_line(format!("the event has more than {FRAMES_MAX} frames"), &hint));
+            return Err(Mistake::of_line(
+                format!("the event has more than {FRAMES_MAX} frames"),
+                &hint,
+            ));
         }
         Ok(())
     }
 
-    fn open(&mut self, Header { process, thread, at, period, event, rest }: Header) -> Result<(), Mistake> {
+    fn open(
+        &mut self,
+        Header {
+            process,
+            thread,
+            at,
+            period,
+            event,
+            rest,
+        }: Header,
+    ) -> Result<(), Mistake> {
         self.events += 1;
-        let Trace { profile, others, .. } = &mut self.trace;
+        let Trace {
+            profile, others, ..
+        } = &mut self.trace;
         if profile.samples().len() > SAMPLES_MAX || profile.stacks().len() > STACKS_MAX {
             let limits = format!("{SAMPLES_MAX} events, or {STACKS_MAX} different stacks");
-            return Err(Mistake::of_line(format!("the trace has more than {limits}"), SHORTER));
+            return Err(Mistake::of_line(
+                format!("the trace has more than {limits}"),
+                SHORTER,
+            ));
         }
-        let has_frames = rest.split('\t').skip(1).any(|piece| Frame::parse(piece).is_some());
+        let has_frames = rest
+            .split('\t')
+            .skip(1)
+            .any(|piece| Frame::parse(piece).is_some());
         // `perf script` prints times with at least six decimals.
-        let is_time =
-            |word: &str| word.strip_suffix(':').is_some_and(|time| time.len() > 7 && nanos(time).is_some());
+        let is_time = |word: &str| {
+            word.strip_suffix(':')
+                .is_some_and(|time| time.len() > 7 && nanos(time).is_some())
+        };
         if is_time(process) {
             return Err(Mistake::of_line(
                 "the event names no program",
@@ -293,19 +361,43 @@ impl Reader {
         }
         let may_idle = process == IDLE_PROCESS && matches!(thread, "" | "0");
         // With `--fields +addr`, the address of the data comes first.
-        let is_address = |text: &str| text.trim_start().bytes().all(|byte| byte.is_ascii_hexdigit());
-        let mut later = rest.rmatch_indices(") ").map(|(at, end)| &rest[at + end.len()..]);
-        let rest = later.find(|later| later.get(..ADDRESS_WIDTH).is_some_and(is_address)).unwrap_or(rest);
-        let (process, inline) =
-            (process.replace(' ', "_"), Frame::parse(rest).map_or(Vec::new(), Frame::names));
-        self.open =
-            Some(OpenEvent { process, may_idle, at: at.unwrap_or(0), period, frames: Vec::new(), inline });
+        let is_address = |text: &str| {
+            text.trim_start()
+                .bytes()
+                .all(|byte| byte.is_ascii_hexdigit())
+        };
+        let mut later = rest
+            .rmatch_indices(") ")
+            .map(|(at, end)| &rest[at + end.len()..]);
+        let rest = later
+            .find(|later| later.get(..ADDRESS_WIDTH).is_some_and(is_address))
+            .unwrap_or(rest);
+        let (process, inline) = (
+            process.replace(' ', "_"),
+            Frame::parse(rest).map_or(Vec::new(), Frame::names),
+        );
+        self.open = Some(OpenEvent {
+            process,
+            may_idle,
+            at: at.unwrap_or(0),
+            period,
+            frames: Vec::new(),
+            inline,
+        });
         Ok(())
     }
 
     /// Ends the event that is open.
     fn close(&mut self) {
-        let Some(OpenEvent { process, may_idle, at, period, frames, inline }) = self.open.take() else {
+        let Some(OpenEvent {
+            process,
+            may_idle,
+            at,
+            period,
+            frames,
+            inline,
+        }) = self.open.take()
+        else {
             return;
         };
         let frames = if frames.is_empty() { inline } else { frames };
@@ -313,22 +405,40 @@ impl Reader {
             self.trace.idle += 1;
         } else {
             let stack = std::iter::once(&process).chain(frames.iter().rev());
-            self.trace.profile.add(at, stack.map(String::as_str), period);
+            self.trace
+                .profile
+                .add(at, stack.map(String::as_str), period);
         }
     }
 
     fn finish(&mut self) -> Result<(), Mistake> {
         self.close();
-        let Trace { profile, event, others, .. } = &mut self.trace;
+        let Trace {
+            profile,
+            event,
+            others,
+            ..
+        } = &mut self.trace;
         *event = self.kind.take().unwrap_or_default();
         if self.events == 0 {
-            let hint = if self.lines == 1 { KEEP_LINES } else { EXPECTED };
+            let hint = if self.lines == 1 {
+                KEEP_LINES
+            } else {
+                EXPECTED
+            };
             return Err(Mistake::of_file("there are no events in this trace", hint));
         }
         if others.values().sum::<u64>() == self.events {
-            let kinds: Vec<String> = others.keys().take(KINDS_LISTED_MAX).map(|kind| quoted(kind)).collect();
+            let kinds: Vec<String> = others
+                .keys()
+                .take(KINDS_LISTED_MAX)
+                .map(|kind| quoted(kind))
+                .collect();
             let hint = format!("it has {}", kinds.join(", "));
-            return Err(Mistake::of_file(format!("the trace has no events {}", quoted(event)), &hint));
+            return Err(Mistake::of_file(
+                format!("the trace has no events {}", quoted(event)),
+                &hint,
+            ));
         }
         profile.is_timeless = self.first.is_none();
         profile.start_at(self.first.unwrap_or(0));
@@ -338,12 +448,23 @@ impl Reader {
 
 fn not_an_event(line: &str) -> Mistake {
     let is_binary = line.contains(|character: char| character.is_control() && character != '\t');
-    let mistake = if is_binary { Mistake::of_file } else { Mistake::of_line };
+    let mistake = if is_binary {
+        Mistake::of_file
+    } else {
+        Mistake::of_line
+    };
     if line.starts_with("PERFILE") {
         let hint = "print it: `perf script -i FILE > trace.txt`";
         return mistake("this was written by `perf record`, and is not a text", hint);
     }
-    mistake(if is_binary { "this is not a text" } else { "this line is no event" }, EXPECTED)
+    mistake(
+        if is_binary {
+            "this is not a text"
+        } else {
+            "this line is no event"
+        },
+        EXPECTED,
+    )
 }
 
 /// Whether a CPU has nothing to do in these frames of the idle process, the innermost first. Interrupts that come meanwhile run on top of its
@@ -353,7 +474,9 @@ fn is_idle(frames: &[String]) -> bool {
     function.is_none_or(|function| {
         // Compilers make variants such as `mwait_idle_with_hints.constprop.0`.
         let function = function.trim_end_matches(KERNEL).split('.').next();
-        IDLE_FUNCTIONS.split_whitespace().any(|idle| Some(idle) == function)
+        IDLE_FUNCTIONS
+            .split_whitespace()
+            .any(|idle| Some(idle) == function)
     })
 }
 
@@ -373,8 +496,14 @@ impl<'a> Header<'a> {
     /// Reads the first line of an event; `None` if the line is none.
     fn parse(line: &'a str) -> Result<Option<Self>, Mistake> {
         // Most lines are frames.
-        let headers = if line.starts_with('\t') { &[][..] } else { &*HEADERS };
-        let Some(found) = headers.iter().find_map(|header| header.captures(line)) else { return Ok(None) };
+        let headers = if line.starts_with('\t') {
+            &[][..]
+        } else {
+            &*HEADERS
+        };
+        let Some(found) = headers.iter().find_map(|header| header.captures(line)) else {
+            return Ok(None);
+        };
         let part = |name| found.name(name).map_or("", |part| part.as_str());
         let at = found.name("time").map(|time| {
             nanos(time.as_str()).ok_or_else(|| Mistake {
@@ -383,18 +512,24 @@ impl<'a> Header<'a> {
                 hint: "a time is like `5076.100000`".to_owned(),
             })
         });
-        let (mut process, mut thread, mut period) = (part("process"), part("thread"), part("period"));
+        let (mut process, mut thread, mut period) =
+            (part("process"), part("thread"), part("period"));
         // A single number without a time is a thread or a period. Only its width tells them apart.
         let end = |name| found.name(name).map_or(0, |part| part.end());
         let column = line.get(end("process")..end("thread")).unwrap_or_default();
-        if at.is_none() && period.is_empty() && column.len() > PERIOD_WIDTH && !column.contains('/') {
+        if at.is_none() && period.is_empty() && column.len() > PERIOD_WIDTH && !column.contains('/')
+        {
             period = std::mem::take(&mut thread);
-        } else if let (None, Some(name), Some(last)) = (&at, found.name("process"), found.name("period"))
+        } else if let (None, Some(name), Some(last)) =
+            (&at, found.name("process"), found.name("period"))
             && last.end() - end("thread") <= PERIOD_WIDTH
             && !line[name.end()..last.end()].contains(['/', '['])
         {
             // The name ends in a number, such as `worker 1`.
-            (process, thread) = (&line[name.start()..end("thread")], std::mem::take(&mut period));
+            (process, thread) = (
+                &line[name.start()..end("thread")],
+                std::mem::take(&mut period),
+            );
         }
         // Without an event between them, the same goes for a period and an address that has no letters.
         let (event, mut rest) = (part("event"), part("rest"));
@@ -402,7 +537,14 @@ impl<'a> Header<'a> {
             (period, rest) = ("", &line[end("period") - period.len()..]);
         }
         let period = period.parse().unwrap_or(1).max(1);
-        Ok(Some(Self { process, thread, at: at.transpose()?, period, event, rest }))
+        Ok(Some(Self {
+            process,
+            thread,
+            at: at.transpose()?,
+            period,
+            event,
+            rest,
+        }))
     }
 }
 
@@ -411,7 +553,11 @@ fn nanos(time: &str) -> Option<Nanos> {
     let (seconds, decimals) = time.split_once('.')?;
     let scale = 10_u64.pow(9_u32.checked_sub(u32::try_from(decimals.len()).ok()?)?);
     let decimals = decimals.parse::<Nanos>().ok()?;
-    seconds.parse::<Nanos>().ok()?.checked_mul(SECOND)?.checked_add(decimals * scale)
+    seconds
+        .parse::<Nanos>()
+        .ok()?
+        .checked_mul(SECOND)?
+        .checked_add(decimals * scale)
 }
 
 /// A line such as `7fa4b39f24f8 main+0x1d (/usr/bin/java)`.
@@ -430,16 +576,28 @@ impl<'a> Frame<'a> {
             return None;
         }
         // `perf script --fields +insn,+insnlen` adds the instruction.
-        let end = [" ilen: ", " insn: "].iter().filter_map(|field| named.find(field)).min();
+        let end = [" ilen: ", " insn: "]
+            .iter()
+            .filter_map(|field| named.find(field))
+            .min();
         let (function, file) = without_file(named[..end.unwrap_or(named.len())].trim());
         let function = match function.rsplit_once("+0x") {
-            Some((function, offset)) if offset.bytes().all(|byte| byte.is_ascii_hexdigit()) => function,
+            Some((function, offset)) if offset.bytes().all(|byte| byte.is_ascii_hexdigit()) => {
+                function
+            }
             _ => function,
         };
         // The program of a deleted file still runs.
         let file = file.strip_suffix(" (deleted)").unwrap_or(file);
         // `perf script --fields ip,dso` prints no functions.
-        Some(Self { function: if function.is_empty() { UNKNOWN } else { function }, file })
+        Some(Self {
+            function: if function.is_empty() {
+                UNKNOWN
+            } else {
+                function
+            },
+            file,
+        })
     }
 
     /// The name of the function; with others if a compiler put them into it, the innermost first.
@@ -449,14 +607,17 @@ impl<'a> Frame<'a> {
         let is_map = file.ends_with(".map");
         let inlined = if is_map { "->" } else { "\n" };
         let mark = if is_kernel(file) { KERNEL } else { "" };
-        let names = function.split(inlined).enumerate().map(move |(depth, function)| {
-            let name = match function {
-                // Better the file than nothing.
-                UNKNOWN if !matches!(file, "" | UNKNOWN) => format!("[{}]", last_part(file)),
-                function => tidied(java_name(function).filter(|_| is_map).unwrap_or(function)),
-            };
-            name + if depth > 0 { "_[i]" } else { mark }
-        });
+        let names = function
+            .split(inlined)
+            .enumerate()
+            .map(move |(depth, function)| {
+                let name = match function {
+                    // Better the file than nothing.
+                    UNKNOWN if !matches!(file, "" | UNKNOWN) => format!("[{}]", last_part(file)),
+                    function => tidied(java_name(function).filter(|_| is_map).unwrap_or(function)),
+                };
+                name + if depth > 0 { "_[i]" } else { mark }
+            });
         names.collect::<Vec<_>>().into_iter().rev().collect()
     }
 }
@@ -469,7 +630,10 @@ fn without_file(named: &str) -> (&str, &str) {
         depth == 0
     });
     match start.filter(|_| named.ends_with(')')) {
-        Some(start) => (named[..start].trim_end(), &named[start + 1..named.len() - 1]),
+        Some(start) => (
+            named[..start].trim_end(),
+            &named[start + 1..named.len() - 1],
+        ),
         None => (named, ""),
     }
 }
@@ -477,7 +641,10 @@ fn without_file(named: &str) -> (&str, &str) {
 /// A method of Java without the first letter of its class, which is written as `Lorg/Context;`.
 fn java_name(function: &str) -> Option<&str> {
     let (package, _) = function.strip_prefix('L')?.split_once('/')?;
-    package.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_').then(|| &function[1..])
+    package
+        .bytes()
+        .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+        .then(|| &function[1..])
 }
 
 /// A function without its arguments, which only tell apart what is one function to a reader: `f(int)`, `Lorg/Context;.call(Lorg/Scope;)V`.
@@ -486,19 +653,30 @@ fn tidied(function: &str) -> String {
     let arguments = function.char_indices().find(|&(at, character)| {
         let before = &function[..at];
         // An operator has at most three such signs.
-        let signs = before.bytes().rev().take(3).take_while(|byte| b"<>=".contains(byte)).count();
+        let signs = before
+            .bytes()
+            .rev()
+            .take(3)
+            .take_while(|byte| b"<>=".contains(byte))
+            .count();
         let is_bracket = !before.ends_with('-') && !before[..at - signs].ends_with("operator");
         depth += i32::from(is_bracket)
-            * (i32::from(matches!(character, '<' | '{')) - i32::from(matches!(character, '>' | '}')));
+            * (i32::from(matches!(character, '<' | '{'))
+                - i32::from(matches!(character, '>' | '}')));
         character == '(' && depth <= 0 && !function[at..].starts_with("(anonymous namespace)")
     });
     // Methods of Go are like `net/http.(*Client).Do`.
-    let end = arguments.filter(|_| !function.contains(".(")).map_or(function.len(), |(end, _)| end);
+    let end = arguments
+        .filter(|_| !function.contains(".("))
+        .map_or(function.len(), |(end, _)| end);
     let (name, rest) = function.split_at(end);
     // A lambda of C++ is like `f(int)::{lambda()#1}::operator()() const`. As `f`, it would look like a recursion.
     let is_outside =
         |start: &usize| rest[..*start].matches('(').count() == rest[..*start].matches(')').count();
-    let inner = rest.find("::{lambda").filter(is_outside).map(|start| tidied(&rest[start..]));
+    let inner = rest
+        .find("::{lambda")
+        .filter(is_outside)
+        .map(|start| tidied(&rest[start..]));
     name.replace(['"', '\''], "") + &inner.unwrap_or_default()
 }
 
@@ -509,7 +687,10 @@ fn last_part(path: &str) -> &str {
 /// Whether a file is the kernel or one of its modules. Other areas without a file stand in brackets, too.
 fn is_kernel(file: &str) -> bool {
     let is_area = file.starts_with('[') && !USER_AREAS.iter().any(|area| file.starts_with(area));
-    is_area || last_part(file).starts_with("vmlinux") || file.ends_with(".ko") || file.contains(".ko.")
+    is_area
+        || last_part(file).starts_with("vmlinux")
+        || file.ends_with(".ko")
+        || file.contains(".ko.")
 }
 
 #[cfg(test)]
@@ -527,8 +708,16 @@ mod tests {
 
     #[test]
     fn a_thread_is_neither_taken_for_a_comment_nor_confused_with_a_period() {
-        let folded = |first: &str| read_text(&format!("{first}\n\t 1f f (/a)\n")).unwrap().profile.folded();
-        assert_eq!(folded("#comment\n# a 1 2.0: b:\n#1 pool 7 1.5: 3 cycles:"), "#1_pool;f 3\n");
+        let folded = |first: &str| {
+            read_text(&format!("{first}\n\t 1f f (/a)\n"))
+                .unwrap()
+                .profile
+                .folded()
+        };
+        assert_eq!(
+            folded("#comment\n# a 1 2.0: b:\n#1 pool 7 1.5: 3 cycles:"),
+            "#1_pool;f 3\n"
+        );
         assert_eq!(folded("app        412 page-faults: "), "app;f 412\n");
         assert_eq!(folded("app     412 page-faults: "), "app;f 1\n");
     }
@@ -538,25 +727,39 @@ mod tests {
         let folded = |text: &str| read_text(text).unwrap().profile.folded();
         let event = "app 7 1.500000: 3 cycles: 1f f+0x28 (/a)";
         assert_eq!(
-            folded(&format!("# cmdline : perf record python3 -c \n# why\nimport os\n# event : x\n{event}")),
+            folded(&format!(
+                "# cmdline : perf record python3 -c \n# why\nimport os\n# event : x\n{event}"
+            )),
             "app;f 3\n"
         );
-        assert_eq!(folded(&format!("{event} ilen: 3 insn: 48 89 c7\n{event} insn: c3 \n")), "app;f 6\n");
+        assert_eq!(
+            folded(&format!(
+                "{event} ilen: 3 insn: 48 89 c7\n{event} insn: c3 \n"
+            )),
+            "app;f 6\n"
+        );
         assert!(read_text(&format!("# cmdline : perf record\n{event}\nimport os")).is_err());
     }
 
     #[test]
     fn lost_events_are_added_up() {
         let lost = |events| format!("   app 7 1.600000: PERF_RECORD_LOST lost {events}\n");
-        let trace =
-            read_text(&format!("{}app 7 1.700000: 3 cycles: 1f f (/a)\n{}", lost(13), lost(3))).unwrap();
+        let trace = read_text(&format!(
+            "{}app 7 1.700000: 3 cycles: 1f f (/a)\n{}",
+            lost(13),
+            lost(3)
+        ))
+        .unwrap();
         assert_eq!((trace.lost, trace.profile.samples().len()), (16, 1));
     }
 
     #[test]
     fn a_number_in_a_name_is_no_thread_and_the_address_of_data_is_no_frame() {
         let folded = |text| read_text(text).unwrap().profile.folded();
-        assert_eq!(folded("worker 1 15096 cpu-clock: \n\t 123d work (/a)\n"), "worker_1;work 1\n");
+        assert_eq!(
+            folded("worker 1 15096 cpu-clock: \n\t 123d work (/a)\n"),
+            "worker_1;work 1\n"
+        );
         let fault = "b 26 36.079898:          5 page-faults:     7f45e1f9de06 data+0xde6 (/a)     7f45e1f857ad start+0x3d (/a)\n";
         assert_eq!(folded(fault), "b;start 5\n");
     }
@@ -570,15 +773,26 @@ mod tests {
     #[test]
     fn an_address_without_letters_is_no_period() {
         let folded = |line: &str| read_text(line).unwrap().profile.folded();
-        assert_eq!(folded("app 7 1.500000:            512345 g (/a)\n"), "app;g 1\n");
-        assert_eq!(folded("app 7 1.500000:     250000            512345 g (/a)\n"), "app;g 250000\n");
+        assert_eq!(
+            folded("app 7 1.500000:            512345 g (/a)\n"),
+            "app;g 1\n"
+        );
+        assert_eq!(
+            folded("app 7 1.500000:     250000            512345 g (/a)\n"),
+            "app;g 250000\n"
+        );
     }
 
     #[test]
     fn events_without_callers_are_refused_if_they_are_on_one_line() {
         let event = "  app 7 1.500000:     250000 cycles:      5f2345 g (/a)";
         assert!(read_text(event).is_ok());
-        assert!(read_text(&event.repeat(2)).unwrap_err().to_string().contains("line breaks are missing"));
+        assert!(
+            read_text(&event.repeat(2))
+                .unwrap_err()
+                .to_string()
+                .contains("line breaks are missing")
+        );
     }
 
     #[test]
@@ -588,7 +802,13 @@ mod tests {
             "app 7 [001] U     1.5: cycles:",
             "\u{feff}app 7 1.5: cycles:",
         ] {
-            assert_eq!(read_text(&format!("{first}\n\t 1f f (/a)\n")).unwrap().profile.folded(), "app;f 1\n");
+            assert_eq!(
+                read_text(&format!("{first}\n\t 1f f (/a)\n"))
+                    .unwrap()
+                    .profile
+                    .folded(),
+                "app;f 1\n"
+            );
         }
     }
 
@@ -604,30 +824,55 @@ mod tests {
 
     #[test]
     fn a_real_trace_has_its_published_cells() {
-        let Some(text) = real("flamescope-perf.test01") else { return };
+        let Some(text) = real("flamescope-perf.test01") else {
+            return;
+        };
         let trace = read_text(&text).unwrap();
-        let cells: Vec<(u64, u32, u64)> =
-            trace.profile.cells().iter().map(|cell| (cell.second, cell.row, cell.samples)).collect();
-        assert_eq!(cells, [(0, 44, 1), (10, 39, 1), (20, 34, 1), (30, 29, 1), (40, 24, 1)]);
+        let cells: Vec<(u64, u32, u64)> = trace
+            .profile
+            .cells()
+            .iter()
+            .map(|cell| (cell.second, cell.row, cell.samples))
+            .collect();
+        assert_eq!(
+            cells,
+            [
+                (0, 44, 1),
+                (10, 39, 1),
+                (20, 34, 1),
+                (30, 29, 1),
+                (40, 24, 1)
+            ]
+        );
         assert_eq!((trace.event.as_str(), trace.idle), ("cpu-clock", 4));
     }
 
     #[test]
     fn folded_stacks_of_a_real_trace_are_those_of_flamegraph() {
-        let Some(text) = real("perf-rust-Yamakaky-dcpu.txt") else { return };
-        let Some(expected) = real("perf-rust-Yamakaky-dcpu-collapsed-all.txt") else { return };
+        let Some(text) = real("perf-rust-Yamakaky-dcpu.txt") else {
+            return;
+        };
+        let Some(expected) = real("perf-rust-Yamakaky-dcpu-collapsed-all.txt") else {
+            return;
+        };
         assert_eq!(read_text(&text).unwrap().profile.folded(), expected);
     }
 
     #[test]
     fn the_first_line_of_an_event_is_read_whatever_fields_it_has() {
         let cases = [
-            ("java  8192 [000]  5076.100000: cpu-clock: ", ("java", "8192", Some(5_076_100), 1, "cpu-clock")),
+            (
+                "java  8192 [000]  5076.100000: cpu-clock: ",
+                ("java", "8192", Some(5_076_100), 1, "cpu-clock"),
+            ),
             (
                 "my app (x) 1/23 [003] 1.5:   250000 cycles:u: ",
                 ("my app (x)", "23", Some(1_500), 250_000, "cycles:u"),
             ),
-            ("tmux: server 7 [001] 1.5: 9 cycles:", ("tmux: server", "7", Some(1_500), 9, "cycles")),
+            (
+                "tmux: server 7 [001] 1.5: 9 cycles:",
+                ("tmux: server", "7", Some(1_500), 9, "cycles"),
+            ),
             (
                 "  sh 7 0.001: 9 cpu_core/cycles/P:  4 main (/sh)",
                 ("sh", "7", Some(1), 9, "cpu_core/cycles/P"),
@@ -637,13 +882,24 @@ mod tests {
                 ("a", "1", Some(2_300), 1, "sched:sched_switch"),
             ),
             ("java 5.000: ", ("java", "", Some(5_000), 1, "")),
-            ("java 5.000: 7f00 main (/java)", ("java", "", Some(5_000), 1, "")),
-            ("node v1 31912 cpu-clock: ", ("node v1", "31912", None, 1, "cpu-clock")),
-            ("app 4/100 [000] 12 cycles:ppp:", ("app", "100", None, 12, "cycles:ppp")),
+            (
+                "java 5.000: 7f00 main (/java)",
+                ("java", "", Some(5_000), 1, ""),
+            ),
+            (
+                "node v1 31912 cpu-clock: ",
+                ("node v1", "31912", None, 1, "cpu-clock"),
+            ),
+            (
+                "app 4/100 [000] 12 cycles:ppp:",
+                ("app", "100", None, 12, "cycles:ppp"),
+            ),
             (":-1 -1/-1 ", (":-1", "-1", None, 1, "")),
         ];
         for (line, (process, thread, ms, period, event)) in cases {
-            let found = Header::parse(line).unwrap().unwrap_or_else(|| panic!("{line}"));
+            let found = Header::parse(line)
+                .unwrap()
+                .unwrap_or_else(|| panic!("{line}"));
             assert_eq!(
                 (found.process, found.thread, found.period, found.event),
                 (process, thread, period, event),
@@ -656,34 +912,79 @@ mod tests {
     #[test]
     fn frames_are_named_after_functions_and_otherwise_after_files() {
         let cases = [
-            ("\t d78 _dl_start+0xffff018fd5dce3df (/usr/lib/ld-2.24.so)", "_dl_start"),
-            ("\tffffffff8103ce3b native_safe_halt ([kernel.kallsyms])", "native_safe_halt_[k]"),
+            (
+                "\t d78 _dl_start+0xffff018fd5dce3df (/usr/lib/ld-2.24.so)",
+                "_dl_start",
+            ),
+            (
+                "\tffffffff8103ce3b native_safe_halt ([kernel.kallsyms])",
+                "native_safe_halt_[k]",
+            ),
             ("\t7d8 conntrack+0x7f8 ([nf_conntrack])", "conntrack_[k]"),
-            ("\t7d8 poll+0x7f8 (/lib/modules/6.1/kernel/net/veth.ko.zst)", "poll_[k]"),
-            ("\t8c3453 tcp_sendmsg (/usr/lib/debug/boot/vmlinux-6.1)", "tcp_sendmsg_[k]"),
+            (
+                "\t7d8 poll+0x7f8 (/lib/modules/6.1/kernel/net/veth.ko.zst)",
+                "poll_[k]",
+            ),
+            (
+                "\t8c3453 tcp_sendmsg (/usr/lib/debug/boot/vmlinux-6.1)",
+                "tcp_sendmsg_[k]",
+            ),
             ("\t9 Work::run ([JIT] tid 7)", "Work::run"),
             ("\t40 [unknown] ([unknown])", "[unknown]"),
             ("\t40 [unknown] (/usr/lib/libc.so.6)", "[libc.so.6]"),
-            ("\t40 [unknown] ([kernel.kallsyms])", "[[kernel.kallsyms]]_[k]"),
+            (
+                "\t40 [unknown] ([kernel.kallsyms])",
+                "[[kernel.kallsyms]]_[k]",
+            ),
             ("\t40 [unknown] (/memfd:jit (deleted))", "[memfd:jit]"),
-            ("\t40 main+0x2 (/opt/My App (x86)/bin/app (deleted))", "main"),
+            (
+                "\t40 main+0x2 (/opt/My App (x86)/bin/app (deleted))",
+                "main",
+            ),
             ("\t40 main", "main"),
             // Arguments and quotes are left out, but not what tells functions apart.
             ("\t1 f(int, char) const (/usr/bin/a b)", "f"),
-            ("\t1 (anonymous namespace)::f(int) (/a)", "(anonymous namespace)::f"),
-            ("\t1 std::function<int (int, int)>::swap(x&) (/a)", "std::function<int (int, int)>::swap"),
-            ("\t1 a::{lambda(int)#1}::run(int) (/a)", "a::{lambda(int)#1}::run"),
-            ("\t1 a::f(int) const::{lambda()#1}::operator()() const (/a)", "a::f::{lambda()#1}::operator"),
+            (
+                "\t1 (anonymous namespace)::f(int) (/a)",
+                "(anonymous namespace)::f",
+            ),
+            (
+                "\t1 std::function<int (int, int)>::swap(x&) (/a)",
+                "std::function<int (int, int)>::swap",
+            ),
+            (
+                "\t1 a::{lambda(int)#1}::run(int) (/a)",
+                "a::{lambda(int)#1}::run",
+            ),
+            (
+                "\t1 a::f(int) const::{lambda()#1}::operator()() const (/a)",
+                "a::f::{lambda()#1}::operator",
+            ),
             ("\t1 call(main::{lambda()#1}&) (/a)", "call"),
             ("\t1 net/http.(*Client).Do (/a)", "net/http.(*Client).Do"),
             ("\t1 RegExp:[\"'] (/tmp/perf-7.map)", "RegExp:[]"),
-            ("\t1 Lorg/Context;.call(Lorg/Scope;I)V (/tmp/perf-7.map)", "org/Context;.call"),
-            ("\t1 Lorg/gen/file__of_a_long_na (/tmp/perf-7.map)", "org/gen/file__of_a_long_na"),
-            ("\t1 LazyCompile:~run /app/a.js:1 (/tmp/perf-7.map)", "LazyCompile:~run /app/a.js:1"),
-            ("\t1 LIR_Assembler::emit(int) (/lib/libjvm.so)", "LIR_Assembler::emit"),
+            (
+                "\t1 Lorg/Context;.call(Lorg/Scope;I)V (/tmp/perf-7.map)",
+                "org/Context;.call",
+            ),
+            (
+                "\t1 Lorg/gen/file__of_a_long_na (/tmp/perf-7.map)",
+                "org/gen/file__of_a_long_na",
+            ),
+            (
+                "\t1 LazyCompile:~run /app/a.js:1 (/tmp/perf-7.map)",
+                "LazyCompile:~run /app/a.js:1",
+            ),
+            (
+                "\t1 LIR_Assembler::emit(int) (/lib/libjvm.so)",
+                "LIR_Assembler::emit",
+            ),
         ];
         for (line, name) in cases {
-            let names: Vec<String> = Frame::parse(line).into_iter().flat_map(Frame::names).collect();
+            let names: Vec<String> = Frame::parse(line)
+                .into_iter()
+                .flat_map(Frame::names)
+                .collect();
             assert_eq!(names, [name], "{line}");
         }
         assert_eq!(Frame::parse("\t  main.c:12"), None);
@@ -692,24 +993,41 @@ mod tests {
 
     #[test]
     fn functions_that_a_compiler_put_into_another_are_frames_of_their_own() {
-        let text =
-            "java 7 1.5: cycles:\n\t1 Lp/a;::run->Lp/b;::add+0x4 (/tmp/perf-7.map)\n\t1 p->q (/bin/x)\n";
-        assert_eq!(read_text(text).unwrap().profile.folded(), "java;p->q;p/a:::run;p/b:::add_[i] 1\n");
+        let text = "java 7 1.5: cycles:\n\t1 Lp/a;::run->Lp/b;::add+0x4 (/tmp/perf-7.map)\n\t1 p->q (/bin/x)\n";
+        assert_eq!(
+            read_text(text).unwrap().profile.folded(),
+            "java;p->q;p/a:::run;p/b:::add_[i] 1\n"
+        );
     }
 
     #[test]
     fn work_of_interrupts_is_shown_although_the_cpu_was_idle_before() {
         let event = |functions: &[&str]| {
-            let frames = functions.iter().map(|name| format!("\t1 {name}+0x9 ([kernel.kallsyms])\n"));
-            format!("swapper 0 [001] 1.5: 7 cycles:\n{}\n", frames.collect::<String>())
+            let frames = functions
+                .iter()
+                .map(|name| format!("\t1 {name}+0x9 ([kernel.kallsyms])\n"));
+            format!(
+                "swapper 0 [001] 1.5: 7 cycles:\n{}\n",
+                frames.collect::<String>()
+            )
         };
         let count = |functions: &[&str]| {
             let trace = read_text(&event(functions)).unwrap();
             (trace.idle, trace.profile.samples().len())
         };
         for busy in [
-            &["net_rx_action", "__do_softirq", "cpuidle_enter_state", "do_idle"][..],
-            &["[unknown]", "tcp_v4_rcv", "native_safe_halt", "default_idle"],
+            &[
+                "net_rx_action",
+                "__do_softirq",
+                "cpuidle_enter_state",
+                "do_idle",
+            ][..],
+            &[
+                "[unknown]",
+                "tcp_v4_rcv",
+                "native_safe_halt",
+                "default_idle",
+            ],
             &["nohz_balancer_kick"],
         ] {
             assert_eq!(count(busy), (0, 1), "{busy:?}");
@@ -730,13 +1048,17 @@ mod tests {
                     fn 7 [000] 1.2: PERF_RECORD_MMAP2 7/7: [0x400000(0x1000) @ 0 08:01 1 1]: r-xp /fn\n\
                     fn 7 [000] 1.5: 9 cycles: \n\t1 main (/fn)\nfn 7 [000] PERF_RECORD_LOST lost 12\n";
         let trace = read_text(text).unwrap();
-        assert_eq!((trace.profile.folded().as_str(), trace.event.as_str()), ("fn;main 9\n", "cycles"));
+        assert_eq!(
+            (trace.profile.folded().as_str(), trace.event.as_str()),
+            ("fn;main 9\n", "cycles")
+        );
         assert!(trace.others.is_empty());
     }
 
     #[test]
     fn a_trace_without_times_has_stacks_but_no_cells() {
-        let trace = read_text("fn 7 cycles:\n1 main (/fn)\n\nfn 7 cycles:\n\t1 main (/fn)\n").unwrap();
+        let trace =
+            read_text("fn 7 cycles:\n1 main (/fn)\n\nfn 7 cycles:\n\t1 main (/fn)\n").unwrap();
         assert_eq!(trace.profile.folded(), "fn;main 2\n");
         assert!(trace.profile.cells().is_empty() && !trace.profile.has_times());
     }
@@ -752,13 +1074,29 @@ mod tests {
         use flate2::Compression;
         use flate2::read::GzEncoder;
         let mut packed = Vec::new();
-        for text in ["fn 7 1.5: cycles:\n\t1 main (/fn)\n", "\nfn 7 1.6: cycles:\n\t1 main (/fn)\n"] {
-            GzEncoder::new(text.as_bytes(), Compression::fast()).read_to_end(&mut packed).unwrap();
+        for text in [
+            "fn 7 1.5: cycles:\n\t1 main (/fn)\n",
+            "\nfn 7 1.6: cycles:\n\t1 main (/fn)\n",
+        ] {
+            GzEncoder::new(text.as_bytes(), Compression::fast())
+                .read_to_end(&mut packed)
+                .unwrap();
         }
-        assert_eq!(read(Path::new(FILE), &*packed, None).unwrap().profile.folded(), "fn;main 2\n");
+        assert_eq!(
+            read(Path::new(FILE), &*packed, None)
+                .unwrap()
+                .profile
+                .folded(),
+            "fn;main 2\n"
+        );
         packed.truncate(packed.len() - 5);
-        let error = read(Path::new(FILE), &*packed, None).unwrap_err().to_string();
-        assert!(error.starts_with("trace.txt: the trace cannot be read"), "{error}");
+        let error = read(Path::new(FILE), &*packed, None)
+            .unwrap_err()
+            .to_string();
+        assert!(
+            error.starts_with("trace.txt: the trace cannot be read"),
+            "{error}"
+        );
     }
 
     #[test]
@@ -772,8 +1110,13 @@ mod tests {
         assert_eq!((trace.idle, trace.others.get("page-faults")), (1, Some(&1)));
         let faults = read(Path::new(FILE), text.as_bytes(), Some("page-faults")).unwrap();
         assert_eq!(faults.profile.folded(), "fn;alloc 1\n");
-        let missing = read(Path::new(FILE), text.as_bytes(), Some("x")).unwrap_err().to_string();
-        assert_eq!(missing, "trace.txt: the trace has no events `x` (it has `cycles`, `page-faults`)");
+        let missing = read(Path::new(FILE), text.as_bytes(), Some("x"))
+            .unwrap_err()
+            .to_string();
+        assert_eq!(
+            missing,
+            "trace.txt: the trace has no events `x` (it has `cycles`, `page-faults`)"
+        );
     }
 
     #[test]
@@ -784,17 +1127,35 @@ mod tests {
                 "trace.txt:3:1: the trace ends in the middle of a frame",
             ),
             (b"", "trace.txt: there are no events in this trace"),
-            (b"# only comments\n\n", "trace.txt: there are no events in this trace"),
-            (b"PERFILE2\0\0", "trace.txt: this was written by `perf record`, and is not a text"),
+            (
+                b"# only comments\n\n",
+                "trace.txt: there are no events in this trace",
+            ),
+            (
+                b"PERFILE2\0\0",
+                "trace.txt: this was written by `perf record`, and is not a text",
+            ),
             (b"\x7fELF\x02\x01\0", "trace.txt: this is not a text"),
-            (b"main;run;work 12\n", "trace.txt:1:1: this line is no event"),
+            (
+                b"main;run;work 12\n",
+                "trace.txt:1:1: this line is no event",
+            ),
             (
                 b"fn 1 1.5: cycles: \t1 f (/fn)\t2 main (/fn)fn 1 1.6:",
                 "trace.txt:1:1: several lines have become one",
             ),
-            (b"fn 1 1.5: cycles:\n\n{\"a\": 1}\n", "trace.txt:3:1: this line is no event"),
-            (b"fn 1 99999999999999.5: cycles:\n", "trace.txt:1:6: `99999999999999.5` is no time in seconds"),
-            (b"fn 1 1.2.3: cycles:\n", "trace.txt:1:6: `1.2.3` is no time in seconds"),
+            (
+                b"fn 1 1.5: cycles:\n\n{\"a\": 1}\n",
+                "trace.txt:3:1: this line is no event",
+            ),
+            (
+                b"fn 1 99999999999999.5: cycles:\n",
+                "trace.txt:1:6: `99999999999999.5` is no time in seconds",
+            ),
+            (
+                b"fn 1 1.2.3: cycles:\n",
+                "trace.txt:1:6: `1.2.3` is no time in seconds",
+            ),
         ];
         for (text, expected) in cases {
             let error = read(Path::new(FILE), text, None).unwrap_err().to_string();
@@ -805,9 +1166,19 @@ mod tests {
     #[test]
     fn an_endless_stack_is_an_error() {
         let event = |frames| format!("fn 1 1.5: cycles:\n{}", "\t1 f (/fn)\n".repeat(frames));
-        assert_eq!(read_text(&event(FRAMES_MAX)).unwrap().profile.stacks().len(), FRAMES_MAX + 1);
+        assert_eq!(
+            read_text(&event(FRAMES_MAX))
+                .unwrap()
+                .profile
+                .stacks()
+                .len(),
+            FRAMES_MAX + 1
+        );
         let error = read_text(&event(FRAMES_MAX + 1)).unwrap_err().to_string();
-        assert!(error.starts_with("trace.txt:1002:1: the event has more than 1000 frames"), "{error}");
+        assert!(
+            error.starts_with("trace.txt:1002:1: the event has more than 1000 frames"),
+            "{error}"
+        );
     }
 
     #[test]

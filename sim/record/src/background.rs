@@ -40,7 +40,11 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
             }
             Ok(state)
         })?;
-        Ok(Self { batch: Vec::new(), sender: Some(sender), thread: Some(thread) })
+        Ok(Self {
+            batch: Vec::new(),
+            sender: Some(sender),
+            thread: Some(thread),
+        })
     }
 
     /// Adds a row. It waits if the thread is far behind.
@@ -49,7 +53,11 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
     /// When the thread has failed to take an earlier row.
     pub fn push(&mut self, row: R) -> io::Result<()> {
         self.batch.push(row);
-        if self.batch.len() == BATCH_ROWS { self.hand_over() } else { Ok(()) }
+        if self.batch.len() == BATCH_ROWS {
+            self.hand_over()
+        } else {
+            Ok(())
+        }
     }
 
     /// The state after all rows.
@@ -63,15 +71,27 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
 
     fn hand_over(&mut self) -> io::Result<()> {
         let batch = std::mem::replace(&mut self.batch, Vec::with_capacity(BATCH_ROWS));
-        let is_sent = self.sender.as_ref().is_some_and(|sender| sender.send(batch).is_ok());
+        let is_sent = self
+            .sender
+            .as_ref()
+            .is_some_and(|sender| sender.send(batch).is_ok());
         // The thread only ends early if it fails.
-        if is_sent { Ok(()) } else { self.join().map(drop) }
+        if is_sent {
+            Ok(())
+        } else {
+            self.join().map(drop)
+        }
     }
 
     fn join(&mut self) -> io::Result<S> {
         self.sender = None;
-        let thread = self.thread.take().ok_or_else(|| io::Error::other("it has failed before"))?;
-        thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        let thread = self
+            .thread
+            .take()
+            .ok_or_else(|| io::Error::other("it has failed before"))?;
+        thread
+            .join()
+            .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     }
 }
 
@@ -96,7 +116,11 @@ mod tests {
     fn failing_at(bad: usize) -> Background<usize, Vec<usize>> {
         let take = move |rows: &mut Vec<usize>, row: &usize| {
             rows.push(*row);
-            if *row == bad { Err(io::ErrorKind::StorageFull.into()) } else { Ok(()) }
+            if *row == bad {
+                Err(io::ErrorKind::StorageFull.into())
+            } else {
+                Ok(())
+            }
         };
         Background::start(Vec::new(), take).unwrap()
     }
@@ -106,14 +130,19 @@ mod tests {
         for count in [0, 1, BATCH_ROWS, MANY + 1] {
             let mut background = failing_at(usize::MAX);
             (0..count).try_for_each(|row| background.push(row)).unwrap();
-            assert!(background.finish().unwrap().into_iter().eq(0..count), "{count} rows");
+            assert!(
+                background.finish().unwrap().into_iter().eq(0..count),
+                "{count} rows"
+            );
         }
     }
 
     #[test]
     fn an_early_error_stops_the_stream_and_leaves_no_result() {
         let mut background = failing_at(0);
-        let error = (0..MANY).try_for_each(|row| background.push(row)).unwrap_err();
+        let error = (0..MANY)
+            .try_for_each(|row| background.push(row))
+            .unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::StorageFull);
         assert!(background.finish().is_err());
     }
@@ -122,7 +151,10 @@ mod tests {
     fn an_error_in_the_last_row_is_not_lost() {
         let mut background = failing_at(MANY);
         (0..=MANY).try_for_each(|row| background.push(row)).unwrap();
-        assert_eq!(background.finish().unwrap_err().kind(), io::ErrorKind::StorageFull);
+        assert_eq!(
+            background.finish().unwrap_err().kind(),
+            io::ErrorKind::StorageFull
+        );
     }
 
     #[test]

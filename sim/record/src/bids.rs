@@ -53,7 +53,12 @@ pub struct BidSelection {
 impl BidSelection {
     /// An empty selection of at most `most` rows, for a run with these numbers of container and request nodes.
     pub fn new(nodes: usize, requests: usize, most: usize) -> Self {
-        Self { most, nodes, requests, ..Self::default() }
+        Self {
+            most,
+            nodes,
+            requests,
+            ..Self::default()
+        }
     }
 
     /// Adds the next row; ignores rows of other kinds.
@@ -67,23 +72,42 @@ impl BidSelection {
             _ => return Ok(()),
         };
         let request = row.request.ok_or("a bid without its request node")?;
-        self.take(BidRow { at: row.at, node: row.node, request, credits })
+        self.take(BidRow {
+            at: row.at,
+            node: row.node,
+            request,
+            credits,
+        })
     }
 
     fn take(&mut self, row: BidRow) -> Result<(), Damage> {
         let pair @ (node, request) = (row.node, row.request);
         if node as usize >= self.nodes || request as usize >= self.requests {
-            return Err(format!("a bid of node {node} on request node {request}: no such node").into());
+            return Err(
+                format!("a bid of node {node} on request node {request}: no such node").into(),
+            );
         }
-        let mut ranked = Ranked { row, number: self.total, bid: self.total };
+        let mut ranked = Ranked {
+            row,
+            number: self.total,
+            bid: self.total,
+        };
         if row.credits.is_some() {
             self.standing.insert(pair, ranked.bid);
-            if self.highest.get(&pair).is_none_or(|(highest, _)| highest.row.credits < row.credits) {
+            if self
+                .highest
+                .get(&pair)
+                .is_none_or(|(highest, _)| highest.row.credits < row.credits)
+            {
                 self.highest.insert(pair, (ranked, None));
             }
         } else if let Some(ended) = self.standing.remove(&pair) {
             ranked.bid = ended;
-            if let Some((_, end)) = self.highest.get_mut(&pair).filter(|(bid, _)| bid.number == ended) {
+            if let Some((_, end)) = self
+                .highest
+                .get_mut(&pair)
+                .filter(|(bid, _)| bid.number == ended)
+            {
                 *end = Some(ranked);
             }
         }
@@ -96,22 +120,46 @@ impl BidSelection {
         if self.highest.len() >= 2 * self.most {
             let kept = first_in_turn(self.by_height().map(|(bid, _)| bid), self.most);
             let kept: FxHashSet<u64> = kept.map(|bid| bid.number).collect();
-            self.highest.retain(|_, (bid, _)| kept.contains(&bid.number));
+            self.highest
+                .retain(|_, (bid, _)| kept.contains(&bid.number));
         }
         Ok(())
     }
 
     /// The selected bids in time order. Without a graph, bidders are named `#<position>`.
     pub fn finish(self, graph: Option<&GraphRecord>) -> BidRecord {
-        let highest = self.by_height().flat_map(|(bid, withdrawal)| [Some(bid), withdrawal]).flatten();
-        let all = highest.chain(self.by_chance()).unique_by(|ranked| ranked.number);
-        let kept = first_in_turn(all, self.most).sorted_by_key(|ranked| (ranked.row.at, ranked.number));
-        let recorded = |Ranked { row: BidRow { at, node, request, credits }, .. }| {
+        let highest = self
+            .by_height()
+            .flat_map(|(bid, withdrawal)| [Some(bid), withdrawal])
+            .flatten();
+        let all = highest
+            .chain(self.by_chance())
+            .unique_by(|ranked| ranked.number);
+        let kept =
+            first_in_turn(all, self.most).sorted_by_key(|ranked| (ranked.row.at, ranked.number));
+        let recorded = |Ranked {
+                            row:
+                                BidRow {
+                                    at,
+                                    node,
+                                    request,
+                                    credits,
+                                },
+                            ..
+                        }| {
             let named = graph.and_then(|graph| graph.container.get(node as usize));
             let bidder = named.map_or_else(|| format!("#{node}"), |node| node.name.clone());
-            RecordedBid { at, bidder, request, credits: credits.map(Credits::to_f64) }
+            RecordedBid {
+                at,
+                bidder,
+                request,
+                credits: credits.map(Credits::to_f64),
+            }
         };
-        BidRecord { bids: kept.map(recorded).collect(), total: self.total }
+        BidRecord {
+            bids: kept.map(recorded).collect(),
+            total: self.total,
+        }
     }
 
     /// The sample in a random order that does not depend on the run. A withdrawal follows its bid.
@@ -122,7 +170,10 @@ impl BidSelection {
 
     /// The highest bids by falling credits.
     fn by_height(&self) -> impl Iterator<Item = (Ranked, Option<Ranked>)> + use<> {
-        self.highest.values().copied().sorted_by_key(|(bid, _)| (Reverse(bid.row.credits), bid.number))
+        self.highest
+            .values()
+            .copied()
+            .sorted_by_key(|(bid, _)| (Reverse(bid.row.credits), bid.number))
     }
 }
 
@@ -134,7 +185,10 @@ fn first_in_turn(rows: impl Iterator<Item = Ranked>, most: usize) -> impl Iterat
         *turn += 1;
         ((*turn, ranked.row.request), ranked)
     };
-    rows.map(with_turn).sorted_unstable_by_key(|(turn, _)| *turn).take(most).map(|(_, ranked)| ranked)
+    rows.map(with_turn)
+        .sorted_unstable_by_key(|(turn, _)| *turn)
+        .take(most)
+        .map(|(_, ranked)| ranked)
 }
 
 #[cfg(test)]
@@ -175,7 +229,11 @@ mod tests {
         rows.push(bid(100, 1, 1));
         let record = select(4, &rows);
         assert_eq!(record.total, 101);
-        let kept: Vec<(u64, u32)> = record.bids.iter().map(|bid| (bid.at, bid.request)).collect();
+        let kept: Vec<(u64, u32)> = record
+            .bids
+            .iter()
+            .map(|bid| (bid.at, bid.request))
+            .collect();
         assert_eq!(kept, [(97, 0), (98, 0), (99, 0), (100, 1)]);
     }
 
@@ -187,7 +245,12 @@ mod tests {
             request: 0,
             credits: credits.map(Credits::from_micros),
         };
-        let rows = [row(0, 0, Some(9)), row(1, 1, Some(5)), row(2, 2, Some(4)), row(3, 0, None)];
+        let rows = [
+            row(0, 0, Some(9)),
+            row(1, 1, Some(5)),
+            row(2, 2, Some(4)),
+            row(3, 0, None),
+        ];
         let kept: Vec<u64> = select(2, &rows).bids.iter().map(|bid| bid.at).collect();
         assert_eq!(kept, [0, 3]);
     }
@@ -220,7 +283,12 @@ mod tests {
     #[test]
     fn a_bid_of_an_unknown_node_is_refused() {
         let mut selection = BidSelection::new(2, 1, 10);
-        let row = BidRow { at: 0, node: 2, request: 0, credits: None };
+        let row = BidRow {
+            at: 0,
+            node: 2,
+            request: 0,
+            credits: None,
+        };
         let error = selection.take(row).unwrap_err().to_string();
         assert_eq!(error, "a bid of node 2 on request node 0: no such node");
     }

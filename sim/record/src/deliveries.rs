@@ -35,18 +35,37 @@ impl<'a> Deliveries<'a> {
         if row.kind != "delivered" {
             return;
         }
-        self.profile.take_if(|profile| profile.samples().len() == SAMPLES_MAX);
-        let Some(profile) = &mut self.profile else { return };
-        let caller = *self.callers.entry((row.node, row.message)).or_insert_with(|| {
-            let node = self.graph.and_then(|graph| graph.container.get(row.node as usize));
-            let kind = node.map(|node| &*node.kind).filter(|kind| !kind.is_empty()).unwrap_or("untyped");
-            let name = node.map_or_else(|| format!("node {}", row.node), |node| node.name.clone());
-            profile.stack([kind, &name, row.message.unwrap_or_default().name()])
-        });
+        self.profile
+            .take_if(|profile| profile.samples().len() == SAMPLES_MAX);
+        let Some(profile) = &mut self.profile else {
+            return;
+        };
+        let caller = *self
+            .callers
+            .entry((row.node, row.message))
+            .or_insert_with(|| {
+                let node = self
+                    .graph
+                    .and_then(|graph| graph.container.get(row.node as usize));
+                let kind = node
+                    .map(|node| &*node.kind)
+                    .filter(|kind| !kind.is_empty())
+                    .unwrap_or("untyped");
+                let name =
+                    node.map_or_else(|| format!("node {}", row.node), |node| node.name.clone());
+                profile.stack([kind, &name, row.message.unwrap_or_default().name()])
+            });
         let name = self.topics.entry((row.request, row.message));
         let name = *name.or_insert_with(|| profile.name(&topic(row, self.graph)));
-        let stack = profile.insert(Stack { caller: Some(caller), name });
-        profile.push(Sample { at: row.at, stack, weight: 1 });
+        let stack = profile.insert(Stack {
+            caller: Some(caller),
+            name,
+        });
+        profile.push(Sample {
+            at: row.at,
+            stack,
+            weight: 1,
+        });
     }
 }
 
@@ -59,7 +78,9 @@ fn topic(row: &EventRow, graph: Option<&GraphRecord>) -> String {
         (None, Some([only])) => only.name.clone(),
         (None, _) => "several request nodes".to_owned(),
         (Some(job), Some([])) => format!("job {job}"),
-        (Some(node), Some(request)) if (node as usize) < request.len() => request[node as usize].name.clone(),
+        (Some(node), Some(request)) if (node as usize) < request.len() => {
+            request[node as usize].name.clone()
+        }
         (Some(node), _) => format!("request node {node}"),
     }
 }

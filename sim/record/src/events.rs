@@ -43,7 +43,8 @@ pub(crate) use reader::{EventRow, read_events};
 const GROUP_ROWS: usize = 1 << 16;
 
 /// The first line of the CSV file.
-const HEADER: &str = "time_ns,node,kind,peer,request,credits,version,bytes,hops,fingerprint,message";
+const HEADER: &str =
+    "time_ns,node,kind,peer,request,credits,version,bytes,hops,fingerprint,message";
 
 const SCHEMA: &str = "message events {
     REQUIRED INT64 time_ns (INTEGER(64, false));
@@ -100,8 +101,8 @@ impl EventLog {
     /// When it cannot be created or written; the error names the file.
     pub fn create(folder: &Path, format: EventFormat) -> io::Result<Self> {
         let path = folder.join(format.file_name());
-        let writer =
-            Writer::new(create(&path)?, format).and_then(|writer| Background::start(writer, Writer::write));
+        let writer = Writer::new(create(&path)?, format)
+            .and_then(|writer| Background::start(writer, Writer::write));
         let writer = writer.map_err(|error| located("write", &path, error))?;
         Ok(Self { path, writer })
     }
@@ -121,7 +122,9 @@ impl EventLog {
 
 impl Observer for EventLog {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        self.writer.push(*event).map_err(|error| located("write", &self.path, error))
+        self.writer
+            .push(*event)
+            .map_err(|error| located("write", &self.path, error))
     }
 }
 
@@ -143,7 +146,12 @@ impl Writer {
             .set_column_statistics_enabled("time_ns".into(), EnabledStatistics::Chunk)
             .set_column_dictionary_enabled("kind".into(), true)
             .set_column_dictionary_enabled("message".into(), true);
-        let writer = ParquetWriter::new(file, parse_message_type(SCHEMA)?, options, GROUP_ROWS as u64)?;
+        let writer = ParquetWriter::new(
+            file,
+            parse_message_type(SCHEMA)?,
+            options,
+            GROUP_ROWS as u64,
+        )?;
         Ok(Self::Parquet(Box::new(writer)))
     }
 
@@ -158,7 +166,19 @@ impl Writer {
 
 /// Writes a line of CSV. There are only numbers and fixed words, so no cell needs quotes.
 fn write_line(writer: &mut impl Write, cells: &[Cell; 11]) -> io::Result<()> {
-    let [at, node, kind, peer, request, credits, version, bytes, hops, state, message] = cells;
+    let [
+        at,
+        node,
+        kind,
+        peer,
+        request,
+        credits,
+        version,
+        bytes,
+        hops,
+        state,
+        message,
+    ] = cells;
     writeln!(
         writer,
         "{at},{node},{kind},{peer},{request},{credits},{version},{bytes},{hops},{state},{message}"
@@ -170,15 +190,23 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
     use EventKind::*;
     let whole = |number: u32| Cell::Whole(number as u64);
     let (peer, bytes) = match *kind {
-        Sent { to, bytes } | Doubled { to, bytes } | Lost { to, bytes } => (whole(to.0), whole(bytes)),
+        Sent { to, bytes } | Doubled { to, bytes } | Lost { to, bytes } => {
+            (whole(to.0), whole(bytes))
+        }
         Delivered { from, bytes, .. } => (whole(from.0), whole(bytes)),
-        Assigned { holder: Some(holder), .. } => (whole(holder.0), Cell::Empty),
+        Assigned {
+            holder: Some(holder),
+            ..
+        } => (whole(holder.0), Cell::Empty),
         _ => (Cell::Empty, Cell::Empty),
     };
     let (request, credits) = match *kind {
-        Bid { request, credits, .. } | Assigned { request, credits, .. } => {
-            (whole(request.0), Cell::Credits(credits))
+        Bid {
+            request, credits, ..
         }
+        | Assigned {
+            request, credits, ..
+        } => (whole(request.0), Cell::Credits(credits)),
         BidWithdrawn { request, .. } => (whole(request.0), Cell::Empty),
         Delivered { topic, .. } => (topic.about.map_or(Cell::Empty, whole), Cell::Empty),
         Job { job, .. } => (whole(job), Cell::Empty),
@@ -186,14 +214,31 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
     };
     let [mut version, mut hops, mut fingerprint, mut message] = [const { Cell::Empty }; 4];
     match *kind {
-        Bid { version: number, .. } | BidWithdrawn { version: number, .. } => version = whole(number),
-        Restarted { incarnation } => version = whole(incarnation.into()),
-        Delivered { hops: count, topic, .. } => {
-            (hops, message) = (whole(count), Cell::Word(topic.kind.name()))
+        Bid {
+            version: number, ..
         }
+        | BidWithdrawn {
+            version: number, ..
+        } => version = whole(number),
+        Restarted { incarnation } => version = whole(incarnation.into()),
+        Delivered {
+            hops: count, topic, ..
+        } => (hops, message) = (whole(count), Cell::Word(topic.kind.name())),
         StateChanged { fingerprint: state } => fingerprint = Cell::Whole(state),
         _ => {}
     }
     let (at, node, kind) = (Cell::Whole(*at), whole(node.0), Cell::Word(kind.name()));
-    [at, node, kind, peer, request, credits, version, bytes, hops, fingerprint, message]
+    [
+        at,
+        node,
+        kind,
+        peer,
+        request,
+        credits,
+        version,
+        bytes,
+        hops,
+        fingerprint,
+        message,
+    ]
 }

@@ -20,14 +20,21 @@ pub(crate) fn create(path: &Path) -> io::Result<File> {
 ///
 /// # Errors
 /// When the file cannot be created or filled; the error names it.
-pub fn write_file(path: &Path, fill: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>) -> io::Result<()> {
+pub fn write_file(
+    path: &Path,
+    fill: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>,
+) -> io::Result<()> {
     let mut writer = BufWriter::new(create(path)?);
-    fill(&mut writer).and_then(|()| writer.flush()).map_err(|error| located("write", path, error))
+    fill(&mut writer)
+        .and_then(|()| writer.flush())
+        .map_err(|error| located("write", path, error))
 }
 
 /// Writes indented JSON and a final line break. Errors are those of [`write_file`].
 pub fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
-    write_file(path, |file| writeln!(file, "{}", serde_json::to_string_pretty(value)?))
+    write_file(path, |file| {
+        writeln!(file, "{}", serde_json::to_string_pretty(value)?)
+    })
 }
 
 /// Writes CSV: the names of the fields, then one line per row. Errors are those of [`write_file`].
@@ -38,9 +45,20 @@ pub fn write_rows<Row: Serialize + Default>(
     write_file(path, |file| {
         // The writer only gives the names together with a row, and there may be none.
         let mut sample = csv::Writer::from_writer(Vec::new());
-        sample.serialize(Row::default()).map_err(io::Error::from).and_then(|()| sample.flush())?;
-        file.write_all(sample.get_ref().split_inclusive(|byte| *byte == b'\n').next().unwrap_or_default())?;
-        let mut table = csv::WriterBuilder::new().has_headers(false).from_writer(file);
+        sample
+            .serialize(Row::default())
+            .map_err(io::Error::from)
+            .and_then(|()| sample.flush())?;
+        file.write_all(
+            sample
+                .get_ref()
+                .split_inclusive(|byte| *byte == b'\n')
+                .next()
+                .unwrap_or_default(),
+        )?;
+        let mut table = csv::WriterBuilder::new()
+            .has_headers(false)
+            .from_writer(file);
         rows.try_for_each(|row| table.serialize(row))?;
         table.flush()
     })
@@ -58,7 +76,9 @@ pub fn open_regular(path: &Path, most: u64) -> io::Result<File> {
     }
     if metadata.len() > most {
         let (found, most) = (metadata.len().div_ceil(1 << 20), most >> 20);
-        return refuse(format!("it is too large: {found} MiB, at most {most} MiB are read"));
+        return refuse(format!(
+            "it is too large: {found} MiB, at most {most} MiB are read"
+        ));
     }
     File::open(path)
 }
@@ -87,16 +107,25 @@ pub(crate) fn read_file<T>(
     read: impl FnOnce(File) -> Result<T, Damage>,
 ) -> Result<T, ReadError> {
     let file = open_regular(path, most).map_err(Damage::from);
-    file.and_then(read).map_err(|reason| ReadError { path: path.to_owned(), reason })
+    file.and_then(read).map_err(|reason| ReadError {
+        path: path.to_owned(),
+        reason,
+    })
 }
 
 pub(crate) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
-    read_file(path, WHOLE_BYTES_MAX, |file| Ok(serde_json::from_reader(BufReader::new(file))?))
+    read_file(path, WHOLE_BYTES_MAX, |file| {
+        Ok(serde_json::from_reader(BufReader::new(file))?)
+    })
 }
 
 /// Reads all rows of a CSV file with a header.
 pub(crate) fn read_rows<T: DeserializeOwned>(path: &Path) -> Result<Vec<T>, ReadError> {
-    let rows = |file| csv::Reader::from_reader(file).into_deserialize().collect::<csv::Result<_>>();
+    let rows = |file| {
+        csv::Reader::from_reader(file)
+            .into_deserialize()
+            .collect::<csv::Result<_>>()
+    };
     read_file(path, WHOLE_BYTES_MAX, |file| Ok(rows(file)?))
 }
 
@@ -105,7 +134,9 @@ pub(crate) fn read_csv(
     path: &Path,
     take: impl FnMut(&CsvReader) -> Result<(), Damage>,
 ) -> Result<(), ReadError> {
-    read_file(path, WHOLE_BYTES_MAX, |file| CsvReader::new(file)?.for_each(take))
+    read_file(path, WHOLE_BYTES_MAX, |file| {
+        CsvReader::new(file)?.for_each(take)
+    })
 }
 
 /// Reads a file that not every run has; `None` if it is not there.
@@ -113,7 +144,9 @@ pub(crate) fn if_present<T>(
     path: &Path,
     read: impl FnOnce(&Path) -> Result<T, ReadError>,
 ) -> Result<Option<T>, ReadError> {
-    let is_absent = path.symlink_metadata().is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
+    let is_absent = path
+        .symlink_metadata()
+        .is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
     (!is_absent).then(|| read(path)).transpose()
 }
 
@@ -137,11 +170,18 @@ impl CsvReader {
             return Err("its last line is cut off".into());
         }
         let mut table = csv::Reader::from_reader(file);
-        Ok(Self { header: table.headers()?.clone(), table, row: StringRecord::new() })
+        Ok(Self {
+            header: table.headers()?.clone(),
+            table,
+            row: StringRecord::new(),
+        })
     }
 
     /// Moves to each row in turn.
-    pub fn for_each(mut self, mut take: impl FnMut(&Self) -> Result<(), Damage>) -> Result<(), Damage> {
+    pub fn for_each(
+        mut self,
+        mut take: impl FnMut(&Self) -> Result<(), Damage>,
+    ) -> Result<(), Damage> {
         while self.table.read_record(&mut self.row)? {
             let line = self.row.position().map_or(0, csv::Position::line);
             take(&self).map_err(|reason| format!("line {line}: {reason}"))?;
@@ -168,7 +208,9 @@ impl CsvReader {
 
     /// The finite numbers in `count` columns, from the column `first` on.
     pub fn numbers(&self, first: usize, count: usize) -> Result<Vec<f64>, Damage> {
-        (first..first + count).map(|column| self.finite(column)).collect()
+        (first..first + count)
+            .map(|column| self.finite(column))
+            .collect()
     }
 
     pub fn finite(&self, column: usize) -> Result<f64, Damage> {
@@ -178,9 +220,15 @@ impl CsvReader {
     }
 
     fn no_number(&self, column: usize) -> Damage {
-        let Some(name) = self.header.get(column) else { return "columns are missing".into() };
-        format!("column `{}` holds `{}`, not a number", name.escape_debug(), self.row[column].escape_debug())
-            .into()
+        let Some(name) = self.header.get(column) else {
+            return "columns are missing".into();
+        };
+        format!(
+            "column `{}` holds `{}`, not a number",
+            name.escape_debug(),
+            self.row[column].escape_debug()
+        )
+        .into()
     }
 }
 
@@ -194,11 +242,17 @@ mod tests {
         let error = |path: &Path, most| open_regular(path, most).unwrap_err().to_string();
         assert_eq!(error(folder.path(), 1 << 20), "it is not a regular file");
         if cfg!(unix) {
-            assert_eq!(error(Path::new("/dev/zero"), 1 << 20), "it is not a regular file");
+            assert_eq!(
+                error(Path::new("/dev/zero"), 1 << 20),
+                "it is not a regular file"
+            );
         }
         let path = folder.path().join("summary.json");
         File::create(&path).unwrap().set_len((1 << 20) + 1).unwrap();
-        assert_eq!(error(&path, 1 << 20), "it is too large: 2 MiB, at most 1 MiB are read");
+        assert_eq!(
+            error(&path, 1 << 20),
+            "it is too large: 2 MiB, at most 1 MiB are read"
+        );
         assert!(open_regular(&path, 2 << 20).is_ok());
     }
 }

@@ -55,7 +55,13 @@ impl RunFolder {
         let alive = lock_file(&temporary.path().join(LOCK))?;
         let content = temporary.path().join(run);
         fs::create_dir(&content).map_err(|error| located("create", &content, error))?;
-        Ok(Self { temporary, _alive: alive, content, target: scenario.join(run), scenario })
+        Ok(Self {
+            temporary,
+            _alive: alive,
+            content,
+            target: scenario.join(run),
+            scenario,
+        })
     }
 
     /// Removes what dead processes have left of runs of a scenario. Otherwise the next run does.
@@ -92,7 +98,11 @@ impl RunFolder {
     /// When the system reports an error. The earlier folder then remains, and this one is removed.
     pub fn commit(self) -> io::Result<PathBuf> {
         let _guard = lock_scenario(&self.scenario)?;
-        swap_in(&self.content, &self.target, &self.temporary.path().join(OLD))?;
+        swap_in(
+            &self.content,
+            &self.target,
+            &self.temporary.path().join(OLD),
+        )?;
         // The new folder is in place. If this fails, the next run removes what is left of the old one.
         let _ = self.temporary.close();
         Ok(self.target)
@@ -102,7 +112,10 @@ impl RunFolder {
 /// Checks that a name is a single component of a path, and cannot be that of a temporary directory.
 fn folder_name(name: &str) -> io::Result<&str> {
     let mut components = Path::new(name).components();
-    let plain = matches!((components.next(), components.next()), (Some(Component::Normal(_)), None));
+    let plain = matches!(
+        (components.next(), components.next()),
+        (Some(Component::Normal(_)), None)
+    );
     if plain && !name.starts_with('.') && !name.contains(['/', '\\', '\0']) {
         return Ok(name);
     }
@@ -139,8 +152,8 @@ fn clean_up(scenario: &Path) -> io::Result<()> {
 }
 
 fn names_in(folder: &Path) -> io::Result<Vec<OsString>> {
-    let names =
-        fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.file_name())).collect());
+    let names = fs::read_dir(folder)
+        .and_then(|entries| entries.map(|entry| Ok(entry?.file_name())).collect());
     names.map_err(|error| located("read", folder, error))
 }
 
@@ -159,8 +172,15 @@ fn put_back(temporary: &Path, scenario: &Path) -> io::Result<()> {
     if !old.is_dir() {
         return Ok(());
     }
-    let runs = names_in(temporary)?.into_iter().filter(|name| name != LOCK && name != OLD);
-    let Some(target) = runs.map(|name| scenario.join(name)).find(|run| !run.exists()) else { return Ok(()) };
+    let runs = names_in(temporary)?
+        .into_iter()
+        .filter(|name| name != LOCK && name != OLD);
+    let Some(target) = runs
+        .map(|name| scenario.join(name))
+        .find(|run| !run.exists())
+    else {
+        return Ok(());
+    };
     fs::rename(&old, &target).map_err(|error| located("restore", &target, error))
 }
 
@@ -191,8 +211,9 @@ mod tests {
 
     fn entries(folder: &Path) -> Vec<String> {
         let entries = fs::read_dir(folder).unwrap();
-        let mut names: Vec<String> =
-            entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
+        let mut names: Vec<String> = entries
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+            .collect();
         names.sort();
         names
     }
@@ -210,7 +231,10 @@ mod tests {
         fs::write(first.join("only-in-first"), "").unwrap();
         let second = write_run(output.path(), "second");
         assert_eq!(first, second);
-        assert_eq!(fs::read_to_string(second.join("summary.json")).unwrap(), "second");
+        assert_eq!(
+            fs::read_to_string(second.join("summary.json")).unwrap(),
+            "second"
+        );
         assert_eq!(entries(&second), ["summary.json"]);
         assert_eq!(entries(&output.path().join("pair")), [".lock", "seed1"]);
     }
@@ -222,7 +246,10 @@ mod tests {
         let folder = RunFolder::create(output.path(), "pair", "seed1").unwrap();
         fs::write(folder.path().join("summary.json"), "half").unwrap();
         drop(folder);
-        assert_eq!(fs::read_to_string(place.join("summary.json")).unwrap(), "first");
+        assert_eq!(
+            fs::read_to_string(place.join("summary.json")).unwrap(),
+            "first"
+        );
         assert_eq!(entries(&output.path().join("pair")), [".lock", "seed1"]);
     }
 
@@ -244,7 +271,9 @@ mod tests {
         std::thread::scope(|scope| {
             for thread in 0..4 {
                 let output = output.path();
-                scope.spawn(move || (0..5).for_each(|_| drop(write_run(output, &thread.to_string()))));
+                scope.spawn(move || {
+                    (0..5).for_each(|_| drop(write_run(output, &thread.to_string())))
+                });
             }
         });
         assert_eq!(entries(&output.path().join("pair")), [".lock", "seed1"]);
@@ -269,10 +298,15 @@ mod tests {
     #[test]
     fn without_an_exchange_of_directories_the_old_one_is_restored_on_failure() {
         let place = tempfile::tempdir().unwrap();
-        let [content, target, old] = ["content", "target", "old"].map(|name| place.path().join(name));
+        let [content, target, old] =
+            ["content", "target", "old"].map(|name| place.path().join(name));
         for folder in [&content, &target] {
             fs::create_dir(folder).unwrap();
-            fs::write(folder.join("a"), folder.file_name().unwrap().as_encoded_bytes()).unwrap();
+            fs::write(
+                folder.join("a"),
+                folder.file_name().unwrap().as_encoded_bytes(),
+            )
+            .unwrap();
         }
         move_aside_and_replace(&content, &target, &old).unwrap();
         assert_eq!(fs::read_to_string(target.join("a")).unwrap(), "content");

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::path::Path;
 
-use huddle_problem::model::{ContainerId, Instance, RequestNode, Resource, TYPE_ATTRIBUTE, Value, WHOLE};
+use huddle_problem::model::{
+    ContainerId, Instance, RequestNode, Resource, TYPE_ATTRIBUTE, Value, WHOLE,
+};
 
 use crate::file::{ReadError, read_json, write_file};
 use crate::recording::{GraphNode, GraphRecord};
@@ -23,24 +25,53 @@ impl GraphRecord {
     /// The record of an instance; `None` if its container has more than [`GraphRecord::MOST_NODES`] nodes.
     pub fn of(instance: &Instance) -> Option<Self> {
         (instance.container.len() <= Self::MOST_NODES).then(|| Self {
-            container: instance.container.nodes().map(|node| container_node(instance, node)).collect(),
-            container_edges: instance.container.edges().iter().map(|edge| (edge.from.0, edge.to.0)).collect(),
-            container_shortcuts: instance.container.shortcuts().map(|(from, to)| (from.0, to.0)).collect(),
+            container: instance
+                .container
+                .nodes()
+                .map(|node| container_node(instance, node))
+                .collect(),
+            container_edges: instance
+                .container
+                .edges()
+                .iter()
+                .map(|edge| (edge.from.0, edge.to.0))
+                .collect(),
+            container_shortcuts: instance
+                .container
+                .shortcuts()
+                .map(|(from, to)| (from.0, to.0))
+                .collect(),
             cuts: Vec::new(),
-            request: instance.request.nodes.iter().map(|node| request_node(instance, node)).collect(),
-            request_edges: instance.request.edges.iter().map(|(from, to)| (from.0, to.0)).collect(),
+            request: instance
+                .request
+                .nodes
+                .iter()
+                .map(|node| request_node(instance, node))
+                .collect(),
+            request_edges: instance
+                .request
+                .edges
+                .iter()
+                .map(|(from, to)| (from.0, to.0))
+                .collect(),
         })
     }
 
     /// The edges of the container, and then its shortcuts.
     pub fn links(&self) -> impl Iterator<Item = (u32, u32)> {
-        self.container_edges.iter().chain(&self.container_shortcuts).copied()
+        self.container_edges
+            .iter()
+            .chain(&self.container_shortcuts)
+            .copied()
     }
 
     /// The ends of each link that fails, the lower one first, from when it is down, and until when. Parallel edges are one link.
     pub fn cut_links(&self) -> impl Iterator<Item = ((u32, u32), u64, Option<u64>)> {
         let cuts = self.cuts.iter().filter_map(|&(link, from, until)| {
-            let shortcut = || self.container_shortcuts.get(link - self.container_edges.len());
+            let shortcut = || {
+                self.container_shortcuts
+                    .get(link - self.container_edges.len())
+            };
             let &(one, other) = self.container_edges.get(link).or_else(shortcut)?;
             Some(((one.min(other), one.max(other)), from, until))
         });
@@ -49,7 +80,10 @@ impl GraphRecord {
 
     /// The ends of the links that are down at the end of the run.
     pub fn links_down(&self) -> Vec<(u32, u32)> {
-        self.cut_links().filter(|(.., until)| until.is_none()).map(|(ends, ..)| ends).collect()
+        self.cut_links()
+            .filter(|(.., until)| until.is_none())
+            .map(|(ends, ..)| ends)
+            .collect()
     }
 
     /// Writes the graphs as compact JSON.
@@ -57,14 +91,18 @@ impl GraphRecord {
     /// # Errors
     /// When the file cannot be written; the error names it.
     pub fn write(&self, folder: &Path) -> io::Result<()> {
-        write_file(&folder.join(Self::FILE_NAME), |file| writeln!(file, "{}", serde_json::to_string(self)?))
+        write_file(&folder.join(Self::FILE_NAME), |file| {
+            writeln!(file, "{}", serde_json::to_string(self)?)
+        })
     }
 
     /// The notice to the user if the graph is too large to be recorded.
     pub fn notice(nodes: usize) -> Option<String> {
         let (file, most) = (Self::FILE_NAME, Self::MOST_NODES);
         (nodes > most).then(|| {
-            format!("{file} is left out: the container has {nodes} nodes, at most {most} are recorded")
+            format!(
+                "{file} is left out: the container has {nodes} nodes, at most {most} are recorded"
+            )
         })
     }
 
@@ -72,7 +110,12 @@ impl GraphRecord {
     pub(crate) fn read(path: &Path, summary: &Summary) -> Result<Self, ReadError> {
         let graph: Self = read_json(path)?;
         let damage = graph.damage(summary.nodes, summary.request_nodes_named());
-        damage.map_or(Ok(graph), |reason| Err(ReadError { path: path.to_owned(), reason: reason.into() }))
+        damage.map_or(Ok(graph), |reason| {
+            Err(ReadError {
+                path: path.to_owned(),
+                reason: reason.into(),
+            })
+        })
     }
 
     /// Why these are not the graphs of a run with so many nodes, or the first edge that names a missing node.
@@ -89,18 +132,28 @@ impl GraphRecord {
             ("request edge", &self.request, &self.request_edges),
         ];
         graphs.into_iter().find_map(|(kind, nodes, edges)| {
-            let (from, to) = edges.iter().find(|(from, to)| (*from).max(*to) as usize >= nodes.len())?;
-            Some(format!("{kind} [{from}, {to}] names a node that does not exist"))
+            let (from, to) = edges
+                .iter()
+                .find(|(from, to)| (*from).max(*to) as usize >= nodes.len())?;
+            Some(format!(
+                "{kind} [{from}, {to}] names a node that does not exist"
+            ))
         })
     }
 }
 
 fn container_node(instance: &Instance, node: ContainerId) -> GraphNode {
     let container = &instance.container;
-    let rank = container.attribute(node, "rank").and_then(Value::number).filter(|rank| rank.is_finite());
+    let rank = container
+        .attribute(node, "rank")
+        .and_then(Value::number)
+        .filter(|rank| rank.is_finite());
     GraphNode {
         name: container.name(node).to_owned(),
-        kind: container.kind(node).map(Value::to_string).unwrap_or_default(),
+        kind: container
+            .kind(node)
+            .map(Value::to_string)
+            .unwrap_or_default(),
         rank,
         attributes: container
             .attributes()
@@ -120,12 +173,24 @@ fn json(value: &Value) -> serde_json::Value {
 }
 
 fn request_node(instance: &Instance, node: &RequestNode) -> GraphNode {
-    let demands = instance.resources.iter().zip(&node.demand).filter(|(_, wanted)| **wanted > 0);
+    let demands = instance
+        .resources
+        .iter()
+        .zip(&node.demand)
+        .filter(|(_, wanted)| **wanted > 0);
     let demand = |(resource, wanted): (&Resource, &u64)| {
-        (resource.name.to_string(), (*wanted as f64 / WHOLE as f64).into())
+        (
+            resource.name.to_string(),
+            (*wanted as f64 / WHOLE as f64).into(),
+        )
     };
     let attributes = demands.map(demand).collect();
-    GraphNode { name: node.name.to_string(), kind: node.kind.to_string(), rank: None, attributes }
+    GraphNode {
+        name: node.name.to_string(),
+        kind: node.kind.to_string(),
+        rank: None,
+        attributes,
+    }
 }
 
 #[cfg(test)]
@@ -137,14 +202,23 @@ mod tests {
     fn a_graph_reads_back_as_it_was_recorded() {
         let folder = tempfile::tempdir().unwrap();
         let instance = samples::instance();
-        GraphRecord::of(&instance).unwrap().write(folder.path()).unwrap();
+        GraphRecord::of(&instance)
+            .unwrap()
+            .write(folder.path())
+            .unwrap();
         let text = std::fs::read_to_string(folder.path().join(GraphRecord::FILE_NAME)).unwrap();
         let graph: GraphRecord = serde_json::from_str(&text).unwrap();
         assert_eq!(Some(&graph), GraphRecord::of(&instance).as_ref());
         let first = &graph.container[0];
-        assert_eq!((&*first.name, &*first.kind, first.rank), ("A", "a", Some(2.0)));
+        assert_eq!(
+            (&*first.name, &*first.kind, first.rank),
+            ("A", "a", Some(2.0))
+        );
         let recorded: Vec<&str> = first.attributes.keys().map(String::as_str).collect();
-        let others = instance.container.attributes().filter(|name| !["type", "rank"].contains(name));
+        let others = instance
+            .container
+            .attributes()
+            .filter(|name| !["type", "rank"].contains(name));
         assert_eq!(recorded, others.collect::<Vec<_>>());
         assert_eq!(graph.container_edges, [(0, 1), (1, 2)]);
     }

@@ -144,10 +144,18 @@ impl JobsSummary {
 
     /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99 % within 97 ms`. Refused ones do not count.
     pub fn waits(&self, time: impl Fn(f64) -> String) -> Option<String> {
-        let noun = if self.frameworks.is_empty() { "job" } else { "host" };
+        let noun = if self.frameworks.is_empty() {
+            "job"
+        } else {
+            "host"
+        };
         let Quantiles { median, p99, .. } = self.time_to_place_ms?;
         let (median, p99) = (time(median), time(p99));
-        let which = if self.counts.refused > 0 { "accepted " } else { "" };
+        let which = if self.counts.refused > 0 {
+            "accepted "
+        } else {
+            ""
+        };
         Some(match self.counts.waiting {
             0 => format!("half of the {which}{noun}s start within {median}, 99 % within {p99}"),
             // Nobody knows how long these will have waited in the end.
@@ -160,7 +168,11 @@ impl JobsSummary {
 
     /// The name of the resource that jobs ask for most, relative to what all nodes have.
     pub fn scarcest(&self) -> Option<&str> {
-        let most = self.requested.iter().rev().max_by(|(_, one), (_, other)| one.total_cmp(other));
+        let most = self
+            .requested
+            .iter()
+            .rev()
+            .max_by(|(_, one), (_, other)| one.total_cmp(other));
         most.map(|(name, _)| name.as_str())
     }
 }
@@ -227,7 +239,10 @@ impl JobsRecording {
         read_csv(&path, |row| {
             let (at_ms, arrived) = (row.finite(0)?, row.finite(1)?);
             let (running, waiting) = (row.finite(2)?, row.finite(3)?);
-            let (requested, allocated) = (row.numbers(4, resources)?, row.numbers(4 + resources, resources)?);
+            let (requested, allocated) = (
+                row.numbers(4, resources)?,
+                row.numbers(4 + resources, resources)?,
+            );
             let means = row.numbers(4 + 2 * resources, resources + 2)?;
             recording.course.push(LoadRecord {
                 at_ms,
@@ -243,11 +258,14 @@ impl JobsRecording {
         let path = folder.join(format!("{JOBS}.csv"));
         let jobs: Vec<([IgnoredAny; 3], f64, Option<f64>)> = read_rows(&path)?;
         run.check_count(&path, "jobs", jobs.len() as u64, summary.counts.arrived)?;
+        recording.waits_ms.extend(
+            jobs.iter()
+                .filter_map(|(_, arrives, started)| Some((*started)? - arrives)),
+        );
+        recording.waits_ms.sort_by(f64::total_cmp);
         recording
             .waits_ms
-            .extend(jobs.iter().filter_map(|(_, arrives, started)| Some((*started)? - arrives)));
-        recording.waits_ms.sort_by(f64::total_cmp);
-        recording.waits_ms.drain(..summary.running_at_start.min(recording.waits_ms.len()));
+            .drain(..summary.running_at_start.min(recording.waits_ms.len()));
         let path = folder.join(Replay::FILE_NAME);
         recording.replay = read_json(&path)?;
         if let listed @ 1.. = recording.replay.jobs.len() {
@@ -255,10 +273,18 @@ impl JobsRecording {
         }
         recording.auctions =
             if_present(&folder.join(AuctionRecord::FILE_NAME), read_json)?.unwrap_or_default();
-        recording.frameworks = summary.frameworks.keys().map(|name| (name.clone(), Vec::new())).collect();
+        recording.frameworks = summary
+            .frameworks
+            .keys()
+            .map(|name| (name.clone(), Vec::new()))
+            .collect();
         if !summary.frameworks.is_empty() {
             for moment in read_rows::<MomentRecord>(&folder.join(COURSE_FILE_NAME))? {
-                recording.frameworks.entry(moment.framework.clone()).or_default().push(moment);
+                recording
+                    .frameworks
+                    .entry(moment.framework.clone())
+                    .or_default()
+                    .push(moment);
             }
         }
         if summary.mobility.is_some() {
@@ -286,14 +312,23 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let replay = serde_json::to_string(&Replay::default()).unwrap();
         let load = "time_ms,arrived,running,waiting,mean_running,mean_waiting\n0,1,2,3,4,5\n";
-        for (name, text) in [(LOAD_FILE_NAME, load), ("jobs.csv", ""), (Replay::FILE_NAME, &replay)] {
+        for (name, text) in [
+            (LOAD_FILE_NAME, load),
+            ("jobs.csv", ""),
+            (Replay::FILE_NAME, &replay),
+        ] {
             std::fs::write(folder.path().join(name), text).unwrap();
         }
-        let summary = Summary { placed: crate::PlacedSummary::Jobs(Box::default()), ..Summary::default() };
+        let summary = Summary {
+            placed: crate::PlacedSummary::Jobs(Box::default()),
+            ..Summary::default()
+        };
         let recording = JobsRecording::read(folder.path(), &summary).unwrap();
         assert_eq!(recording.course[0].waiting, 3.0);
         std::fs::write(folder.path().join(LOAD_FILE_NAME), load.replace('3', "NaN")).unwrap();
-        let error = JobsRecording::read(folder.path(), &summary).unwrap_err().to_string();
+        let error = JobsRecording::read(folder.path(), &summary)
+            .unwrap_err()
+            .to_string();
         assert!(error.contains("column `waiting` holds `NaN`"), "{error}");
     }
 }

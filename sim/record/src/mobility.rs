@@ -86,8 +86,15 @@ impl MapRecord {
 
     /// Whether it lists every node that its links and leaders name.
     pub(crate) fn has_all_nodes(&self) -> bool {
-        let led = self.leaders.iter().map(|(_, node, leader)| leader.unwrap_or(0).max(*node) as usize);
-        self.links.iter().map(|(from, to)| *from.max(to)).chain(led).all(|node| node < self.nodes.len())
+        let led = self
+            .leaders
+            .iter()
+            .map(|(_, node, leader)| leader.unwrap_or(0).max(*node) as usize);
+        self.links
+            .iter()
+            .map(|(from, to)| *from.max(to))
+            .chain(led)
+            .all(|node| node < self.nodes.len())
     }
 }
 

@@ -51,28 +51,46 @@ impl ParquetWriter {
         group_rows: u64,
     ) -> io::Result<Self> {
         // With a fixed author, another version of the library writes the same bytes.
-        let options = options.set_created_by("huddle".to_owned()).set_compression(Compression::SNAPPY);
+        let options = options
+            .set_created_by("huddle".to_owned())
+            .set_compression(Compression::SNAPPY);
         let columns = vec![Column::default(); schema.get_fields().len()];
-        let file = SerializedFileWriter::new(CrcWriter::new(file), schema.into(), options.build().into());
-        Ok(Self { file: file.map_err(into_io)?, columns, rows: 0, group_rows })
+        let file =
+            SerializedFileWriter::new(CrcWriter::new(file), schema.into(), options.build().into());
+        Ok(Self {
+            file: file.map_err(into_io)?,
+            columns,
+            rows: 0,
+            group_rows,
+        })
     }
 
     /// Adds a row, with one cell per column.
     pub fn push(&mut self, cells: &[Cell]) -> io::Result<()> {
         for (position, column) in self.columns.iter_mut().enumerate() {
-            column.levels.push(!matches!(cells[position], Cell::Empty) as i16);
+            column
+                .levels
+                .push(!matches!(cells[position], Cell::Empty) as i16);
             match &cells[position] {
                 Cell::Empty => {}
                 Cell::Whole(number) => column.bits.push(*number),
-                Cell::Number(number) | Cell::Literal(number, _) => column.bits.push(number.to_bits()),
+                Cell::Number(number) | Cell::Literal(number, _) => {
+                    column.bits.push(number.to_bits())
+                }
                 Cell::Truth(truth) => column.bits.push(u64::from(*truth)),
                 Cell::Credits(credits) => column.bits.push(credits.micros().cast_unsigned()),
-                Cell::Word(word) => column.texts.push(Bytes::from_static(word.as_bytes()).into()),
+                Cell::Word(word) => column
+                    .texts
+                    .push(Bytes::from_static(word.as_bytes()).into()),
                 Cell::Text(text) => column.texts.push(text.as_str().into()),
             }
         }
         self.rows += 1;
-        if self.rows.is_multiple_of(self.group_rows) { self.write_group().map_err(into_io) } else { Ok(()) }
+        if self.rows.is_multiple_of(self.group_rows) {
+            self.write_group().map_err(into_io)
+        } else {
+            Ok(())
+        }
     }
 
     /// Writes the last rows and the footer.
@@ -82,9 +100,14 @@ impl ParquetWriter {
         }
         if sealed {
             self.file.flush()?;
-            let seal =
-                format!("{} {} {:08x}", self.rows, self.file.bytes_written(), self.file.inner().crc().sum());
-            self.file.append_key_value_metadata(KeyValue::new(SEAL_KEY.to_owned(), seal));
+            let seal = format!(
+                "{} {} {:08x}",
+                self.rows,
+                self.file.bytes_written(),
+                self.file.inner().crc().sum()
+            );
+            self.file
+                .append_key_value_metadata(KeyValue::new(SEAL_KEY.to_owned(), seal));
         }
         self.file.finish().map(drop).map_err(into_io)
     }
@@ -119,32 +142,59 @@ impl Column {
         writer: &mut ColumnWriterImpl<T>,
         value: impl Fn(u64) -> T::T,
     ) -> Result<usize> {
-        writer.write_batch(&self.bits.iter().map(|bits| value(*bits)).collect_vec(), Some(&self.levels), None)
+        writer.write_batch(
+            &self.bits.iter().map(|bits| value(*bits)).collect_vec(),
+            Some(&self.levels),
+            None,
+        )
     }
 }
 
 /// Compares a file with its seal. A file without one was written by another program, and is accepted.
 pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), Damage> {
-    let mut pairs = metadata.file_metadata().key_value_metadata().into_iter().flatten();
-    let Some(pair) = pairs.find(|pair| pair.key == SEAL_KEY) else { return Ok(()) };
+    let mut pairs = metadata
+        .file_metadata()
+        .key_value_metadata()
+        .into_iter()
+        .flatten();
+    let Some(pair) = pairs.find(|pair| pair.key == SEAL_KEY) else {
+        return Ok(());
+    };
     let seal = pair.value.as_deref().and_then(|seal| {
         let (rows, bytes, checksum) = seal.split(' ').collect_tuple()?;
-        Some((rows.parse().ok()?, bytes.parse().ok()?, u32::from_str_radix(checksum, 16).ok()?))
+        Some((
+            rows.parse().ok()?,
+            bytes.parse().ok()?,
+            u32::from_str_radix(checksum, 16).ok()?,
+        ))
     });
     let (rows, bytes, checksum): (i128, u64, u32) = seal.ok_or("its seal is damaged")?;
-    if metadata.row_groups().iter().map(|group| i128::from(group.num_rows())).sum::<i128>() != rows {
+    if metadata
+        .row_groups()
+        .iter()
+        .map(|group| i128::from(group.num_rows()))
+        .sum::<i128>()
+        != rows
+    {
         return Err(format!("its row groups do not add up to {rows} rows").into());
     }
     file.rewind()?;
     let mut sealed = CrcWriter::new(io::sink());
-    let fits = io::copy(&mut file.take(bytes), &mut sealed)? == bytes && sealed.crc().sum() == checksum;
-    if fits { Ok(()) } else { Err("its content does not match its checksum".into()) }
+    let fits =
+        io::copy(&mut file.take(bytes), &mut sealed)? == bytes && sealed.crc().sum() == checksum;
+    if fits {
+        Ok(())
+    } else {
+        Err("its content does not match its checksum".into())
+    }
 }
 
 /// Returns the system's error if there is one inside, so that its kind is kept.
 fn into_io(error: ParquetError) -> io::Error {
     match error {
-        ParquetError::External(inner) => inner.downcast().map_or_else(io::Error::other, |error| *error),
+        ParquetError::External(inner) => inner
+            .downcast()
+            .map_or_else(io::Error::other, |error| *error),
         other => io::Error::other(other),
     }
 }

@@ -20,15 +20,26 @@ impl Recording {
         let mut recording = Self::read_outline(folder)?;
         let (summary, graph) = (&recording.summary, recording.graph.as_ref());
         let has_request = !summary.has_jobs();
-        let mut bids = BidSelection::new(summary.nodes, summary.request_nodes_named(), BidRecord::MOST_BIDS);
-        let mut traffic =
-            TrafficSelection::new(summary.nodes, TrafficRecord::MOST_MESSAGES, TrafficRecord::MOST_CHANGES);
+        let mut bids = BidSelection::new(
+            summary.nodes,
+            summary.request_nodes_named(),
+            BidRecord::MOST_BIDS,
+        );
+        let mut traffic = TrafficSelection::new(
+            summary.nodes,
+            TrafficRecord::MOST_MESSAGES,
+            TrafficRecord::MOST_CHANGES,
+        );
         let mut deliveries = Deliveries::new(graph);
         let mut sent = 0;
         let events = read_events(folder, &mut |row| {
             sent += u64::from(row.kind == "sent");
             deliveries.take(row);
-            if has_request { bids.take_event(row).and_then(|()| traffic.take(row)) } else { Ok(()) }
+            if has_request {
+                bids.take_event(row).and_then(|()| traffic.take(row))
+            } else {
+                Ok(())
+            }
         })?;
         if let Some(path) = events {
             if summary.event_nodes.is_none() {
@@ -46,7 +57,10 @@ impl Recording {
                 let reason = format!(
                     "it says that {node} did not get {request}, but it did; the file belongs to another run"
                 );
-                return Err(ReadError { path, reason: reason.into() });
+                return Err(ReadError {
+                    path,
+                    reason: reason.into(),
+                });
             }
         }
         Ok(recording)
@@ -58,13 +72,20 @@ impl Recording {
     /// As [`Recording::read`], apart from the events.
     pub fn read_outline(folder: &Path) -> Result<Self, ReadError> {
         let summary = Summary::read(folder)?;
-        let graph =
-            if_present(&folder.join(GraphRecord::FILE_NAME), |path| GraphRecord::read(path, &summary))?;
+        let graph = if_present(&folder.join(GraphRecord::FILE_NAME), |path| {
+            GraphRecord::read(path, &summary)
+        })?;
         let course = CourseRecord::read(folder, &summary)?;
         let jobs = match &summary.placed {
             PlacedSummary::Jobs(_) => JobsRecording::read(folder, &summary)?,
             PlacedSummary::Request(_) => JobsRecording::default(),
         };
-        Ok(Self { summary, graph, course, jobs, ..Self::default() })
+        Ok(Self {
+            summary,
+            graph,
+            course,
+            jobs,
+            ..Self::default()
+        })
     }
 }

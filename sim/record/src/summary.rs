@@ -70,7 +70,10 @@ pub struct Summary {
 
 /// What became of the request or of the jobs of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(untagged, expecting = "it has neither all fields of a request nor all fields of jobs")]
+#[serde(
+    untagged,
+    expecting = "it has neither all fields of a request nor all fields of jobs"
+)]
 pub enum PlacedSummary {
     /// Of a request.
     Request(Box<RequestSummary>),
@@ -151,12 +154,18 @@ impl RequestSummary {
     /// What the limits of searches have changed in the result, one sentence for each limit that was reached.
     pub fn limits_reached(&self) -> Vec<String> {
         let decision = "The search for the best stitching reached its limit (decision_budget): there may be a better one";
-        let retention = "Nodes dropped bids that may count (retention_cap): there may be a better stitching";
-        let ceiling =
-            "The search for useless bids reached its limit (ceiling_budget): nodes sent more than necessary";
-        let reached = [self.decision_budget_exhausted, self.retention_capped, self.ceiling_budget_exhausted];
+        let retention =
+            "Nodes dropped bids that may count (retention_cap): there may be a better stitching";
+        let ceiling = "The search for useless bids reached its limit (ceiling_budget): nodes sent more than necessary";
+        let reached = [
+            self.decision_budget_exhausted,
+            self.retention_capped,
+            self.ceiling_budget_exhausted,
+        ];
         let all = [decision, retention, ceiling].into_iter().zip(reached);
-        all.filter(|(_, is_reached)| *is_reached).map(|(text, _)| text.to_owned()).collect()
+        all.filter(|(_, is_reached)| *is_reached)
+            .map(|(text, _)| text.to_owned())
+            .collect()
     }
 }
 
@@ -164,7 +173,10 @@ impl Summary {
     /// The strategy, with the kind of auction if the strategy follows `bidding.auction`: `coalition, english auction`.
     pub fn strategy_in_words(&self) -> String {
         match (&self.placed, self.strategy.as_str()) {
-            (PlacedSummary::Request(request), "coalition" | "classic" | "classic_sync" | "cbba") => {
+            (
+                PlacedSummary::Request(request),
+                "coalition" | "classic" | "classic_sync" | "cbba",
+            ) => {
                 format!("{}, {} auction", self.strategy, request.auction)
             }
             _ => self.strategy.clone(),
@@ -190,13 +202,17 @@ impl Summary {
     /// # Panics
     /// When the run had jobs.
     pub fn request(&self) -> &RequestSummary {
-        let PlacedSummary::Request(request) = &self.placed else { panic!("the run has no request") };
+        let PlacedSummary::Request(request) = &self.placed else {
+            panic!("the run has no request")
+        };
         request
     }
 
     /// As [`request`](Self::request), to be changed.
     pub fn request_mut(&mut self) -> &mut RequestSummary {
-        let PlacedSummary::Request(request) = &mut self.placed else { panic!("the run has no request") };
+        let PlacedSummary::Request(request) = &mut self.placed else {
+            panic!("the run has no request")
+        };
         request
     }
 
@@ -205,7 +221,9 @@ impl Summary {
     /// # Panics
     /// When the run had a request.
     pub fn jobs(&self) -> &JobsSummary {
-        let PlacedSummary::Jobs(jobs) = &self.placed else { panic!("the run has no jobs") };
+        let PlacedSummary::Jobs(jobs) = &self.placed else {
+            panic!("the run has no jobs")
+        };
         jobs
     }
 
@@ -223,13 +241,23 @@ impl Summary {
     }
 
     /// Checks that a file has as many of something as this summary says. Live and interrupted runs may have stopped between the two counts.
-    pub(crate) fn check_count(&self, path: &Path, what: &str, found: u64, own: u64) -> Result<(), ReadError> {
+    pub(crate) fn check_count(
+        &self,
+        path: &Path,
+        what: &str,
+        found: u64,
+        own: u64,
+    ) -> Result<(), ReadError> {
         if found == own || self.partial || self.runtime != RuntimeKind::Virtual.name() {
             return Ok(());
         }
-        let reason =
-            format!("it has {found} {what}, but the run had {own}; it is cut off, or belongs to another run");
-        Err(ReadError { path: path.to_owned(), reason: reason.into() })
+        let reason = format!(
+            "it has {found} {what}, but the run had {own}; it is cut off, or belongs to another run"
+        );
+        Err(ReadError {
+            path: path.to_owned(),
+            reason: reason.into(),
+        })
     }
 
     /// Whether messages in flight were counted at every moment, and not only at samples.
@@ -292,7 +320,10 @@ pub enum Change {
 impl Change {
     /// Whether something is taken away: a node, links, or the problem as it was. Other changes are returns.
     pub fn is_loss(self) -> bool {
-        matches!(self, Self::Crashes | Self::Leaves | Self::Fail | Self::Problem)
+        matches!(
+            self,
+            Self::Crashes | Self::Leaves | Self::Fail | Self::Problem
+        )
     }
 }
 
@@ -406,7 +437,11 @@ pub struct PropertySummary {
 impl PropertySummary {
     /// The verdict on a property: `Err` says what is wrong.
     pub fn new(name: &str, verdict: Result<(), String>) -> Self {
-        Self { name: name.to_owned(), ok: verdict.is_ok(), message: verdict.err().unwrap_or_default() }
+        Self {
+            name: name.to_owned(),
+            ok: verdict.is_ok(),
+            message: verdict.err().unwrap_or_default(),
+        }
     }
 }
 
@@ -443,15 +478,26 @@ impl Measured {
     /// The figures of a run that took this wall-clock time and delivered this many messages.
     pub fn of(wall: Duration, delivered: u64) -> Self {
         let wall_seconds = wall.as_secs_f64();
-        let messages_per_second = if wall.is_zero() { 0.0 } else { delivered as f64 / wall_seconds };
-        Self { wall_seconds, peak_memory_bytes: peak_memory_bytes(), messages_per_second, ..Self::default() }
+        let messages_per_second = if wall.is_zero() {
+            0.0
+        } else {
+            delivered as f64 / wall_seconds
+        };
+        Self {
+            wall_seconds,
+            peak_memory_bytes: peak_memory_bytes(),
+            messages_per_second,
+            ..Self::default()
+        }
     }
 }
 
 /// The peak resident memory of this process (`VmHWM`), if the system reports it.
 fn peak_memory_bytes() -> Option<u64> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+    let line = status
+        .lines()
+        .find_map(|line| line.strip_prefix("VmHWM:"))?;
     let kibibytes: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
     kibibytes.checked_mul(1024)
 }
@@ -465,7 +511,10 @@ mod tests {
         assert_eq!(Measured::of(Duration::ZERO, 0).messages_per_second, 0.0);
         assert_eq!(Measured::of(Duration::ZERO, 9).messages_per_second, 0.0);
         let measured = Measured::of(Duration::from_secs(2), 9);
-        assert_eq!((measured.wall_seconds, measured.messages_per_second), (2.0, 4.5));
+        assert_eq!(
+            (measured.wall_seconds, measured.messages_per_second),
+            (2.0, 4.5)
+        );
         if cfg!(target_os = "linux") {
             assert!(measured.peak_memory_bytes.unwrap() > 1 << 20);
         }

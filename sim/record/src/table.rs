@@ -66,43 +66,62 @@ type CellOf<'a, R> = Box<dyn Fn(&R) -> Cell + 'a>;
 
 impl<'a, R> Columns<'a, R> {
     /// No columns yet.
-    #[expect(clippy::new_without_default, reason = "a table without columns is of no use")]
+    #[expect(
+        clippy::new_without_default,
+        reason = "a table without columns is of no use"
+    )]
     pub fn new() -> Self {
         Self(Vec::new())
     }
 
     /// Adds the column `seed`, which is unsigned in Parquet, since seeds use all 64 bits.
     pub fn seed(&mut self, of: impl Fn(&R) -> u64 + 'a) {
-        let unsigned = LogicalType::Integer(IntType { bit_width: 64, is_signed: false });
-        self.add("seed", (Physical::INT64, Some(unsigned)), move |row| Cell::Whole(of(row)));
+        let unsigned = LogicalType::Integer(IntType {
+            bit_width: 64,
+            is_signed: false,
+        });
+        self.add("seed", (Physical::INT64, Some(unsigned)), move |row| {
+            Cell::Whole(of(row))
+        });
     }
 
     /// Adds a column of counts. They are signed in Parquet, since differences of unsigned numbers wrap around in pandas.
     pub fn whole<V: Into<Option<u64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, (Physical::INT64, None), move |row| of(row).into().map_or(Cell::Empty, Cell::Whole));
+        self.add(name, (Physical::INT64, None), move |row| {
+            of(row).into().map_or(Cell::Empty, Cell::Whole)
+        });
     }
 
     /// Adds a column of floating-point numbers.
     pub fn number<V: Into<Option<f64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, (Physical::DOUBLE, None), move |row| of(row).into().map_or(Cell::Empty, Cell::Number));
+        self.add(name, (Physical::DOUBLE, None), move |row| {
+            of(row).into().map_or(Cell::Empty, Cell::Number)
+        });
     }
 
     /// Adds a column of numbers that the CSV file shows as they are written here.
     pub fn literal(&mut self, name: &str, of: impl Fn(&R) -> String + 'a) {
-        let cell = |text: String| text.parse().map_or(Cell::Empty, |number| Cell::Literal(number, text));
+        let cell = |text: String| {
+            text.parse()
+                .map_or(Cell::Empty, |number| Cell::Literal(number, text))
+        };
         self.add(name, (Physical::DOUBLE, None), move |row| cell(of(row)));
     }
 
     /// Adds a column of `true` and `false`.
     pub fn truth<V: Into<Option<bool>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, (Physical::BOOLEAN, None), move |row| of(row).into().map_or(Cell::Empty, Cell::Truth));
+        self.add(name, (Physical::BOOLEAN, None), move |row| {
+            of(row).into().map_or(Cell::Empty, Cell::Truth)
+        });
     }
 
     /// Adds a column of text.
     pub fn text<V: ToString>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
-        self.add(name, (Physical::BYTE_ARRAY, Some(LogicalType::String)), move |row| {
-            Cell::Text(of(row).to_string())
-        });
+        self.add(
+            name,
+            (Physical::BYTE_ARRAY, Some(LogicalType::String)),
+            move |row| Cell::Text(of(row).to_string()),
+        );
     }
 
     fn add(
@@ -111,8 +130,11 @@ impl<'a, R> Columns<'a, R> {
         (physical, logical): (Physical, Option<LogicalType>),
         of: impl Fn(&R) -> Cell + 'a,
     ) {
-        let field = Type::primitive_type_builder(name, physical).with_logical_type(logical).build();
-        self.0.push((field.expect("these types go together").into(), Box::new(of)));
+        let field = Type::primitive_type_builder(name, physical)
+            .with_logical_type(logical)
+            .build();
+        self.0
+            .push((field.expect("these types go together").into(), Box::new(of)));
     }
 
     /// Creates a CSV file.
@@ -122,7 +144,12 @@ impl<'a, R> Columns<'a, R> {
     pub fn csv(self, path: PathBuf) -> io::Result<Table<'a, R>> {
         let mut text = csv::Writer::from_writer(create(&path)?);
         text.write_record(self.0.iter().map(|(field, _)| field.name()))?;
-        Ok(Table { columns: self, text, typed: None, path })
+        Ok(Table {
+            columns: self,
+            text,
+            typed: None,
+            path,
+        })
     }
 
     /// Creates `<name>.csv` and `<name>.parquet` in a folder.
@@ -135,7 +162,10 @@ impl<'a, R> Columns<'a, R> {
         let table = self.csv(folder.join(format!("{name}.csv")))?;
         let file = create(&table.path.with_extension("parquet"))?;
         let typed = ParquetWriter::new(file, schema, WriterProperties::builder(), GROUP_ROWS)?;
-        Ok(Table { typed: Some(typed), ..table })
+        Ok(Table {
+            typed: Some(typed),
+            ..table
+        })
     }
 }
 
@@ -157,7 +187,10 @@ impl<R> Table<'_, R> {
         let cells = self.columns.0.iter().map(|(_, of)| of(row)).collect_vec();
         let written = self.text.write_record(cells.iter().map(Cell::to_string));
         written.map_err(|error| located("write", &self.path, error.into()))?;
-        let written = self.typed.as_mut().map_or(Ok(()), |typed| typed.push(&cells));
+        let written = self
+            .typed
+            .as_mut()
+            .map_or(Ok(()), |typed| typed.push(&cells));
         written.map_err(|error| located("write", &self.path.with_extension("parquet"), error))
     }
 
@@ -166,7 +199,8 @@ impl<R> Table<'_, R> {
     /// # Errors
     /// When a file cannot be written.
     pub fn write(mut self, rows: impl IntoIterator<Item = impl Borrow<R>>) -> io::Result<()> {
-        rows.into_iter().try_for_each(|row| self.push(row.borrow()))?;
+        rows.into_iter()
+            .try_for_each(|row| self.push(row.borrow()))?;
         self.finish()
     }
 
@@ -175,7 +209,9 @@ impl<R> Table<'_, R> {
     /// # Errors
     /// When a file cannot be written.
     pub fn finish(mut self) -> io::Result<()> {
-        self.text.flush().map_err(|error| located("write", &self.path, error))?;
+        self.text
+            .flush()
+            .map_err(|error| located("write", &self.path, error))?;
         let finished = self.typed.map_or(Ok(()), |typed| typed.finish(false));
         finished.map_err(|error| located("write", &self.path.with_extension("parquet"), error))
     }

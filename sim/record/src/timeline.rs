@@ -21,8 +21,16 @@ use crate::table::Columns;
 const FILE_NAME: &str = "timeline.csv";
 
 /// The columns before those of request nodes.
-const COLUMNS: [&str; 8] =
-    ["time_ms", "agreement", "views", "welfare", "stitched", "messages", "bytes", "in_flight_max"];
+const COLUMNS: [&str; 8] = [
+    "time_ms",
+    "agreement",
+    "views",
+    "welfare",
+    "stitched",
+    "messages",
+    "bytes",
+    "in_flight_max",
+];
 
 /// Writes the samples of a run.
 ///
@@ -41,9 +49,16 @@ pub fn write_timeline(folder: &Path, instance: &Instance, course: &Course) -> io
     for request in instance.request.ids() {
         let (name, position) = (instance.request.name(request), request.index());
         columns.text(&format!("holder[{name}]"), move |sample| {
-            sample.holders.get(position).copied().flatten().map_or("", |node| instance.container.name(node))
+            sample
+                .holders
+                .get(position)
+                .copied()
+                .flatten()
+                .map_or("", |node| instance.container.name(node))
         });
-        columns.whole(&format!("flips[{name}]"), move |sample| *sample.flips.get(position).unwrap_or(&0));
+        columns.whole(&format!("flips[{name}]"), move |sample| {
+            *sample.flips.get(position).unwrap_or(&0)
+        });
     }
     columns.csv(folder.join(FILE_NAME))?.write(&course.samples)
 }
@@ -57,7 +72,9 @@ impl CourseRecord {
         if_present(&folder.join(FILE_NAME), |path| {
             let course = read_timeline(path, summary.request_nodes_named())?;
             let messages = course.messages.last().copied().unwrap_or(0);
-            summary.check_count(path, "messages", messages, summary.messages).map(|()| course)
+            summary
+                .check_count(path, "messages", messages, summary.messages)
+                .map(|()| course)
         })
     }
 }
@@ -66,7 +83,10 @@ impl CourseRecord {
 fn read_timeline(path: &Path, requests: usize) -> Result<CourseRecord, ReadError> {
     read_file(path, WHOLE_BYTES_MAX, |file| {
         let table = CsvReader::new(file)?;
-        let mut course = CourseRecord { requests: request_columns(&table, requests)?, ..Default::default() };
+        let mut course = CourseRecord {
+            requests: request_columns(&table, requests)?,
+            ..Default::default()
+        };
         table.for_each(|row| {
             course.time_ms.push(row.finite(0)?);
             course.agreement.push(row.finite(1)?);
@@ -89,16 +109,31 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestCour
     if !table.header.iter().take(COLUMNS.len()).eq(COLUMNS) {
         return Err(format!("its first columns are not {}", COLUMNS.join(", ")).into());
     }
-    let (found, wanted) = (table.header.len() - COLUMNS.len(), requests.saturating_mul(2));
+    let (found, wanted) = (
+        table.header.len() - COLUMNS.len(),
+        requests.saturating_mul(2),
+    );
     if found != wanted {
         return Err(format!("it has {found} columns of request nodes, not {wanted}").into());
     }
-    let courses = table.header.iter().skip(COLUMNS.len()).tuples().map(|(holder, flips)| {
-        let name = holder.strip_prefix("holder[")?.strip_suffix(']')?.to_owned();
-        (flips == format!("flips[{name}]")).then(|| RequestCourse { name, ..RequestCourse::default() })
-    });
+    let courses = table
+        .header
+        .iter()
+        .skip(COLUMNS.len())
+        .tuples()
+        .map(|(holder, flips)| {
+            let name = holder
+                .strip_prefix("holder[")?
+                .strip_suffix(']')?
+                .to_owned();
+            (flips == format!("flips[{name}]")).then(|| RequestCourse {
+                name,
+                ..RequestCourse::default()
+            })
+        });
     let courses: Option<Vec<RequestCourse>> = courses.collect();
-    Ok(courses.ok_or("its columns of request nodes are not pairs of `holder[..]` and `flips[..]`")?)
+    Ok(courses
+        .ok_or("its columns of request nodes are not pairs of `holder[..]` and `flips[..]`")?)
 }
 
 #[cfg(test)]
@@ -134,7 +169,12 @@ mod tests {
     #[test]
     fn the_table_of_a_small_course_is_as_documented() {
         let folder = tempfile::tempdir().unwrap();
-        write_timeline(folder.path(), &samples::instance(), &samples::outcome().request().course).unwrap();
+        write_timeline(
+            folder.path(),
+            &samples::instance(),
+            &samples::outcome().request().course,
+        )
+        .unwrap();
         let table = std::fs::read(folder.path().join(FILE_NAME)).unwrap();
         insta::assert_snapshot!(String::from_utf8(table).unwrap());
     }
@@ -149,12 +189,14 @@ mod tests {
     #[test]
     fn damage_is_reported_with_its_line() {
         let folder = tempfile::tempdir().unwrap();
-        let header =
-            "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,holder[x],flips[x]\n";
+        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,holder[x],flips[x]\n";
         let cases = [
             ("", "its last line is cut off"),
             ("a,b\n", "its first columns are not time_ms"),
-            (&format!("{header}0,1,1,1,1,1,1,1,A,"), "its last line is cut off"),
+            (
+                &format!("{header}0,1,1,1,1,1,1,1,A,"),
+                "its last line is cut off",
+            ),
             (
                 &format!("{header}0,1,1,1,1,1,1,1,A,one\n"),
                 "line 2: column `flips[x]` holds `one`, not a number",
@@ -164,13 +206,24 @@ mod tests {
                 "line 2: column `agreement` holds `NaN`, not a number",
             ),
             (&format!("{header}0,1,1\n"), "found record with 3 fields"),
-            (&header.replace("flips[x]", "flips[y]"), "not pairs of `holder[..]` and `flips[..]`"),
-            (&header.replace(",flips[x]", ""), "it has 1 columns of request nodes, not 2"),
+            (
+                &header.replace("flips[x]", "flips[y]"),
+                "not pairs of `holder[..]` and `flips[..]`",
+            ),
+            (
+                &header.replace(",flips[x]", ""),
+                "it has 1 columns of request nodes, not 2",
+            ),
         ];
         for (text, reason) in cases {
             std::fs::write(folder.path().join(FILE_NAME), text).unwrap();
-            let error = read_timeline(&folder.path().join(FILE_NAME), 1).unwrap_err().to_string();
-            assert!(error.contains(reason) && error.contains("timeline.csv"), "{error}");
+            let error = read_timeline(&folder.path().join(FILE_NAME), 1)
+                .unwrap_err()
+                .to_string();
+            assert!(
+                error.contains(reason) && error.contains("timeline.csv"),
+                "{error}"
+            );
         }
     }
 

@@ -32,9 +32,18 @@ pub struct TrafficSelection {
 impl TrafficSelection {
     /// An empty selection of at most so many messages and changes, for a run with this number of container nodes.
     pub fn new(nodes: usize, messages: usize, changes: usize) -> Self {
-        let (flights, states, statuses) =
-            (Thinned::new(messages), Thinned::new(changes), Thinned::new(changes));
-        Self { nodes, flights, outstanding: FxHashMap::default(), states, statuses }
+        let (flights, states, statuses) = (
+            Thinned::new(messages),
+            Thinned::new(changes),
+            Thinned::new(changes),
+        );
+        Self {
+            nodes,
+            flights,
+            outstanding: FxHashMap::default(),
+            states,
+            statuses,
+        }
     }
 
     /// Adds the next row; ignores rows of other kinds.
@@ -44,23 +53,47 @@ impl TrafficSelection {
     pub fn take(&mut self, row: &EventRow) -> Result<(), Damage> {
         let nodes = self.nodes;
         let known = |node: u32| {
-            if (node as usize) < nodes { Ok(node) } else { Err(format!("node {node}: no such node")) }
+            if (node as usize) < nodes {
+                Ok(node)
+            } else {
+                Err(format!("node {node}: no such node"))
+            }
         };
         let peer = || known(row.peer.ok_or("a message without sender or receiver")?);
         let (at, node, bytes) = (row.at, known(row.node)?, row.bytes);
         match row.kind {
             "sent" => {
                 let (number, to) = (self.flights.total(), peer()?);
-                let kept =
-                    self.flights.push((number, Flight { sent: at, from: node, to, end: FlightEnd::Unknown }));
-                self.outstanding.entry((node, to, bytes)).or_default().push_back(kept.then_some(number));
+                let kept = self.flights.push((
+                    number,
+                    Flight {
+                        sent: at,
+                        from: node,
+                        to,
+                        end: FlightEnd::Unknown,
+                    },
+                ));
+                self.outstanding
+                    .entry((node, to, bytes))
+                    .or_default()
+                    .push_back(kept.then_some(number));
             }
-            "doubled" => self.outstanding.entry((node, peer()?, bytes)).or_default().push_back(None),
+            "doubled" => self
+                .outstanding
+                .entry((node, peer()?, bytes))
+                .or_default()
+                .push_back(None),
             "delivered" => self.end((peer()?, node, bytes), FlightEnd::Processed(at)),
             "lost" => self.end((node, peer()?, bytes), FlightEnd::Lost(at)),
             "state_changed" => _ = self.states.push(StateChange { at, node }),
             "started" | "restarted" => _ = self.statuses.push(StatusChange { at, node, up: true }),
-            "stopped" => _ = self.statuses.push(StatusChange { at, node, up: false }),
+            "stopped" => {
+                _ = self.statuses.push(StatusChange {
+                    at,
+                    node,
+                    up: false,
+                })
+            }
             _ => {}
         }
         Ok(())
@@ -68,14 +101,17 @@ impl TrafficSelection {
 
     /// Ends the earliest message on a route.
     fn end(&mut self, route: Route, end: FlightEnd) {
-        let Entry::Occupied(mut waiting) = self.outstanding.entry(route) else { return };
+        let Entry::Occupied(mut waiting) = self.outstanding.entry(route) else {
+            return;
+        };
         let number = waiting.get_mut().pop_front().flatten();
         if waiting.get().is_empty() {
             waiting.remove();
         }
         // The message may have been thinned out since it was sent.
         let flights = self.flights.items_mut();
-        if let Some(Ok(position)) = number.map(|number| flights.binary_search_by_key(&number, |kept| kept.0))
+        if let Some(Ok(position)) =
+            number.map(|number| flights.binary_search_by_key(&number, |kept| kept.0))
         {
             flights[position].1.end = end;
         }
@@ -91,7 +127,14 @@ impl TrafficSelection {
         flights.sort_by_key(|flight| flight.sent);
         states.sort_by_key(|change| change.at);
         statuses.sort_by_key(|change| change.at);
-        TrafficRecord { flights, messages, states, states_total, statuses, statuses_total }
+        TrafficRecord {
+            flights,
+            messages,
+            states,
+            states_total,
+            statuses,
+            statuses_total,
+        }
     }
 }
 
@@ -101,7 +144,16 @@ mod tests {
 
     fn row(at: u64, node: u32, kind: &'static str, peer: u32, bytes: u32) -> EventRow {
         let (peer, bytes) = (Some(peer), Some(bytes));
-        EventRow { at, node, kind, peer, request: None, credits: None, bytes, message: None }
+        EventRow {
+            at,
+            node,
+            kind,
+            peer,
+            request: None,
+            credits: None,
+            bytes,
+            message: None,
+        }
     }
 
     fn read(rows: &[EventRow], most: usize) -> TrafficRecord {
@@ -121,19 +173,37 @@ mod tests {
         ];
         let record = read(&rows, 10);
         let ends: Vec<FlightEnd> = record.flights.iter().map(|flight| flight.end).collect();
-        assert_eq!(ends, [FlightEnd::Lost(4), FlightEnd::Processed(3), FlightEnd::Unknown]);
+        assert_eq!(
+            ends,
+            [
+                FlightEnd::Lost(4),
+                FlightEnd::Processed(3),
+                FlightEnd::Unknown
+            ]
+        );
         assert_eq!(record.messages, 3);
     }
 
     #[test]
     fn equal_messages_end_in_the_order_in_which_they_were_sent() {
         let sent = (0..4).map(|at| row(at, 0, "sent", 1, 60));
-        let ends =
-            [row(10, 1, "delivered", 0, 60), row(11, 0, "lost", 1, 60), row(12, 1, "delivered", 0, 60)];
+        let ends = [
+            row(10, 1, "delivered", 0, 60),
+            row(11, 0, "lost", 1, 60),
+            row(12, 1, "delivered", 0, 60),
+        ];
         let rows: Vec<EventRow> = sent.chain(ends).collect();
-        let ends: Vec<FlightEnd> = read(&rows, 10).flights.iter().map(|flight| flight.end).collect();
-        let expected =
-            [FlightEnd::Processed(10), FlightEnd::Lost(11), FlightEnd::Processed(12), FlightEnd::Unknown];
+        let ends: Vec<FlightEnd> = read(&rows, 10)
+            .flights
+            .iter()
+            .map(|flight| flight.end)
+            .collect();
+        let expected = [
+            FlightEnd::Processed(10),
+            FlightEnd::Lost(11),
+            FlightEnd::Processed(12),
+            FlightEnd::Unknown,
+        ];
         assert_eq!(ends, expected);
     }
 
@@ -147,21 +217,43 @@ mod tests {
             row(3, 0, "sent", 1, 60),
             row(9, 1, "delivered", 0, 60),
         ];
-        let ends: Vec<FlightEnd> = read(&rows, 10).flights.iter().map(|flight| flight.end).collect();
+        let ends: Vec<FlightEnd> = read(&rows, 10)
+            .flights
+            .iter()
+            .map(|flight| flight.end)
+            .collect();
         assert_eq!(ends, [FlightEnd::Processed(1), FlightEnd::Processed(9)]);
     }
 
     #[test]
     fn an_even_sample_of_many_messages_is_kept_with_their_ends() {
         let rows: Vec<EventRow> = (0..1_000_u64)
-            .flat_map(|at| [row(at * 10, 0, "sent", 1, 60), row(at * 10 + 7, 1, "delivered", 0, 60)])
+            .flat_map(|at| {
+                [
+                    row(at * 10, 0, "sent", 1, 60),
+                    row(at * 10 + 7, 1, "delivered", 0, 60),
+                ]
+            })
             .collect();
         let record = read(&rows, 100);
         assert_eq!(record.messages, 1_000);
-        assert!((50..=100).contains(&record.flights.len()), "{}", record.flights.len());
-        let gaps: Vec<u64> = record.flights.windows(2).map(|pair| pair[1].sent - pair[0].sent).collect();
+        assert!(
+            (50..=100).contains(&record.flights.len()),
+            "{}",
+            record.flights.len()
+        );
+        let gaps: Vec<u64> = record
+            .flights
+            .windows(2)
+            .map(|pair| pair[1].sent - pair[0].sent)
+            .collect();
         assert!(gaps.iter().all(|gap| *gap == gaps[0]), "{gaps:?}");
-        assert!(record.flights.iter().all(|flight| flight.end == FlightEnd::Processed(flight.sent + 7)));
+        assert!(
+            record
+                .flights
+                .iter()
+                .all(|flight| flight.end == FlightEnd::Processed(flight.sent + 7))
+        );
     }
 
     #[test]

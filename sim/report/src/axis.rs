@@ -56,30 +56,48 @@ impl Axis {
             size => size / 2.0,
         };
         let (low, high) = (low - wider, high + wider);
-        Self { low, high, scale: Scale::Linear, unit: 1.0, sign: "", title: String::new() }
+        Self {
+            low,
+            high,
+            scale: Scale::Linear,
+            unit: 1.0,
+            sign: "",
+            title: String::new(),
+        }
     }
 
     /// The same with ends that are round for about so many ticks. It starts at 0 unless that would waste half of it.
     pub fn rounded(values: impl IntoIterator<Item = f64>, ticks: usize) -> Self {
         let (low, high) = range(values).unwrap_or((0.0, 1.0));
-        let is_near_zero = low == high || low.abs().min(high.abs()) < low.abs().max(high.abs()) / 2.0;
+        let is_near_zero =
+            low == high || low.abs().min(high.abs()) < low.abs().max(high.abs()) / 2.0;
         let plain = Self::over([low, high, if is_near_zero { 0.0 } else { low }]);
         let step = plain.step(ticks);
-        Self::over([(plain.low / step).floor() * step, (plain.high / step).ceil() * step])
+        Self::over([
+            (plain.low / step).floor() * step,
+            (plain.high / step).ceil() * step,
+        ])
     }
 
     /// An axis between the powers of ten around all positive values; from 1 to 10 if there are none.
     pub fn logarithmic(values: impl IntoIterator<Item = f64>) -> Self {
         let exponents = range(values.into_iter().map(libm::log10)).unwrap_or((0.0, 1.0));
-        let [low, high] = [exponents.0, exponents.1].map(|end| end.clamp(-MOST_EXPONENT, MOST_EXPONENT));
+        let [low, high] =
+            [exponents.0, exponents.1].map(|end| end.clamp(-MOST_EXPONENT, MOST_EXPONENT));
         // Ignore rounding errors of powers of ten.
         let (low, high) = ((low + 1e-9).floor(), (high - 1e-9).ceil());
-        Self { scale: Scale::Logarithmic, ..Self::over([low, high.max(low + 1.0)]) }
+        Self {
+            scale: Scale::Logarithmic,
+            ..Self::over([low, high.max(low + 1.0)])
+        }
     }
 
     /// An axis for amounts, in a unit: linear from 0, or logarithmic if the lowest would otherwise be invisible beside the highest.
     pub fn amounts(amounts: impl IntoIterator<Item = f64>, unit: f64) -> Self {
-        let positive = amounts.into_iter().map(|amount| amount / unit).filter(|amount| *amount > 0.0);
+        let positive = amounts
+            .into_iter()
+            .map(|amount| amount / unit)
+            .filter(|amount| *amount > 0.0);
         let axis = match range(positive).unwrap_or((1.0, 1.0)) {
             (least, most) if is_far_apart(least, most) => Self::logarithmic([least, most]),
             // Slightly above the highest amount, so that it is not on the edge.
@@ -91,42 +109,72 @@ impl Axis {
     /// From the start of a run to its end.
     pub fn time(end_ms: f64) -> Self {
         // Slightly longer than the run, so that events at its end are not on the edge.
-        let end = if end_ms.is_finite() && end_ms > 0.0 { end_ms * 1.02 } else { 1.0 };
+        let end = if end_ms.is_finite() && end_ms > 0.0 {
+            end_ms * 1.02
+        } else {
+            1.0
+        };
         let (sign, unit) = time_unit(end);
         let title = format!("time since the start of the run, {sign}");
-        Self { scale: Scale::Time, unit, sign, title, ..Self::over([0.0, end / unit]) }
+        Self {
+            scale: Scale::Time,
+            unit,
+            sign,
+            title,
+            ..Self::over([0.0, end / unit])
+        }
     }
 
     /// From 0 to a round number at or above the highest count.
     pub fn counts(counts: impl IntoIterator<Item = u64>) -> Self {
         let most = counts.into_iter().fold(1, u64::max);
-        Self { scale: Scale::Counts, ..Self::rounded([0.0, most as f64], 2) }
+        Self {
+            scale: Scale::Counts,
+            ..Self::rounded([0.0, most as f64], 2)
+        }
     }
 
     /// An axis over whole numbers.
     pub fn whole(values: impl IntoIterator<Item = f64>) -> Self {
-        Self { scale: Scale::Counts, ..Self::over(values) }
+        Self {
+            scale: Scale::Counts,
+            ..Self::over(values)
+        }
     }
 
     /// From 0 to 100 %.
     pub fn shares() -> Self {
-        Self { scale: Scale::Shares, unit: 0.01, ..Self::over([0.0, 100.0]) }
+        Self {
+            scale: Scale::Shares,
+            unit: 0.01,
+            ..Self::over([0.0, 100.0])
+        }
     }
 
     /// Names side by side. Each one reaches from half a position before its own to half a position after it.
     pub fn names(names: &[String]) -> Self {
-        Self { scale: Scale::Names(names.to_vec()), ..Self::over([-0.5, names.len() as f64 - 0.5]) }
+        Self {
+            scale: Scale::Names(names.to_vec()),
+            ..Self::over([-0.5, names.len() as f64 - 0.5])
+        }
     }
 
     /// The same with a title.
     pub fn titled(self, title: &str) -> Self {
-        Self { title: title.to_owned(), ..self }
+        Self {
+            title: title.to_owned(),
+            ..self
+        }
     }
 
     /// How far along the axis a value is, limited to 0 and 1.
     pub fn share(&self, value: f64) -> f64 {
         let value = value / self.unit;
-        let value = if matches!(self.scale, Scale::Logarithmic) { libm::log10(value) } else { value };
+        let value = if matches!(self.scale, Scale::Logarithmic) {
+            libm::log10(value)
+        } else {
+            value
+        };
         // `max` also replaces NaN.
         (value.max(self.low).min(self.high) - self.low) / (self.high - self.low)
     }
@@ -135,7 +183,11 @@ impl Axis {
     pub fn step(&self, ticks: usize) -> f64 {
         let raw = (self.high - self.low) / ticks.max(1) as f64;
         let power = power_of_ten(exponent(raw));
-        power * [1.0, 2.0, 5.0].into_iter().find(|factor| power * factor >= raw * 0.999_999).unwrap_or(10.0)
+        power
+            * [1.0, 2.0, 5.0]
+                .into_iter()
+                .find(|factor| power * factor >= raw * 0.999_999)
+                .unwrap_or(10.0)
     }
 
     /// The values that get a label, and their labels, if the axis has this length in points.
@@ -164,35 +216,60 @@ impl Axis {
             Scale::Counts => self.step(fitting.min(most)).max(1.0),
             _ => self.step(fitting.min(most)),
         };
-        let ends =
-            |step: f64| ((self.low / step - 1e-6).ceil() as i64, (self.high / step + 1e-6).floor() as i64);
+        let ends = |step: f64| {
+            (
+                (self.low / step - 1e-6).ceil() as i64,
+                (self.high / step + 1e-6).floor() as i64,
+            )
+        };
         // One number alone is no scale, so a finer step is taken if its labels fit.
         let is_linear = !matches!(self.scale, Scale::Logarithmic);
-        let least = if matches!(self.scale, Scale::Counts) { 1.0 } else { 0.0 };
-        let mut finer =
-            (fitting.min(most)..=fitting + 4).filter(|_| is_linear).map(|ticks| self.step(ticks).max(least));
-        let size = |step| if is_vertical { NOTE.size } else { NOTE.width(&number(self.high, step)) };
-        let has_room = |step: &f64| size(*step) + 10.0 <= length * step / (self.high - self.low);
-        let step = finer.find(|step| ends(*step).0 < ends(*step).1).filter(has_room).unwrap_or(step);
-        let tick = |at: f64| match self.scale {
-            Scale::Logarithmic => {
-                (power_of_ten(at as i32), number(power_of_ten(at as i32), power_of_ten(at as i32)))
+        let least = if matches!(self.scale, Scale::Counts) {
+            1.0
+        } else {
+            0.0
+        };
+        let mut finer = (fitting.min(most)..=fitting + 4)
+            .filter(|_| is_linear)
+            .map(|ticks| self.step(ticks).max(least));
+        let size = |step| {
+            if is_vertical {
+                NOTE.size
+            } else {
+                NOTE.width(&number(self.high, step))
             }
+        };
+        let has_room = |step: &f64| size(*step) + 10.0 <= length * step / (self.high - self.low);
+        let step = finer
+            .find(|step| ends(*step).0 < ends(*step).1)
+            .filter(has_room)
+            .unwrap_or(step);
+        let tick = |at: f64| match self.scale {
+            Scale::Logarithmic => (
+                power_of_ten(at as i32),
+                number(power_of_ten(at as i32), power_of_ten(at as i32)),
+            ),
             Scale::Shares => (at, format!("{} %", number(at, step))),
             _ => (at, number(at, step)),
         };
         let (first, last) = ends(step);
         let ticks = (first..=last).map(|steps| tick(steps as f64 * step));
-        ticks.map(|(value, label)| (value * self.unit, label)).collect()
+        ticks
+            .map(|(value, label)| (value * self.unit, label))
+            .collect()
     }
 
     /// In how many rows the labels stand below an axis of this length. A reader can guess a number without a label, but not a name.
     pub fn rows(&self, length: f64) -> usize {
         match &self.scale {
             Scale::Names(names)
-                if !names.iter().all(|name| name.starts_with(|it: char| it.is_ascii_digit())) =>
+                if !names
+                    .iter()
+                    .all(|name| name.starts_with(|it: char| it.is_ascii_digit())) =>
             {
-                (width(names) * names.len() as f64 / length).ceil().clamp(1.0, MOST_ROWS) as usize
+                (width(names) * names.len() as f64 / length)
+                    .ceil()
+                    .clamp(1.0, MOST_ROWS) as usize
             }
             _ => 1,
         }
@@ -200,7 +277,9 @@ impl Axis {
 
     /// The room that the labels need left of a plot of this height.
     pub fn room_left(&self, height: f64) -> f64 {
-        NOTE.widest(self.ticks(height, true).iter().map(|(_, label)| label)).max(30.0) + 10.0
+        NOTE.widest(self.ticks(height, true).iter().map(|(_, label)| label))
+            .max(30.0)
+            + 10.0
     }
 }
 
@@ -217,9 +296,14 @@ fn width(names: &[String]) -> f64 {
 /// Labels for all names if there is as much room as each needs, else for every second, fourth, sixth, ...
 fn name_ticks(names: &[String], length: f64, need: f64, widest: f64) -> Vec<(f64, String)> {
     let every = (need * names.len() as f64 / length).ceil().clamp(1.0, 1e6) as usize;
-    let every = if every == 1 { 1 } else { every.next_multiple_of(2) };
-    let tick =
-        |(position, name): (usize, &String)| (position as f64, NOTE.shorten_among(name, names, widest));
+    let every = if every == 1 {
+        1
+    } else {
+        every.next_multiple_of(2)
+    };
+    let tick = |(position, name): (usize, &String)| {
+        (position as f64, NOTE.shorten_among(name, names, widest))
+    };
     names.iter().enumerate().step_by(every).map(tick).collect()
 }
 
@@ -228,7 +312,10 @@ mod tests {
     use super::*;
 
     fn ticks(axis: &Axis, most: usize) -> Vec<f64> {
-        axis.ticks(72.0 * most as f64, false).into_iter().map(|(value, _)| value).collect()
+        axis.ticks(72.0 * most as f64, false)
+            .into_iter()
+            .map(|(value, _)| value)
+            .collect()
     }
 
     #[test]
@@ -251,8 +338,19 @@ mod tests {
     fn every_factor_of_ten_has_the_same_length() {
         let axis = Axis::logarithmic([0.02, 350.0]);
         assert_eq!(ticks(&axis, 9), [0.01, 0.1, 1.0, 10.0, 100.0, 1_000.0]);
-        for (value, share) in [(0.01, 0.0), (0.1, 0.2), (1.0, 0.4), (1_000.0, 1.0), (1e9, 1.0), (0.0, 0.0)] {
-            assert!((axis.share(value) - share).abs() < 1e-9, "{value} at {}", axis.share(value));
+        for (value, share) in [
+            (0.01, 0.0),
+            (0.1, 0.2),
+            (1.0, 0.4),
+            (1_000.0, 1.0),
+            (1e9, 1.0),
+            (0.0, 0.0),
+        ] {
+            assert!(
+                (axis.share(value) - share).abs() < 1e-9,
+                "{value} at {}",
+                axis.share(value)
+            );
         }
     }
 
@@ -274,7 +372,10 @@ mod tests {
         let is_logarithmic = |amounts: &[f64]| axis(amounts).scale == Scale::Logarithmic;
         assert!(is_logarithmic(&[1.0, 51.0]) && !is_logarithmic(&[1.0, 49.0]));
         assert!(!is_logarithmic(&[]) && !is_logarithmic(&[0.0, 0.0]));
-        assert!(!is_logarithmic(&[0.0, f64::NAN, 7.0]), "0 has no place on a logarithmic scale");
+        assert!(
+            !is_logarithmic(&[0.0, f64::NAN, 7.0]),
+            "0 has no place on a logarithmic scale"
+        );
         assert_eq!(axis(&[1.0, 49.0]).share(0.0), 0.0);
         assert!(axis(&[1.0, 49.0]).share(49.0) > 0.9);
     }

@@ -53,7 +53,9 @@ impl Chart {
     /// # Errors
     /// When the drawing library refuses a mark, which no known recording causes.
     pub fn svg(self, recording: &Recording) -> Result<Option<String>, ChartError> {
-        self.compose(recording).map(|scene| svg(&scene, self.name())).transpose()
+        self.compose(recording)
+            .map(|scene| svg(&scene, self.name()))
+            .transpose()
     }
 
     /// Writes the chart as `<name>.svg` and `<name>.png` into an existing folder. Returns the files written: none if the
@@ -77,16 +79,31 @@ impl Chart {
 
 /// The scene as an SVG document; an error gives the name of the chart.
 pub(super) fn svg(scene: &Scene, name: &str) -> Result<String, ChartError> {
-    paint::svg(scene).map_err(|reason| ChartError { path: format!("{name}.svg").into(), reason })
+    paint::svg(scene).map_err(|reason| ChartError {
+        path: format!("{name}.svg").into(),
+        reason,
+    })
 }
 
 /// Writes a scene as `<name>.svg` and `<name>.png` into a folder. Returns the files written.
-pub(super) fn write(scene: Option<Scene>, folder: &Path, name: &str) -> Result<Vec<PathBuf>, ChartError> {
-    let Some(scene) = scene else { return Ok(Vec::new()) };
+pub(super) fn write(
+    scene: Option<Scene>,
+    folder: &Path,
+    name: &str,
+) -> Result<Vec<PathBuf>, ChartError> {
+    let Some(scene) = scene else {
+        return Ok(Vec::new());
+    };
     let [svg, png] = ["svg", "png"].map(|extension| folder.join(format!("{name}.{extension}")));
     let document = paint::svg(&scene).and_then(|document| Ok(std::fs::write(&svg, document)?));
-    document.map_err(|reason| ChartError { path: svg.clone(), reason })?;
-    paint::png(&scene, &png).map_err(|reason| ChartError { path: png.clone(), reason })?;
+    document.map_err(|reason| ChartError {
+        path: svg.clone(),
+        reason,
+    })?;
+    paint::png(&scene, &png).map_err(|reason| ChartError {
+        path: png.clone(),
+        reason,
+    })?;
     Ok(vec![svg, png])
 }
 
@@ -113,7 +130,11 @@ pub fn draw_seeds(
 pub fn draw_all(recording: &Recording, folder: &Path) -> Result<Vec<PathBuf>, ChartError> {
     let drawn = std::thread::scope(|scope| {
         let threads = Chart::ALL.map(|chart| scope.spawn(move || chart.draw(recording, folder)));
-        threads.map(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+        threads.map(|thread| {
+            thread
+                .join()
+                .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })
     });
     let files: Vec<Vec<PathBuf>> = drawn.into_iter().collect::<Result<_, _>>()?;
     Ok(files.concat())

@@ -60,37 +60,69 @@ impl Figure {
         let document = Document::parse(svg)?;
         let root = document.root_element();
         let heading = number(root, "data-heading")?;
-        let size = root.attribute("viewBox").and_then(|view| pair(view.strip_prefix("0 0 ")?, ' '));
+        let size = root
+            .attribute("viewBox")
+            .and_then(|view| pair(view.strip_prefix("0 0 ")?, ' '));
         let (wide, high) = size
             .filter(|(wide, high)| *wide > 0.0 && *high > heading)
             .ok_or_else(|| FigureError::Foreign("it has no size".to_owned()))?;
         let top = if with_title { 0.0 } else { heading };
         let scale = width_mm * UNITS_PER_MM / wide;
         let (width, height) = ((wide * scale) as f32, ((high - top) * scale) as f32);
-        let mut page = Page { content: Content::new(), opacities: BTreeSet::new(), sizes: Vec::new() };
+        let mut page = Page {
+            content: Content::new(),
+            opacities: BTreeSet::new(),
+            sizes: Vec::new(),
+        };
         // The units and the direction of the chart.
-        page.content.transform([scale as f32, 0.0, 0.0, -scale as f32, 0.0, (high * scale) as f32]);
+        page.content.transform([
+            scale as f32,
+            0.0,
+            0.0,
+            -scale as f32,
+            0.0,
+            (high * scale) as f32,
+        ]);
         for element in root.children().filter(Node::is_element) {
             page.draw(element, top)?;
         }
-        let title = root.children().find(|child| child.has_tag_name("title")).and_then(|title| title.text());
+        let title = root
+            .children()
+            .find(|child| child.has_tag_name("title"))
+            .and_then(|title| title.text());
         let letters_min = page.sizes.iter().copied().reduce(f64::min).unwrap_or(0.0) * scale;
-        let pdf = page.finish(Rect::new(0.0, 0.0, width, height), title.unwrap_or_default());
-        Ok(Self { pdf, height_mm: f64::from(height) / UNITS_PER_MM, letters_min })
+        let pdf = page.finish(
+            Rect::new(0.0, 0.0, width, height),
+            title.unwrap_or_default(),
+        );
+        Ok(Self {
+            pdf,
+            height_mm: f64::from(height) / UNITS_PER_MM,
+            letters_min,
+        })
     }
 }
 
 /// The number in an attribute.
 fn number(element: Node<'_, '_>, attribute: &str) -> Result<f64, FigureError> {
-    let found = element.attribute(attribute).and_then(|text| text.parse::<f64>().ok());
-    let missing =
-        || FigureError::Foreign(format!("<{}> has no number `{attribute}`", element.tag_name().name()));
+    let found = element
+        .attribute(attribute)
+        .and_then(|text| text.parse::<f64>().ok());
+    let missing = || {
+        FigureError::Foreign(format!(
+            "<{}> has no number `{attribute}`",
+            element.tag_name().name()
+        ))
+    };
     found.filter(|found| found.is_finite()).ok_or_else(missing)
 }
 
 /// Two numbers with a sign between them.
 fn pair(text: &str, between: char) -> Option<(f64, f64)> {
-    text.split(between).map(|number| number.parse().ok()).collect_tuple().and_then(|(x, y)| Option::zip(x, y))
+    text.split(between)
+        .map(|number| number.parse().ok())
+        .collect_tuple()
+        .and_then(|(x, y)| Option::zip(x, y))
 }
 
 /// The page while it is drawn.
@@ -110,15 +142,22 @@ impl Page {
             "rect" => {
                 let [x, y, width, height] =
                     [get("x")?, get("y")?, get("width")?, get("height")?].map(|it| it as f32);
-                self.paint(element, "fill")?.content.rect(x, y, width, height).fill_nonzero();
+                self.paint(element, "fill")?
+                    .content
+                    .rect(x, y, width, height)
+                    .fill_nonzero();
             }
             "circle" => {
                 let (centre, radius) = (point(get("cx")?, get("cy")?), get("r")?);
-                let ways =
-                    [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)].map(|(x, y)| point(x, y) * radius);
-                let quarters = ways.into_iter().circular_tuple_windows().map(|(from, to): (Point, Point)| {
-                    [from, from + to * QUARTER, to + from * QUARTER, to].map(|way| centre + way)
-                });
+                let ways = [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)]
+                    .map(|(x, y)| point(x, y) * radius);
+                let quarters =
+                    ways.into_iter()
+                        .circular_tuple_windows()
+                        .map(|(from, to): (Point, Point)| {
+                            [from, from + to * QUARTER, to + from * QUARTER, to]
+                                .map(|way| centre + way)
+                        });
                 self.paint(element, "fill")?.fill(quarters);
             }
             "polyline" => {
@@ -126,7 +165,10 @@ impl Page {
                 self.paint(element, "stroke")?.follow(element)?.stroke();
             }
             "polygon" => {
-                self.paint(element, "fill")?.follow(element)?.close_path().fill_nonzero();
+                self.paint(element, "fill")?
+                    .follow(element)?
+                    .close_path()
+                    .fill_nonzero();
             }
             "text" => {
                 let face = Face {
@@ -142,7 +184,8 @@ impl Page {
                 let start = point(get("x")? - before, get("y")? + face.size * ASCENT);
                 if start.y >= top {
                     self.sizes.push(face.size);
-                    self.paint(element, "fill")?.fill(outlines(text, start, face));
+                    self.paint(element, "fill")?
+                        .fill(outlines(text, start, face));
                 }
             }
             "title" => {}
@@ -156,24 +199,36 @@ impl Page {
         let hex = element
             .attribute(attribute)
             .and_then(|color| u32::from_str_radix(color.strip_prefix('#')?, 16).ok());
-        let color =
-            style::rgb(hex.ok_or_else(|| FigureError::Foreign(format!("`{attribute}` is no colour")))?);
-        let [red, green, blue] = [color.0, color.1, color.2].map(|channel| f32::from(channel) / 255.0);
+        let color = style::rgb(
+            hex.ok_or_else(|| FigureError::Foreign(format!("`{attribute}` is no colour")))?,
+        );
+        let [red, green, blue] =
+            [color.0, color.1, color.2].map(|channel| f32::from(channel) / 255.0);
         let opacity = (number(element, "opacity")? * 1e3).round() as u32;
         self.opacities.insert(opacity);
-        self.content.set_parameters(Name(opacity_name(opacity).as_bytes()));
-        self.content.set_fill_rgb(red, green, blue).set_stroke_rgb(red, green, blue);
+        self.content
+            .set_parameters(Name(opacity_name(opacity).as_bytes()));
+        self.content
+            .set_fill_rgb(red, green, blue)
+            .set_stroke_rgb(red, green, blue);
         Ok(self)
     }
 
     /// Adds the path through the points of an element.
     fn follow(&mut self, element: Node<'_, '_>) -> Result<&mut Content, FigureError> {
-        for (position, place) in
-            element.attribute("points").unwrap_or_default().split_whitespace().enumerate()
+        for (position, place) in element
+            .attribute("points")
+            .unwrap_or_default()
+            .split_whitespace()
+            .enumerate()
         {
             let (x, y) = pair(place, ',')
                 .ok_or_else(|| FigureError::Foreign("a point is not two numbers".to_owned()))?;
-            let go = if position == 0 { Content::move_to } else { Content::line_to };
+            let go = if position == 0 {
+                Content::move_to
+            } else {
+                Content::line_to
+            };
             go(&mut self.content, x as f32, y as f32);
         }
         Ok(&mut self.content)
@@ -187,7 +242,8 @@ impl Page {
             if end.replace(to) != Some(from) {
                 self.content.move_to(from.0, from.1);
             }
-            self.content.cubic_to(first.0, first.1, second.0, second.1, to.0, to.1);
+            self.content
+                .cubic_to(first.0, first.1, second.0, second.1, to.0, to.1);
         }
         if end.is_some() {
             self.content.fill_nonzero();
@@ -204,16 +260,27 @@ impl Page {
         // Each writer ends its part of the file when it is dropped.
         {
             let mut written = pdf.page(page);
-            let mut resources = written.parent(pages).media_box(area).contents(content).resources();
+            let mut resources = written
+                .parent(pages)
+                .media_box(area)
+                .contents(content)
+                .resources();
             let mut states = resources.ext_g_states();
             for opacity in self.opacities {
-                let (state, share) =
-                    (states.insert(Name(opacity_name(opacity).as_bytes())), opacity as f32 / 1e3);
-                state.start::<ExtGraphicsState<'_>>().non_stroking_alpha(share).stroking_alpha(share);
+                let (state, share) = (
+                    states.insert(Name(opacity_name(opacity).as_bytes())),
+                    opacity as f32 / 1e3,
+                );
+                state
+                    .start::<ExtGraphicsState<'_>>()
+                    .non_stroking_alpha(share)
+                    .stroking_alpha(share);
             }
         }
         let mut compressed = ZlibEncoder::new(Vec::new(), Compression::default());
-        let done = compressed.write_all(&self.content.finish()).and_then(|()| compressed.finish());
+        let done = compressed
+            .write_all(&self.content.finish())
+            .and_then(|()| compressed.finish());
         let data = done.expect("writing to memory succeeds");
         pdf.stream(content, &data).filter(Filter::FlateDecode);
         pdf.finish()
@@ -225,13 +292,20 @@ impl Page {
 fn outlines(text: &str, start: Point, face: Face) -> impl Iterator<Item = [Point; 4]> {
     face.glyphs(text).flat_map(move |(glyph, pen, _)| {
         let at = move |place: ab_glyph::Point| {
-            start + point(pen, 0.0) + point(place.x.into(), (-place.y).into()) * (face.size / UNITS_PER_EM)
+            start
+                + point(pen, 0.0)
+                + point(place.x.into(), (-place.y).into()) * (face.size / UNITS_PER_EM)
         };
-        let curves = face.font().outline(glyph).into_iter().flat_map(|outline| outline.curves);
+        let curves = face
+            .font()
+            .outline(glyph)
+            .into_iter()
+            .flat_map(|outline| outline.curves);
         curves.map(move |curve| match curve {
             OutlineCurve::Line(from, to) => [from, from, to, to].map(at),
             OutlineCurve::Quad(from, control, to) => {
-                let [first, second] = [from, to].map(|end| (at(end) + at(control) * 2.0) * (1.0 / 3.0));
+                let [first, second] =
+                    [from, to].map(|end| (at(end) + at(control) * 2.0) * (1.0 / 3.0));
                 [at(from), first, second, at(to)]
             }
             OutlineCurve::Cubic(from, first, second, to) => [from, first, second, to].map(at),
@@ -264,10 +338,15 @@ mod tests {
 
     #[test]
     fn a_figure_has_the_width_asked_for_and_loses_the_height_of_its_title() {
-        let [whole, bare] = [true, false].map(|with_title| Figure::new(&chart(), 96.0, with_title).unwrap());
+        let [whole, bare] =
+            [true, false].map(|with_title| Figure::new(&chart(), 96.0, with_title).unwrap());
         // 960 points of the chart on 96 mm: 0.1 mm each.
         assert!((whole.height_mm - 50.0).abs() < 1e-3 && (bare.height_mm - 42.0).abs() < 1e-3);
-        assert!((whole.letters_min - 1.1 * UNITS_PER_MM).abs() < 0.02, "{}", whole.letters_min);
+        assert!(
+            (whole.letters_min - 1.1 * UNITS_PER_MM).abs() < 0.02,
+            "{}",
+            whole.letters_min
+        );
         assert!(whole.pdf.starts_with(b"%PDF-") && whole.pdf.len() > bare.pdf.len());
     }
 
@@ -276,7 +355,10 @@ mod tests {
         let refused = |text: &str| Figure::new(text, 90.0, true).unwrap_err().to_string();
         assert!(refused("{}").starts_with("not an SVG file"));
         let foreign = refused("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 10 10\"/>");
-        assert!(foreign.contains("<svg> has no number `data-heading`"), "{foreign}");
+        assert!(
+            foreign.contains("<svg> has no number `data-heading`"),
+            "{foreign}"
+        );
         let changed = refused(&chart().replace("</svg>", "<path d=\"\"/></svg>"));
         assert!(changed.contains("<path> is unknown"), "{changed}");
     }

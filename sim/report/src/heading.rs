@@ -14,10 +14,20 @@ const WIDTH: f64 = style::RIGHT - style::MARGIN;
 
 /// Starts a scene. `title` is the result, `which` says which runs these are, and `reading` how to read the chart.
 pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
-    let mut scene = Scene { title: title.to_owned(), width: style::WIDTH, height: 10.0, ..Scene::default() };
+    let mut scene = Scene {
+        title: title.to_owned(),
+        width: style::WIDTH,
+        height: 10.0,
+        ..Scene::default()
+    };
     let faces = [19.0, 17.0, 15.0].map(|size| Face::new(size).bold());
-    let face = faces.into_iter().find(|face| face.width(title) <= WIDTH).unwrap_or(faces[2]);
-    face.wrap(title, WIDTH, 2).iter().for_each(|line| scene.text_row(line, face));
+    let face = faces
+        .into_iter()
+        .find(|face| face.width(title) <= WIDTH)
+        .unwrap_or(faces[2]);
+    face.wrap(title, WIDTH, 2)
+        .iter()
+        .for_each(|line| scene.text_row(line, face));
     scene.text_row(which, SUBTITLE);
     scene.text_row(reading, SUBTITLE);
     scene.heading = scene.row(10.0).top;
@@ -31,7 +41,11 @@ pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
         SUBTITLE.shorten(&summary.strategy_in_words(), 240.0),
         format!("seed {}", summary.seed),
         format!("{} runtime", SUBTITLE.shorten(&summary.runtime, 70.0)),
-        format!("{}, {}", counted(summary.nodes, "node"), counted(summary.edges, "edge")),
+        format!(
+            "{}, {}",
+            counted(summary.nodes, "node"),
+            counted(summary.edges, "edge")
+        ),
         counted(summary.request().request_nodes, "request node"),
     ];
     let mut scene = begin(title, &which.join(" · "), reading);
@@ -45,7 +59,9 @@ pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
 pub fn end(mut scene: Scene, notes: impl IntoIterator<Item = impl AsRef<str>>) -> Scene {
     scene.row(6.0);
     for note in notes {
-        NOTE.wrap(note.as_ref(), WIDTH, usize::MAX).iter().for_each(|line| scene.text_row(line, NOTE));
+        NOTE.wrap(note.as_ref(), WIDTH, usize::MAX)
+            .iter()
+            .for_each(|line| scene.text_row(line, NOTE));
     }
     scene.row(10.0);
     scene

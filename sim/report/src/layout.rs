@@ -32,8 +32,15 @@ impl Layout {
     /// Shifts places so that they start at (0, 0).
     fn shifted(places: &[Point]) -> Self {
         let area = Area::of(places);
-        let places = places.iter().map(|place| *place - point(area.left, area.top)).collect();
-        Self { places, width: area.width(), height: area.height() }
+        let places = places
+            .iter()
+            .map(|place| *place - point(area.left, area.top))
+            .collect();
+        Self {
+            places,
+            width: area.width(),
+            height: area.height(),
+        }
     }
 }
 
@@ -45,25 +52,37 @@ pub fn of(nodes: &[&GraphNode], edges: &[Edge], aspect: f64, seed: u64) -> Layou
 /// Lays out a graph by forces. `edges` may have self-loops and parallel edges. `aspect` is the preferred ratio of width to height; `seed`
 /// breaks symmetries.
 pub fn arrange(nodes: usize, edges: &[Edge], aspect: f64, seed: u64) -> Layout {
-    let (graph, mut reached, mut number) = (Adjacency::of(nodes, edges), vec![false; nodes], vec![0; nodes]);
+    let (graph, mut reached, mut number) = (
+        Adjacency::of(nodes, edges),
+        vec![false; nodes],
+        vec![0; nodes],
+    );
     let (mut blocks, mut isolated) = (Vec::new(), Vec::new());
     for start in 0..nodes {
-        let component: Vec<usize> =
-            graph.search(&[start], &mut reached).iter().map(|(node, _)| *node).collect();
+        let component: Vec<usize> = graph
+            .search(&[start], &mut reached)
+            .iter()
+            .map(|(node, _)| *node)
+            .collect();
         if component.len() < 2 {
             isolated.extend(component);
             continue;
         }
-        component.iter().enumerate().for_each(|(position, node)| number[*node] = position as u32);
-        let edges =
-            component.iter().flat_map(|from| graph.0[*from].iter().map(|to| (number[*from], number[*to])));
+        component
+            .iter()
+            .enumerate()
+            .for_each(|(position, node)| number[*node] = position as u32);
+        let edges = component
+            .iter()
+            .flat_map(|from| graph.0[*from].iter().map(|to| (number[*from], number[*to])));
         let own = Adjacency::of(component.len(), &Vec::from_iter(edges));
         let places = upright(forces::relax(&own, pivot::embed(&own), seed));
         blocks.push((component, Layout::shifted(&places)));
     }
     if !isolated.is_empty() {
         let columns = (isolated.len() as f64 * aspect).sqrt().ceil().max(1.0) as usize;
-        let places = (0..isolated.len()).map(|node| point((node % columns) as f64, (node / columns) as f64));
+        let places =
+            (0..isolated.len()).map(|node| point((node % columns) as f64, (node / columns) as f64));
         blocks.push((isolated, Layout::shifted(&Vec::from_iter(places))));
     }
     side_by_side(nodes, blocks, aspect)
@@ -71,42 +90,72 @@ pub fn arrange(nodes: usize, edges: &[Edge], aspect: f64, seed: u64) -> Layout {
 
 /// Rotates a drawing so that it is widest horizontally (the principal axis of its places).
 fn upright(places: Vec<Point>) -> Vec<Point> {
-    let mean = places.iter().fold(Point::default(), |sum, place| sum + *place) * (1.0 / places.len() as f64);
+    let mean = places
+        .iter()
+        .fold(Point::default(), |sum, place| sum + *place)
+        * (1.0 / places.len() as f64);
     let (mut xx, mut xy, mut yy) = (0.0, 0.0, 0.0);
     for Point { x, y } in places.iter().map(|place| *place - mean) {
         (xx, xy, yy) = (xx + x * x, xy + x * y, yy + y * y);
     }
     // The larger eigenvector of the covariance matrix [[xx, xy], [xy, yy]].
     let larger = (xx + yy) / 2.0 + ((xx - yy) * (xx - yy) / 4.0 + xy * xy).sqrt();
-    let axis = if xx >= yy { point(larger - yy, xy) } else { point(xy, larger - xx) };
+    let axis = if xx >= yy {
+        point(larger - yy, xy)
+    } else {
+        point(xy, larger - xx)
+    };
     if axis.length() < 1e-9 {
         return places;
     }
     let Point { x: cosine, y: sine } = axis * (1.0 / axis.length());
-    places.iter().map(|Point { x, y }| point(x * cosine + y * sine, y * cosine - x * sine)).collect()
+    places
+        .iter()
+        .map(|Point { x, y }| point(x * cosine + y * sine, y * cosine - x * sine))
+        .collect()
 }
 
 /// Arranges blocks of nodes in rows, the highest first, as close as possible to the preferred ratio of width to height.
 fn side_by_side(nodes: usize, mut blocks: Vec<(Vec<usize>, Layout)>, aspect: f64) -> Layout {
-    blocks.sort_by(|one, other| other.1.height.total_cmp(&one.1.height).then(one.0[0].cmp(&other.0[0])));
-    let area: f64 = blocks.iter().map(|(_, block)| (block.width + GAP) * (block.height + GAP)).sum();
+    blocks.sort_by(|one, other| {
+        other
+            .1
+            .height
+            .total_cmp(&one.1.height)
+            .then(one.0[0].cmp(&other.0[0]))
+    });
+    let area: f64 = blocks
+        .iter()
+        .map(|(_, block)| (block.width + GAP) * (block.height + GAP))
+        .sum();
     let widest = greatest(blocks.iter().map(|(_, block)| block.width));
     let in_rows = |factor: f64| {
         let (mut all, mut corner) = (Layout::default(), Point::default());
         all.places.resize(nodes, corner);
         for (members, block) in &blocks {
-            if corner.x > 0.0 && corner.x + block.width > widest.max((area * aspect).sqrt() * factor) + 1e-9 {
+            if corner.x > 0.0
+                && corner.x + block.width > widest.max((area * aspect).sqrt() * factor) + 1e-9
+            {
                 corner = point(0.0, all.height + GAP);
             }
-            members.iter().zip(&block.places).for_each(|(node, place)| all.places[*node] = corner + *place);
-            (all.width, all.height) =
-                (all.width.max(corner.x + block.width), all.height.max(corner.y + block.height));
+            members
+                .iter()
+                .zip(&block.places)
+                .for_each(|(node, place)| all.places[*node] = corner + *place);
+            (all.width, all.height) = (
+                all.width.max(corner.x + block.width),
+                all.height.max(corner.y + block.height),
+            );
             corner.x += block.width + GAP;
         }
         all
     };
     let need = |layout: &Layout| (layout.width / aspect).max(layout.height);
-    WIDTHS.into_iter().map(in_rows).min_by(|one, other| need(one).total_cmp(&need(other))).unwrap_or_default()
+    WIDTHS
+        .into_iter()
+        .map(in_rows)
+        .min_by(|one, other| need(one).total_cmp(&need(other)))
+        .unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -21,7 +21,11 @@ pub struct Legend<'a> {
 impl<'a> Legend<'a> {
     /// Starts a legend below an area, within its width.
     pub fn below(scene: &'a mut Scene, above: Area) -> Self {
-        Self { scene, above, next: point(above.left, above.bottom + LINE / 2.0) }
+        Self {
+            scene,
+            above,
+            next: point(above.left, above.bottom + LINE / 2.0),
+        }
     }
 
     /// Adds an entry with a key of this width, which `draw` draws into its area.
@@ -58,7 +62,10 @@ pub fn draw_scale(scene: &mut Scene, area: Area, [low, high]: &[String; 2]) {
     for (step, color) in style::sequential_steps(BAR as usize / 2).enumerate() {
         let left = right - BAR + 2.0 * step as f64;
         // Reaches slightly under the next step, as viewers that smooth edges would otherwise show seams.
-        scene.fill(Area::new(left, y - 6.0, right.min(left + 2.5), y + 6.0), color);
+        scene.fill(
+            Area::new(left, y - 6.0, right.min(left + 2.5), y + 6.0),
+            color,
+        );
     }
     scene.text(low, point(right - BAR - 6.0, y), NOTE.right_aligned());
     scene.text(high, point(area.right, y), NOTE.right_aligned());

@@ -98,7 +98,11 @@ struct Data<'r, T> {
 fn metrics(summary: &Summary) -> Vec<Value> {
     let mut values = serde_json::to_value(summary).unwrap_or_default();
     // The optimum is known where the scenario expects a share of it.
-    if let Some(judged) = summary.expectations.iter().find(|one| one.name == "optimality") {
+    if let Some(judged) = summary
+        .expectations
+        .iter()
+        .find(|one| one.name == "optimality")
+    {
         values["optimality"] = judged.found.clone();
     }
     // Where jobs leave, the sum of all demands says nothing.
@@ -106,7 +110,15 @@ fn metrics(summary: &Summary) -> Vec<Value> {
         values["requested"] = json!({});
     }
     if summary.has_jobs() && !summary.jobs().has_jobs() {
-        for key in ["jobs", "refused", "awards", "messages_per_job", "messages", "bytes", "disturbed"] {
+        for key in [
+            "jobs",
+            "refused",
+            "awards",
+            "messages_per_job",
+            "messages",
+            "bytes",
+            "disturbed",
+        ] {
             values[key] = Value::Null;
         }
     }
@@ -114,7 +126,9 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = metric::find(key)?;
         let (name, unit, about) = (metric.label(key), metric.unit.sign(), metric.about);
-        let is_open = metric::waiting_jobs(key).iter().any(|jobs| all.get(jobs) > Some(&Some(0.0)));
+        let is_open = metric::waiting_jobs(key)
+            .iter()
+            .any(|jobs| all.get(jobs) > Some(&Some(0.0)));
         Some(
             json!({"key": key, "name": name, "value": value, "unit": unit, "about": about, "is_main": metric.is_main, "is_open": is_open}),
         )
@@ -125,7 +139,12 @@ fn metrics(summary: &Summary) -> Vec<Value> {
 /// The end of a run, or its last sample if that is later, in microseconds.
 fn end(recording: &Recording) -> u64 {
     let ended_at_ms = recording.summary.ended_at_ms;
-    micros(recording.course.as_ref().map_or(ended_at_ms, |course| course.end_ms(ended_at_ms)))
+    micros(
+        recording
+            .course
+            .as_ref()
+            .map_or(ended_at_ms, |course| course.end_ms(ended_at_ms)),
+    )
 }
 
 /// Milliseconds as microseconds.
@@ -148,7 +167,16 @@ pub struct Live<'a, T> {
 
 /// The page of a run as an HTML document. The same recording gives the same bytes, even if times and memory differ.
 pub fn html(recording: &Recording) -> String {
-    of_run(recording, &Live { body: "", style: "", scripts: &[], data: serde_json::Map::new() }, "")
+    of_run(
+        recording,
+        &Live {
+            body: "",
+            style: "",
+            scripts: &[],
+            data: serde_json::Map::new(),
+        },
+        "",
+    )
 }
 
 /// The same page for a run in progress, of which the recording has what is known so far.
@@ -159,10 +187,17 @@ pub fn live(recording: &Recording, live: &Live<'_, impl Serialize>) -> String {
 fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str) -> String {
     let (summary, has_jobs) = (&recording.summary, recording.summary.has_jobs());
     let data = Data {
-        summary: Summary { measured: Measured::default(), ..summary.clone() },
+        summary: Summary {
+            measured: Measured::default(),
+            ..summary.clone()
+        },
         seed: summary.seed.to_string(),
         strategy: summary.strategy_in_words(),
-        end: end(recording).max(if has_jobs { 0 } else { traffic::last_event(recording) }),
+        end: end(recording).max(if has_jobs {
+            0
+        } else {
+            traffic::last_event(recording)
+        }),
         palette: (0..COLORS).map(style::kind).map(style::css).collect(),
         figures: metrics(summary),
         profile: profile::Views::of_run(recording),
@@ -171,10 +206,30 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
         more: &live.data,
     };
     let (time, frame) = (include_str!("page/time.js"), include_str!("page/frame.js"));
-    let viewer = if has_jobs { &OF_JOBS[..] } else { &OF_REQUESTS[..] };
-    let scripts = [&[time], viewer, &[profile::SCRIPT, frame], live.scripts, &["begin();"]].concat();
+    let viewer = if has_jobs {
+        &OF_JOBS[..]
+    } else {
+        &OF_REQUESTS[..]
+    };
+    let scripts = [
+        &[time],
+        viewer,
+        &[profile::SCRIPT, frame],
+        live.scripts,
+        &["begin();"],
+    ]
+    .concat();
     let body = BODY.replace("{{live}}", live.body);
-    composed(&Sheet { title: "Huddle", body: &body, style: live.style, scripts: &scripts }, &data, connect)
+    composed(
+        &Sheet {
+            title: "Huddle",
+            body: &body,
+            style: live.style,
+            scripts: &scripts,
+        },
+        &data,
+        connect,
+    )
 }
 
 /// The parts of a page that differ between pages.
@@ -202,9 +257,19 @@ pub fn served(sheet: &Sheet<'_>, data: &impl Serialize) -> String {
 fn composed(sheet: &Sheet<'_>, data: &impl Serialize, connect: &str) -> String {
     let json = serde_json::to_string(data).expect("the data of a page is plain JSON");
     // Without characters that have a meaning in HTML.
-    let json = json.replace('<', "\\u003c").replace('>', "\\u003e").replace('&', "\\u0026");
-    let (style, script) =
-        ([STYLE, sheet.style].concat(), [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n"));
-    let head = format!(include_str!("page/head.html"), connect = connect, title = sheet.title, style = style);
+    let json = json
+        .replace('<', "\\u003c")
+        .replace('>', "\\u003e")
+        .replace('&', "\\u0026");
+    let (style, script) = (
+        [STYLE, sheet.style].concat(),
+        [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n"),
+    );
+    let head = format!(
+        include_str!("page/head.html"),
+        connect = connect,
+        title = sheet.title,
+        style = style
+    );
     head + sheet.body + &format!(include_str!("page/foot.html"), data = json, script = script)
 }

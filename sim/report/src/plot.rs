@@ -20,14 +20,25 @@ pub struct Plot {
 
 /// Writes a heading into the cell of a panel. Returns the area below it.
 pub fn below_heading(scene: &mut Scene, cell: Area, heading: &str) -> Area {
-    scene.text(&HEADING.cut(heading, cell.width()), point(cell.left, cell.top + 16.0), HEADING);
-    Area { top: cell.top + HEADING_HEIGHT, ..cell }
+    scene.text(
+        &HEADING.cut(heading, cell.width()),
+        point(cell.left, cell.top + 16.0),
+        HEADING,
+    );
+    Area {
+        top: cell.top + HEADING_HEIGHT,
+        ..cell
+    }
 }
 
 /// Adds a panel over the whole width. Returns the area for its plot, which is in line with those above and below.
 pub fn wide_panel(scene: &mut Scene, heading: &str, height: f64) -> Area {
     let row = scene.row(HEADING_HEIGHT + height);
-    Area { left: 92.0, right: row.right - 12.0, ..below_heading(scene, row, heading) }
+    Area {
+        left: 92.0,
+        right: row.right - 12.0,
+        ..below_heading(scene, row, heading)
+    }
 }
 
 /// How much wider than the last line of a plot another one is, so that it remains visible under those drawn later.
@@ -38,11 +49,19 @@ pub fn extra_width(position: usize, lines: usize) -> f64 {
 impl Plot {
     /// Starts a plot: draws the labels at its left and their grid lines.
     pub fn new(scene: &mut Scene, area: Area, across: Axis, upwards: Axis) -> Self {
-        let plot = Self { area, across, upwards };
+        let plot = Self {
+            area,
+            across,
+            upwards,
+        };
         for (value, label) in plot.upwards.ticks(area.height(), true) {
             let y = plot.y(value);
             let is_base = value == 0.0 && !matches!(plot.upwards.scale, Scale::Names(_));
-            let (width, color) = if is_base { (1.0, style::FRAME) } else { (0.5, style::GRID) };
+            let (width, color) = if is_base {
+                (1.0, style::FRAME)
+            } else {
+                (0.5, style::GRID)
+            };
             scene.line([point(area.left, y), point(area.right, y)], width, color);
             scene.text(&label, point(area.left - 8.0, y), NOTE.right_aligned());
         }
@@ -52,16 +71,42 @@ impl Plot {
     /// Draws the axis below the plot, with its labels and its title. Returns where they end.
     pub fn draw_axis_below(&self, scene: &mut Scene) -> f64 {
         let (Self { area, across, .. }, face) = (self, NOTE.centred());
-        scene.line([point(area.left, area.bottom), point(area.right, area.bottom)], 1.0, style::FRAME);
+        scene.line(
+            [
+                point(area.left, area.bottom),
+                point(area.right, area.bottom),
+            ],
+            1.0,
+            style::FRAME,
+        );
         let below = |row: usize| area.bottom + 13.0 * (row + 1) as f64;
         let rows = across.rows(area.width());
-        for ((value, label), row) in across.ticks(area.width(), false).into_iter().zip((0..rows).cycle()) {
+        for ((value, label), row) in across
+            .ticks(area.width(), false)
+            .into_iter()
+            .zip((0..rows).cycle())
+        {
             let (x, half) = (self.x(value), face.width(&label) / 2.0);
-            if matches!(across.scale, Scale::Linear | Scale::Counts | Scale::Logarithmic) {
-                scene.line([point(x, area.top), point(x, area.bottom - 1.0)], 0.5, style::GRID);
+            if matches!(
+                across.scale,
+                Scale::Linear | Scale::Counts | Scale::Logarithmic
+            ) {
+                scene.line(
+                    [point(x, area.top), point(x, area.bottom - 1.0)],
+                    0.5,
+                    style::GRID,
+                );
             }
-            scene.line([point(x, area.bottom), point(x, area.bottom + 4.0)], 1.0, style::FRAME);
-            scene.text(&label, point(x.min(scene.width - half - 1.0).max(half), below(row)), face);
+            scene.line(
+                [point(x, area.bottom), point(x, area.bottom + 4.0)],
+                1.0,
+                style::FRAME,
+            );
+            scene.text(
+                &label,
+                point(x.min(scene.width - half - 1.0).max(half), below(row)),
+                face,
+            );
         }
         let mut at = point(area.centre().x, below(rows) + 3.0);
         if !across.title.is_empty() {
@@ -69,7 +114,11 @@ impl Plot {
         }
         if across.scale == Scale::Logarithmic {
             at.y += 14.0;
-            scene.text(&face.cut("(every factor of ten has the same length)", area.width()), at, face);
+            scene.text(
+                &face.cut("(every factor of ten has the same length)", area.width()),
+                at,
+                face,
+            );
         }
         at.y + 8.0
     }
@@ -95,7 +144,8 @@ impl Plot {
     /// finite are left out.
     pub fn steps(&self, samples: impl Iterator<Item = (f64, f64)>, end: f64) -> Vec<Point> {
         let mut corners: Vec<Point> = Vec::new();
-        for (across, upwards) in samples.filter(|(across, upwards)| across.is_finite() && upwards.is_finite())
+        for (across, upwards) in
+            samples.filter(|(across, upwards)| across.is_finite() && upwards.is_finite())
         {
             let place = self.at(across, upwards);
             match corners.last().copied() {
@@ -155,7 +205,10 @@ mod tests {
     fn labels_keep_apart_and_stay_above_the_bottom() {
         assert_eq!(spread(&[10.0, 50.0], 13.0, 100.0), [10.0, 50.0]);
         assert_eq!(spread(&[10.0, 10.0, 12.0], 13.0, 100.0), [10.0, 23.0, 36.0]);
-        assert_eq!(spread(&[95.0, 100.0, 100.0], 13.0, 100.0), [74.0, 87.0, 100.0]);
+        assert_eq!(
+            spread(&[95.0, 100.0, 100.0], 13.0, 100.0),
+            [74.0, 87.0, 100.0]
+        );
         assert!(spread(&[], 13.0, 100.0).is_empty());
     }
 }

@@ -41,14 +41,23 @@ pub const SHAPES: [&[(f64, f64)]; 8] = [
         (-1.24, -0.4),
         (-0.34, -0.42),
     ],
-    &[(0.0, -1.12), (1.07, -0.35), (0.66, 0.91), (-0.66, 0.91), (-1.07, -0.35)],
+    &[
+        (0.0, -1.12),
+        (1.07, -0.35),
+        (0.66, 0.91),
+        (-0.66, 0.91),
+        (-1.07, -0.35),
+    ],
 ];
 
 /// Draws the shape at a position in [`SHAPES`].
 pub fn draw(scene: &mut Scene, shape: usize, centre: Point, radius: f64, color: Color) {
     match SHAPES[shape % SHAPES.len()] {
         [] => scene.disc(centre, radius, color),
-        corners => scene.polygon(corners.iter().map(|(x, y)| centre + point(*x, *y) * radius), color),
+        corners => scene.polygon(
+            corners.iter().map(|(x, y)| centre + point(*x, *y) * radius),
+            color,
+        ),
     }
 }
 
@@ -71,12 +80,19 @@ impl<'a> Types<'a> {
     pub fn of(types: impl Iterator<Item = &'a str>) -> Self {
         let mut own = Vec::from_iter(types.counts());
         own.sort_by_key(|(name, nodes)| (Reverse(*nodes), *name));
-        let others = if own.len() > SHAPES.len() { own.split_off(SHAPES.len() - 1).len() } else { 0 };
+        let others = if own.len() > SHAPES.len() {
+            own.split_off(SHAPES.len() - 1).len()
+        } else {
+            0
+        };
         Self { own, others }
     }
 
     /// The position of a type's shape.
     pub fn shape(&self, name: &str) -> usize {
-        self.own.iter().position(|(own, _)| *own == name).unwrap_or(SHAPES.len() - 1)
+        self.own
+            .iter()
+            .position(|(own, _)| *own == name)
+            .unwrap_or(SHAPES.len() - 1)
     }
 }

@@ -19,13 +19,21 @@ pub fn counted(number: impl TryInto<u64>, noun: &str) -> String {
 
 /// `1 credit`, `2.5 credits`.
 pub fn credits(welfare: f64) -> String {
-    format!("{} {}", amount(welfare), if welfare == 1.0 { "credit" } else { "credits" })
+    format!(
+        "{} {}",
+        amount(welfare),
+        if welfare == 1.0 { "credit" } else { "credits" }
+    )
 }
 
 /// A number in a sentence, with at most three decimals.
 pub fn amount(value: f64) -> String {
     let is_plain = value == 0.0 || (1e-3..1e9).contains(&value.abs());
-    if is_plain { grouped(&decimal(value, 3)) } else { exponential(value) }
+    if is_plain {
+        grouped(&decimal(value, 3))
+    } else {
+        exponential(value)
+    }
 }
 
 /// The label of a tick: with as many decimals as the step needs and grouped thousands, or as a power of ten if huge or tiny.
@@ -34,21 +42,33 @@ pub fn number(value: f64, step: f64) -> String {
     if !value.is_finite() || size >= 1e9 || (size > 0.0 && size < 1e-6) {
         return exponential(value);
     }
-    grouped(&format!("{value:.*}", (-exponent(step)).clamp(0, 9) as usize))
+    grouped(&format!(
+        "{value:.*}",
+        (-exponent(step)).clamp(0, 9) as usize
+    ))
 }
 
 /// A mean with half of its interval, both with as many decimals as two digits of the interval need: `89.4 ± 3.8`. Without an interval, it has
 /// three digits, and up to six if it takes these to show how far it is from the nearest of the `others`.
 pub fn with_half(mean: f64, half: Option<f64>, others: impl IntoIterator<Item = f64>) -> String {
     match half.filter(|half| *half > 0.0) {
-        Some(half) => [mean, half].map(|value| number(value, power_of_ten(exponent(half) - 1))).join(" ± "),
+        Some(half) => [mean, half]
+            .map(|value| number(value, power_of_ten(exponent(half) - 1)))
+            .join(" ± "),
         None if mean.fract() == 0.0 => number(mean, 1.0),
         None => {
             let gaps = others.into_iter().map(|other| (other - mean).abs());
-            let finest = gaps.filter(|gap| *gap > mean.abs() * 1e-6).map(|gap| exponent(gap) - 1).min();
+            let finest = gaps
+                .filter(|gap| *gap > mean.abs() * 1e-6)
+                .map(|gap| exponent(gap) - 1)
+                .min();
             number(
                 mean,
-                power_of_ten(finest.unwrap_or(i32::MAX).clamp(exponent(mean) - 5, exponent(mean) - 2)),
+                power_of_ten(
+                    finest
+                        .unwrap_or(i32::MAX)
+                        .clamp(exponent(mean) - 5, exponent(mean) - 2),
+                ),
             )
         }
     }
@@ -62,9 +82,15 @@ pub fn brief(amount: f64) -> String {
         999.5.. => (amount / 1e3, "k"),
         _ => (amount, ""),
     };
-    let decimals = [99.95, 9.995, 0.0995].into_iter().filter(|limit| scaled.abs() < *limit).count();
-    let decimals =
-        if amount != 0.0 && amount.abs() < 0.001 { (1 - exponent(amount)).min(9) as usize } else { decimals };
+    let decimals = [99.95, 9.995, 0.0995]
+        .into_iter()
+        .filter(|limit| scaled.abs() < *limit)
+        .count();
+    let decimals = if amount != 0.0 && amount.abs() < 0.001 {
+        (1 - exponent(amount)).min(9) as usize
+    } else {
+        decimals
+    };
     decimal(scaled, decimals).replace('-', "−") + suffix
 }
 
@@ -88,13 +114,19 @@ pub fn time(milliseconds: f64) -> String {
         _ => return format!("{} s", exponential(milliseconds / 1e3)),
     };
     let value = milliseconds / unit;
-    let decimals = [1_000.0, 100.0].into_iter().filter(|limit| value.abs() < *limit).count();
+    let decimals = [1_000.0, 100.0]
+        .into_iter()
+        .filter(|limit| value.abs() < *limit)
+        .count();
     format!("{} {sign}", grouped(&decimal(value, decimals)))
 }
 
 /// The exponent of the power of ten at or below the size of a number.
 pub fn exponent(number: f64) -> i32 {
-    format!("{number:e}").split_once('e').and_then(|(_, digits)| digits.parse().ok()).unwrap_or(0)
+    format!("{number:e}")
+        .split_once('e')
+        .and_then(|(_, digits)| digits.parse().ok())
+        .unwrap_or(0)
 }
 
 /// Ten to this power.
@@ -105,8 +137,13 @@ pub fn power_of_ten(exponent: i32) -> f64 {
 /// `2.5e12`.
 fn exponential(value: f64) -> String {
     let text = format!("{value:.2e}");
-    let Some((digits, exponent)) = text.split_once('e') else { return text };
-    format!("{}e{exponent}", digits.trim_end_matches('0').trim_end_matches('.'))
+    let Some((digits, exponent)) = text.split_once('e') else {
+        return text;
+    };
+    format!(
+        "{}e{exponent}",
+        digits.trim_end_matches('0').trim_end_matches('.')
+    )
 }
 
 /// A decimal number with grouped thousands and a real minus sign, which 0 does not have.
@@ -114,7 +151,11 @@ fn grouped(decimal: &str) -> String {
     let digits = decimal.trim_start_matches('-');
     let is_negative = digits != decimal && digits.contains(|digit| ('1'..='9').contains(&digit));
     let (whole, fraction) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
-    format!("{}{}{fraction}", if is_negative { "−" } else { "" }, count(whole.parse::<u64>().unwrap_or(0)))
+    format!(
+        "{}{}{fraction}",
+        if is_negative { "−" } else { "" },
+        count(whole.parse::<u64>().unwrap_or(0))
+    )
 }
 
 #[cfg(test)]
@@ -129,20 +170,35 @@ mod tests {
         assert_eq!(number(2.5e12, 5e11), "2.5e12");
         assert_eq!(amount(-12.5), "−12.5");
         assert_eq!(
-            [with_half(2_243.2, Some(34.1), []), with_half(89.36, Some(3.81), [])],
+            [
+                with_half(2_243.2, Some(34.1), []),
+                with_half(89.36, Some(3.81), [])
+            ],
             ["2,243 ± 34", "89.4 ± 3.8"]
         );
-        assert_eq!([with_half(100.0, None, []), with_half(0.12345, None, [])], ["100", "0.123"]);
         assert_eq!(
-            [with_half(170.43, None, [167.9, 170.43]), with_half(170.43, None, [20.0])],
+            [with_half(100.0, None, []), with_half(0.12345, None, [])],
+            ["100", "0.123"]
+        );
+        assert_eq!(
+            [
+                with_half(170.43, None, [167.9, 170.43]),
+                with_half(170.43, None, [20.0])
+            ],
             ["170.4", "170"]
         );
     }
 
     #[test]
     fn times_have_a_suitable_unit() {
-        assert_eq!([time(14.2), time(60_000.0), time(0.05), time(0.0)], ["14.2 ms", "60 s", "50 µs", "0 ms"]);
-        assert_eq!([time(999.99), time(1_234.5)], ["1000 ms".replace("1000", "1,000"), "1.23 s".into()]);
+        assert_eq!(
+            [time(14.2), time(60_000.0), time(0.05), time(0.0)],
+            ["14.2 ms", "60 s", "50 µs", "0 ms"]
+        );
+        assert_eq!(
+            [time(999.99), time(1_234.5)],
+            ["1000 ms".replace("1000", "1,000"), "1.23 s".into()]
+        );
         assert_eq!([time(27_220e3), time(864_000e3)], ["7.56 h", "10 days"]);
     }
 }

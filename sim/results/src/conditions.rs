@@ -13,21 +13,40 @@ type Verdict = (Option<bool>, String);
 
 /// One verdict per condition, in the order of the scenario; at most [`RequestSummary::MOST_CONDITIONS`].
 pub fn judge_conditions(instance: &Instance, stitching: &Stitching) -> Vec<ConditionSummary> {
-    let verdicts = instance.conditions.iter().enumerate().map(|(position, condition)| {
-        let (nodes, (ok, message)) = match condition {
-            Condition::Attribute(one) => (names(instance, [one.node]), attribute(instance, one, stitching)),
-            Condition::Composition(many) => {
-                (names(instance, many.nodes.clone()), composition(instance, many, stitching))
+    let verdicts = instance
+        .conditions
+        .iter()
+        .enumerate()
+        .map(|(position, condition)| {
+            let (nodes, (ok, message)) = match condition {
+                Condition::Attribute(one) => (
+                    names(instance, [one.node]),
+                    attribute(instance, one, stitching),
+                ),
+                Condition::Composition(many) => (
+                    names(instance, many.nodes.clone()),
+                    composition(instance, many, stitching),
+                ),
+            };
+            ConditionSummary {
+                condition: instance.describe_condition(position),
+                nodes,
+                ok,
+                message,
             }
-        };
-        ConditionSummary { condition: instance.describe_condition(position), nodes, ok, message }
-    });
+        });
     verdicts.take(RequestSummary::MOST_CONDITIONS).collect()
 }
 
 /// Whether a condition on one request node is met, and the value that decides.
-fn attribute(instance: &Instance, condition: &AttributeCondition, stitching: &Stitching) -> Verdict {
-    let Some(holder) = stitching.get(condition.node) else { return (None, "it is not stitched".to_owned()) };
+fn attribute(
+    instance: &Instance,
+    condition: &AttributeCondition,
+    stitching: &Stitching,
+) -> Verdict {
+    let Some(holder) = stitching.get(condition.node) else {
+        return (None, "it is not stitched".to_owned());
+    };
     let (name, attribute) = (instance.container.name(holder), &condition.attribute);
     let value = instance.container.attribute(holder, attribute);
     let mut message = match value {
@@ -36,23 +55,50 @@ fn attribute(instance: &Instance, condition: &AttributeCondition, stitching: &St
     };
     if let Enforce::Soft(weight) = condition.enforce
         && weight != Credits::ZERO
-        && instance.credits.as_ref().is_none_or(|formula| formula.uses_base())
+        && instance
+            .credits
+            .as_ref()
+            .is_none_or(|formula| formula.uses_base())
     {
-        let adds = if condition.test.passes(value) { weight } else { Credits::ZERO };
+        let adds = if condition.test.passes(value) {
+            weight
+        } else {
+            Credits::ZERO
+        };
         message += &credits("adds", adds);
     }
     (Some(condition.test.passes(value)), message)
 }
 
 fn credits(verb: &str, amount: Credits) -> String {
-    format!("; it {verb} {amount} credit{}", if amount == Credits::ONE { "" } else { "s" })
+    format!(
+        "; it {verb} {amount} credit{}",
+        if amount == Credits::ONE { "" } else { "s" }
+    )
 }
 
 /// Whether a condition over several request nodes is met, why not, and which container nodes hold them.
-fn composition(instance: &Instance, condition: &CompositionCondition, stitching: &Stitching) -> Verdict {
-    let Instance { request, container, .. } = instance;
-    let holder = |node| Some(format!("{} to {}", request.name(node), container.name(stitching.get(node)?)));
-    let held = condition.nodes.iter().copied().filter_map(holder).join(", ");
+fn composition(
+    instance: &Instance,
+    condition: &CompositionCondition,
+    stitching: &Stitching,
+) -> Verdict {
+    let Instance {
+        request, container, ..
+    } = instance;
+    let holder = |node| {
+        Some(format!(
+            "{} to {}",
+            request.name(node),
+            container.name(stitching.get(node)?)
+        ))
+    };
+    let held = condition
+        .nodes
+        .iter()
+        .copied()
+        .filter_map(holder)
+        .join(", ");
     if held.is_empty() {
         return (None, "none of them is stitched".to_owned());
     }
@@ -60,7 +106,11 @@ fn composition(instance: &Instance, condition: &CompositionCondition, stitching:
         return (Some(false), format!("{reason}: {held}"));
     }
     let cost = condition.cost(stitching, container);
-    if cost == Credits::ZERO { (Some(true), held) } else { (Some(false), held + &credits("costs", cost)) }
+    if cost == Credits::ZERO {
+        (Some(true), held)
+    } else {
+        (Some(false), held + &credits("costs", cost))
+    }
 }
 
 #[cfg(test)]
@@ -79,18 +129,31 @@ mod tests {
             enforce: Enforce::Hard,
         };
         instance.conditions.push(Condition::Attribute(condition));
-        let stitching = stitching.into_iter().map(|node| node.map(ContainerId)).collect::<Vec<_>>();
+        let stitching = stitching
+            .into_iter()
+            .map(|node| node.map(ContainerId))
+            .collect::<Vec<_>>();
         let verdicts = judge_conditions(&instance, &Stitching::from(stitching));
-        verdicts.into_iter().map(|condition| (condition.ok, condition.message)).collect()
+        verdicts
+            .into_iter()
+            .map(|condition| (condition.ok, condition.message))
+            .collect()
     }
 
     #[test]
     fn a_soft_condition_is_not_called_met_just_because_it_allows_every_node() {
         let (test, enforce) = (Test::Eq(Value::text("other")), Enforce::Soft(Credits::ONE));
-        let condition =
-            AttributeCondition { node: RequestId(0), attribute: "type".to_owned(), test, enforce };
+        let condition = AttributeCondition {
+            node: RequestId(0),
+            attribute: "type".to_owned(),
+            test,
+            enforce,
+        };
         let stitching = Stitching::from(vec![Some(ContainerId(0)), None]);
-        assert_eq!(attribute(&samples::instance(), &condition, &stitching).0, Some(false));
+        assert_eq!(
+            attribute(&samples::instance(), &condition, &stitching).0,
+            Some(false)
+        );
     }
 
     #[test]
@@ -101,7 +164,10 @@ mod tests {
         let broken = verdicts(vec![Some(1), Some(1)]);
         assert_eq!(
             broken[0],
-            (Some(false), "two are stitched to one container node: x to B, y to B".to_owned())
+            (
+                Some(false),
+                "two are stitched to one container node: x to B, y to B".to_owned()
+            )
         );
     }
 

@@ -51,7 +51,11 @@ pub struct Settings {
 
 impl Default for Settings {
     fn default() -> Self {
-        Self { rivals: 10, alternatives: 5, time: Duration::from_secs(2) }
+        Self {
+            rivals: 10,
+            alternatives: 5,
+            time: Duration::from_secs(2),
+        }
     }
 }
 
@@ -161,7 +165,12 @@ pub fn rule_out(
         nodes: nodes.len(),
         names: nodes.iter().take(RuledOut::MOST_NAMES).map(name).collect(),
     });
-    (bidders, ruled_out.sorted_by_key(|ruled_out| Reverse(ruled_out.nodes)).collect())
+    (
+        bidders,
+        ruled_out
+            .sorted_by_key(|ruled_out| Reverse(ruled_out.nodes))
+            .collect(),
+    )
 }
 
 /// The value of another stitching.
@@ -203,13 +212,27 @@ pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
     if plan.instance.container.len() * requests > MOST_PAIRS || requests > MOST_REQUESTS {
         return Reasons::default();
     }
-    let recording = Recording { summary: summary.clone(), ..Recording::default() };
+    let recording = Recording {
+        summary: summary.clone(),
+        ..Recording::default()
+    };
     let Ok(explainer) = Explainer::new(plan, &recording, Settings::default()) else {
         return Reasons::default();
     };
-    let Explainer { instance, stitching, .. } = &explainer;
+    let Explainer {
+        instance,
+        stitching,
+        ..
+    } = &explainer;
     let of = |request: RequestId| {
-        let why = |node| explainer.why(request, node, &swap::of(instance, stitching, request, node), None);
+        let why = |node| {
+            explainer.why(
+                request,
+                node,
+                &swap::of(instance, stitching, request, node),
+                None,
+            )
+        };
         let rivals = explainer.rivals(request).0.into_iter().take(MOST_RIVALS);
         let named = rivals.map(|node| (instance.container.name(node).to_owned(), why(node)));
         (instance.request.name(request).to_owned(), named.collect())
@@ -245,17 +268,29 @@ impl<'a> Explainer<'a> {
     ///
     /// # Errors
     /// When the recording does not belong to the plan, or the plan's events cannot be carried out.
-    pub fn new(plan: &Plan, recording: &'a Recording, settings: Settings) -> Result<Self, ExplainError> {
+    pub fn new(
+        plan: &Plan,
+        recording: &'a Recording,
+        settings: Settings,
+    ) -> Result<Self, ExplainError> {
         let faults = FaultTimeline::new(plan, recording.summary.seed)?;
         let mut instance = faults.final_problem().clone();
         // The crashes of a replayed schedule are only in the summary.
         if plan.faults.is_empty() && !recording.summary.disturbances.is_empty() {
             let last = |node| {
                 let name = Some(instance.container.name(node));
-                recording.summary.disturbances.iter().rfind(|it| it.node.as_deref() == name)
+                recording
+                    .summary
+                    .disturbances
+                    .iter()
+                    .rfind(|it| it.node.as_deref() == name)
             };
-            instance =
-                what_is_left(&instance, |node| last(node).is_none_or(|it| !it.what.is_loss()), |_| true).1;
+            instance = what_is_left(
+                &instance,
+                |node| last(node).is_none_or(|it| !it.what.is_loss()),
+                |_| true,
+            )
+            .1;
         }
         // Nodes only bid anew once one of them is told of a change. One that returns hears of earlier changes late.
         let told = faults.steps().iter().filter_map(|it| match it.step {
@@ -268,28 +303,57 @@ impl<'a> Explainer<'a> {
         let other_plan = |what: String| ExplainError::OtherPlan(format!("it has {what}"));
         let (nodes, ran) = (container.len(), recording.summary.nodes);
         if nodes != ran {
-            return Err(other_plan(format!("{nodes} container nodes, the run had {ran}")));
+            return Err(other_plan(format!(
+                "{nodes} container nodes, the run had {ran}"
+            )));
         }
-        let ids: HashMap<_, _> = container.nodes().map(|node| (container.name(node), node)).collect();
-        let node_of =
-            |name: &str| ids.get(name).ok_or_else(|| other_plan(format!("no container node {name:?}")));
+        let ids: HashMap<_, _> = container
+            .nodes()
+            .map(|node| (container.name(node), node))
+            .collect();
+        let node_of = |name: &str| {
+            ids.get(name)
+                .ok_or_else(|| other_plan(format!("no container node {name:?}")))
+        };
         let mut stitching = Stitching::empty(instance.request.len());
         for (request, node) in &found.stitching {
-            let request =
-                instance.request.find(request).ok_or_else(|| other_plan("other request nodes".into()))?;
+            let request = instance
+                .request
+                .find(request)
+                .ok_or_else(|| other_plan("other request nodes".into()))?;
             stitching.set(request, Some(*node_of(node)?));
         }
         let (welfare, ran) = (instance.welfare(&stitching).to_f64(), found.welfare);
         if (welfare - ran).abs() > ran.abs() * 1e-12 {
-            return Err(other_plan(format!("credits that give a welfare of {welfare}, the run had {ran}")));
+            return Err(other_plan(format!(
+                "credits that give a welfare of {welfare}, the run had {ran}"
+            )));
         }
-        let headline = found.parts.iter().find(|component| component.stitching == found.stitching);
-        let lowest = headline.map(|component| node_of(&component.lowest)).transpose()?;
+        let headline = found
+            .parts
+            .iter()
+            .find(|component| component.stitching == found.stitching);
+        let lowest = headline
+            .map(|component| node_of(&component.lowest))
+            .transpose()?;
         // The summary does not list all of very many parts.
-        let member = lowest.copied().or_else(|| Some(stitching.stitches().next()?.1));
-        let component = member.and_then(|member| container.component_of(member)).unwrap_or(0);
+        let member = lowest
+            .copied()
+            .or_else(|| Some(stitching.stitches().next()?.1));
+        let component = member
+            .and_then(|member| container.component_of(member))
+            .unwrap_or(0);
         let (is_valid, boosts) = (instance.is_valid(&stitching), auction::boosts(plan));
-        Ok(Self { recording, instance, stitching, is_valid, component, boosts, changed_ms, settings })
+        Ok(Self {
+            recording,
+            instance,
+            stitching,
+            is_valid,
+            component,
+            boosts,
+            changed_ms,
+            settings,
+        })
     }
 
     /// The request nodes at the end of the run, in order.
@@ -302,9 +366,17 @@ impl<'a> Explainer<'a> {
     /// # Errors
     /// When no request node has it.
     pub fn find(&self, name: &str) -> Result<RequestId, ExplainError> {
-        let names = || self.requests().map(|request| self.instance.request.name(request));
-        let found = self.requests().find(|request| self.instance.request.name(*request) == name);
-        found.ok_or_else(|| ExplainError::UnknownRequest { name: name.to_owned(), known: names().join(", ") })
+        let names = || {
+            self.requests()
+                .map(|request| self.instance.request.name(request))
+        };
+        let found = self
+            .requests()
+            .find(|request| self.instance.request.name(*request) == name);
+        found.ok_or_else(|| ExplainError::UnknownRequest {
+            name: name.to_owned(),
+            known: names().join(", "),
+        })
     }
 
     /// Explains one request node.
@@ -313,10 +385,20 @@ impl<'a> Explainer<'a> {
         let name = instance.request.name(request).to_owned();
         let (rivals, bidders, mut ruled_out) = self.rivals(request);
         let nodes = instance.container.len();
-        let elsewhere = nodes - bidders - ruled_out.iter().map(|ruled_out| ruled_out.nodes).sum::<usize>();
+        let elsewhere = nodes
+            - bidders
+            - ruled_out
+                .iter()
+                .map(|ruled_out| ruled_out.nodes)
+                .sum::<usize>();
         if elsewhere > 0 {
-            let reason = "gone at the end of the run, or in another component of the container".to_owned();
-            ruled_out.push(RuledOut { reason, nodes: elsewhere, names: Vec::new() });
+            let reason =
+                "gone at the end of the run, or in another component of the container".to_owned();
+            ruled_out.push(RuledOut {
+                reason,
+                nodes: elsewhere,
+                names: Vec::new(),
+            });
         }
         let holder = self.stitching.get(request);
         let shortfall = || Shortfall::of(instance, &self.stitching, request, self.settings.time);
@@ -326,12 +408,19 @@ impl<'a> Explainer<'a> {
         let violations = self.recording.summary.request().violations.iter();
         Explanation {
             valid: self.is_valid,
-            violations: violations.filter(|violation| violation.nodes.contains(&name)).cloned().collect(),
+            violations: violations
+                .filter(|violation| violation.nodes.contains(&name))
+                .cloned()
+                .collect(),
             holder: holder.map(|node| self.holder(request, node)),
             nodes,
             bidders,
             ruled_out,
-            rivals: listed.iter().enumerate().map(|(rank, node)| self.rival(request, *node, rank)).collect(),
+            rivals: listed
+                .iter()
+                .enumerate()
+                .map(|(rank, node)| self.rival(request, *node, rank))
+                .collect(),
             rivals_more: more.len(),
             rivals_more_equal: more.iter().take_while(is_equal).count(),
             // Holders are recorded for the whole container, so those of other components would be among them.
@@ -348,15 +437,27 @@ impl<'a> Explainer<'a> {
     /// The nodes that do not hold a request node, but could take it if nothing else were stitched, those with the most credits first.
     /// Also how many could with the holder, and why the others of the component cannot.
     fn rivals(&self, request: RequestId) -> (Vec<ContainerId>, usize, Vec<RuledOut>) {
-        let nodes = self.instance.container.components().get(self.component).into_iter().flatten();
+        let nodes = self
+            .instance
+            .container
+            .components()
+            .get(self.component)
+            .into_iter()
+            .flatten();
         let (bidders, ruled_out) = rule_out(&self.instance, nodes.copied(), request);
-        let rivals = bidders.iter().copied().filter(|node| Some(*node) != self.stitching.get(request));
-        let rivals = rivals.sorted_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
+        let rivals = bidders
+            .iter()
+            .copied()
+            .filter(|node| Some(*node) != self.stitching.get(request));
+        let rivals =
+            rivals.sorted_by_cached_key(|node| (Reverse(self.credits(*node, request)), *node));
         (rivals.collect(), bidders.len(), ruled_out)
     }
 
     fn credits(&self, node: ContainerId, request: RequestId) -> Credits {
-        self.instance.base_credits(node, request).unwrap_or(Credits::ZERO)
+        self.instance
+            .base_credits(node, request)
+            .unwrap_or(Credits::ZERO)
     }
 
     fn holder(&self, request: RequestId, node: ContainerId) -> Holder {
@@ -368,18 +469,41 @@ impl<'a> Explainer<'a> {
             credits,
             &bids[bids.partition_point(|bid| bid.at_ms < self.changed_ms)..],
         );
-        Holder { node: name.to_owned(), credits, bids, boost }
+        Holder {
+            node: name.to_owned(),
+            credits,
+            bids,
+            boost,
+        }
     }
 
     fn rival(&self, request: RequestId, node: ContainerId, rank: usize) -> Rival {
         let swap = swap::of(&self.instance, &self.stitching, request, node);
-        let alternative =
-            (rank < self.settings.alternatives).then(|| self.best_with(request, node)).flatten();
+        let alternative = (rank < self.settings.alternatives)
+            .then(|| self.best_with(request, node))
+            .flatten();
         let (why, valid) = (self.why(request, node, &swap, alternative), swap.is_valid());
-        let Holder { node, credits, bids, boost } = self.holder(request, node);
+        let Holder {
+            node,
+            credits,
+            bids,
+            boost,
+        } = self.holder(request, node);
         let bids_recorded = auction::are_recorded(self.recording, &node);
         let (breaks, mends, gain) = (swap.breaks, swap.mends, swap.gain.map(Credits::to_f64));
-        Rival { node, credits, bids, bids_recorded, boost, breaks, mends, valid, gain, alternative, why }
+        Rival {
+            node,
+            credits,
+            bids,
+            bids_recorded,
+            boost,
+            breaks,
+            mends,
+            valid,
+            gain,
+            alternative,
+            why,
+        }
     }
 
     /// The best stitching of the part in which only this container node may hold the request node.

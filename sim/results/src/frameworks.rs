@@ -19,17 +19,26 @@ use crate::{milliseconds, percentile};
 const DAY: f64 = 86_400.0;
 
 /// Summarises what became of frameworks, by name.
-pub fn summarise(frameworks: &[Framework], outcome: &JobsOutcome) -> IndexMap<String, FrameworkSummary> {
+pub fn summarise(
+    frameworks: &[Framework],
+    outcome: &JobsOutcome,
+) -> IndexMap<String, FrameworkSummary> {
     if frameworks.is_empty() {
         return IndexMap::new();
     }
     let hosts = hosts(frameworks.len(), outcome);
-    let summaries = izip!(frameworks, &outcome.frameworks, hosts).map(|(framework, found, hosts)| {
-        let jobs = counts(found.jobs.iter().map(|job| job.state));
-        let ratio = ratio(framework.controller.target(), found);
-        let summary = FrameworkSummary { jobs, wait_s: waits(found, outcome.ended_at), hosts, ratio };
-        (framework.name.to_string(), summary)
-    });
+    let summaries =
+        izip!(frameworks, &outcome.frameworks, hosts).map(|(framework, found, hosts)| {
+            let jobs = counts(found.jobs.iter().map(|job| job.state));
+            let ratio = ratio(framework.controller.target(), found);
+            let summary = FrameworkSummary {
+                jobs,
+                wait_s: waits(found, outcome.ended_at),
+                hosts,
+                ratio,
+            };
+            (framework.name.to_string(), summary)
+        });
     summaries.collect()
 }
 
@@ -39,11 +48,21 @@ fn seconds(nanos: Nanos) -> f64 {
 
 fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
     // Without those that still wait, a queue that grows without end would look short.
-    let until = |job: &QueuedJob| job.started.or_else(|| (job.state == JobState::Waiting).then_some(now));
-    let waited = found.jobs.iter().filter_map(|job| Some(until(job)?.saturating_sub(job.job.arrives)));
+    let until = |job: &QueuedJob| {
+        job.started
+            .or_else(|| (job.state == JobState::Waiting).then_some(now))
+    };
+    let waited = found
+        .jobs
+        .iter()
+        .filter_map(|job| Some(until(job)?.saturating_sub(job.job.arrives)));
     let waited = waited.sorted_unstable().map(seconds).collect_vec();
     let mean = waited.iter().sum::<f64>() / waited.len() as f64;
-    Some(Waits { mean, median: percentile(&waited, 50)?, p99: percentile(&waited, 99)? })
+    Some(Waits {
+        mean,
+        median: percentile(&waited, 50)?,
+        p99: percentile(&waited, 99)?,
+    })
 }
 
 /// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of its framework.
@@ -65,8 +84,18 @@ fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
 }
 
 fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioFigures {
-    let RatioCourse { mean, late, highest, last_outside, has_settled } = found.ratio;
-    let above = |target: f64| (target > 0.0).then(|| highest.map(|highest| highest / target - 1.0)).flatten();
+    let RatioCourse {
+        mean,
+        late,
+        highest,
+        last_outside,
+        has_settled,
+    } = found.ratio;
+    let above = |target: f64| {
+        (target > 0.0)
+            .then(|| highest.map(|highest| highest / target - 1.0))
+            .flatten()
+    };
     RatioFigures {
         target,
         mean,
@@ -85,14 +114,20 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
     let mut columns = Columns::<(&Framework, usize, &QueuedJob)>::new();
     columns.text("framework", |(framework, ..)| &*framework.name);
     columns.whole("job", |(_, number, _)| *number as u64);
-    columns.text("kind", |(framework, _, it)| &*framework.workload.kinds[it.job.kind as usize].name);
+    columns.text("kind", |(framework, _, it)| {
+        &*framework.workload.kinds[it.job.kind as usize].name
+    });
     columns.whole("hosts", |(.., it)| u64::from(it.needs));
     columns.number("arrives_ms", |(.., it)| milliseconds(it.job.arrives));
     columns.number("started_ms", |(.., it)| it.started.map(milliseconds));
     columns.number("ended_ms", |(.., it)| it.ended.map(milliseconds));
     columns.text("state", |(.., it)| it.state.name());
     let jobs = all().flat_map(|(framework, found)| {
-        found.jobs.iter().enumerate().map(move |(number, job)| (framework, number, job))
+        found
+            .jobs
+            .iter()
+            .enumerate()
+            .map(move |(number, job)| (framework, number, job))
     });
     columns.csv(folder.join(QUEUE_FILE_NAME))?.write(jobs)?;
     let moments = all().flat_map(|(framework, found)| {
@@ -121,20 +156,35 @@ pub fn jobs_on_own_hosts(
     outcome: &JobsOutcome,
     patience: Nanos,
 ) -> Result<(), String> {
-    let held = outcome.stays().map(|stay| (stay.job, (stay.started, stay.ended))).into_group_map();
+    let held = outcome
+        .stays()
+        .map(|stay| (stay.job, (stay.started, stay.ended)))
+        .into_group_map();
     let mut used: HashMap<u32, Vec<(Nanos, Nanos)>> = HashMap::new();
     for (number, (framework, found)) in frameworks.iter().zip(&outcome.frameworks).enumerate() {
         let name = &framework.name;
-        for Stint { job, hosts, from, to } in &found.stints {
+        for Stint {
+            job,
+            hosts,
+            from,
+            to,
+        } in &found.stints
+        {
             let to = to.unwrap_or(outcome.ended_at);
             let needs = found.jobs[*job as usize].needs as usize;
             if hosts.len() != needs {
-                return Err(format!("job {job} of {name} needs {needs} hosts, and has {}", hosts.len()));
+                return Err(format!(
+                    "job {job} of {name} needs {needs} hosts, and has {}",
+                    hosts.len()
+                ));
             }
             for host in hosts {
                 let is_own = outcome.jobs[*host as usize].job.kind as usize == number;
                 let mut times = held.get(host).into_iter().flatten();
-                if !is_own || !times.any(|(start, end)| start <= from && to <= end.saturating_add(patience)) {
+                if !is_own
+                    || !times
+                        .any(|(start, end)| start <= from && to <= end.saturating_add(patience))
+                {
                     return Err(format!(
                         "job {job} of {name} runs on host {host}, which {name} does not hold"
                     ));
@@ -144,7 +194,12 @@ pub fn jobs_on_own_hosts(
         }
     }
     for (host, spans) in used {
-        if spans.iter().sorted_unstable().tuple_windows().any(|((_, end), (next, _))| next < end) {
+        if spans
+            .iter()
+            .sorted_unstable()
+            .tuple_windows()
+            .any(|((_, end), (next, _))| next < end)
+        {
             return Err(format!("two jobs run on host {host} at once"));
         }
     }

@@ -16,7 +16,9 @@ use huddle_problem::model::ContainerId;
 use huddle_problem::outcome::{Outcome, Verdict};
 use huddle_problem::plan::{Nanos, Plan, SECOND};
 use huddle_problem::wording::{self, counted};
-use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation};
+use huddle_problem::workload::outcome::{
+    JobRecord, JobState, JobsOutcome, LinkTraffic, Load, Reservation,
+};
 use huddle_problem::workload::refusal::{Check, Refusal};
 use huddle_problem::workload::{Demand, Rule, WHOLE, WhenFull, Workload};
 use huddle_record::file::write_file;
@@ -43,16 +45,34 @@ pub fn planned(workload: &Workload) -> JobsSummary {
         Rule::Learned(_) => "learned",
         rule => rule.name().unwrap_or_default(),
     };
-    let none = || workload.resources.iter().map(|resource| (resource.name.to_string(), 0.0)).collect();
-    JobsSummary { credits: credits.to_owned(), requested: none(), allocated: none(), ..Default::default() }
+    let none = || {
+        workload
+            .resources
+            .iter()
+            .map(|resource| (resource.name.to_string(), 0.0))
+            .collect()
+    };
+    JobsSummary {
+        credits: credits.to_owned(),
+        requested: none(),
+        allocated: none(),
+        ..Default::default()
+    }
 }
 
 /// Summarises what became of jobs. `messages` and `bytes` are what was sent.
-pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, bytes: u64) -> JobsSummary {
+pub fn summarise(
+    plan: &Plan,
+    seed: u64,
+    outcome: &JobsOutcome,
+    messages: u64,
+    bytes: u64,
+) -> JobsSummary {
     let (workload, container) = (workload(plan), &plan.instance.container);
     let states = || outcome.jobs.iter().map(|job| job.state);
-    let [no_room, too_large, entry_down] = [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
-        .map(|reason| states().filter(|state| *state == reason).count() as u64);
+    let [no_room, too_large, entry_down] =
+        [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
+            .map(|reason| states().filter(|state| *state == reason).count() as u64);
     let last = outcome.course.last();
     // A host has no run time until it is given back.
     let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
@@ -62,21 +82,36 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
             0 => 0.0,
             total => amount(resource) / total as f64,
         };
-        workload.resources.iter().map(|resource| resource.name.to_string()).zip((0..).map(share)).collect()
+        workload
+            .resources
+            .iter()
+            .map(|resource| resource.name.to_string())
+            .zip((0..).map(share))
+            .collect()
     };
     let lasted = outcome.quiet_at();
     // Bits per millisecond are kilobits per second.
     let rate = |bytes: u64| bytes as f64 * 8.0 / milliseconds(lasted);
-    let kbit_per_s = outcome.busiest_link.map(|LinkTraffic { from, to, bytes: most }| TrafficSummary {
-        per_node: rate(bytes) / container.len() as f64,
-        busiest_link: rate(most),
-        busiest: [from, to].map(|node| container.name(node).to_owned()),
-    });
+    let kbit_per_s = outcome.busiest_link.map(
+        |LinkTraffic {
+             from,
+             to,
+             bytes: most,
+         }| TrafficSummary {
+            per_node: rate(bytes) / container.len() as f64,
+            busiest_link: rate(most),
+            busiest: [from, to].map(|node| container.name(node).to_owned()),
+        },
+    );
     let entities = plan.mobility().zip(outcome.mobility.as_ref());
     let running_at_start = running_at_start(workload, outcome);
     JobsSummary {
         counts: counts(states()),
-        refused: RefusedCounts { no_room, too_large, entry_down },
+        refused: RefusedCounts {
+            no_room,
+            too_large,
+            entry_down,
+        },
         unplaced: unplaced(workload, outcome),
         requested: shares(&|resource| last.map_or(0.0, |load| load.requested[resource] as f64)),
         allocated: shares(&|resource| match last {
@@ -89,9 +124,13 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
         time_to_place_ms: time_to_place(outcome, running_at_start, Some(outcome.ended_at)),
         messages_per_job: messages as f64 / outcome.jobs.len().max(1) as f64,
         kbit_per_s: kbit_per_s.filter(|_| lasted > 0),
-        awards: ReservationCounts { made: outcome.awards.made, refused: outcome.awards.refused },
+        awards: ReservationCounts {
+            made: outcome.awards.made,
+            refused: outcome.awards.refused,
+        },
         disturbed: disturbed::disturbed(plan, seed, outcome),
-        mobility: entities.map(|(mobility, outcome)| mobility::summarise(container, mobility, outcome)),
+        mobility: entities
+            .map(|(mobility, outcome)| mobility::summarise(container, mobility, outcome)),
         frameworks: frameworks::summarise(plan.frameworks(), outcome),
         ..planned(workload)
     }
@@ -100,15 +139,25 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &JobsOutcome, messages: u64, b
 /// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
 pub fn repeats(recorded: &Recording, plan: &Plan, outcome: &Outcome) -> bool {
     let (summary, jobs) = (&recorded.summary, &recorded.jobs.replay.jobs);
-    let again = summarise(plan, summary.seed, outcome.jobs(), outcome.messages, outcome.bytes);
+    let again = summarise(
+        plan,
+        summary.seed,
+        outcome.jobs(),
+        outcome.messages,
+        outcome.bytes,
+    );
     // Fractions may change a little when they are written and read.
-    let again = serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
+    let again =
+        serde_json::to_string(&again).and_then(|text| serde_json::from_str::<JobsSummary>(&text));
     again.is_ok_and(|again| again == *summary.jobs())
         && (jobs.is_empty() || *jobs == replay::replay(plan, summary.seed, outcome.jobs()).jobs)
 }
 
 fn total(amounts: &[Demand], resource: usize) -> u64 {
-    amounts.iter().map(|amounts| amounts[resource]).fold(0, u64::saturating_add)
+    amounts
+        .iter()
+        .map(|amounts| amounts[resource])
+        .fold(0, u64::saturating_add)
 }
 
 /// How many jobs are in each state.
@@ -135,7 +184,11 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             counted(jobs, "time")
         )
     });
-    let kept = outcome.mobility.as_ref().map(|outcome| outcome.jobs_kept).filter(|kept| *kept > 0);
+    let kept = outcome
+        .mobility
+        .as_ref()
+        .map(|outcome| outcome.jobs_kept)
+        .filter(|kept| *kept > 0);
     let kept = kept.map(|kept| {
         format!(
             "{} never arrived: no entity was on its way, or it had no leader until the end.",
@@ -149,19 +202,26 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             format!("{name} has given up on {waiting}: for at least a day, it did not have the hosts to start one.")
         })
     });
-    let too_large = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
-        let refused = found.jobs.iter().filter(|job| job.state == JobState::TooLarge);
-        let needs = refused.map(|job| job.needs).min()?;
-        let limit = match framework.controller.most().filter(|most| *most < needs) {
-            Some(most) => format!("its controller holds at most {most}"),
-            None => "the nodes in its reach have no room for so many".to_owned(),
-        };
-        Some(format!(
-            "{} has refused jobs that need {} or more: {limit}.",
-            framework.name,
-            counted(needs.into(), "host")
-        ))
-    });
+    let too_large = plan
+        .frameworks()
+        .iter()
+        .zip(&outcome.frameworks)
+        .filter_map(|(framework, found)| {
+            let refused = found
+                .jobs
+                .iter()
+                .filter(|job| job.state == JobState::TooLarge);
+            let needs = refused.map(|job| job.needs).min()?;
+            let limit = match framework.controller.most().filter(|most| *most < needs) {
+                Some(most) => format!("its controller holds at most {most}"),
+                None => "the nodes in its reach have no room for so many".to_owned(),
+            };
+            Some(format!(
+                "{} has refused jobs that need {} or more: {limit}.",
+                framework.name,
+                counted(needs.into(), "host")
+            ))
+        });
     let is_late = |job: &&JobRecord| job.started.is_none_or(|at| at > job.job.arrives + SECOND);
     let late = plan.mobility().filter(|it| it.jobs_follow);
     let late = late.map(|_| outcome.jobs.iter().filter(is_late).count());
@@ -172,13 +232,16 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             counted(late as u64, "job")
         )
     });
-    let unheard = (verdict == Verdict::Completed).then(|| unheard(plan, outcome)).flatten();
+    let unheard = (verdict == Verdict::Completed)
+        .then(|| unheard(plan, outcome))
+        .flatten();
     let is_time_up = verdict == Verdict::Exhausted && outcome.ended_at >= plan.run.until.time;
     let time_up = is_time_up.then(|| huddle_runtime::time_is_up(plan));
     let has_unused_priorities =
         ControlPlane::is_meant(&plan.bidding.parameters) && workload(plan).has_priorities();
     let no_preemption = has_unused_priorities.then(|| {
-        "A scheduler on a node serves jobs by priority, but lets none take the room of another.".to_owned()
+        "A scheduler on a node serves jobs by priority, but lets none take the room of another."
+            .to_owned()
     });
     let is_silent = ControlPlane::is_meant(&plan.bidding.parameters) && !plan.needs_resilience();
     let no_heartbeats = is_silent.then(|| {
@@ -192,7 +255,8 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         format!("Heartbeats went on until {last}, although the last job or event was at {end}. They raise the messages per job, and lower the mean traffic.")
     });
     let container = &plan.instance.container;
-    let is_apart = container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
+    let is_apart =
+        container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
     let no_links = (is_apart && !huddle_runtime::central::is_meant(plan)).then(|| {
         "The container has no edges, so no message can travel. `container.generate` links its nodes."
             .to_owned()
@@ -234,8 +298,11 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
 
 /// Says if jobs count as refused that were waiting at first. Whoever looks only for lost jobs would miss them.
 fn forgotten(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    let jobs =
-        outcome.jobs.iter().filter(|job| job.state == JobState::EntryDown && job.ended.is_none()).count();
+    let jobs = outcome
+        .jobs
+        .iter()
+        .filter(|job| job.state == JobState::EntryDown && job.ended.is_none())
+        .count();
     (jobs > 0 && plan.frameworks().is_empty()).then(|| {
         format!(
             "{} arrived but never started. If the nodes that know of a job go down before it starts, it counts as refused (`entry_down`), not as `lost`.",
@@ -256,18 +323,27 @@ fn late_servers(plan: &Plan) -> Option<String> {
 
 /// Says if the first job without a place was not announced to all nodes, although the scenario asks for the greatest reach.
 fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    let reach = Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MOST_HOPS)?;
+    let reach =
+        Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MOST_HOPS)?;
     let job = (0..outcome.jobs.len()).find(|job| outcome.refusal(*job).is_some_and(has_room))?;
-    let nodes = plan.instance.container.by_hops(outcome.jobs[job].job.entry, |_| true);
+    let nodes = plan
+        .instance
+        .container
+        .by_hops(outcome.jobs[job].job.entry, |_| true);
     let beyond = nodes.filter(|(_, hops)| *hops > reach.into()).count();
     let nodes = counted(beyond as u64, "node");
     (beyond > 0).then(|| {
-        format!("Even `reach: all` ends after {reach} hops, so job {job} was not announced to {nodes}.")
+        format!(
+            "Even `reach: all` ends after {reach} hops, so job {job} was not announced to {nodes}."
+        )
     })
 }
 
 fn has_room(refusal: &Refusal) -> bool {
-    refusal.obstacles.iter().any(|(obstacle, _)| obstacle.check == Check::Passed)
+    refusal
+        .obstacles
+        .iter()
+        .any(|(obstacle, _)| obstacle.check == Check::Passed)
 }
 
 /// Says if events set attributes that clusters only read at the start.
@@ -276,22 +352,32 @@ fn unseen_by_clusters(plan: &Plan) -> Option<String> {
         Leaders::Elected(preference) => preference.attribute.as_deref(),
         Leaders::Given(_) => None,
     };
-    let mut read = ["x", "y", "latitude", "longitude"].into_iter().chain(preferred);
+    let mut read = ["x", "y", "latitude", "longitude"]
+        .into_iter()
+        .chain(preferred);
     let set = read.find(|attribute| plan.faults.values_set(attribute).next().is_some())?;
-    Some(format!("Events change `{set}`, but entities and the election keep the values from the start."))
+    Some(format!(
+        "Events change `{set}`, but entities and the election keep the values from the start."
+    ))
 }
 
 /// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and elections, which a real one never does.
 fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
-    if !ControlPlane::is_meant(&plan.bidding.parameters) || plan.network.impairment.worst_loss() == 0.0 {
+    if !ControlPlane::is_meant(&plan.bidding.parameters)
+        || plan.network.impairment.worst_loss() == 0.0
+    {
         return None;
     }
     // Such a job waits for its old node, however long the run goes on.
     let is_once = |job: &JobRecord| workload(plan).kinds[job.job.kind as usize].at_most_once;
     let stays = outcome.interrupted.iter().map(|stay| stay.job as usize);
-    let held_back =
-        stays.filter(|job| is_once(&outcome.jobs[*job])).collect::<std::collections::BTreeSet<_>>();
-    let waiting = outcome.jobs.iter().positions(|job| job.state == JobState::Waiting);
+    let held_back = stays
+        .filter(|job| is_once(&outcome.jobs[*job]))
+        .collect::<std::collections::BTreeSet<_>>();
+    let waiting = outcome
+        .jobs
+        .iter()
+        .positions(|job| job.state == JobState::Waiting);
     let jobs = waiting
         .filter(|job| !held_back.contains(job))
         .filter(|job| outcome.refusal(*job).is_some_and(has_room))
@@ -309,12 +395,22 @@ fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
 fn unplaced(workload: &Workload, outcome: &JobsOutcome) -> Vec<Unplaced> {
     let mut kinds: IndexMap<u32, Unplaced> = IndexMap::new();
     for (number, JobRecord { job, .. }) in outcome.jobs.iter().enumerate() {
-        let Some(refusal) = outcome.refusal(number) else { continue };
+        let Some(refusal) = outcome.refusal(number) else {
+            continue;
+        };
         let name = &workload.kinds[job.kind as usize].name;
-        let first = || Unplaced { kind: name.to_string(), jobs: 0, why: refusal.to_string() };
+        let first = || Unplaced {
+            kind: name.to_string(),
+            jobs: 0,
+            why: refusal.to_string(),
+        };
         kinds.entry(job.kind).or_insert_with(first).jobs += 1;
     }
-    kinds.into_values().sorted_by_key(|kind| Reverse(kind.jobs)).take(JobsSummary::MOST_UNPLACED).collect()
+    kinds
+        .into_values()
+        .sorted_by_key(|kind| Reverse(kind.jobs))
+        .take(JobsSummary::MOST_UNPLACED)
+        .collect()
 }
 
 /// When each job started for the first time, if it did.
@@ -332,9 +428,15 @@ fn running_at_start(workload: &Workload, outcome: &JobsOutcome) -> usize {
     if workload.kinds.iter().all(|kind| kind.running.is_empty()) {
         return 0;
     }
-    let at_once = first_starts(outcome).into_iter().zip(&outcome.jobs).filter(|(start, _)| *start == Some(0));
+    let at_once = first_starts(outcome)
+        .into_iter()
+        .zip(&outcome.jobs)
+        .filter(|(start, _)| *start == Some(0));
     let kinds = at_once.counts_by(|(_, record)| record.job.kind as usize);
-    kinds.into_iter().map(|(kind, jobs)| jobs.min(workload.kinds[kind].running.len())).sum()
+    kinds
+        .into_iter()
+        .map(|(kind, jobs)| jobs.min(workload.kinds[kind].running.len()))
+        .sum()
 }
 
 /// Jobs that still wait count with their wait until a moment, or for ever: without them, a queue that grows without end would look short.
@@ -344,18 +446,35 @@ pub(crate) fn time_to_place(
     running_at_start: usize,
     until: Option<Nanos>,
 ) -> Option<Quantiles> {
-    let waits = first_starts(outcome).into_iter().zip(&outcome.jobs).filter_map(|(start, record)| {
-        let arrives = record.job.arrives;
-        let wait = start.or(until).map_or(f64::INFINITY, |end| milliseconds(end.saturating_sub(arrives)));
-        (start.is_some() || record.state == JobState::Waiting).then_some(wait)
-    });
-    let waits = waits.sorted_unstable_by(f64::total_cmp).skip(running_at_start).collect_vec();
+    let waits = first_starts(outcome)
+        .into_iter()
+        .zip(&outcome.jobs)
+        .filter_map(|(start, record)| {
+            let arrives = record.job.arrives;
+            let wait = start.or(until).map_or(f64::INFINITY, |end| {
+                milliseconds(end.saturating_sub(arrives))
+            });
+            (start.is_some() || record.state == JobState::Waiting).then_some(wait)
+        });
+    let waits = waits
+        .sorted_unstable_by(f64::total_cmp)
+        .skip(running_at_start)
+        .collect_vec();
     let mean = waits.iter().sum::<f64>() / waits.len() as f64;
-    Some(Quantiles { median: percentile(&waits, 50)?, p99: percentile(&waits, 99)?, mean })
+    Some(Quantiles {
+        median: percentile(&waits, 50)?,
+        p99: percentile(&waits, 99)?,
+        mean,
+    })
 }
 
 /// Writes the files that only runs of jobs have into a folder. An error names the file.
-pub fn write(folder: &Path, plan: &Plan, outcome: &JobsOutcome, summary: &Summary) -> io::Result<()> {
+pub fn write(
+    folder: &Path,
+    plan: &Plan,
+    outcome: &JobsOutcome,
+    summary: &Summary,
+) -> io::Result<()> {
     write_jobs(folder, plan, outcome)?;
     if summary.jobs().disturbed.is_some() {
         disturbed::write_moves(folder, plan, outcome)?;
@@ -370,27 +489,51 @@ pub fn write(folder: &Path, plan: &Plan, outcome: &JobsOutcome, summary: &Summar
         frameworks::write(folder, plan.frameworks(), outcome)?;
     }
     // These two are on one line, since nobody reads them but the page.
-    let (replay, auctions) = (replay::replay(plan, summary.seed, outcome), auctions::records(plan, outcome));
+    let (replay, auctions) = (
+        replay::replay(plan, summary.seed, outcome),
+        auctions::records(plan, outcome),
+    );
     if !auctions.is_empty() {
         write_file(&folder.join(AuctionRecord::FILE_NAME), |file| {
             Ok(serde_json::to_writer(file, &auctions)?)
         })?;
     }
-    write_file(&folder.join(Replay::FILE_NAME), |file| Ok(serde_json::to_writer(file, &replay)?))
+    write_file(&folder.join(Replay::FILE_NAME), |file| {
+        Ok(serde_json::to_writer(file, &replay)?)
+    })
 }
 
 fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
-    let (jobs, starts, container) = (&outcome.jobs, first_starts(outcome), &plan.instance.container);
+    let (jobs, starts, container) = (
+        &outcome.jobs,
+        first_starts(outcome),
+        &plan.instance.container,
+    );
     let mut columns = Columns::<usize>::new();
     columns.whole("job", |&job| job as u64);
-    columns.text("kind", |&job| &workload(plan).kinds[jobs[job].job.kind as usize].name);
+    columns.text("kind", |&job| {
+        &workload(plan).kinds[jobs[job].job.kind as usize].name
+    });
     columns.text("entry", |&job| container.name(jobs[job].job.entry));
     columns.number("arrives_ms", |&job| milliseconds(jobs[job].job.arrives));
     columns.number("started_ms", |&job| starts[job].map(milliseconds));
-    columns.number("ended_ms", |&job| jobs[job].started.and(jobs[job].ended).map(milliseconds));
+    columns.number("ended_ms", |&job| {
+        jobs[job].started.and(jobs[job].ended).map(milliseconds)
+    });
     columns.text("state", |&job| jobs[job].state.name());
-    columns.text("nodes", |&job| jobs[job].places.iter().map(|place| container.name(place.node)).join(" "));
-    columns.text("why", |&job| outcome.refusal(job).map(ToString::to_string).unwrap_or_default());
+    columns.text("nodes", |&job| {
+        jobs[job]
+            .places
+            .iter()
+            .map(|place| container.name(place.node))
+            .join(" ")
+    });
+    columns.text("why", |&job| {
+        outcome
+            .refusal(job)
+            .map(ToString::to_string)
+            .unwrap_or_default()
+    });
     let ids = plan.job_ids();
     if !ids.is_empty() {
         columns.text("id", |&job| ids.get(job).map_or("", |id| id));
@@ -401,11 +544,22 @@ fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 fn write_reservations(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
     let mut columns = Columns::<Reservation>::new();
     columns.whole("job", |reservation| u64::from(reservation.job));
-    columns.text("tasks", |reservation| reservation.tasks.iter().map(|(task, _)| task).join(" "));
-    columns.text("node", |reservation| plan.instance.container.name(reservation.node));
+    columns.text("tasks", |reservation| {
+        reservation.tasks.iter().map(|(task, _)| task).join(" ")
+    });
+    columns.text("node", |reservation| {
+        plan.instance.container.name(reservation.node)
+    });
     columns.number("from_ms", |reservation| milliseconds(reservation.from));
-    columns.number("to_ms", |reservation| reservation.to.filter(|to| *to < Nanos::MAX).map(milliseconds));
-    columns.csv_and_parquet(folder, RESERVATIONS)?.write(outcome.all_reservations().iter())
+    columns.number("to_ms", |reservation| {
+        reservation
+            .to
+            .filter(|to| *to < Nanos::MAX)
+            .map(milliseconds)
+    });
+    columns
+        .csv_and_parquet(folder, RESERVATIONS)?
+        .write(outcome.all_reservations().iter())
 }
 
 fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
@@ -421,15 +575,22 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
         |load, resource| load.allocated[resource] as f64,
         |load, resource| load.mean_allocated[resource],
     ];
-    for (what, amount) in ["requested", "allocated", "mean_allocated"].into_iter().zip(amounts) {
+    for (what, amount) in ["requested", "allocated", "mean_allocated"]
+        .into_iter()
+        .zip(amounts)
+    {
         for (position, resource) in workload.resources.iter().enumerate() {
             let total = total(&most, position).max(1) as f64;
-            columns.number(&format!("{what}[{}]", resource.name), move |load| amount(load, position) / total);
+            columns.number(&format!("{what}[{}]", resource.name), move |load| {
+                amount(load, position) / total
+            });
         }
     }
     columns.number("mean_running", |load| load.mean_running);
     columns.number("mean_waiting", |load| load.mean_waiting);
-    columns.csv(folder.join(LOAD_FILE_NAME))?.write(&outcome.course)
+    columns
+        .csv(folder.join(LOAD_FILE_NAME))?
+        .write(&outcome.course)
 }
 
 fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
@@ -438,14 +599,18 @@ fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<
     let mut columns = Columns::<ContainerId>::new();
     columns.text("node", |node| container.name(*node));
     let amounts: [&dyn Fn(usize, usize) -> u64; 2] =
-        [&|node, resource| most[node][resource], &|node, resource| outcome.rooms[node].amount(resource)];
+        [&|node, resource| most[node][resource], &|node, resource| {
+            outcome.rooms[node].amount(resource)
+        }];
     for (what, amount) in ["amount", "free"].into_iter().zip(amounts) {
         for (position, resource) in resources.iter().enumerate() {
             let name = format!("{what}[{}]", resource.name);
             columns.number(&name, move |node| in_units(amount(node.index(), position)));
         }
     }
-    columns.csv(folder.join(NODES_FILE_NAME))?.write(container.nodes().take(outcome.rooms.len()))
+    columns
+        .csv(folder.join(NODES_FILE_NAME))?
+        .write(container.nodes().take(outcome.rooms.len()))
 }
 
 /// Converts millionths of a resource to units.

@@ -53,12 +53,16 @@ fn milliseconds(time: Nanos) -> f64 {
 
 /// The smallest of some sorted values that so many percent of them do not exceed; `None` if there are none.
 fn percentile<T: Copy>(sorted: &[T], percent: usize) -> Option<T> {
-    sorted.get((sorted.len() * percent).div_ceil(100).max(1) - 1).copied()
+    sorted
+        .get((sorted.len() * percent).div_ceil(100).max(1) - 1)
+        .copied()
 }
 
 /// What fails when in a run; `None` if the plan has no faults, or they cannot be carried out.
 fn fault_timeline(plan: &Plan, seed: u64) -> Option<FaultTimeline> {
-    (!plan.faults.is_empty()).then(|| FaultTimeline::new(plan, seed).ok()).flatten()
+    (!plan.faults.is_empty())
+        .then(|| FaultTimeline::new(plan, seed).ok())
+        .flatten()
 }
 
 /// The first failures of these links up to the `end` of a run.
@@ -68,17 +72,31 @@ fn cuts(
     links: impl Iterator<Item = (u32, u32)>,
     end: Nanos,
 ) -> Vec<Cut> {
-    let cuts = links.enumerate().filter_map(|(position, (from, to))| {
-        let spans = schedule?.cuts(container, container.link(ContainerId(from), ContainerId(to))?);
-        let spans = spans.iter().filter(move |(from, _)| *from <= end);
-        Some(spans.map(move |(from, to)| (position, from / 1_000, (*to <= end).then_some(to / 1_000))))
-    });
-    cuts.flatten().sorted_by_key(|(_, from, _)| *from).take(GraphRecord::MOST_CUTS).collect()
+    let cuts =
+        links.enumerate().filter_map(|(position, (from, to))| {
+            let spans = schedule?.cuts(
+                container,
+                container.link(ContainerId(from), ContainerId(to))?,
+            );
+            let spans = spans.iter().filter(move |(from, _)| *from <= end);
+            Some(spans.map(move |(from, to)| {
+                (position, from / 1_000, (*to <= end).then_some(to / 1_000))
+            }))
+        });
+    cuts.flatten()
+        .sorted_by_key(|(_, from, _)| *from)
+        .take(GraphRecord::MOST_CUTS)
+        .collect()
 }
 
 /// The graphs of a run of a request, with the failures of links up to its `end`; `None` if they are too large.
 fn graph_with_cuts(plan: &Plan, problem: &Instance, seed: u64, end: Nanos) -> Option<GraphRecord> {
     let graph = GraphRecord::of(problem)?;
-    let cuts = cuts(fault_timeline(plan, seed).as_ref(), &plan.instance.container, graph.links(), end);
+    let cuts = cuts(
+        fault_timeline(plan, seed).as_ref(),
+        &plan.instance.container,
+        graph.links(),
+        end,
+    );
     Some(GraphRecord { cuts, ..graph })
 }

@@ -19,15 +19,30 @@ const NEAR: f64 = 1.0 / 400.0;
 const NEAR_MAX: f64 = 30.0;
 
 /// Summarises what became of entities.
-pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) -> MobilitySummary {
+pub fn summarise(
+    container: &Container,
+    mobility: &Mobility,
+    outcome: &MobilityOutcome,
+) -> MobilitySummary {
     let hand_offs = outcome.hand_offs(&mobility.entities);
     // An interrupted run has not followed all of them.
     let entities = &mobility.entities[..outcome.terms.len()];
     let km = entities.iter().map(|entity| entity.metres()).sum::<f64>() / 1e3;
     // A large fleet is on its way for more nanoseconds than 64 bits can count.
-    let obeyed: u128 = outcome.terms.iter().flatten().map(|term| u128::from(term.to - term.from)).sum();
-    let on_the_way: u128 = entities.iter().map(|entity| u128::from(entity.takes())).sum();
-    let undone = hand_offs.windows(2).filter(|pair| is_undone(&pair[0], &pair[1])).count();
+    let obeyed: u128 = outcome
+        .terms
+        .iter()
+        .flatten()
+        .map(|term| u128::from(term.to - term.from))
+        .sum();
+    let on_the_way: u128 = entities
+        .iter()
+        .map(|entity| u128::from(entity.takes()))
+        .sum();
+    let undone = hand_offs
+        .windows(2)
+        .filter(|pair| is_undone(&pair[0], &pair[1]))
+        .count();
     let leader_of = container.nodes().zip(outcome.clusters[0].leader_of.iter());
     let record = |hand_off: &HandOff| HandOffRecord {
         entity: mobility.entities[hand_off.entity].name.to_string(),
@@ -39,7 +54,9 @@ pub fn summarise(container: &Container, mobility: &Mobility, outcome: &MobilityO
     };
     MobilitySummary {
         entities: entities.len(),
-        leaders: leader_of.filter(|(node, leader)| **leader == Some(*node)).count(),
+        leaders: leader_of
+            .filter(|(node, leader)| **leader == Some(*node))
+            .count(),
         km,
         hand_offs_per_km: (km > 0.0).then_some(hand_offs.len() as f64 / km),
         undone: (!hand_offs.is_empty()).then_some(undone as f64 / hand_offs.len() as f64),
@@ -66,38 +83,58 @@ pub fn write(
     mobility: &Mobility,
     outcome: &MobilityOutcome,
 ) -> io::Result<()> {
-    let terms = mobility.entities.iter().zip(&outcome.terms).flat_map(|(entity, terms)| {
-        terms.iter().map(|term| TermRecord {
-            entity: entity.name.to_string(),
-            leader: container.name(term.leader).to_owned(),
-            from_ms: milliseconds(term.from),
-            to_ms: milliseconds(term.to),
-        })
-    });
+    let terms = mobility
+        .entities
+        .iter()
+        .zip(&outcome.terms)
+        .flat_map(|(entity, terms)| {
+            terms.iter().map(|term| TermRecord {
+                entity: entity.name.to_string(),
+                leader: container.name(term.leader).to_owned(),
+                from_ms: milliseconds(term.from),
+                to_ms: milliseconds(term.to),
+            })
+        });
     write_rows(&folder.join(MobilityRecording::TERMS_FILE_NAME), terms)?;
-    write_json(&folder.join(MobilityRecording::MAP_FILE_NAME), &map(container, mobility, outcome))
+    write_json(
+        &folder.join(MobilityRecording::MAP_FILE_NAME),
+        &map(container, mobility, outcome),
+    )
 }
 
 /// The moment of the map: the hand-off in the middle of all, or half of the time without any.
 fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
-    let times = outcome.hand_offs(&mobility.entities).into_iter().map(|hand_off| hand_off.at);
+    let times = outcome
+        .hand_offs(&mobility.entities)
+        .into_iter()
+        .map(|hand_off| hand_off.at);
     let (middle, mut times) = (times.len() / 2, times.sorted_unstable());
     times.nth(middle).unwrap_or(mobility.ends() / 2)
 }
 
 fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) -> MapRecord {
     let mut leads = vec![false; container.len()];
-    let leaders = outcome.clusters.iter().flat_map(|clusters| clusters.leader_of.iter().flatten());
+    let leaders = outcome
+        .clusters
+        .iter()
+        .flat_map(|clusters| clusters.leader_of.iter().flatten());
     leaders.for_each(|leader| leads[leader.index()] = true);
     let (mut nodes, mut position) = (Vec::new(), vec![None; container.len()]);
     for (node, place) in container.nodes().zip(&mobility.places) {
         if place.is_some() || leads[node.index()] {
             position[node.index()] = Some(nodes.len());
             let (x, y) = place.map(|place| (place.x, place.y)).unzip();
-            nodes.push(Spot { name: container.name(node).to_owned(), x, y });
+            nodes.push(Spot {
+                name: container.name(node).to_owned(),
+                x,
+                y,
+            });
         }
     }
-    let ends = container.edges().iter().map(|edge| (position[edge.from.index()], position[edge.to.index()]));
+    let ends = container
+        .edges()
+        .iter()
+        .map(|edge| (position[edge.from.index()], position[edge.to.index()]));
     let (ways, drawn_every) = ways(&mobility.entities);
     MapRecord {
         at_ms: milliseconds(moment(mobility, outcome)),
@@ -114,25 +151,46 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
 fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
     let points = || entities.iter().flat_map(|entity| &entity.way);
     let size = |of: fn(&WayPoint) -> f64| {
-        points().map(of).minmax().into_option().map_or(0.0, |(low, high)| high - low)
+        points()
+            .map(of)
+            .minmax()
+            .into_option()
+            .map_or(0.0, |(low, high)| high - low)
     };
     let is_thinned = points().count() > MapRecord::MOST_POINTS;
-    let near =
-        is_thinned.then(|| NEAR_MAX.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
+    let near = is_thinned
+        .then(|| NEAR_MAX.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
     let way = |entity: &Entity| {
-        let trips = entity.way.chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
+        let trips = entity
+            .way
+            .chunk_by(|from, to| to.at - from.at <= entity.longest_leg);
         let trips = trips.filter(|trip| trip.len() > 1).map(|trip| {
             // Centimetres are enough.
             let rounded = |metres: f64| (metres * 100.0).round() / 100.0;
             let kept = thinned(trip, near).into_iter();
-            kept.map(|point| (point.at / 1_000, rounded(point.place.x), rounded(point.place.y))).collect()
+            kept.map(|point| {
+                (
+                    point.at / 1_000,
+                    rounded(point.place.x),
+                    rounded(point.place.y),
+                )
+            })
+            .collect()
         });
-        Way { name: entity.name.to_string(), kind: entity.kind.to_string(), trips: trips.collect() }
+        Way {
+            name: entity.name.to_string(),
+            kind: entity.kind.to_string(),
+            trips: trips.collect(),
+        }
     };
     let mut ways = entities.iter().map(way).collect_vec();
     let points: usize = ways.iter().flat_map(|way| &way.trips).map(Vec::len).sum();
-    let every = points.div_ceil(MapRecord::MOST_POINTS).clamp(1, ways.len().max(1));
-    ways.chunks_mut(every).flat_map(|chunk| &mut chunk[1..]).for_each(|way| way.trips.clear());
+    let every = points
+        .div_ceil(MapRecord::MOST_POINTS)
+        .clamp(1, ways.len().max(1));
+    ways.chunks_mut(every)
+        .flat_map(|chunk| &mut chunk[1..])
+        .for_each(|way| way.trips.clear());
     (ways, every)
 }
 
@@ -141,7 +199,8 @@ fn thinned(trip: &[WayPoint], near: Option<f64>) -> Vec<&WayPoint> {
     let mut kept = vec![&trip[0]];
     for (point, next) in trip[1..].iter().tuple_windows() {
         let last = kept[kept.len() - 1].place;
-        if near.is_none_or(|near| last.distance(point.place).max(last.distance(next.place)) > near) {
+        if near.is_none_or(|near| last.distance(point.place).max(last.distance(next.place)) > near)
+        {
             kept.push(point);
         }
     }
@@ -150,14 +209,23 @@ fn thinned(trip: &[WayPoint], near: Option<f64>) -> Vec<&WayPoint> {
 }
 
 /// Every change of a node's leader, by time. Both are positions on the map.
-fn leaders_over_time(outcome: &MobilityOutcome, position: &[Option<usize>]) -> Vec<(u64, u32, Option<u32>)> {
+fn leaders_over_time(
+    outcome: &MobilityOutcome,
+    position: &[Option<usize>],
+) -> Vec<(u64, u32, Option<u32>)> {
     let (mut known, mut changes) = (vec![None; position.len()], Vec::new());
     for Clusters { from, leader_of } in &outcome.clusters {
         for (node, leader) in leader_of.iter().enumerate() {
-            let (Some(place), true) = (position[node], known[node] != *leader) else { continue };
+            let (Some(place), true) = (position[node], known[node] != *leader) else {
+                continue;
+            };
             known[node] = *leader;
             let leader = leader.and_then(|leader| position[leader.index()]);
-            changes.push((from / 1_000, place as u32, leader.map(|leader| leader as u32)));
+            changes.push((
+                from / 1_000,
+                place as u32,
+                leader.map(|leader| leader as u32),
+            ));
         }
     }
     changes
@@ -172,8 +240,18 @@ mod tests {
     #[test]
     fn a_thinned_trip_keeps_its_turns_and_the_end_of_a_stop() {
         let points = [0.0, 1.0, 2.0, 1.0, 500.0, 0.0].into_iter().zip(0..);
-        let trip = points.map(|(x, at)| WayPoint { at, place: Point { x, y: 0.0 } }).collect_vec();
-        let kept = |near| thinned(&trip, near).iter().map(|point| point.at).collect_vec();
+        let trip = points
+            .map(|(x, at)| WayPoint {
+                at,
+                place: Point { x, y: 0.0 },
+            })
+            .collect_vec();
+        let kept = |near| {
+            thinned(&trip, near)
+                .iter()
+                .map(|point| point.at)
+                .collect_vec()
+        };
         assert_eq!(kept(Some(10.0)), [0, 3, 4, 5]);
         assert_eq!(kept(None), [0, 1, 2, 3, 4, 5]);
     }

@@ -21,7 +21,9 @@ pub fn in_order<T: Send>(
     mut take: impl FnMut(T) -> ControlFlow<()>,
 ) {
     if threads == 1 {
-        let _ = (0..count).take_while(|_| !stopped()).try_for_each(|number| take(work(number)));
+        let _ = (0..count)
+            .take_while(|_| !stopped())
+            .try_for_each(|number| take(work(number)));
         return;
     }
     // Each piece of work has a channel for its result. These channels wait in a queue of limited length, in the order of the numbers.
@@ -37,11 +39,15 @@ pub fn in_order<T: Send>(
             };
             // Sending fails only if no more results are taken.
             scope.spawn(move || {
-                std::iter::from_fn(next).try_for_each(|(number, sender)| sender.send(work(number)).ok())
+                std::iter::from_fn(next)
+                    .try_for_each(|(number, sender)| sender.send(work(number)).ok())
             });
         }
         // A result is missing if its work has not begun or has panicked. When the queue is dropped, all threads end.
-        let _ = pending.into_iter().map_while(|result| result.recv().ok()).try_for_each(take);
+        let _ = pending
+            .into_iter()
+            .map_while(|result| result.recv().ok())
+            .try_for_each(take);
     });
 }
 
@@ -56,7 +62,11 @@ mod tests {
     fn results_come_in_order_although_later_ones_are_ready_first() {
         let mut taken = Vec::new();
         let work = |number: u64| {
-            std::thread::sleep(Duration::from_micros(if number.is_multiple_of(5) { 2_000 } else { 10 }));
+            std::thread::sleep(Duration::from_micros(if number.is_multiple_of(5) {
+                2_000
+            } else {
+                10
+            }));
             number * number
         };
         in_order(
@@ -69,7 +79,10 @@ mod tests {
                 ControlFlow::Continue(())
             },
         );
-        assert_eq!(taken, (0..60).map(|number| number * number).collect::<Vec<_>>());
+        assert_eq!(
+            taken,
+            (0..60).map(|number| number * number).collect::<Vec<_>>()
+        );
     }
 
     #[test]
@@ -94,7 +107,10 @@ mod tests {
                 ControlFlow::Continue(())
             },
         );
-        assert!(begun_before_the_first_result <= 2 * AHEAD_PER_THREAD, "{begun_before_the_first_result}");
+        assert!(
+            begun_before_the_first_result <= 2 * AHEAD_PER_THREAD,
+            "{begun_before_the_first_result}"
+        );
         assert_eq!(begun.into_inner(), 10_000);
     }
 
@@ -108,7 +124,11 @@ mod tests {
             |number| number,
             |number| {
                 taken += 1;
-                if number == 9 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+                if number == 9 {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
+                }
             },
         );
         assert_eq!(taken, 10);

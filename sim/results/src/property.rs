@@ -63,12 +63,25 @@ impl Properties {
     /// When the faults of the plan cannot be carried out.
     pub fn new(plan: &Plan, seed: u64, spec: &StrategySpec) -> io::Result<Self> {
         let container = &plan.instance.container;
-        let faults = (!plan.runs_smoothly()).then(|| FaultTimeline::new(plan, seed)).transpose()?;
-        let judged =
-            faults.as_ref().map_or_else(|| container.division().clone(), |faults| faults.judged().clone());
-        let problem = Arc::clone(faults.as_ref().map_or(&plan.instance, FaultTimeline::final_problem));
+        let faults = (!plan.runs_smoothly())
+            .then(|| FaultTimeline::new(plan, seed))
+            .transpose()?;
+        let judged = faults.as_ref().map_or_else(
+            || container.division().clone(),
+            |faults| faults.judged().clone(),
+        );
+        let problem = Arc::clone(
+            faults
+                .as_ref()
+                .map_or(&plan.instance, FaultTimeline::final_problem),
+        );
         let fingerprints = vec![None; container.len()];
-        Ok(Self { problem, must_agree: spec.one_outcome.then_some(judged), fingerprints, ..Self::default() })
+        Ok(Self {
+            problem,
+            must_agree: spec.one_outcome.then_some(judged),
+            fingerprints,
+            ..Self::default()
+        })
     }
 
     /// Judges only these nodes, if faults come from a schedule and not from the plan.
@@ -78,23 +91,35 @@ impl Properties {
 
     /// The verdicts in the order of the table above, without properties that do not apply.
     pub fn verdicts(&self, outcome: &Outcome) -> Vec<PropertySummary> {
-        let mut broken =
-            vec![("versions_rise", self.fallen.clone()), ("claims_are_bid", self.claim_without_bid())];
+        let mut broken = vec![
+            ("versions_rise", self.fallen.clone()),
+            ("claims_are_bid", self.claim_without_bid()),
+        ];
         if matches!(outcome.verdict, Verdict::Converged | Verdict::Disagreement) {
             broken.push(("silence_is_real", self.false_silence(outcome)));
             if let Some(judged) = self.must_agree.as_ref().filter(|judged| judged.nodes() > 0) {
                 let views = "nodes of one component end with different views".to_owned();
-                broken.push(("one_outcome", (outcome.verdict == Verdict::Disagreement).then_some(views)));
+                broken.push((
+                    "one_outcome",
+                    (outcome.verdict == Verdict::Disagreement).then_some(views),
+                ));
                 broken.push(("shared_state_is_equal", self.different_states(judged)));
             }
         }
-        broken.into_iter().map(|(name, why)| PropertySummary::new(name, why.map_or(Ok(()), Err))).collect()
+        broken
+            .into_iter()
+            .map(|(name, why)| PropertySummary::new(name, why.map_or(Ok(()), Err)))
+            .collect()
     }
 
     /// The name of a container node, or its number if a faulty strategy has made it up.
     fn node(&self, node: ContainerId) -> String {
         let container = &self.problem.container;
-        if node.index() < container.len() { container.name(node).to_owned() } else { node.to_string() }
+        if node.index() < container.len() {
+            container.name(node).to_owned()
+        } else {
+            node.to_string()
+        }
     }
 
     /// The same for a request node.
@@ -120,28 +145,40 @@ impl Properties {
             ));
         }
         if self.sent != outcome.messages {
-            return Some(format!("{} messages were observed, {} were counted", self.sent, outcome.messages));
+            return Some(format!(
+                "{} messages were observed, {} were counted",
+                self.sent, outcome.messages
+            ));
         }
         let (latest, end) = (self.latest, outcome.request().quiescent_at?);
-        (latest > end)
-            .then(|| format!("something happened at {latest} ns, but the run was quiescent at {end} ns"))
+        (latest > end).then(|| {
+            format!("something happened at {latest} ns, but the run was quiescent at {end} ns")
+        })
     }
 
     /// Two nodes of one component whose shared states differ. Events only tell a state when it changes. Nodes whose state never changed
     /// are left out: others may have returned to that same state after a fault. Their views are still compared, in `one_outcome`.
     fn different_states(&self, judged: &Components) -> Option<String> {
         judged.all().iter().find_map(|nodes| {
-            let mut states = nodes.iter().filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
+            let mut states = nodes
+                .iter()
+                .filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
             let (first, state) = states.next()?;
             let (other, _) = states.find(|(_, other)| *other != state)?;
             let (first, other) = (self.node(*first), self.node(*other));
-            Some(format!("nodes {first} and {other} of one component have different shared states"))
+            Some(format!(
+                "nodes {first} and {other} of one component have different shared states"
+            ))
         })
     }
 
     fn change_bid(&mut self, node: ContainerId, request: RequestId, version: u32) {
         let version = (self.incarnations.get(&node).copied().unwrap_or(0), version);
-        if let Some(before) = self.versions.insert((node, request), version).filter(|old| *old >= version) {
+        if let Some(before) = self
+            .versions
+            .insert((node, request), version)
+            .filter(|old| *old >= version)
+        {
             let (node, request) = (self.node(node), self.request(request));
             self.fallen.get_or_insert(format!(
                 "node {node} bids on {request} with version {version:?} after {before:?}"
@@ -153,7 +190,9 @@ impl Properties {
         let before = self.incarnations.insert(node, now).unwrap_or(0);
         if now < before {
             let node = self.node(node);
-            self.fallen.get_or_insert(format!("the incarnation of node {node} falls from {before} to {now}"));
+            self.fallen.get_or_insert(format!(
+                "the incarnation of node {node} falls from {before} to {now}"
+            ));
         }
         // A new incarnation starts with an empty state.
         self.fingerprints[node.index()].take_if(|_| now != before);
@@ -164,24 +203,36 @@ impl Observer for Properties {
     fn observe(&mut self, &Event { at, node, kind }: &Event) -> io::Result<()> {
         self.latest = self.latest.max(at);
         match kind {
-            EventKind::Bid { request, credits, version } => {
+            EventKind::Bid {
+                request,
+                credits,
+                version,
+            } => {
                 self.change_bid(node, request, version);
                 self.announced.insert((node, request, credits));
                 self.unfounded.remove(&(node, request, credits));
             }
             EventKind::BidWithdrawn { request, version } => self.change_bid(node, request, version),
-            EventKind::Assigned { request, holder: Some(holder), credits }
-                if !self.announced.contains(&(holder, request, credits)) =>
-            {
-                self.unfounded.entry((holder, request, credits)).or_insert(node);
+            EventKind::Assigned {
+                request,
+                holder: Some(holder),
+                credits,
+            } if !self.announced.contains(&(holder, request, credits)) => {
+                self.unfounded
+                    .entry((holder, request, credits))
+                    .or_insert(node);
             }
             EventKind::Sent { to, .. } | EventKind::Doubled { to, .. } => {
                 self.sent += u64::from(matches!(kind, EventKind::Sent { .. }));
                 *self.in_flight.entry((node, to)).or_default() += 1;
             }
             EventKind::Lost { to, .. } => *self.in_flight.entry((node, to)).or_default() -= 1,
-            EventKind::Delivered { from, .. } => *self.in_flight.entry((from, node)).or_default() -= 1,
-            EventKind::StateChanged { fingerprint } => self.fingerprints[node.index()] = Some(fingerprint),
+            EventKind::Delivered { from, .. } => {
+                *self.in_flight.entry((from, node)).or_default() -= 1
+            }
+            EventKind::StateChanged { fingerprint } => {
+                self.fingerprints[node.index()] = Some(fingerprint)
+            }
             EventKind::Restarted { incarnation } => self.restart(node, incarnation),
             _ => {}
         }

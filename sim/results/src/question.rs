@@ -132,13 +132,20 @@ struct Start {
 impl Variant {
     /// These nodes are lost.
     fn without(nodes: &[ContainerId]) -> Self {
-        Self { events: crash(nodes, CHANGE, None).collect(), ..Self::default() }
+        Self {
+            events: crash(nodes, CHANGE, None).collect(),
+            ..Self::default()
+        }
     }
 
     /// The nodes that are lost for good.
     fn lost(&self) -> Vec<ContainerId> {
         let lost = self.events.iter().filter_map(|event| match event {
-            FaultEvent { fault: Fault::Crash(node), lasts: None, .. } => Some(*node),
+            FaultEvent {
+                fault: Fault::Crash(node),
+                lasts: None,
+                ..
+            } => Some(*node),
             _ => None,
         });
         lost.collect()
@@ -152,34 +159,69 @@ impl<'a> Cluster<'a> {
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
     pub fn new(mut plan: Plan, directory: Directory, control: &'a Control) -> io::Result<Self> {
-        let own = plan.jobs().filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
+        let own = plan
+            .jobs()
+            .filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
         let Some(workload) = own.map(|jobs| &jobs.workload) else {
             let message = "questions are about the jobs of a `workload`, in a scenario without `frameworks` or `entities`";
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         };
-        let jobs = workload.jobs(&plan.instance.container, plan.run.seed).into_iter();
-        let is_there = |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
+        let jobs = workload
+            .jobs(&plan.instance.container, plan.run.seed)
+            .into_iter();
+        let is_there =
+            |job: &Job| !directory.owners[&*workload.kinds[job.kind as usize].name].is_planned;
         let jobs = jobs.filter(is_there).collect_vec();
         if !plan.faults.is_empty() {
             plan.notices.push(
-                "the `events` of the scenario are left out, so all of its nodes count as up".to_owned(),
+                "the `events` of the scenario are left out, so all of its nodes count as up"
+                    .to_owned(),
             );
         }
         (plan.bidding, plan.network, plan.faults) =
             (Bidding::of_jobs(), Network::default(), Faults::default());
         plan.run.runtime = RuntimeKind::Virtual;
-        plan.run.until = Limits { time: Nanos::MAX, ..Limits::default() };
+        plan.run.until = Limits {
+            time: Nanos::MAX,
+            ..Limits::default()
+        };
         let workload = plan.workload_mut();
         (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
         let directory = Arc::new(directory);
-        let mut moments =
-            moment::fullest(jobs, plan).into_iter().map(|Moment { plan, jobs, absent, when }| {
-                let jobs = jobs.into_iter().map(|job| Job { arrives: 0, runs: None, ..job }).collect();
-                let (directory, other_moments, starts) = (directory.clone(), Vec::new(), Mutex::default());
-                Self { control, directory, plan, jobs, absent, when, other_moments, starts }
-            });
+        let mut moments = moment::fullest(jobs, plan).into_iter().map(
+            |Moment {
+                 plan,
+                 jobs,
+                 absent,
+                 when,
+             }| {
+                let jobs = jobs
+                    .into_iter()
+                    .map(|job| Job {
+                        arrives: 0,
+                        runs: None,
+                        ..job
+                    })
+                    .collect();
+                let (directory, other_moments, starts) =
+                    (directory.clone(), Vec::new(), Mutex::default());
+                Self {
+                    control,
+                    directory,
+                    plan,
+                    jobs,
+                    absent,
+                    when,
+                    other_moments,
+                    starts,
+                }
+            },
+        );
         let first = moments.next().expect("there is always a moment");
-        Ok(Self { other_moments: moments.collect(), ..first })
+        Ok(Self {
+            other_moments: moments.collect(),
+            ..first
+        })
     }
 
     /// The cluster at each moment that questions are about.
@@ -196,13 +238,18 @@ impl<'a> Cluster<'a> {
         let mut answers: Vec<Answer> = self.moments().map(ask).try_collect()?;
         let moment = worst(&answers, wrong).0 as usize;
         let mut answer = answers.swap_remove(moment);
-        answer.cases.iter_mut().for_each(|case| case.variant.moment = moment);
+        answer
+            .cases
+            .iter_mut()
+            .for_each(|case| case.variant.moment = moment);
         answer.answer.extend(self.at(moment).when.as_deref());
         Ok(answer)
     }
 
     fn at(&self, moment: usize) -> &Self {
-        self.moments().nth(moment).expect("variants are those of this cluster")
+        self.moments()
+            .nth(moment)
+            .expect("variants are those of this cluster")
     }
 
     /// What the user should know about how the cluster was read.
@@ -243,11 +290,16 @@ impl<'a> Cluster<'a> {
     fn awaited(&self, variant: &Variant) -> Vec<ContainerId> {
         let is_awaited = |node: &ContainerId| {
             let why = awaits(self.container().name(*node));
-            self.workload().kinds.iter().any(|kind| kind.held.as_deref() == Some(&*why))
+            self.workload()
+                .kinds
+                .iter()
+                .any(|kind| kind.held.as_deref() == Some(&*why))
         };
         let mut deleted = variant.lost();
         deleted.retain(|node| {
-            !variant.keeps_nodes && self.directory.not_ready.contains(&node.index()) && is_awaited(node)
+            !variant.keeps_nodes
+                && self.directory.not_ready.contains(&node.index())
+                && is_awaited(node)
         });
         deleted
     }
@@ -256,30 +308,71 @@ impl<'a> Cluster<'a> {
         let mut plan = self.plan.clone();
         plan.faults.events.clone_from(&variant.events);
         let workload = plan.workload_mut();
-        for (number, kind) in workload.kinds.iter_mut().enumerate().filter(|_| variant.keeps_nodes) {
-            for relation in kind.relations.iter_mut().filter(|relation| relation.enforce == Enforce::Hard) {
-                if let Composition::Spread { attribute, among, .. } = &mut relation.composition {
+        for (number, kind) in workload
+            .kinds
+            .iter_mut()
+            .enumerate()
+            .filter(|_| variant.keeps_nodes)
+        {
+            for relation in kind
+                .relations
+                .iter_mut()
+                .filter(|relation| relation.enforce == Enforce::Hard)
+            {
+                if let Composition::Spread {
+                    attribute, among, ..
+                } = &mut relation.composition
+                {
                     among.while_down = !self.owner(number).honours_taints.contains(attribute);
                 }
             }
         }
         for node in self.awaited(variant) {
             let why = awaits(self.container().name(node));
-            workload.kinds.iter_mut().for_each(|kind| _ = kind.held.take_if(|held| **held == *why));
+            workload
+                .kinds
+                .iter_mut()
+                .for_each(|kind| _ = kind.held.take_if(|held| **held == *why));
         }
         // Those that run already come first, so that others can take their room.
-        let mut running = workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();
-        let waits = self.jobs.iter().map(|job| running[job.kind as usize].next().is_none()).collect_vec();
-        let jobs = self.jobs.iter().zip(0..).sorted_by_cached_key(|(job, number)| {
-            let turn =
-                if variant.order == 0 { 0 } else { draw(variant.order, Purpose::JobOrder, *number, 0) };
-            (waits[*number as usize], Reverse(workload.kinds[job.kind as usize].priority), turn, *number)
-        });
+        let mut running = workload
+            .kinds
+            .iter()
+            .map(|kind| kind.running.iter())
+            .collect_vec();
+        let waits = self
+            .jobs
+            .iter()
+            .map(|job| running[job.kind as usize].next().is_none())
+            .collect_vec();
+        let jobs = self
+            .jobs
+            .iter()
+            .zip(0..)
+            .sorted_by_cached_key(|(job, number)| {
+                let turn = if variant.order == 0 {
+                    0
+                } else {
+                    draw(variant.order, Purpose::JobOrder, *number, 0)
+                };
+                (
+                    waits[*number as usize],
+                    Reverse(workload.kinds[job.kind as usize].priority),
+                    turn,
+                    *number,
+                )
+            });
         let mut jobs = jobs.map(|(job, _)| *job).collect_vec();
         if let Some((kind, copies)) = variant.more {
             workload.preempts_before = Some(CHANGE);
             let entry = ContainerId(0);
-            let more = Job { arrives: CHANGE, runs: None, estimate: None, entry, kind: kind as u32 };
+            let more = Job {
+                arrives: CHANGE,
+                runs: None,
+                estimate: None,
+                entry,
+                kind: kind as u32,
+            };
             jobs.extend(std::iter::repeat_n(more, copies as usize));
         }
         (workload.drawn, workload.draws_ties) = (Some(jobs.into()), variant.order > 0);
@@ -305,15 +398,29 @@ impl<'a> Cluster<'a> {
             return Ok(None);
         }
         let (key, awaited) = ((variant.order, variant.keeps_nodes), self.awaited(variant));
-        let last = self.starts.lock().get(&key).filter(|start| start.awaited == awaited).cloned();
+        let last = self
+            .starts
+            .lock()
+            .get(&key)
+            .filter(|start| start.awaited == awaited)
+            .cloned();
         let Some(start) = last else {
-            self.starts.lock().insert(key, Arc::new(Start { awaited, snapshot: Mutex::default() }));
+            self.starts.lock().insert(
+                key,
+                Arc::new(Start {
+                    awaited,
+                    snapshot: Mutex::default(),
+                }),
+            );
             return Ok(None);
         };
         // Other threads wait here, so that they do not each make a copy.
         let mut snapshot = start.snapshot.lock();
         if snapshot.is_none() {
-            let plan = Plan { faults: Faults::default(), ..self.plan(variant) };
+            let plan = Plan {
+                faults: Faults::default(),
+                ..self.plan(variant)
+            };
             *snapshot = Some(Arc::new(Snapshot::new(&plan, variant.order, self.control)?));
         }
         Ok(snapshot.clone())
@@ -321,8 +428,16 @@ impl<'a> Cluster<'a> {
 
     /// In how many orders pods must be placed if no node is lost: if none of those that wait finds a place, their order does not matter.
     fn orders(&self, before: &JobsOutcome) -> u64 {
-        let running = before.jobs.iter().filter(|record| record.state == JobState::Running).count();
-        if running == self.settled() && before.interrupted.is_empty() { 1 } else { ORDERS }
+        let running = before
+            .jobs
+            .iter()
+            .filter(|record| record.state == JobState::Running)
+            .count();
+        if running == self.settled() && before.interrupted.is_empty() {
+            1
+        } else {
+            ORDERS
+        }
     }
 
     /// Runs a variant in so many orders at once, and returns what was seen in each. Nothing more is tried after an order in which `see`
@@ -333,7 +448,12 @@ impl<'a> Cluster<'a> {
         variant: impl Fn(u64) -> Variant + Sync,
         see: impl Fn(&JobsOutcome) -> Option<T> + Sync,
     ) -> io::Result<Vec<T>> {
-        let run = |&order: &u64| Ok(see(&self.run(&Variant { order, ..variant(order) })?));
+        let run = |&order: &u64| {
+            Ok(see(&self.run(&Variant {
+                order,
+                ..variant(order)
+            })?))
+        };
         map_while(&Vec::from_iter(0..orders), run)
     }
 
@@ -345,7 +465,10 @@ impl<'a> Cluster<'a> {
         cases: Vec<Case>,
         alike: &[bool],
     ) -> io::Result<Answer> {
-        let order = cases.iter().find_or_first(|case| !case.yes).map_or(0, |case| case.variant.order);
+        let order = cases
+            .iter()
+            .find_or_first(|case| !case.yes)
+            .map_or(0, |case| case.variant.order);
         answer.extend(self.preempted_first(order)?);
         answer.extend(self.moved_volumes(&cases)?);
         // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
@@ -358,7 +481,13 @@ impl<'a> Cluster<'a> {
             cases,
             orders: alike.len() as u64,
             alike: alike.iter().filter(|is_alike| **is_alike).count() as u64,
-            missing: self.directory.missing.iter().filter(matters).cloned().collect(),
+            missing: self
+                .directory
+                .missing
+                .iter()
+                .filter(matters)
+                .cloned()
+                .collect(),
         })
     }
 
@@ -370,18 +499,42 @@ impl<'a> Cluster<'a> {
         {
             return Ok(None);
         }
-        let outcome = self.run(&Variant { order, ..Variant::default() })?;
-        let victims =
-            outcome.interrupted.iter().map(|stay| stay.job as usize).filter(|job| *job < self.settled());
+        let outcome = self.run(&Variant {
+            order,
+            ..Variant::default()
+        })?;
+        let victims = outcome
+            .interrupted
+            .iter()
+            .map(|stay| stay.job as usize)
+            .filter(|job| *job < self.settled());
         let groups = self.groups(&outcome, victims.unique());
-        let Some(first) = groups.first() else { return Ok(None) };
-        let pods = counted(groups.iter().map(|group| group.count).sum(), "running pod");
-        let more = if groups.iter().all(|group| group.of == first.of) { "" } else { " and other workloads" };
-        let fails = |owner: &&Owner| {
-            let lost: u64 = groups.iter().filter(|it| it.of == owner.to_string()).map(|it| it.count).sum();
-            lost > 0 && owner.retries.is_some_and(|retries| retries.is_exceeded(lost as usize))
+        let Some(first) = groups.first() else {
+            return Ok(None);
         };
-        let failing = self.directory.owners.values().filter(|owner| owner.retries.is_some()).find(fails);
+        let pods = counted(groups.iter().map(|group| group.count).sum(), "running pod");
+        let more = if groups.iter().all(|group| group.of == first.of) {
+            ""
+        } else {
+            " and other workloads"
+        };
+        let fails = |owner: &&Owner| {
+            let lost: u64 = groups
+                .iter()
+                .filter(|it| it.of == owner.to_string())
+                .map(|it| it.count)
+                .sum();
+            lost > 0
+                && owner
+                    .retries
+                    .is_some_and(|retries| retries.is_exceeded(lost as usize))
+        };
+        let failing = self
+            .directory
+            .owners
+            .values()
+            .filter(|owner| owner.retries.is_some())
+            .find(fails);
         let failure = failing.map_or(String::new(), |job| {
             format!(" In the cluster, {job} then fails: it has too few retries left.")
         });
@@ -393,8 +546,15 @@ impl<'a> Cluster<'a> {
 
     /// Says so if a pod runs again that might not reach its volume from its new node.
     fn moved_volumes(&self, cases: &[Case]) -> io::Result<Option<String>> {
-        let may_move = self.directory.owners.values().any(|owner| owner.has_untied_volume);
-        for case in cases.iter().filter(|case| may_move && !case.variant.events.is_empty()) {
+        let may_move = self
+            .directory
+            .owners
+            .values()
+            .any(|owner| owner.has_untied_volume);
+        for case in cases
+            .iter()
+            .filter(|case| may_move && !case.variant.events.is_empty())
+        {
             // An interrupted search still has an answer.
             if self.control.is_cancelled() {
                 break;
@@ -420,7 +580,11 @@ impl<'a> Cluster<'a> {
 
     /// How many pods run already. They are the first jobs of each run.
     fn settled(&self) -> usize {
-        self.workload().kinds.iter().map(|kind| kind.running.len()).sum()
+        self.workload()
+            .kinds
+            .iter()
+            .map(|kind| kind.running.len())
+            .sum()
     }
 
     /// How many copies each kind has, and for each job which copy of its kind it is.
@@ -437,13 +601,25 @@ impl<'a> Cluster<'a> {
     /// The jobs that lost their place after the change or ended with their Job, and those of them that do not run again. The pods of a
     /// Deployment can stand in for each other, so one that has waited and now runs makes up for one that is gone.
     fn displaced(&self, outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
-        let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
-        let failed = outcome.jobs.iter().positions(|record| record.state == JobState::Lost);
-        let displaced: BTreeSet<usize> = stays.map(|stay| stay.job as usize).chain(failed).collect();
-        let gone = displaced.iter().copied().filter(|job| outcome.jobs[*job].state != JobState::Running);
+        let stays = outcome
+            .interrupted
+            .iter()
+            .filter(|stay| stay.ended >= CHANGE);
+        let failed = outcome
+            .jobs
+            .iter()
+            .positions(|record| record.state == JobState::Lost);
+        let displaced: BTreeSet<usize> =
+            stays.map(|stay| stay.job as usize).chain(failed).collect();
+        let gone = displaced
+            .iter()
+            .copied()
+            .filter(|job| outcome.jobs[*job].state != JobState::Running);
         let numbers = LazyCell::new(|| self.copies(outcome).1);
         let has_begun = |(job, record): &(usize, &JobRecord)| {
-            record.state == JobState::Running && record.started >= Some(CHANGE) && !displaced.contains(job)
+            record.state == JobState::Running
+                && record.started >= Some(CHANGE)
+                && !displaced.contains(job)
         };
         let can_stand_in = |(job, record): &(usize, &JobRecord)| {
             let owner = self.owner(record.job.kind as usize);
@@ -452,9 +628,13 @@ impl<'a> Cluster<'a> {
                 && owner.homeless.iter().all(|(position, _)| *position != numbers[*job])
         };
         let begun = outcome.jobs.iter().enumerate().filter(has_begun);
-        let mut spare = begun.filter(can_stand_in).counts_by(|(_, record)| record.job.kind);
+        let mut spare = begun
+            .filter(can_stand_in)
+            .counts_by(|(_, record)| record.job.kind);
         let mut is_made_up_for = |job: &usize| {
-            let left = spare.get_mut(&outcome.jobs[*job].job.kind).filter(|left| **left > 0);
+            let left = spare
+                .get_mut(&outcome.jobs[*job].job.kind)
+                .filter(|left| **left > 0);
             left.map(|left| *left -= 1).is_some()
         };
         let gone = gone.filter(|job| !is_made_up_for(job)).collect();
@@ -465,25 +645,37 @@ impl<'a> Cluster<'a> {
     fn groups(&self, outcome: &JobsOutcome, jobs: impl IntoIterator<Item = usize>) -> Vec<Group> {
         let kinds = self.workload().kinds.len();
         let (copies, numbers) = self.copies(outcome);
-        let by_kind = jobs.into_iter().into_group_map_by(|job| outcome.jobs[*job].job.kind as usize);
+        let by_kind = jobs
+            .into_iter()
+            .into_group_map_by(|job| outcome.jobs[*job].job.kind as usize);
         let mut groups: IndexMap<(String, String), Group> = IndexMap::new();
         for (kind, jobs) in by_kind.into_iter().sorted() {
             // All jobs of a kind have the same trouble.
             let (owner, refusal) = (self.owner(kind), outcome.refusal(jobs[0]));
             let why = refusal.map(ToString::to_string).unwrap_or_default();
             let of_owner = (0..kinds).filter(|other| self.owner(*other).is(owner));
-            let group = groups.entry((owner.to_string(), why)).or_insert_with_key(|(of, why)| Group {
-                of: of.clone(),
-                total: of_owner.map(|kind| copies[kind] as u64).sum(),
-                why: why.clone(),
-                nearest: refusal.map_or_else(Vec::new, |refusal| answer::nearest(refusal, self)),
-                ..Group::default()
-            });
+            let group = groups
+                .entry((owner.to_string(), why))
+                .or_insert_with_key(|(of, why)| Group {
+                    of: of.clone(),
+                    total: of_owner.map(|kind| copies[kind] as u64).sum(),
+                    why: why.clone(),
+                    nearest: refusal
+                        .map_or_else(Vec::new, |refusal| answer::nearest(refusal, self)),
+                    ..Group::default()
+                });
             group.count += jobs.len() as u64;
-            group.names.extend(jobs.iter().filter_map(|job| owner.pods.get(numbers[*job])).cloned());
+            group.names.extend(
+                jobs.iter()
+                    .filter_map(|job| owner.pods.get(numbers[*job]))
+                    .cloned(),
+            );
         }
         groups.values_mut().for_each(|group| group.names.sort());
-        groups.into_values().sorted_by_key(|group| (Reverse(group.count), group.of.clone())).collect()
+        groups
+            .into_values()
+            .sorted_by_key(|group| (Reverse(group.count), group.of.clone()))
+            .collect()
     }
 }
 
@@ -504,9 +696,19 @@ fn map_while<I: Sync, T: Send>(
     let take = |seen: io::Result<Option<T>>| {
         let goes_on = matches!(seen, Ok(Some(_)));
         all.extend(seen.transpose());
-        if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        if goes_on {
+            ControlFlow::Continue(())
+        } else {
+            ControlFlow::Break(())
+        }
     };
-    in_order(items.len() as u64, threads, || is_over.load(Ordering::Relaxed), work, take);
+    in_order(
+        items.len() as u64,
+        threads,
+        || is_over.load(Ordering::Relaxed),
+        work,
+        take,
+    );
     all.into_iter().collect()
 }
 
@@ -520,10 +722,21 @@ fn whole(outcome: Outcome) -> io::Result<JobsOutcome> {
 
 /// The first order in which most is wrong, and what was seen in it.
 fn worst<T, W: Ord>(seen: &[T], wrong: impl Fn(&T) -> W) -> (u64, &T) {
-    (0..).zip(seen).min_by_key(|(_, seen)| Reverse(wrong(seen))).expect("some order was tried")
+    (0..)
+        .zip(seen)
+        .min_by_key(|(_, seen)| Reverse(wrong(seen)))
+        .expect("some order was tried")
 }
 
 /// These nodes stop, and come back after a while if they do.
-fn crash(nodes: &[ContainerId], at: Nanos, lasts: Option<Nanos>) -> impl Iterator<Item = FaultEvent> {
-    nodes.iter().map(move |node| FaultEvent { at, fault: Fault::Crash(*node), lasts })
+fn crash(
+    nodes: &[ContainerId],
+    at: Nanos,
+    lasts: Option<Nanos>,
+) -> impl Iterator<Item = FaultEvent> {
+    nodes.iter().map(move |node| FaultEvent {
+        at,
+        fault: Fault::Crash(*node),
+        lasts,
+    })
 }

@@ -34,7 +34,10 @@ impl Scope {
     pub fn of(container: &Container, nodes: impl IntoIterator<Item = ContainerId>) -> Self {
         let mut members = FixedBitSet::with_capacity(container.len());
         members.extend(nodes.into_iter().map(ContainerId::index));
-        Self { nodes: members.ones().map(ContainerId::at).collect(), members }
+        Self {
+            nodes: members.ones().map(ContainerId::at).collect(),
+            members,
+        }
     }
 
     /// The nodes with these names; if several nodes share a name, the first.
@@ -44,22 +47,36 @@ impl Scope {
     pub fn named(container: &Container, names: &[String]) -> Result<Self, UnknownNode> {
         let wanted: HashSet<&str> = names.iter().map(String::as_str).collect();
         let named = container.nodes().map(|node| (container.name(node), node));
-        let ids: HashMap<_, _> = named.filter(|(name, _)| wanted.contains(name)).into_grouping_map().min();
+        let ids: HashMap<_, _> = named
+            .filter(|(name, _)| wanted.contains(name))
+            .into_grouping_map()
+            .min();
         let unknown = |name: &String| {
-            let hint = hint(name, (0..container.len()).map(|node| container.name(ContainerId::at(node))));
+            let hint = hint(
+                name,
+                (0..container.len()).map(|node| container.name(ContainerId::at(node))),
+            );
             UnknownNode {
                 name: name.clone(),
                 hint: hint.map_or_else(String::new, |hint| format!("; {hint}")),
             }
         };
-        let nodes = names.iter().map(|name| ids.get(&**name).copied().ok_or_else(|| unknown(name)));
+        let nodes = names
+            .iter()
+            .map(|name| ids.get(&**name).copied().ok_or_else(|| unknown(name)));
         nodes.process_results(|nodes| Self::of(container, nodes))
     }
 
     /// `count` nodes drawn at random, all equally likely, or every node if there are no more.
     pub fn drawn(container: &Container, count: usize, seed: u64) -> Self {
-        let chance = |node: &ContainerId| (draw(seed, Purpose::Recording, u64::from(node.0), 0), *node);
-        Self::of(container, container.nodes().k_smallest_by_key(count.min(container.len()), chance))
+        let chance =
+            |node: &ContainerId| (draw(seed, Purpose::Recording, u64::from(node.0), 0), *node);
+        Self::of(
+            container,
+            container
+                .nodes()
+                .k_smallest_by_key(count.min(container.len()), chance),
+        )
     }
 
     /// The nodes in order.
@@ -74,7 +91,11 @@ impl Scope {
 
     /// Whether an event happens at one of the nodes, or concerns a message from or to one.
     pub fn covers(&self, event: &Event) -> bool {
-        self.contains(event.node) || event.kind.other_end().is_some_and(|other| self.contains(other))
+        self.contains(event.node)
+            || event
+                .kind
+                .other_end()
+                .is_some_and(|other| self.contains(other))
     }
 }
 
@@ -102,9 +123,14 @@ mod tests {
             assert_eq!(drawn(count, 1).len(), wanted, "{count} asked for");
         }
         let mut times = vec![0; 300];
-        (0..2_000).flat_map(|seed| drawn(30, seed)).for_each(|node| times[node.index()] += 1);
+        (0..2_000)
+            .flat_map(|seed| drawn(30, seed))
+            .for_each(|node| times[node.index()] += 1);
         // Each is drawn 200 times on average, with a deviation of 13.4.
-        assert!(times.iter().all(|times| (130..270).contains(times)), "{times:?}");
+        assert!(
+            times.iter().all(|times| (130..270).contains(times)),
+            "{times:?}"
+        );
     }
 
     #[test]
@@ -115,16 +141,39 @@ mod tests {
         let covers = |node, kind| scope.covers(&Event { at: 0, node, kind });
         assert!(covers(one, EventKind::Started));
         assert!(!covers(other, EventKind::Started));
-        for kind in [EventKind::Sent { to: one, bytes: 1 }, EventKind::Lost { to: one, bytes: 1 }] {
+        for kind in [
+            EventKind::Sent { to: one, bytes: 1 },
+            EventKind::Lost { to: one, bytes: 1 },
+        ] {
             assert!(covers(other, kind));
         }
-        let delivered = EventKind::Delivered { from: one, bytes: 1, hops: 1, topic: Topic::default() };
+        let delivered = EventKind::Delivered {
+            from: one,
+            bytes: 1,
+            hops: 1,
+            topic: Topic::default(),
+        };
         assert!(covers(other, delivered));
-        assert!(covers(one, EventKind::Sent { to: other, bytes: 1 }));
-        assert!(!covers(other, EventKind::Sent { to: third, bytes: 1 }));
+        assert!(covers(
+            one,
+            EventKind::Sent {
+                to: other,
+                bytes: 1
+            }
+        ));
+        assert!(!covers(
+            other,
+            EventKind::Sent {
+                to: third,
+                bytes: 1
+            }
+        ));
         // A claim names a holder, but sends it nothing.
-        let assigned =
-            EventKind::Assigned { request: RequestId(0), holder: Some(one), credits: Credits::ZERO };
+        let assigned = EventKind::Assigned {
+            request: RequestId(0),
+            holder: Some(one),
+            credits: Credits::ZERO,
+        };
         assert!(!covers(other, assigned));
     }
 }

@@ -27,11 +27,21 @@ pub fn summarise(plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) 
 }
 
 /// As [`summarise`], with a judge that other runs of the plan share.
-pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) -> Summary {
+pub fn summarise_by(
+    judge: &Judge,
+    plan: &Plan,
+    seed: u64,
+    outcome: &Outcome,
+    measured: Measured,
+) -> Summary {
     let (placed, properties, notices) = match &outcome.placed {
         Placed::Request(request) => {
             let section = summarise_request(plan, request, outcome);
-            (PlacedSummary::Request(Box::new(section)), Vec::new(), notices_of(request, plan))
+            (
+                PlacedSummary::Request(Box::new(section)),
+                Vec::new(),
+                notices_of(request, plan),
+            )
         }
         Placed::Jobs(found) => {
             let section = jobs::summarise(plan, seed, found, outcome.messages, outcome.bytes);
@@ -42,8 +52,11 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
                 Verdict::Completed => plan.run.until.time.saturating_sub(outcome.ended_at),
                 _ => 0,
             };
-            let properties =
-                if section.has_jobs() { jobs::properties(plan, seed, found, quiet_for) } else { Vec::new() };
+            let properties = if section.has_jobs() {
+                jobs::properties(plan, seed, found, quiet_for)
+            } else {
+                Vec::new()
+            };
             let notices = jobs::notices(plan, outcome.verdict, found);
             (PlacedSummary::Jobs(Box::new(section)), properties, notices)
         }
@@ -59,7 +72,10 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
         bytes: outcome.bytes,
         ended_at_ms: milliseconds(outcome.ended_at),
         properties,
-        notices: chain!(&plan.notices, &unused, &outcome.notices, &notices).unique().cloned().collect(),
+        notices: chain!(&plan.notices, &unused, &outcome.notices, &notices)
+            .unique()
+            .cloned()
+            .collect(),
         measured,
         ..planned(plan, seed, outcome.ended_at)
     };
@@ -69,14 +85,19 @@ pub fn summarise_by(judge: &Judge, plan: &Plan, seed: u64, outcome: &Outcome, me
     summary.expectations = judge.judge(plan, outcome, &summary);
     if judge.is_cut_short(plan) {
         summary.partial = true;
-        summary.notices.push("The search for the optimum was interrupted.".to_owned());
+        summary
+            .notices
+            .push("The search for the optimum was interrupted.".to_owned());
     }
     summary
 }
 
 /// The recording of a run that has not begun: its page can show this, and grow from there. All that the run will find out is 0 or empty.
 pub fn begun(plan: &Plan, seed: u64) -> Recording {
-    let mut recording = Recording { summary: planned(plan, seed, Nanos::MAX), ..Recording::default() };
+    let mut recording = Recording {
+        summary: planned(plan, seed, Nanos::MAX),
+        ..Recording::default()
+    };
     if let Some(workload) = plan.workload() {
         recording.summary.placed = PlacedSummary::Jobs(Box::new(jobs::planned(workload)));
         recording.jobs.replay.stage = jobs::stage(plan, seed);
@@ -85,10 +106,20 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
     let (request, section) = (&plan.instance.request, recording.summary.request_mut());
     section.auction = plan.bidding.auction.name().to_owned();
     section.request_nodes = request.len();
-    let course = |id| RequestCourse { name: request.name(id).to_owned(), ..RequestCourse::default() };
-    let course = CourseRecord { requests: request.ids().map(course).collect(), ..CourseRecord::default() };
+    let course = |id| RequestCourse {
+        name: request.name(id).to_owned(),
+        ..RequestCourse::default()
+    };
+    let course = CourseRecord {
+        requests: request.ids().map(course).collect(),
+        ..CourseRecord::default()
+    };
     let graph = crate::graph_with_cuts(plan, &plan.instance, seed, FaultTimeline::END);
-    Recording { course: Some(course), graph, ..recording }
+    Recording {
+        course: Some(course),
+        graph,
+        ..recording
+    }
 }
 
 /// What follows from the plan and the seed alone, up to a time.
@@ -112,19 +143,27 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
 
 fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> RequestSummary {
     let (instance, links) = (&*outcome.problem, outcome.problem.container.link_pairs());
-    let headline = outcome.headline_component().map(|part| part.stitching.clone());
+    let headline = outcome
+        .headline_component()
+        .map(|part| part.stitching.clone());
     let stitching = headline.unwrap_or_else(|| Stitching::empty(instance.request.len()));
     let mut violations = violations(instance, &stitching);
     // A run that was interrupted, or has used up its messages, may not have come to the crash.
-    if outcome.quiescent_at.is_some() || !whole.partial && whole.delivered < plan.run.until.messages {
+    if outcome.quiescent_at.is_some() || !whole.partial && whole.delivered < plan.run.until.messages
+    {
         violations.extend(on_lost_nodes(instance, &stitching));
     }
     let is_needed = |request: &RequestId| {
-        plan.bidding.strategy != QRouting::NAME || QRouting::needs(instance, &plan.bidding, *request)
+        plan.bidding.strategy != QRouting::NAME
+            || QRouting::needs(instance, &plan.bidding, *request)
     };
-    let unstitched = instance.request.requested().filter(|request| stitching.get(*request).is_none());
+    let unstitched = instance
+        .request
+        .requested()
+        .filter(|request| stitching.get(*request).is_none());
     let unstitched = names(instance, unstitched.filter(is_needed));
-    let is_withdrawn = |request: &RequestId| !instance.request.nodes[request.index()].is_requested();
+    let is_withdrawn =
+        |request: &RequestId| !instance.request.nodes[request.index()].is_requested();
     RequestSummary {
         auction: plan.bidding.auction.name().to_owned(),
         request_nodes: instance.request.requested().count(),
@@ -149,14 +188,19 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
         retention_capped: outcome.retention_capped,
         ceiling_budget_exhausted: outcome.ceiling_budget_exhausted,
         decision_budget_exhausted: outcome.decision_budget_exhausted,
-        cycle: outcome.cycle.as_ref().map(|cycle| cycle_summary(instance, cycle)),
+        cycle: outcome
+            .cycle
+            .as_ref()
+            .map(|cycle| cycle_summary(instance, cycle)),
         parts: parts(instance, &outcome.components),
     }
 }
 
 /// What happened to nodes and links until the end of the run.
 fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
-    let Some(schedule) = fault_timeline(plan, seed) else { return Vec::new() };
+    let Some(schedule) = fault_timeline(plan, seed) else {
+        return Vec::new();
+    };
     let nodes = schedule.steps().iter().filter_map(|step| {
         let what = match step.step {
             Step::Down { leaves: false } => Change::Crashes,
@@ -167,32 +211,58 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
         };
         Some((step.at, what, Some(step.node), 0))
     });
-    let links = schedule.link_changes().into_iter().flat_map(|(at, (failed, mended))| {
-        [(at, Change::Fail, None, failed), (at, Change::Work, None, mended)]
-    });
-    let problems = schedule.problem_changes().iter().filter(|_| plan.jobs().is_none());
+    let links = schedule
+        .link_changes()
+        .into_iter()
+        .flat_map(|(at, (failed, mended))| {
+            [
+                (at, Change::Fail, None, failed),
+                (at, Change::Work, None, mended),
+            ]
+        });
+    let problems = schedule
+        .problem_changes()
+        .iter()
+        .filter(|_| plan.jobs().is_none());
     let problems = problems.map(|at| (*at, Change::Problem, None, 0));
     let all = nodes
         .chain(links.filter(|(.., links)| *links > 0))
         .chain(problems)
         .filter(|(at, ..)| *at <= ended_at);
-    let name = |node: Option<ContainerId>| node.map(|node| plan.instance.container.name(node).to_owned());
+    let name =
+        |node: Option<ContainerId>| node.map(|node| plan.instance.container.name(node).to_owned());
     let named = |(at, what, node, links)| {
-        let until = (what == Change::Fail).then(|| schedule.links_return(at)).flatten();
+        let until = (what == Change::Fail)
+            .then(|| schedule.links_return(at))
+            .flatten();
         let until_ms = until.filter(|until| *until <= ended_at).map(milliseconds);
-        Disturbance { at_ms: milliseconds(at), what, node: name(node), links, until_ms }
+        Disturbance {
+            at_ms: milliseconds(at),
+            what,
+            node: name(node),
+            links,
+            until_ms,
+        }
     };
-    all.sorted_by_key(|(at, ..)| *at).take(Summary::MOST_DISTURBANCES).map(named).collect()
+    all.sorted_by_key(|(at, ..)| *at)
+        .take(Summary::MOST_DISTURBANCES)
+        .map(named)
+        .collect()
 }
 
 fn cycle_summary(instance: &Instance, cycle: &Cycle) -> CycleSummary {
-    let name = |node: Option<ContainerId>| node.map(|node| instance.container.name(node).to_owned());
-    let changes = cycle.changes.iter().take(CycleSummary::MOST_CHANGES).map(|change| CycleChange {
-        at_ms: milliseconds(change.at),
-        request: instance.request.name(change.request).to_owned(),
-        from: name(change.from),
-        to: name(change.to),
-    });
+    let name =
+        |node: Option<ContainerId>| node.map(|node| instance.container.name(node).to_owned());
+    let changes = cycle
+        .changes
+        .iter()
+        .take(CycleSummary::MOST_CHANGES)
+        .map(|change| CycleChange {
+            at_ms: milliseconds(change.at),
+            request: instance.request.name(change.request).to_owned(),
+            from: name(change.from),
+            to: name(change.to),
+        });
     CycleSummary {
         period_ms: milliseconds(cycle.period),
         view_changes: cycle.view_changes,
@@ -203,37 +273,60 @@ fn cycle_summary(instance: &Instance, cycle: &Cycle) -> CycleSummary {
 
 /// The names of request nodes.
 pub fn names(instance: &Instance, nodes: impl IntoIterator<Item = RequestId>) -> Vec<String> {
-    nodes.into_iter().map(|node| instance.request.name(node).to_owned()).collect()
+    nodes
+        .into_iter()
+        .map(|node| instance.request.name(node).to_owned())
+        .collect()
 }
 
 /// The container node of each stitched request node, by name.
 pub fn by_name(instance: &Instance, stitching: &Stitching) -> IndexMap<String, String> {
-    let Instance { request, container, .. } = instance;
-    stitching.stitches().map(|(id, node)| (request.name(id).into(), container.name(node).into())).collect()
+    let Instance {
+        request, container, ..
+    } = instance;
+    stitching
+        .stitches()
+        .map(|(id, node)| (request.name(id).into(), container.name(node).into()))
+        .collect()
 }
 
 /// The rules that a stitching breaks, with the names of request nodes.
 pub fn violations(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSummary> {
-    let named = |Violation { rule, nodes, message, .. }| ViolationSummary {
+    let named = |Violation {
+                     rule,
+                     nodes,
+                     message,
+                     ..
+                 }| ViolationSummary {
         condition: rule,
         nodes: names(instance, nodes),
         message,
     };
-    instance.violations(stitching).into_iter().map(named).collect()
+    instance
+        .violations(stitching)
+        .into_iter()
+        .map(named)
+        .collect()
 }
 
 /// The verdict of each validator on a stitching.
 pub fn validators(instance: &Instance, stitching: &Stitching) -> Vec<ValidatorSummary> {
     let verdicts = instance.validators.iter().map(|validator| {
         let broken = validator.broken_by(stitching, &instance.container);
-        ValidatorSummary { name: validator.name(), ok: broken.is_none(), message: broken.unwrap_or_default() }
+        ValidatorSummary {
+            name: validator.name(),
+            ok: broken.is_none(),
+            message: broken.unwrap_or_default(),
+        }
     });
     verdicts.collect()
 }
 
 /// The largest parts; of equal size, those with the lower lowest node first.
 fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummary> {
-    let order = parts.iter().sorted_by_key(|part| (Reverse(part.nodes), part.lowest));
+    let order = parts
+        .iter()
+        .sorted_by_key(|part| (Reverse(part.nodes), part.lowest));
     let summary = |part: &ComponentOutcome| ComponentSummary {
         lowest: instance.container.name(part.lowest).to_owned(),
         nodes: part.nodes,
@@ -241,13 +334,20 @@ fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummar
         welfare: part.welfare.to_f64(),
         agreement: part.agreement,
     };
-    order.take(RequestSummary::MOST_PARTS).map(summary).collect()
+    order
+        .take(RequestSummary::MOST_PARTS)
+        .map(summary)
+        .collect()
 }
 
 /// The stitches to nodes that are down for good. Only a strategy that names holders without their bids makes any.
 fn on_lost_nodes(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSummary> {
-    let Instance { container, request, .. } = instance;
-    let lost = stitching.stitches().filter(|(_, node)| container.component_of(*node).is_none());
+    let Instance {
+        container, request, ..
+    } = instance;
+    let lost = stitching
+        .stitches()
+        .filter(|(_, node)| container.component_of(*node).is_none());
     let violation = |(stitched, node)| ViolationSummary {
         condition: "availability".to_owned(),
         nodes: vec![request.name(stitched).to_owned()],
@@ -260,18 +360,23 @@ fn on_lost_nodes(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSum
 fn notices_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
     // The plan already has the notice for the initial problem.
     let is_changed = !Arc::ptr_eq(&outcome.problem, &plan.instance);
-    let out_of_range = is_changed.then(|| out_of_range::notice(&outcome.problem)).flatten();
+    let out_of_range = is_changed
+        .then(|| out_of_range::notice(&outcome.problem))
+        .flatten();
     let out_of_range = out_of_range.filter(|notice| !plan.notices.contains(notice));
     let out_of_range = out_of_range.map(|notice| format!("at the end of the run, {notice}"));
-    let [most_parts, most_conditions] = [RequestSummary::MOST_PARTS, RequestSummary::MOST_CONDITIONS];
+    let [most_parts, most_conditions] =
+        [RequestSummary::MOST_PARTS, RequestSummary::MOST_CONDITIONS];
     let parts = outcome.components.len();
-    let cut =
-        (parts > most_parts).then(|| format!("`parts` lists the {most_parts} largest of {parts} parts"));
+    let cut = (parts > most_parts)
+        .then(|| format!("`parts` lists the {most_parts} largest of {parts} parts"));
     let conditions = outcome.problem.conditions.len();
-    let few = (conditions > most_conditions)
-        .then(|| format!("`conditions` lists the first {most_conditions} of {conditions} conditions"));
+    let few = (conditions > most_conditions).then(|| {
+        format!("`conditions` lists the first {most_conditions} of {conditions} conditions")
+    });
     let is_dead = parts == 0 && !outcome.problem.container.is_empty();
-    let dead = is_dead.then(|| "No container node is alive at the end, so nothing is stitched.".to_owned());
+    let dead = is_dead
+        .then(|| "No container node is alive at the end, so nothing is stitched.".to_owned());
     chain!(out_of_range, cut, few, dead).collect()
 }
 
@@ -284,27 +389,42 @@ mod tests {
     use huddle_samples as samples;
 
     fn expectation(summary: &Summary, name: &str) -> ExpectationSummary {
-        let found = summary.expectations.iter().find(|expectation| expectation.name == name);
+        let found = summary
+            .expectations
+            .iter()
+            .find(|expectation| expectation.name == name);
         found.unwrap_or_else(|| panic!("{name} is judged")).clone()
     }
 
     #[test]
     fn the_summary_of_a_small_run_is_as_documented() {
-        let summary = summarise(&samples::plan(), 42, &samples::outcome(), Measured::default());
+        let summary = summarise(
+            &samples::plan(),
+            42,
+            &samples::outcome(),
+            Measured::default(),
+        );
         insta::assert_snapshot!(serde_json::to_string_pretty(&summary).unwrap());
     }
 
     #[test]
     fn a_broken_condition_and_an_overfull_node_are_named() {
         let mut outcome = samples::outcome();
-        outcome.request_mut().components[0].stitching = Stitching::from(vec![Some(ContainerId(1)); 2]);
+        outcome.request_mut().components[0].stitching =
+            Stitching::from(vec![Some(ContainerId(1)); 2]);
         let summary = summarise(&samples::plan(), 42, &outcome, Measured::default());
         assert!(!summary.request().valid);
         assert_eq!(
-            (&*summary.request().violations[0].condition, summary.request().violations[0].nodes.len()),
+            (
+                &*summary.request().violations[0].condition,
+                summary.request().violations[0].nodes.len()
+            ),
             ("diff", 2)
         );
-        assert!(!summary.request().validators[0].ok, "B has two edges and two stitches");
+        assert!(
+            !summary.request().validators[0].ok,
+            "B has two edges and two stitches"
+        );
         assert!(!expectation(&summary, "valid").ok);
         assert!(expectation(&summary, "stitching").ok, "y is at B");
     }
@@ -313,12 +433,22 @@ mod tests {
     fn a_request_node_expected_to_be_left_out_must_be_unstitched() {
         let mut plan = samples::plan();
         plan.expect.stitching = Some(vec![[(huddle_problem::model::RequestId(0), None)].into()]);
-        let judged =
-            |outcome: &Outcome| expectation(&summarise(&plan, 42, outcome, Measured::default()), "stitching");
+        let judged = |outcome: &Outcome| {
+            expectation(
+                &summarise(&plan, 42, outcome, Measured::default()),
+                "stitching",
+            )
+        };
         let mut outcome = samples::outcome();
-        assert_eq!((judged(&outcome).ok, judged(&outcome).found), (false, json!({"x": "A"})));
+        assert_eq!(
+            (judged(&outcome).ok, judged(&outcome).found),
+            (false, json!({"x": "A"}))
+        );
         outcome.request_mut().components[0].stitching = Stitching::empty(2);
-        assert_eq!((judged(&outcome).ok, judged(&outcome).found), (true, json!({"x": null})));
+        assert_eq!(
+            (judged(&outcome).ok, judged(&outcome).found),
+            (true, json!({"x": null}))
+        );
     }
 
     #[test]

@@ -11,9 +11,20 @@ use itertools::Itertools;
 
 /// One sentence that names all such settings, if there are any.
 pub(crate) fn notice(plan: &Plan) -> Option<String> {
-    let (Bidding { strategy, parameters, auction, gossip_interval, .. }, workload) =
-        (&plan.bidding, plan.workload());
-    let (is_net, is_routing) = (*strategy == ContractNet::spec().name, strategy == QRouting::NAME);
+    let (
+        Bidding {
+            strategy,
+            parameters,
+            auction,
+            gossip_interval,
+            ..
+        },
+        workload,
+    ) = (&plan.bidding, plan.workload());
+    let (is_net, is_routing) = (
+        *strategy == ContractNet::spec().name,
+        strategy == QRouting::NAME,
+    );
     let is_central = *strategy == central::spec().name;
     let (network, impairment) = (&plan.network, &plan.network.impairment);
     // Entities and conditions on latencies need a network, even if jobs do not.
@@ -23,20 +34,37 @@ pub(crate) fn notice(plan: &Plan) -> Option<String> {
         || impairment.worst_loss() > 0.0
         || impairment.bandwidth.is_some();
     let fields = [
-        ("bidding.auction", (is_net || is_routing) && *auction != Auction::English),
+        (
+            "bidding.auction",
+            (is_net || is_routing) && *auction != Auction::English,
+        ),
         (
             "bidding.gossip_interval",
             (is_net || is_routing || strategy == "classic_sync")
                 && *gossip_interval != Bidding::default().gossip_interval,
         ),
-        ("workload.guards", is_central && workload.is_some_and(|it| it.guarded_over.is_some())),
-        ("network", central::is_meant(plan) && has_network && !needs_network),
+        (
+            "workload.guards",
+            is_central && workload.is_some_and(|it| it.guarded_over.is_some()),
+        ),
+        (
+            "network",
+            central::is_meant(plan) && has_network && !needs_network,
+        ),
     ];
     // For a request, `contract_net` takes the limits of `coalition`. All of its other parameters are for jobs.
     let is_for_request = |name: &str| Coalition::spec().parameter(name).is_some();
-    let parameters = parameters.keys().filter(|name| is_net && is_for_request(name) == workload.is_some());
-    let fields = fields.into_iter().filter(|(_, is_unused)| *is_unused).map(|(name, _)| name);
-    let names = fields.chain(parameters.map(String::as_str)).map(|name| format!("`{name}`")).join(", ");
+    let parameters = parameters
+        .keys()
+        .filter(|name| is_net && is_for_request(name) == workload.is_some());
+    let fields = fields
+        .into_iter()
+        .filter(|(_, is_unused)| *is_unused)
+        .map(|(name, _)| name);
+    let names = fields
+        .chain(parameters.map(String::as_str))
+        .map(|name| format!("`{name}`"))
+        .join(", ");
     let case = match workload {
         _ if names == "`network`" => " without `at`",
         Some(_) if is_net => " for jobs",

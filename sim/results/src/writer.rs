@@ -55,8 +55,16 @@ impl RunWriter {
     /// # Errors
     /// When that file cannot be created; the error names it.
     pub fn begin(folder: &Path, level: RecordLevel, format: EventFormat) -> io::Result<Self> {
-        let events = (level >= RecordLevel::Events).then(|| EventLog::create(folder, format)).transpose()?;
-        Ok(Self { folder: folder.to_owned(), level, events, scope: None, properties: None })
+        let events = (level >= RecordLevel::Events)
+            .then(|| EventLog::create(folder, format))
+            .transpose()?;
+        Ok(Self {
+            folder: folder.to_owned(),
+            level,
+            events,
+            scope: None,
+            properties: None,
+        })
     }
 
     /// Completes the events, and writes `scenario.yaml`, `graph.json`, `summary.json` and, from [`RecordLevel::Metrics`]
@@ -64,7 +72,12 @@ impl RunWriter {
     ///
     /// # Errors
     /// When a file cannot be written; the error names it. The folder must not be committed then.
-    pub fn finish(self, plan: &Plan, outcome: &Outcome, mut summary: Summary) -> io::Result<Summary> {
+    pub fn finish(
+        self,
+        plan: &Plan,
+        outcome: &Outcome,
+        mut summary: Summary,
+    ) -> io::Result<Summary> {
         let (folder, container) = (&self.folder, &plan.instance.container);
         self.events.map(EventLog::finish).transpose()?;
         if let Some(properties) = self.properties {
@@ -72,21 +85,32 @@ impl RunWriter {
         }
         summary.notices.extend(GraphRecord::notice(container.len()));
         if let Some(scope) = &self.scope {
-            let names: Vec<String> =
-                scope.nodes().iter().map(|node| container.name(*node).to_owned()).collect();
-            summary.notices.push(notice_of_scope(&names, container.len()));
+            let names: Vec<String> = scope
+                .nodes()
+                .iter()
+                .map(|node| container.name(*node).to_owned())
+                .collect();
+            summary
+                .notices
+                .push(notice_of_scope(&names, container.len()));
             summary.event_nodes = Some(names);
         }
-        write_file(&folder.join(Self::SCENARIO_FILE_NAME), |file| file.write_all(plan.source.as_bytes()))?;
+        write_file(&folder.join(Self::SCENARIO_FILE_NAME), |file| {
+            file.write_all(plan.source.as_bytes())
+        })?;
         match &outcome.placed {
             Placed::Request(request) => {
-                let graph = crate::graph_with_cuts(plan, &request.problem, summary.seed, outcome.ended_at);
+                let graph =
+                    crate::graph_with_cuts(plan, &request.problem, summary.seed, outcome.ended_at);
                 graph.map(|graph| graph.write(folder)).transpose()?;
                 if self.level >= RecordLevel::Metrics {
                     write_timeline(folder, &request.problem, &request.course)?;
                 }
                 if self.level >= RecordLevel::Events {
-                    write_json(&folder.join(Recording::REASONS_FILE_NAME), &reasons(plan, &summary))?;
+                    write_json(
+                        &folder.join(Recording::REASONS_FILE_NAME),
+                        &reasons(plan, &summary),
+                    )?;
                 }
             }
             Placed::Jobs(found) => {
@@ -95,7 +119,9 @@ impl RunWriter {
                     // Entities look for leaders with a request of their own.
                     instance.to_mut().request = Request::default();
                 }
-                GraphRecord::of(&instance).map(|graph| graph.write(folder)).transpose()?;
+                GraphRecord::of(&instance)
+                    .map(|graph| graph.write(folder))
+                    .transpose()?;
                 if self.level >= RecordLevel::Metrics {
                     jobs::write(folder, plan, found, &summary)?;
                 }
@@ -110,7 +136,11 @@ impl Observer for RunWriter {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
         self.properties.observe(event)?;
         let is_recorded = self.scope.as_ref().is_none_or(|scope| scope.covers(event));
-        if is_recorded { self.events.observe(event) } else { Ok(()) }
+        if is_recorded {
+            self.events.observe(event)
+        } else {
+            Ok(())
+        }
     }
 
     fn wants(&self, node: ContainerId) -> bool {
@@ -122,7 +152,11 @@ impl Observer for RunWriter {
 /// Says which nodes' events were recorded; names up to five of them.
 fn notice_of_scope(names: &[String], nodes: usize) -> String {
     let count = names.len();
-    let listed = if (1..=5).contains(&count) { format!(": {}", names.join(", ")) } else { String::new() };
+    let listed = if (1..=5).contains(&count) {
+        format!(": {}", names.join(", "))
+    } else {
+        String::new()
+    };
     format!(
         "Events were recorded for {count} of {nodes} container nodes, with messages from and to them{listed}."
     )

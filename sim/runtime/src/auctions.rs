@@ -16,7 +16,9 @@ use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
 use huddle_agent::strategy::Coming;
-use huddle_agent::{Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World};
+use huddle_agent::{
+    Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World,
+};
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
 use huddle_problem::model::{ContainerId, Instance, LinkId, Stitching};
 use huddle_problem::outcome::{Outcome, Placed, Verdict};
@@ -52,8 +54,16 @@ pub fn run(
 ) -> io::Result<Outcome> {
     let workload = plan.workload().expect("the plan has a workload");
     let parameters = &plan.bidding.parameters;
-    let schedule = plan.needs_resilience().then(|| faults::FaultTimeline::new(plan, seed)).transpose()?;
-    let frameworks = Frameworks::new(plan, seed, Some(ContractNet::reach(parameters)), schedule.as_ref());
+    let schedule = plan
+        .needs_resilience()
+        .then(|| faults::FaultTimeline::new(plan, seed))
+        .transpose()?;
+    let frameworks = Frameworks::new(
+        plan,
+        seed,
+        Some(ContractNet::reach(parameters)),
+        schedule.as_ref(),
+    );
     let jobs: Arc<[Job]> = match plan.frameworks().len() {
         0 => workload.jobs(&plan.instance.container, seed).into(),
         count => (0..count).map(|number| frameworks.host(number)).collect(),
@@ -61,8 +71,11 @@ pub fn run(
     let net = Protocol::new(plan, &jobs, schedule.as_ref(), seed);
     let is_live = plan.run.runtime == RuntimeKind::Live;
     let is_listed = plan.frameworks().is_empty();
-    let mut job_tracker =
-        JobTracker::new(workload, &plan.instance.container, if is_listed { &jobs } else { &[] });
+    let mut job_tracker = JobTracker::new(
+        workload,
+        &plan.instance.container,
+        if is_listed { &jobs } else { &[] },
+    );
     if let Some(schedule) = &schedule {
         job_tracker.expect_faults(schedule);
     } else if workload.has_priorities() {
@@ -71,7 +84,11 @@ pub fn run(
     }
     job_tracker.begin_with(net.settled().into_iter());
     let traced = control.traced().map(|job| job * frameworks.numbers());
-    let traceable = if is_listed { jobs.len() } else { JobsOutcome::AUCTIONS };
+    let traceable = if is_listed {
+        jobs.len()
+    } else {
+        JobsOutcome::AUCTIONS
+    };
     let trace = AuctionTrace::new(&plan.instance, traceable, traced);
     let framework_tracker = Mutex::new(FrameworkTracker::new(&frameworks, schedule.as_ref()));
     let has_faults = schedule.is_some();
@@ -100,12 +117,22 @@ pub fn run(
         }
         RuntimeKind::Live => {
             let passed = |moment| auctions.enter_before(moment);
-            live::run_and_tell(Arc::clone(&auctions).into(), &plan, seed, observer, &below, Some(&passed))
-                .inspect(|_| auctions.enter_rest())
+            live::run_and_tell(
+                Arc::clone(&auctions).into(),
+                &plan,
+                seed,
+                observer,
+                &below,
+                Some(&passed),
+            )
+            .inspect(|_| auctions.enter_rest())
         }
     }?;
     // The return of a node causes no event.
-    let last_step = schedule.as_ref().and_then(|it| it.steps().last()).map_or(0, |step| step.at);
+    let last_step = schedule
+        .as_ref()
+        .and_then(|it| it.steps().last())
+        .map_or(0, |step| step.at);
     // A framework that waited would have given up after the end of the run. If all is done, no limit was reached.
     let are_over = || {
         let mut job_tracker = auctions.job_tracker();
@@ -119,49 +146,102 @@ pub fn run(
     let last_arrival = auctions.frameworks.last_arrival();
     let is_complete = !outcome.partial
         && last_arrival <= plan.run.until.time
-        && jobs.last().filter(|_| is_listed).is_none_or(|job| job.arrives <= plan.run.until.time)
+        && jobs
+            .last()
+            .filter(|_| is_listed)
+            .is_none_or(|job| job.arrives <= plan.run.until.time)
         && (outcome.verdict != Verdict::Exhausted || are_over());
     if is_complete {
-        auctions.job_tracker().forget(plan.run.until.time, |_, _| true);
-        // A framework that waits in vain does nothing to hosts, but the run lasts until it gives up, as under `central`.
-        let gave_up_at = auctions.framework_tracker.lock().gave_up_at;
         auctions
             .job_tracker()
-            .pass_time(last_arrival.max(gave_up_at).max(last_step.min(plan.run.until.time)));
+            .forget(plan.run.until.time, |_, _| true);
+        // A framework that waits in vain does nothing to hosts, but the run lasts until it gives up, as under `central`.
+        let gave_up_at = auctions.framework_tracker.lock().gave_up_at;
+        auctions.job_tracker().pass_time(
+            last_arrival
+                .max(gave_up_at)
+                .max(last_step.min(plan.run.until.time)),
+        );
     } else {
         let is_gone = |job: &Job, is_forgotten| {
             // Jobs that run from the start need no entry.
             is_forgotten && auctions.net.has_no_jobs_in_transit()
-                || job.arrives > 0 && schedule.as_ref().is_some_and(|it| it.is_down(job.entry, job.arrives))
+                || job.arrives > 0
+                    && schedule
+                        .as_ref()
+                        .is_some_and(|it| it.is_down(job.entry, job.arrives))
         };
         // Jobs run and wait until the time limit, however long ago the last message came.
         let is_time_up = !outcome.partial && outcome.delivered < plan.run.until.messages;
-        let end = if is_time_up { plan.run.until.time } else { outcome.ended_at };
+        let end = if is_time_up {
+            plan.run.until.time
+        } else {
+            outcome.ended_at
+        };
         let mut job_tracker = auctions.job_tracker();
         job_tracker.forget(end, is_gone);
         // The idle time after the last job would lower all means, although it does not count in a run that is completed.
-        let is_idle =
-            is_time_up && plan.frameworks().is_empty() && last_step <= end && job_tracker.are_over();
+        let is_idle = is_time_up
+            && plan.frameworks().is_empty()
+            && last_step <= end
+            && job_tracker.are_over();
         job_tracker.pass_time(if is_idle { last_step } else { end });
-        outcome.notices.extend(is_idle.then(|| IDLE_AT_LIMIT.to_owned()));
+        outcome
+            .notices
+            .extend(is_idle.then(|| IDLE_AT_LIMIT.to_owned()));
     }
-    outcome
-        .notices
-        .extend(schedule.as_ref().and_then(|schedule| crate::faults::longer_lease(&plan, schedule)));
-    control.end_jobs(|| JobsGlimpse { at: outcome.ended_at, ..auctions.glimpse() });
-    let Auctions { job_tracker, trace, framework_tracker, frameworks, links, .. } =
-        Arc::into_inner(auctions).expect("the run is over");
-    let found = JobsOutcome { last_message_at: links.last_at(), ..job_tracker.into_inner().finish() };
+    outcome.notices.extend(
+        schedule
+            .as_ref()
+            .and_then(|schedule| crate::faults::longer_lease(&plan, schedule)),
+    );
+    control.end_jobs(|| JobsGlimpse {
+        at: outcome.ended_at,
+        ..auctions.glimpse()
+    });
+    let Auctions {
+        job_tracker,
+        trace,
+        framework_tracker,
+        frameworks,
+        links,
+        ..
+    } = Arc::into_inner(auctions).expect("the run is over");
+    let found = JobsOutcome {
+        last_message_at: links.last_at(),
+        ..job_tracker.into_inner().finish()
+    };
     let mut auctions = trace.close();
-    auctions.iter_mut().for_each(|auction| auction.job /= frameworks.numbers());
+    auctions
+        .iter_mut()
+        .for_each(|auction| auction.job /= frameworks.numbers());
     let mut outcomes = framework_tracker.into_inner().close(found.ended_at);
-    let stints = outcomes.iter_mut().flat_map(|framework| &mut framework.stints);
-    stints.flat_map(|stint| &mut stint.hosts).for_each(|host| *host /= frameworks.numbers());
-    let verdict = if is_complete { Verdict::Completed } else { Verdict::Exhausted };
+    let stints = outcomes
+        .iter_mut()
+        .flat_map(|framework| &mut framework.stints);
+    stints
+        .flat_map(|stint| &mut stint.hosts)
+        .for_each(|host| *host /= frameworks.numbers());
+    let verdict = if is_complete {
+        Verdict::Completed
+    } else {
+        Verdict::Exhausted
+    };
     let refusals = refusals(&plan, schedule.as_ref(), &found, is_complete);
     let busiest_link = links.busiest(&plan.instance.container);
-    let found = JobsOutcome { auctions, frameworks: outcomes, refusals, busiest_link, ..found };
-    Ok(Outcome { verdict, ended_at: found.ended_at, placed: Placed::Jobs(Box::new(found)), ..outcome })
+    let found = JobsOutcome {
+        auctions,
+        frameworks: outcomes,
+        refusals,
+        busiest_link,
+        ..found
+    };
+    Ok(Outcome {
+        verdict,
+        ended_at: found.ended_at,
+        placed: Placed::Jobs(Box::new(found)),
+        ..outcome
+    })
 }
 
 const IDLE_AT_LIMIT: &str = "All jobs had ended before the time limit, but nodes were still watching each other. Raise `run.until.time` to \
@@ -198,13 +278,19 @@ impl Auctions {
     }
 
     fn glimpse(&self) -> JobsGlimpse {
-        JobsGlimpse { messages: self.links.messages(), ..self.job_tracker().glimpse() }
+        JobsGlimpse {
+            messages: self.links.messages(),
+            ..self.job_tracker().glimpse()
+        }
     }
 
     /// The state at a moment, with what has happened to nodes until then.
     fn glimpse_at(&self, now: Nanos) -> JobsGlimpse {
         self.job_tracker().follow(now);
-        JobsGlimpse { at: now, ..self.glimpse() }
+        JobsGlimpse {
+            at: now,
+            ..self.glimpse()
+        }
     }
 
     /// Lets a follower see a run in simulated time, and hold it here.
@@ -233,7 +319,13 @@ impl Strategy for Auctions {
     ) {
         let id = node.id();
         self.pause(PausePoint::Between, now);
-        let mut outside = Outside { world, auctions: self, id, now, news: Vec::new() };
+        let mut outside = Outside {
+            world,
+            auctions: self,
+            id,
+            now,
+            news: Vec::new(),
+        };
         if seat::is_own(&input) {
             return seat.act(node, &mut outside);
         }
@@ -258,7 +350,9 @@ impl Strategy for Auctions {
                 outside.report(Entry::Stopped);
                 JobInput::Leaving
             }
-            Input::Disturbed(Disturbance::ProblemChanged(problem)) => JobInput::ProblemChanged(problem),
+            Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
+                JobInput::ProblemChanged(problem)
+            }
         };
         self.net.step(node, input, now, &mut outside);
         if starts {
@@ -291,7 +385,10 @@ impl Strategy for Auctions {
 impl Insight for Auctions {
     fn topic(&self, message: &Message) -> Topic {
         let topic = message.topic();
-        Topic { about: topic.about.map(|job| self.position(job)), ..topic }
+        Topic {
+            about: topic.about.map(|job| self.position(job)),
+            ..topic
+        }
     }
 
     fn summarise(&self, message: &Message) -> String {
@@ -317,7 +414,8 @@ impl Speed for Auctions {
         if let Node::Bidding(node) = node {
             node.prefetch();
         }
-        self.links.prefetch(self.instance.container.links(node.id()).start);
+        self.links
+            .prefetch(self.instance.container.links(node.id()).start);
     }
 }
 
@@ -352,13 +450,25 @@ impl<W> Outside<'_, W> {
 impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
     fn send(&mut self, neighbour: u16, message: M) {
         let (neighbour, message) = (usize::from(neighbour), message.into());
-        if let Some(remark) = self.auctions.trace.remark(self.id, neighbour, &message, false) {
+        if let Some(remark) = self
+            .auctions
+            .trace
+            .remark(self.id, neighbour, &message, false)
+        {
             self.report(Entry::Said(remark));
         }
-        let about = self.auctions.has_faults.then(|| message.topic().about).flatten();
+        let about = self
+            .auctions
+            .has_faults
+            .then(|| message.topic().about)
+            .flatten();
         let about = about.map(|job| self.auctions.position(job));
         let bytes = self.auctions.net.wire_bytes(&message);
-        self.report(Entry::Sent { link: self.link(neighbour), bytes, about });
+        self.report(Entry::Sent {
+            link: self.link(neighbour),
+            bytes,
+            about,
+        });
         self.world.send(neighbour, message);
     }
 
@@ -367,7 +477,9 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
     }
 
     fn loss(&self, neighbour: u16) -> f64 {
-        self.auctions.impairment.loss_on(self.link(neighbour.into()))
+        self.auctions
+            .impairment
+            .loss_on(self.link(neighbour.into()))
     }
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
@@ -388,11 +500,16 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
             _ => None,
         };
         if let Some(change) = change {
-            self.world.note(EventKind::Job { job: position, change });
+            self.world.note(EventKind::Job {
+                job: position,
+                change,
+            });
         }
         if !self.auctions.frameworks.all.is_empty() {
             match &event {
-                JobEvent::Started(places) => self.news.push((job, SlotChange::Granted(places[0].node))),
+                JobEvent::Started(places) => {
+                    self.news.push((job, SlotChange::Granted(places[0].node)))
+                }
                 JobEvent::Refused => self.news.push((job, SlotChange::Refused)),
                 JobEvent::Interrupted => self.news.push((job, SlotChange::Lost)),
                 JobEvent::Finished => self.report(Entry::Released(position)),

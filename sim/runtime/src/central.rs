@@ -116,7 +116,10 @@ impl Snapshot {
     /// # Panics
     /// When that moment is not after the last event.
     pub fn without(&self, nodes: &[ContainerId], at: Nanos, control: &Control) -> Outcome {
-        assert!(at > self.0.job_tracker.load.at, "a snapshot cannot change its past");
+        assert!(
+            at > self.0.job_tracker.load.at,
+            "a snapshot cannot change its past"
+        );
         let mut central = self.0.clone();
         central.steps.extend(nodes.iter().map(|&node| NodeStep {
             at,
@@ -187,7 +190,10 @@ impl Central {
         let container = &plan.instance.container;
         let counted = workload.with_counts();
         let empty = empty_rooms(&counted, container);
-        let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed)).transpose()?;
+        let schedule = plan
+            .needs_resilience()
+            .then(|| FaultTimeline::new(plan, seed))
+            .transpose()?;
         let jobs = workload.jobs(container, seed);
         let scorer = Scorer::new(&counted, &plan.instance, seed);
         let settled: FxHashMap<u32, Place> = settled(&counted, &jobs, container, &scorer).collect();
@@ -196,9 +202,15 @@ impl Central {
         for (job, place) in &settled {
             let kind = jobs[*job as usize].kind as usize;
             rooms[place.node.index()].take_held(&counted.kinds[kind].demands[0], &place.held);
-            scorer.affinities().count(&mut tallies, kind, place.node, true);
+            scorer
+                .affinities()
+                .count(&mut tallies, kind, place.node, true);
         }
-        let is_up = |node| schedule.as_ref().is_none_or(|schedule| schedule.is_present_at_start(node));
+        let is_up = |node| {
+            schedule
+                .as_ref()
+                .is_none_or(|schedule| schedule.is_present_at_start(node))
+        };
         let frameworks = Frameworks::new(plan, seed, None, schedule.as_ref());
         let schedulers = frameworks.all.iter().enumerate();
         let schedulers = schedulers.map(|(number, framework)| {
@@ -216,7 +228,10 @@ impl Central {
                 .as_ref()
                 .map(|schedule| schedule.steps().iter().copied().collect())
                 .unwrap_or_default(),
-            problems: schedule.as_ref().map(|schedule| schedule.problems().to_vec()).unwrap_or_default(),
+            problems: schedule
+                .as_ref()
+                .map(|schedule| schedule.problems().to_vec())
+                .unwrap_or_default(),
             problem: 0,
             rooms,
             settled,
@@ -249,11 +264,26 @@ impl Central {
         let verdict = self.place_all(until, control);
         control.end_jobs(|| self.job_tracker.glimpse());
         self.explain_waiting();
-        let Self { job_tracker, mut rooms, searches_cut_short, framework_tracker, refusals, .. } = self;
-        rooms.iter_mut().for_each(|room| room.truncate(job_tracker.load.allocated.len()));
+        let Self {
+            job_tracker,
+            mut rooms,
+            searches_cut_short,
+            framework_tracker,
+            refusals,
+            ..
+        } = self;
+        rooms
+            .iter_mut()
+            .for_each(|room| room.truncate(job_tracker.load.allocated.len()));
         let found = job_tracker.finish();
         let frameworks = framework_tracker.close(found.ended_at);
-        let jobs = JobsOutcome { rooms, searches_cut_short, frameworks, refusals, ..found };
+        let jobs = JobsOutcome {
+            rooms,
+            searches_cut_short,
+            frameworks,
+            refusals,
+            ..found
+        };
         Outcome {
             verdict,
             partial: control.is_cancelled(),
@@ -274,25 +304,40 @@ impl Central {
         const JOBS_PER_REPORT: usize = 256;
         let mut next = self.job_tracker.load.arrived as usize;
         loop {
-            let arrival = self.job_tracker.jobs.get(next).map(|record| record.job.arrives);
+            let arrival = self
+                .job_tracker
+                .jobs
+                .get(next)
+                .map(|record| record.job.arrives);
             let arrival = arrival.filter(|_| self.schedulers.is_empty());
             let end = self.next_end().map(|(at, _)| at);
             let step = self.steps.front().map(|step| step.at);
             let framework = self.next_framework();
             let others = framework.map(|(at, _)| at);
             let next_in_queue = self.next_in_queue;
-            let times = arrival.into_iter().chain(end).chain(step).chain(others).chain(next_in_queue);
+            let times = arrival
+                .into_iter()
+                .chain(end)
+                .chain(step)
+                .chain(others)
+                .chain(next_in_queue);
             let Some(now) = times.min() else {
                 // Jobs that no framework takes cause no event, but they still arrive.
                 let last_arrival = self.frameworks.last_arrival();
                 self.job_tracker.pass_time(last_arrival.min(until));
-                return if last_arrival <= until { Verdict::Completed } else { Verdict::Exhausted };
+                return if last_arrival <= until {
+                    Verdict::Completed
+                } else {
+                    Verdict::Exhausted
+                };
             };
             if now > until {
                 self.job_tracker.pass_time(until);
                 return Verdict::Exhausted;
             }
-            control.pass_jobs(follow::PausePoint::Between, now, |_| self.job_tracker.glimpse());
+            control.pass_jobs(follow::PausePoint::Between, now, |_| {
+                self.job_tracker.glimpse()
+            });
             if control.is_cancelled() {
                 return Verdict::Exhausted;
             }
@@ -309,18 +354,30 @@ impl Central {
                 self.place_evicted();
             } else if let Some((_, framework)) = framework.filter(|(at, _)| *at == now) {
                 self.serve(framework);
-                control.report(Progress { at: now, delivered: 0, in_flight: 0 });
-                control.pass_jobs(follow::PausePoint::Sample, now, |_| self.job_tracker.glimpse());
+                control.report(Progress {
+                    at: now,
+                    delivered: 0,
+                    in_flight: 0,
+                });
+                control.pass_jobs(follow::PausePoint::Sample, now, |_| {
+                    self.job_tracker.glimpse()
+                });
                 continue;
             } else {
                 self.arrive(next);
                 next += 1;
                 if next.is_multiple_of(JOBS_PER_REPORT) {
-                    control.report(Progress { at: now, delivered: 0, in_flight: 0 });
+                    control.report(Progress {
+                        at: now,
+                        delivered: 0,
+                        in_flight: 0,
+                    });
                 }
             }
             self.job_tracker.sample();
-            control.pass_jobs(follow::PausePoint::Sample, now, |_| self.job_tracker.glimpse());
+            control.pass_jobs(follow::PausePoint::Sample, now, |_| {
+                self.job_tracker.glimpse()
+            });
         }
     }
 
@@ -334,9 +391,14 @@ impl Central {
             return self.job_tracker.refused(job, JobState::EntryDown);
         }
         let kind = self.kind_of(job);
-        let is_first = self.first().is_none_or(|first| self.priority(first) < self.priority(job as u32));
+        let is_first = self
+            .first()
+            .is_none_or(|first| self.priority(first) < self.priority(job as u32));
         let must_queue = self.next_in_queue.is_some()
-            && self.queue.next().is_some_and(|(next, _)| self.priority(next) >= self.priority(job as u32));
+            && self
+                .queue
+                .next()
+                .is_some_and(|(next, _)| self.priority(next) >= self.priority(job as u32));
         let may_pass = !waits
             || is_first && self.queue.is_empty()
             || self.workload.overtaking && !self.queue.is_stuck(kind) && !must_queue;
@@ -353,7 +415,14 @@ impl Central {
             return self.place_evicted();
         }
         let may_fit_if_empty = self.fit_if_empty(kind) != Fit::No || !self.has_candidates(kind);
-        self.refuse(job, if may_fit_if_empty { JobState::NoRoom } else { JobState::TooLarge });
+        self.refuse(
+            job,
+            if may_fit_if_empty {
+                JobState::NoRoom
+            } else {
+                JobState::TooLarge
+            },
+        );
     }
 
     /// A job finds no place, and will not be tried again. The first one of a kind says why.
@@ -373,8 +442,17 @@ impl Central {
             rooms: &self.rooms,
             is_up: &|node| self.is_up[node.index()],
         };
-        let refusal = Refusal::new(&self.workload, &self.scorer, kind, &nodes, &self.tallies[kind]);
-        let is_behind = waits && self.first().is_some_and(|first| self.kind_of(first as usize) != kind);
+        let refusal = Refusal::new(
+            &self.workload,
+            &self.scorer,
+            kind,
+            &nodes,
+            &self.tallies[kind],
+        );
+        let is_behind = waits
+            && self
+                .first()
+                .is_some_and(|first| self.kind_of(first as usize) != kind);
         let has_tasks = self.workload.kinds[kind].demands.len() > 1;
         match has_tasks.then(|| self.search(0, kind, &self.rooms, &self.is_up)) {
             found if is_behind && found.as_ref().is_none_or(|found| found.places.is_some()) => {
@@ -390,8 +468,15 @@ impl Central {
 
     /// Whether an entry of `ends` still holds: its job has not lost its node since.
     fn will_end(&self, (at, job): (Nanos, u32)) -> bool {
-        let JobRecord { state, started, job: Job { runs, .. }, .. } = &self.job_tracker.jobs[job as usize];
-        let ends = started.zip(*runs).map(|(started, runs)| started.saturating_add(runs));
+        let JobRecord {
+            state,
+            started,
+            job: Job { runs, .. },
+            ..
+        } = &self.job_tracker.jobs[job as usize];
+        let ends = started
+            .zip(*runs)
+            .map(|(started, runs)| started.saturating_add(runs));
         *state == JobState::Running && ends == Some(at)
     }
 
@@ -419,7 +504,11 @@ impl Central {
 
     /// The framework that must be served next, and when.
     fn next_framework(&self) -> Option<(Nanos, usize)> {
-        self.wakes.iter().enumerate().filter_map(|(number, at)| Some(((*at)?, number))).min()
+        self.wakes
+            .iter()
+            .enumerate()
+            .filter_map(|(number, at)| Some(((*at)?, number)))
+            .min()
     }
 
     /// Lets a framework take and give back hosts until it wants nothing more for now.
@@ -427,8 +516,9 @@ impl Central {
         let now = self.job_tracker.load.at;
         let mut is_changed = false;
         while let Some(scheduler) = &mut self.schedulers[framework] {
-            let orders =
-                scheduler.pass(now, &mut |number, note| self.framework_tracker.enter(number, now, note));
+            let orders = scheduler.pass(now, &mut |number, note| {
+                self.framework_tracker.enter(number, now, note)
+            });
             if orders.is_empty() {
                 break;
             }
@@ -444,7 +534,9 @@ impl Central {
                 }
             }
         }
-        self.wakes[framework] = self.schedulers[framework].as_ref().and_then(|scheduler| scheduler.next(now));
+        self.wakes[framework] = self.schedulers[framework]
+            .as_ref()
+            .and_then(|scheduler| scheduler.next(now));
         if is_changed {
             self.job_tracker.sample();
         }
@@ -453,7 +545,9 @@ impl Central {
     /// Tells a framework whether its host has a node.
     fn tell(&mut self, host: usize) {
         let (now, record) = (self.job_tracker.load.at, &self.job_tracker.jobs[host]);
-        let Some(scheduler) = &mut self.schedulers[record.job.kind as usize] else { return };
+        let Some(scheduler) = &mut self.schedulers[record.job.kind as usize] else {
+            return;
+        };
         match record.state {
             JobState::Running => scheduler.granted(host as u32, record.places[0].node, now),
             _ => scheduler.refused(host as u32, now),
@@ -470,19 +564,33 @@ impl Central {
     /// The framework of a host is gone. The host is lost if its node goes down with these steps, and otherwise goes back to the cluster.
     fn abandon(&mut self, host: usize, steps: &[NodeStep]) {
         let node = self.job_tracker.jobs[host].places[0].node;
-        if !steps.iter().any(|it| it.node == node && matches!(it.step, Step::Down { .. })) {
+        if !steps
+            .iter()
+            .any(|it| it.node == node && matches!(it.step, Step::Down { .. }))
+        {
             return self.release(host);
         }
         self.give_back(host);
         self.job_tracker.interrupt(host);
         self.job_tracker.refused(host, JobState::Lost);
-        let (kind, why) = (self.kind_of(host), "they went down together with their framework".to_owned());
-        self.refusals[kind].get_or_insert(Refusal { held: Some(why), ..Refusal::default() });
+        let (kind, why) = (
+            self.kind_of(host),
+            "they went down together with their framework".to_owned(),
+        );
+        self.refusals[kind].get_or_insert(Refusal {
+            held: Some(why),
+            ..Refusal::default()
+        });
     }
 
     /// Something happens to nodes, to all of them at once. Their frameworks end or begin, and others may lose hosts.
     fn change(&mut self, now: Nanos) {
-        let steps: Vec<NodeStep> = self.steps.iter().take_while(|step| step.at == now).copied().collect();
+        let steps: Vec<NodeStep> = self
+            .steps
+            .iter()
+            .take_while(|step| step.at == now)
+            .copied()
+            .collect();
         for &NodeStep { node, step, .. } in &steps {
             if let Step::Down { .. } = step {
                 self.framework_tracker.stopped(now, node);
@@ -494,10 +602,13 @@ impl Central {
                 if let Step::Down { .. } = step {
                     let scheduler = self.schedulers[number].take();
                     let hosts: Vec<u32> = scheduler.iter().flat_map(Scheduler::hosts).collect();
-                    hosts.into_iter().for_each(|host| self.abandon(host as usize, &steps));
+                    hosts
+                        .into_iter()
+                        .for_each(|host| self.abandon(host as usize, &steps));
                 }
                 if let Step::Up { .. } = step {
-                    self.schedulers[number] = Some(Scheduler::new(&self.frameworks, number, now, false));
+                    self.schedulers[number] =
+                        Some(Scheduler::new(&self.frameworks, number, now, false));
                 }
             }
         }
@@ -520,8 +631,12 @@ impl Central {
     /// Jobs that lose a node are placed again, by priority and then in the order of their arrival. Returns them.
     fn change_nodes(&mut self, now: Nanos) -> Vec<usize> {
         let mut leaving = Vec::new();
-        while let Some(NodeStep { node, step, .. }) = self.steps.pop_front_if(|step| step.at == now) {
-            let mut here: Vec<usize> = self.tenants[node.index()].iter().map(|job| *job as usize).collect();
+        while let Some(NodeStep { node, step, .. }) = self.steps.pop_front_if(|step| step.at == now)
+        {
+            let mut here: Vec<usize> = self.tenants[node.index()]
+                .iter()
+                .map(|job| *job as usize)
+                .collect();
             here.order();
             here.dedup();
             let mut resized = None;
@@ -563,13 +678,19 @@ impl Central {
         if self.workload.when_full != WhenFull::Refuse {
             jobs.iter().for_each(|job| self.wait(*job));
         } else {
-            for job in jobs.iter().copied().ordered_by_key(|job| Reverse(self.priority(*job as u32))) {
+            for job in jobs
+                .iter()
+                .copied()
+                .ordered_by_key(|job| Reverse(self.priority(*job as u32)))
+            {
                 match self.start(job) {
                     true => {}
                     // A framework asks for another host.
                     false if !self.schedulers.is_empty() => self.refuse(job, JobState::Lost),
                     // Only new jobs are refused. This one was accepted, so it waits, but holds up no others.
-                    false => self.queue.push(job as u32, (self.kind_of(job), self.priority(job as u32))),
+                    false => self
+                        .queue
+                        .push(job as u32, (self.kind_of(job), self.priority(job as u32))),
                 }
             }
         }
@@ -596,17 +717,31 @@ impl Central {
             for (node, tenants) in self.tenants.iter().enumerate() {
                 for job in tenants {
                     let kind = self.job_tracker.jobs[*job as usize].job.kind as usize;
-                    self.scorer.affinities().count(&mut self.tallies, kind, ContainerId::at(node), true);
+                    self.scorer.affinities().count(
+                        &mut self.tallies,
+                        kind,
+                        ContainerId::at(node),
+                        true,
+                    );
                 }
             }
         }
     }
 
     /// [`Room::refill`] with what these jobs hold on a node.
-    fn refill(&self, node: ContainerId, room: &mut Room, jobs: impl Iterator<Item = usize>) -> Vec<usize> {
+    fn refill(
+        &self,
+        node: ContainerId,
+        room: &mut Room,
+        jobs: impl Iterator<Item = usize>,
+    ) -> Vec<usize> {
         room.refill(jobs.map(|job| {
             let here = self.tasks(job).filter(move |(place, _)| place.node == node);
-            (job, self.priority(job as u32), here.map(|(place, demand)| (demand, &place.held)))
+            (
+                job,
+                self.priority(job as u32),
+                here.map(|(place, demand)| (demand, &place.held)),
+            )
         }))
     }
 
@@ -620,13 +755,19 @@ impl Central {
 
     /// Which of equally good nodes a job gets.
     fn ties(&self, job: usize) -> Ties {
-        Ties(self.workload.draws_ties.then(|| draw(self.seed, Purpose::Ties, job as u64, 0)))
+        Ties(
+            self.workload
+                .draws_ties
+                .then(|| draw(self.seed, Purpose::Ties, job as u64, 0)),
+        )
     }
 
     /// Starts a job if there is room, or if others have to make room for it.
     fn start(&mut self, job: usize) -> bool {
         let kind = self.kind_of(job);
-        let Some(places) = self.find(job, kind).or_else(|| self.make_room(job, kind)) else { return false };
+        let Some(places) = self.find(job, kind).or_else(|| self.make_room(job, kind)) else {
+            return false;
+        };
         self.run(job, places);
         // Jobs that wait for others like this one may have a place now.
         for watcher in self.scorer.affinities().watchers(kind) {
@@ -644,21 +785,37 @@ impl Central {
         self.job_tracker.started(job, places);
         self.expected_ends.extend(self.planned_end(job));
         if let Some(runs) = self.job_tracker.jobs[job].job.runs {
-            self.ends.push(Reverse((self.job_tracker.load.at.saturating_add(runs), job as u32)));
+            self.ends.push(Reverse((
+                self.job_tracker.load.at.saturating_add(runs),
+                job as u32,
+            )));
         }
     }
 
     /// Finds the best nodes for a job, and takes what it needs from them.
     fn find(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if self.workload.kinds[kind].demands.len() == 1 {
-            let (most, ties) = (self.scorer.affinities().most_compared(self.rooms.len()), self.ties(job));
+            let (most, ties) = (
+                self.scorer.affinities().most_compared(self.rooms.len()),
+                self.ties(job),
+            );
             // With a slice here and `points` inlined, the trained build takes a tenth less time for `huddle ask shrink`.
             let is_up = &self.is_up[..];
             let is_up = move |node: ContainerId| is_up[node.index()];
-            let node = self.bids.best(&self.scorer, (job, kind), &self.tallies[kind], is_up, most, ties)?;
+            let node = self.bids.best(
+                &self.scorer,
+                (job, kind),
+                &self.tallies[kind],
+                is_up,
+                most,
+                ties,
+            )?;
             return Some(vec![self.take(kind, node)]);
         }
-        let Best { places, is_cut_short } = self.search(job, kind, &self.rooms, &self.is_up);
+        let Best {
+            places,
+            is_cut_short,
+        } = self.search(job, kind, &self.rooms, &self.is_up);
         self.searches_cut_short += u64::from(is_cut_short && places.is_some());
         places.inspect(|places| self.take_places(kind, places))
     }
@@ -667,23 +824,36 @@ impl Central {
     fn take_places(&mut self, kind: usize, places: &[Place]) {
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
             self.rooms[place.node.index()].take_held(demand, &place.held);
-            self.bids.changed(place.node, &self.rooms[place.node.index()]);
+            self.bids
+                .changed(place.node, &self.rooms[place.node.index()]);
         }
         if let [place] = places {
-            self.scorer.affinities().count(&mut self.tallies, kind, place.node, true);
+            self.scorer
+                .affinities()
+                .count(&mut self.tallies, kind, place.node, true);
         }
     }
 
     /// Takes what a job of one task needs from a node that has it.
     fn take(&mut self, kind: usize, node: ContainerId) -> Place {
-        let held = self.scorer.take(kind, 0, node, &mut self.rooms[node.index()]);
+        let held = self
+            .scorer
+            .take(kind, 0, node, &mut self.rooms[node.index()]);
         self.bids.changed(node, &self.rooms[node.index()]);
-        self.scorer.affinities().count(&mut self.tallies, kind, node, true);
+        self.scorer
+            .affinities()
+            .count(&mut self.tallies, kind, node, true);
         Place { node, held }
     }
 
     fn search(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> Best {
-        best_of_all((job, kind, &self.shapes[kind]), &self.scorer, &self.instance.container, rooms, is_up)
+        best_of_all(
+            (job, kind, &self.shapes[kind]),
+            &self.scorer,
+            &self.instance.container,
+            rooms,
+            is_up,
+        )
     }
 
     /// Gives back what a job has.
@@ -699,7 +869,9 @@ impl Central {
         self.return_places(kind, &places);
         // With `overtaking`, a try takes time even if it fails, so none may be left out.
         for stuck in self.queue.stuck() {
-            if self.workload.overtaking || places.iter().any(|place| self.may_gain(stuck, place.node)) {
+            if self.workload.overtaking
+                || places.iter().any(|place| self.may_gain(stuck, place.node))
+            {
                 self.queue.set_free(stuck);
             }
         }
@@ -708,9 +880,12 @@ impl Central {
     /// Whether a kind that has found no room may find some now that a job has left this node.
     fn may_gain(&self, kind: usize, node: ContainerId) -> bool {
         // A search for several tasks may have been cut short, and can end differently the next time.
-        let [demand] = &self.workload.kinds[kind].demands[..] else { return true };
+        let [demand] = &self.workload.kinds[kind].demands[..] else {
+            return true;
+        };
         let is_lower = |job: &u32| self.is_below(self.kind_of(*job as usize), kind);
-        let may_evict = self.workload.kinds[kind].preempts && self.tenants[node.index()].iter().any(is_lower);
+        let may_evict =
+            self.workload.kinds[kind].preempts && self.tenants[node.index()].iter().any(is_lower);
         let rooms = if may_evict { &self.empty } else { &self.rooms };
         !self.scorer.affinities().is_plain(kind) || rooms[node.index()].fits(demand)
     }
@@ -718,10 +893,13 @@ impl Central {
     fn return_places(&mut self, kind: usize, places: &[Place]) {
         for (place, demand) in places.iter().zip(&self.workload.kinds[kind].demands) {
             self.rooms[place.node.index()].give_back(demand, &place.held);
-            self.bids.changed(place.node, &self.rooms[place.node.index()]);
+            self.bids
+                .changed(place.node, &self.rooms[place.node.index()]);
         }
         if let [place] = places {
-            self.scorer.affinities().count(&mut self.tallies, kind, place.node, false);
+            self.scorer
+                .affinities()
+                .count(&mut self.tallies, kind, place.node, false);
         }
     }
 }

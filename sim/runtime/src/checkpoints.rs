@@ -52,12 +52,19 @@ impl Checkpoints {
     /// If the folder cannot be used, or the connection to another process is lost. `InvalidInput` in all processes if their checkpoints
     /// do not belong together.
     pub fn open(folder: &Path, interval: Duration, peers: &dyn Peers) -> io::Result<Self> {
-        let own = if folder.exists() { states_in(folder)? } else { Vec::new() };
+        let own = if folder.exists() {
+            states_in(folder)?
+        } else {
+            Vec::new()
+        };
         // Nothing is removed before this. If the folder belongs to a run under way, another process may be about to say so.
         let told = gather(peers, || own.clone())?;
         let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
         let number = own.iter().copied().filter(all_have).max();
-        let length = number.map(|number| open_state(folder, number)).transpose()?.map(|(length, _)| length);
+        let length = number
+            .map(|number| open_state(folder, number))
+            .transpose()?
+            .map(|(length, _)| length);
         // Once any process has saved its second state, there is always one that all have saved.
         let is_lost = number.is_none() && told.iter().flatten().any(|number| *number > 1);
         if is_lost || !gather(peers, || length)?.iter().all_equal() {
@@ -69,7 +76,10 @@ impl Checkpoints {
             let help = format!(
                 "give each process the --output that it had before, or remove {folder} on all machines to start over"
             );
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("{problem}; {help}")));
+            return Err(io::Error::new(
+                io::ErrorKind::InvalidInput,
+                format!("{problem}; {help}"),
+            ));
         }
         if own.is_empty() && folder.exists() {
             fs::remove_dir_all(folder).map_err(|error| located("remove", folder, error))?;
@@ -89,7 +99,11 @@ impl Checkpoints {
             saved: Instant::now(),
             took: Duration::ZERO,
         };
-        Ok(Self { folder: folder.to_owned(), interval, progress: Mutex::new(progress) })
+        Ok(Self {
+            folder: folder.to_owned(),
+            interval,
+            progress: Mutex::new(progress),
+        })
     }
 
     /// Whether a process has saved its nodes in this folder.
@@ -119,7 +133,8 @@ impl Checkpoints {
             return (0..processes).map(|_| entries.read()).collect();
         }
         let told = ask()?;
-        told.iter().try_for_each(|bytes| self.progress.lock().log.add(bytes))?;
+        told.iter()
+            .try_for_each(|bytes| self.progress.lock().log.add(bytes))?;
         Ok(told)
     }
 
@@ -131,7 +146,11 @@ impl Checkpoints {
     /// The state from which the nodes go on, if the run has come to the end of its log.
     pub(crate) fn restore(&self) -> io::Result<Option<Entries>> {
         let mut progress = self.progress.lock();
-        if progress.replay.take_if(|entries| entries.is_over()).is_none() {
+        if progress
+            .replay
+            .take_if(|entries| entries.is_over())
+            .is_none()
+        {
             return Ok(None);
         }
         progress.saved = Instant::now();
@@ -163,7 +182,10 @@ fn states_in(folder: &Path) -> io::Result<Vec<u64>> {
     let mut numbers = Vec::new();
     for entry in fs::read_dir(folder)? {
         let name = entry?.file_name();
-        numbers.extend(name.to_str().and_then(|name| name.strip_prefix("state-")?.parse::<u64>().ok()));
+        numbers.extend(
+            name.to_str()
+                .and_then(|name| name.strip_prefix("state-")?.parse::<u64>().ok()),
+        );
     }
     Ok(numbers)
 }

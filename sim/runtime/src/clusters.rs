@@ -33,24 +33,45 @@ pub use entries::enter;
 ///
 /// # Errors
 /// Fails if the plan's faults are impossible, or the first election takes more messages than the plan allows.
-pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io::Result<MobilityOutcome> {
+pub fn run(
+    plan: &Plan,
+    mobility: &Mobility,
+    seed: u64,
+    control: &Control,
+) -> io::Result<MobilityOutcome> {
     let ends = mobility.ends();
     let schedule = FaultTimeline::new(plan, seed)?;
-    let Timing { probe_interval: interval, lost_after, .. } = timing(plan, &schedule);
+    let Timing {
+        probe_interval: interval,
+        lost_after,
+        ..
+    } = timing(plan, &schedule);
     let history = match &mobility.leaders {
         Leaders::Given(leaders) => History::given(&plan.instance.container, leaders),
         Leaders::Elected(preference) => {
             let margin = 3 * (lost_after + interval);
-            let faults =
-                schedule.steps().iter().map(|step| step.at).chain(schedule.link_changes().into_keys());
+            let faults = schedule
+                .steps()
+                .iter()
+                .map(|step| step.at)
+                .chain(schedule.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
             faults.order();
             let spans = match plan.network.impairment.is_unreliable() {
                 true => vec![(0, ends)],
                 false => restless(&faults, margin),
             };
-            let beat = Beat { interval, lost_after, spans };
-            History::elected((&election_plan(plan, ends), seed), preference, (&schedule, beat), control)?
+            let beat = Beat {
+                interval,
+                lost_after,
+                spans,
+            };
+            History::elected(
+                (&election_plan(plan, ends), seed),
+                preference,
+                (&schedule, beat),
+                control,
+            )?
         }
     };
     let clusters = hear(&history, &schedule, (interval, lost_after), ends);
@@ -70,7 +91,10 @@ pub fn run(plan: &Plan, mobility: &Mobility, seed: u64, control: &Control) -> io
         Leaders::Given(_) => Vec::new(),
         Leaders::Elected(preference) => history.rivals(container, &schedule, preference.hops, ends),
     };
-    let down: Vec<_> = container.nodes().map(|node| schedule.outages(node)).collect();
+    let down: Vec<_> = container
+        .nodes()
+        .map(|node| schedule.outages(node))
+        .collect();
     Ok(MobilityOutcome {
         under_dead_leader: shared(&terms, &down),
         under_two_leaders: shared(&terms, &both),
@@ -109,7 +133,10 @@ pub fn election(plan: &Plan, mobility: &Mobility) -> io::Result<(AnyStrategy, Pl
 
 /// The plan of the election alone.
 fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
-    let mut plan = Plan { work: Work::Election, ..plan.clone() };
+    let mut plan = Plan {
+        work: Work::Election,
+        ..plan.clone()
+    };
     plan.bidding.start = Start::All(Distribution::Constant(0));
     plan.run.runtime = RuntimeKind::Virtual;
     plan.run.until.time = ends;
@@ -120,7 +147,13 @@ fn election_plan(plan: &Plan, ends: Nanos) -> Plan {
 fn shared(terms: &[Vec<Term>], spans: &[Vec<(Nanos, Nanos)>]) -> Nanos {
     let in_term = |term: &Term| {
         let spans = spans.get(term.leader.index()).into_iter().flatten();
-        spans.map(|(from, to)| term.to.min(*to).saturating_sub(term.from.max(*from))).sum::<Nanos>()
+        spans
+            .map(|(from, to)| term.to.min(*to).saturating_sub(term.from.max(*from)))
+            .sum::<Nanos>()
     };
-    terms.iter().flatten().map(in_term).fold(0, Nanos::saturating_add)
+    terms
+        .iter()
+        .flatten()
+        .map(in_term)
+        .fold(0, Nanos::saturating_add)
 }

@@ -25,7 +25,11 @@ pub struct Progress {
 
 impl Progress {
     pub(crate) fn of(at: Nanos, traffic: &Traffic) -> Self {
-        Self { at, delivered: traffic.delivered, in_flight: traffic.in_flight() }
+        Self {
+            at,
+            delivered: traffic.delivered,
+            in_flight: traffic.in_flight(),
+        }
     }
 }
 
@@ -46,22 +50,34 @@ pub struct Control {
 impl Control {
     /// A handle that reports progress to `watcher` several times per second of wall-clock time.
     pub fn watched(watcher: Watcher) -> Self {
-        Self { watcher: Some(watcher), ..Self::default() }
+        Self {
+            watcher: Some(watcher),
+            ..Self::default()
+        }
     }
 
     /// A handle for another run, with its own watcher. Both runs share one cancel flag.
     pub fn with_watcher(&self, watcher: Watcher) -> Self {
-        Self { watcher: Some(watcher), ..self.clone() }
+        Self {
+            watcher: Some(watcher),
+            ..self.clone()
+        }
     }
 
     /// A handle that lets `follower` see and pause the run. Every run needs its own follower.
     pub fn followed(follower: Arc<Follower>) -> Self {
-        Self { follower: Some(follower), ..Self::default() }
+        Self {
+            follower: Some(follower),
+            ..Self::default()
+        }
     }
 
     /// A handle that records the auction of this job, numbered from 0 by time of arrival, instead of some evenly over all.
     pub fn tracing(job: u32) -> Self {
-        Self { traced: Some(job), ..Self::default() }
+        Self {
+            traced: Some(job),
+            ..Self::default()
+        }
     }
 
     /// The job whose auction is recorded, if one is asked for.
@@ -71,18 +87,26 @@ impl Control {
 
     /// The same handle for a run in simulated time that several processes simulate together.
     pub fn among(self, peers: Arc<dyn Peers>) -> Self {
-        Self { peers: Some(peers), ..self }
+        Self {
+            peers: Some(peers),
+            ..self
+        }
     }
 
     /// The same handle with other windows than the run would choose, or with none. For tests, since no result depends on them.
     #[doc(hidden)]
     pub fn in_windows(self, windows: Option<Windows>) -> Self {
-        Self { windows: Some(windows), ..self }
+        Self {
+            windows: Some(windows),
+            ..self
+        }
     }
 
     /// The processes that simulate the run, if there are several, or if it is saved now and then.
     pub fn peers(&self) -> Option<&dyn Peers> {
-        self.peers.as_deref().filter(|peers| peers.count() > 1 || peers.checkpoints().is_some())
+        self.peers
+            .as_deref()
+            .filter(|peers| peers.count() > 1 || peers.checkpoints().is_some())
     }
 
     /// The flag that cancels the run. A cancelled run still returns what it has reached, marked as partial.
@@ -109,12 +133,21 @@ impl Control {
 
     /// A handle without the follower, for the runtime below a run of jobs.
     pub(crate) fn unfollowed(&self) -> Self {
-        Self { follower: None, ..self.clone() }
+        Self {
+            follower: None,
+            ..self.clone()
+        }
     }
 
     /// A handle for a run among the same processes that is not saved.
     pub(crate) fn unsaved(&self) -> Self {
-        Self { peers: self.peers.clone().map(|peers| peers.unsaved().unwrap_or(peers)), ..self.clone() }
+        Self {
+            peers: self
+                .peers
+                .clone()
+                .map(|peers| peers.unsaved().unwrap_or(peers)),
+            ..self.clone()
+        }
     }
 
     /// Cancels the run if any process was cancelled, and returns whether one was. All must call it.
@@ -131,7 +164,12 @@ impl Control {
     }
 
     /// Shows a run of jobs to its follower, which may hold it here.
-    pub(crate) fn pass_jobs(&self, place: PausePoint, at: Nanos, glimpse: impl Fn(Nanos) -> JobsGlimpse) {
+    pub(crate) fn pass_jobs(
+        &self,
+        place: PausePoint,
+        at: Nanos,
+        glimpse: impl Fn(Nanos) -> JobsGlimpse,
+    ) {
         if let Some(follower) = &self.follower {
             follower.pass_jobs(place, at, || self.is_cancelled(), glimpse);
         }
@@ -148,7 +186,9 @@ impl Control {
     pub(crate) fn pass(&self, place: PausePoint, at: Nanos, tracker: &Tracker, traffic: Traffic) {
         if let Some(follower) = &self.follower {
             let (holders, is_cancelled) = (tracker.holders(), || self.is_cancelled());
-            follower.pass(place, at, holders, is_cancelled, || tracker.glimpse(at, traffic));
+            follower.pass(place, at, holders, is_cancelled, || {
+                tracker.glimpse(at, traffic)
+            });
         }
     }
 }

@@ -42,7 +42,14 @@ impl<T: State> Course<T> {
     /// An empty course of at most `most` states like this one.
     pub fn new(like: &T, most: usize) -> Self {
         let sums = like.values().map(|_| 0).collect();
-        Self { samples: Vec::new(), span: 1, most, at_start: Thinned::new(most), sums, is_changed: false }
+        Self {
+            samples: Vec::new(),
+            span: 1,
+            most,
+            at_start: Thinned::new(most),
+            sums,
+            is_changed: false,
+        }
     }
 
     /// Whether no state was sampled yet.
@@ -61,26 +68,37 @@ impl<T: State> Course<T> {
                 self.span = thin(&mut self.samples, self.span, |(state, _)| state.at());
             }
         }
-        self.sums.iter_mut().zip(state.values()).for_each(|(sum, value)| *sum += time * u128::from(value));
+        self.sums
+            .iter_mut()
+            .zip(state.values())
+            .for_each(|(sum, value)| *sum += time * u128::from(value));
     }
 
     /// The state has changed.
     pub fn sample(&mut self, state: &T) {
         self.is_changed = true;
         if state.at() == 0 {
-            self.at_start.push_with(|| (state.clone(), self.sums.clone()));
+            self.at_start
+                .push_with(|| (state.clone(), self.sums.clone()));
         }
     }
 
     /// The present state with its means since time 0. At that time, they are 0.
     pub fn overall(&self, now: &T) -> T {
-        now.with_means(&Vec::from_iter(self.sums.iter().map(|sum| *sum as f64 / now.at().max(1) as f64)))
+        now.with_means(&Vec::from_iter(
+            self.sums
+                .iter()
+                .map(|sum| *sum as f64 / now.at().max(1) as f64),
+        ))
     }
 
     /// At most `most` earlier states and the present one, each with its means.
     pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
         let (at_start, later) = (self.at_start.items(), &self.samples);
-        let mut samples = Vec::from_iter(some_of(at_start, most.saturating_sub(later.len()).max(most / 4)));
+        let mut samples = Vec::from_iter(some_of(
+            at_start,
+            most.saturating_sub(later.len()).max(most / 4),
+        ));
         samples.pop_if(|last| later.first() == Some(*last));
         let (mut later, mut span) = (Vec::from_iter(later), self.span);
         while later.len() > most - samples.len() {
@@ -95,7 +113,11 @@ impl<T: State> Course<T> {
         let with_means = |((state, before), (next, after)): (&Sample<T>, &Sample<T>)| {
             let means: Vec<f64> = match next.at().saturating_sub(state.at()) {
                 0 => state.values().map(|value| value as f64).collect(),
-                time => before.iter().zip(after).map(|(from, to)| (to - from) as f64 / time as f64).collect(),
+                time => before
+                    .iter()
+                    .zip(after)
+                    .map(|(from, to)| (to - from) as f64 / time as f64)
+                    .collect(),
             };
             state.with_means(&means)
         };
@@ -108,9 +130,11 @@ impl<T: State> Course<T> {
 /// States over time are thinned out by keeping the last one of each span. To keep every second change would make brief states look as long as
 /// lasting ones, and a busy hour would crowd out quiet weeks.
 pub fn longer_span(span: Nanos, times: impl ExactSizeIterator<Item = Nanos> + Clone) -> Nanos {
-    let longer = std::iter::successors(Some(span.saturating_mul(2).max(1)), |span| span.checked_mul(2));
-    let mut fitting =
-        longer.filter(|span| times.clone().map(|at| at / span).dedup().count() * 4 <= times.len() * 3);
+    let longer = std::iter::successors(Some(span.saturating_mul(2).max(1)), |span| {
+        span.checked_mul(2)
+    });
+    let mut fitting = longer
+        .filter(|span| times.clone().map(|at| at / span).dedup().count() * 4 <= times.len() * 3);
     fitting.next().unwrap_or(Nanos::MAX)
 }
 
@@ -128,5 +152,7 @@ fn thin<S>(samples: &mut Vec<S>, span: Nanos, at: impl Fn(&S) -> Nanos) -> Nanos
 /// At most so many of some items, evenly. With a power of two between them, they stay the same while the run goes on, so that a live chart
 /// does not flicker.
 fn some_of<T>(items: &[T], most: usize) -> impl Iterator<Item = &T> {
-    items.iter().step_by(items.len().div_ceil(most.max(1)).next_power_of_two())
+    items
+        .iter()
+        .step_by(items.len().div_ceil(most.max(1)).next_power_of_two())
 }

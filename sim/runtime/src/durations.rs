@@ -23,7 +23,12 @@ impl<'a> Durations<'a> {
     /// The travel time of the n-th message on a link.
     #[inline(always)]
     pub fn travel(&self, link: LinkId, number: u32) -> Nanos {
-        let own = self.network.impairment.links.get(&link).and_then(|link| link.latency);
+        let own = self
+            .network
+            .impairment
+            .links
+            .get(&link)
+            .and_then(|link| link.latency);
         self.draw(
             &own.unwrap_or_else(|| self.network.latency.on(link)),
             Purpose::Latency,
@@ -34,11 +39,22 @@ impl<'a> Durations<'a> {
 
     /// The time that a node takes to process its n-th message.
     pub fn processing(&self, node: ContainerId, number: u64) -> Nanos {
-        self.draw(&self.network.processing, Purpose::Processing, node.0, number)
+        self.draw(
+            &self.network.processing,
+            Purpose::Processing,
+            node.0,
+            number,
+        )
     }
 
     #[inline(always)]
-    fn draw(&self, distribution: &Distribution, purpose: Purpose, place: u32, number: u64) -> Nanos {
+    fn draw(
+        &self,
+        distribution: &Distribution,
+        purpose: Purpose,
+        place: u32,
+        number: u64,
+    ) -> Nanos {
         match distribution {
             Distribution::Constant(duration) => *duration,
             _ => sample_distribution(distribution, draw(self.seed, purpose, place.into(), number)),
@@ -62,18 +78,23 @@ impl<'a> Durations<'a> {
                 let mut starts = Vec::new();
                 for component in container.components() {
                     let before = starts.len();
-                    starts
-                        .extend(component.iter().filter(|node| listed.contains(node)).map(|node| (*node, 0)));
+                    starts.extend(
+                        component
+                            .iter()
+                            .filter(|node| listed.contains(node))
+                            .map(|node| (*node, 0)),
+                    );
                     if starts.len() == before {
                         starts.push((component[0], 0));
                     }
                 }
                 if let Some(faults) = faults {
-                    let by_itself: FxHashSet<ContainerId> = starts.iter().map(|(node, _)| *node).collect();
+                    let by_itself: FxHashSet<ContainerId> =
+                        starts.iter().map(|(node, _)| *node).collect();
                     let left = faults.judged().all().iter();
                     // Whoever could have woken these nodes may be gone.
-                    let asleep =
-                        left.filter(|component| component.iter().all(|node| !by_itself.contains(node)));
+                    let asleep = left
+                        .filter(|component| component.iter().all(|node| !by_itself.contains(node)));
                     starts.extend(asleep.map(|component| (component[0], faults.last())));
                 }
                 starts
@@ -83,8 +104,17 @@ impl<'a> Durations<'a> {
 
     /// Whether no duration is random per message.
     pub fn are_constant(&self) -> bool {
-        let Network { latency, processing, impairment, .. } = self.network;
-        let mut others = impairment.links.values().filter_map(|link| link.latency).chain([*processing]);
+        let Network {
+            latency,
+            processing,
+            impairment,
+            ..
+        } = self.network;
+        let mut others = impairment
+            .links
+            .values()
+            .filter_map(|link| link.latency)
+            .chain([*processing]);
         latency.is_constant()
             && impairment.held_back().is_none()
             && others.all(|it| matches!(it, Distribution::Constant(_)))
@@ -102,7 +132,12 @@ impl<'a> Durations<'a> {
 
     /// The travel times that links have for these random bits, or at least the shortest and the longest. Times increase with the bits.
     pub fn latencies(&self, bits: u64) -> impl Iterator<Item = Nanos> {
-        let differing = self.network.impairment.links.values().filter_map(|link| link.latency);
+        let differing = self
+            .network
+            .impairment
+            .links
+            .values()
+            .filter_map(|link| link.latency);
         distributions(&self.network.latency)
             .into_iter()
             .chain(differing)
@@ -119,6 +154,8 @@ fn distributions(latency: &Latency) -> Vec<Distribution> {
             .copied()
             .map(Distribution::Constant)
             .collect(),
-        Latency::Overlaid { edges, shortcuts, .. } => [distributions(edges), vec![*shortcuts]].concat(),
+        Latency::Overlaid {
+            edges, shortcuts, ..
+        } => [distributions(edges), vec![*shortcuts]].concat(),
     }
 }

@@ -23,7 +23,12 @@ pub enum Ending {
 impl Ending {
     /// Says which limit has ended the run, and whether a long `backlog` is left. For jobs, the summary tells of the time limit, since they
     /// may all be done by then.
-    pub fn notices(self, traffic: &Traffic, backlog: Nanos, plan: &Plan) -> impl Iterator<Item = String> {
+    pub fn notices(
+        self,
+        traffic: &Traffic,
+        backlog: Nanos,
+        plan: &Plan,
+    ) -> impl Iterator<Item = String> {
         let (most, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
         let limit = match traffic.delivered >= most {
             true => Some(stopped_at(&counted(most, "message"), "messages")),
@@ -47,9 +52,13 @@ impl Ending {
 /// Says that a run has reached its time limit.
 pub fn time_is_up(plan: &Plan) -> String {
     if plan.run.until.time == LONGEST_RUN {
-        return "The run stopped after almost 300 years, the longest time that can be simulated.".to_owned();
+        return "The run stopped after almost 300 years, the longest time that can be simulated."
+            .to_owned();
     }
-    stopped_at(&milliseconds(plan.run.until.time as f64 / MILLISECOND as f64), "time")
+    stopped_at(
+        &milliseconds(plan.run.until.time as f64 / MILLISECOND as f64),
+        "time",
+    )
 }
 
 fn stopped_at(limit: &str, key: &str) -> String {
@@ -70,8 +79,20 @@ pub struct Footprints {
 
 impl Footprints {
     pub fn add(&mut self, footprint: &Footprint) {
-        let Footprint { bids, capped, pruning_incomplete, bytes } = *footprint;
-        *self = self.join(Self { agents: 1, bids_max: bids, bytes, capped, pruning_incomplete, backlog: 0 });
+        let Footprint {
+            bids,
+            capped,
+            pruning_incomplete,
+            bytes,
+        } = *footprint;
+        *self = self.join(Self {
+            agents: 1,
+            bids_max: bids,
+            bytes,
+            capped,
+            pruning_incomplete,
+            backlog: 0,
+        });
     }
 
     pub fn join(self, other: Self) -> Self {

@@ -41,7 +41,9 @@ impl Environment {
     /// # Errors
     /// As for [`FaultTimeline::new`].
     pub fn new(plan: Plan, seed: u64) -> io::Result<Self> {
-        let faults = (!plan.runs_smoothly()).then(|| FaultTimeline::new(&plan, seed)).transpose()?;
+        let faults = (!plan.runs_smoothly())
+            .then(|| FaultTimeline::new(&plan, seed))
+            .transpose()?;
         Ok(Self {
             plan,
             seed,
@@ -67,7 +69,11 @@ impl Environment {
 
     /// The nodes that start by themselves, and when.
     pub fn starts(&self) -> Vec<(ContainerId, Nanos)> {
-        self.durations().starts(self.container(), &self.plan.bidding.start, self.faults.as_ref())
+        self.durations().starts(
+            self.container(),
+            &self.plan.bidding.start,
+            self.faults.as_ref(),
+        )
     }
 
     /// What happens to nodes, in time order.
@@ -77,7 +83,9 @@ impl Environment {
 
     /// Whether a node has yet to join when the run begins.
     pub fn is_absent(&self, node: ContainerId) -> bool {
-        self.faults.as_ref().is_some_and(|faults| !faults.is_present_at_start(node))
+        self.faults
+            .as_ref()
+            .is_some_and(|faults| !faults.is_present_at_start(node))
     }
 
     #[inline]
@@ -92,7 +100,11 @@ impl Environment {
             Some(faults) => Tracker::new(faults.final_problem(), faults.judged().clone())
                 .changing(faults, self.plan.run.until.time),
         };
-        for node in self.container().nodes().filter(|node| self.is_absent(*node)) {
+        for node in self
+            .container()
+            .nodes()
+            .filter(|node| self.is_absent(*node))
+        {
             tracker.enter(0, node, ViewChange::Gone);
         }
         tracker

@@ -194,7 +194,11 @@ pub struct End {
 impl End {
     /// The nodes that crashed and did not restart.
     pub fn gone(&self) -> impl Iterator<Item = ContainerId> + '_ {
-        let nodes = self.views.iter().enumerate().filter(|(_, view)| view.is_none());
+        let nodes = self
+            .views
+            .iter()
+            .enumerate()
+            .filter(|(_, view)| view.is_none());
         nodes.map(|(node, _)| ContainerId::at(node))
     }
 

@@ -36,10 +36,19 @@ impl AgentFailure {
         let container = &plan.instance.container;
         let (scenario, strategy) = (plan.name.clone(), plan.bidding.strategy.clone());
         let node = container.name(node).to_owned();
-        let remark =
-            format!("`{node}` fails in the last step. To replay it: huddle run SCENARIO --schedule FILE");
-        let write = |steps| Replay::new(plan, steps, Vec::new(), Vec::new()).write(container, &remark);
+        let remark = format!(
+            "`{node}` fails in the last step. To replay it: huddle run SCENARIO --schedule FILE"
+        );
+        let write =
+            |steps| Replay::new(plan, steps, Vec::new(), Vec::new()).write(container, &remark);
         let schedule = steps.map(write);
-        io::Error::other(Self { scenario, strategy, node, at, reason, schedule })
+        io::Error::other(Self {
+            scenario,
+            strategy,
+            node,
+            at,
+            reason,
+            schedule,
+        })
     }
 }

@@ -145,7 +145,13 @@ impl Follower {
     fn seeing(is_held: bool, see: Callback) -> Self {
         let mode = if is_held { Mode::Held } else { Mode::Running };
         Self {
-            steering: Mutex::new(Steering { mode, pace: None, since: None, passed: 0, waited: 0 }),
+            steering: Mutex::new(Steering {
+                mode,
+                pace: None,
+                since: None,
+                passed: 0,
+                waited: 0,
+            }),
             steered: Condvar::new(),
             seen: Mutex::default(),
             last_sight: Mutex::default(),
@@ -201,11 +207,21 @@ impl Follower {
         is_cancelled: impl Fn() -> bool,
         glimpse: impl Fn() -> Glimpse,
     ) {
-        let Callback::Request(see) = &self.see else { return };
+        let Callback::Request(see) = &self.see else {
+            return;
+        };
         let Seen { hands, trail, last } = &mut *self.seen.lock();
         // Until the pace allows this time, the run is where it was at the last call.
-        let show_last =
-            |is_held| last.iter().for_each(|glimpse| see(Sight { glimpse, is_held, hands, trail }));
+        let show_last = |is_held| {
+            last.iter().for_each(|glimpse| {
+                see(Sight {
+                    glimpse,
+                    is_held,
+                    hands,
+                    trail,
+                })
+            })
+        };
         while self.keep_pace(place, at, &is_cancelled, |_| show_last(false)) != at {
             self.show_and_hold(PausePoint::Between, &is_cancelled, show_last);
         }
@@ -218,7 +234,12 @@ impl Follower {
             if place == PausePoint::Unstoppable || trail.points().is_empty() {
                 trail.add(glimpse);
             }
-            see(Sight { glimpse, is_held, hands, trail });
+            see(Sight {
+                glimpse,
+                is_held,
+                hands,
+                trail,
+            });
         });
     }
 
@@ -231,10 +252,16 @@ impl Follower {
         is_cancelled: impl Fn() -> bool,
         glimpse: impl Fn(Nanos) -> JobsGlimpse,
     ) {
-        let Callback::Jobs(see) = &self.see else { return };
+        let Callback::Jobs(see) = &self.see else {
+            return;
+        };
         loop {
-            let reached = self.keep_pace(place, at, &is_cancelled, |before| see(glimpse(before), false));
-            self.show_and_hold(place, &is_cancelled, |is_held| see(glimpse(reached), is_held));
+            let reached = self.keep_pace(place, at, &is_cancelled, |before| {
+                see(glimpse(before), false)
+            });
+            self.show_and_hold(place, &is_cancelled, |is_held| {
+                see(glimpse(reached), is_held)
+            });
             if reached == at {
                 return;
             }
@@ -242,11 +269,20 @@ impl Follower {
     }
 
     /// Shows the run if a sight is due, and waits while it is held. `show` is told whether it is.
-    fn show_and_hold(&self, place: PausePoint, is_cancelled: impl Fn() -> bool, mut show: impl FnMut(bool)) {
+    fn show_and_hold(
+        &self,
+        place: PausePoint,
+        is_cancelled: impl Fn() -> bool,
+        mut show: impl FnMut(bool),
+    ) {
         if place != PausePoint::Unstoppable && self.is_held_at(place) && !is_cancelled() {
             show(true);
             self.wait(&is_cancelled);
-        } else if self.last_sight.lock().is_some_and(|last| last.elapsed() < SIGHT_INTERVAL) {
+        } else if self
+            .last_sight
+            .lock()
+            .is_some_and(|last| last.elapsed() < SIGHT_INTERVAL)
+        {
             return;
         }
         show(false);
@@ -292,7 +328,9 @@ impl Follower {
             && let (Mode::Running, Some(pace)) = (steering.mode, steering.pace)
         {
             let (passed, waited) = (steering.passed, steering.waited);
-            let (since, from) = *steering.since.get_or_insert_with(|| (Instant::now(), passed.max(waited)));
+            let (since, from) = *steering
+                .since
+                .get_or_insert_with(|| (Instant::now(), passed.max(waited)));
             let seconds = at.saturating_sub(from) as f64 / pace.max(1) as f64;
             let due = Duration::try_from_secs_f64(seconds).unwrap_or(Duration::MAX);
             let rest = due.saturating_sub(since.elapsed());

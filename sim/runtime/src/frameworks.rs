@@ -48,57 +48,104 @@ pub struct Frameworks {
 impl Frameworks {
     /// When the last job of any framework arrives; 0 without jobs.
     pub fn last_arrival(&self) -> Nanos {
-        self.queues.iter().filter_map(|jobs| Some(jobs.last()?.0.arrives)).max().unwrap_or(0)
+        self.queues
+            .iter()
+            .filter_map(|jobs| Some(jobs.last()?.0.arrives))
+            .max()
+            .unwrap_or(0)
     }
 
     /// When the jobs of all other frameworks would be over if they ran one after the other on new hosts, and after all faults. Jobs without an end do not count.
     fn others_end_at(&self, number: usize) -> Nanos {
-        let others = self.all.iter().zip(&self.queues).enumerate().filter(|(other, _)| *other != number);
+        let others = self
+            .all
+            .iter()
+            .zip(&self.queues)
+            .enumerate()
+            .filter(|(other, _)| *other != number);
         others.fold(self.last_event, |end, (_, (framework, jobs))| {
-            let startup = framework.startup.most().unwrap_or(framework.startup.mean() as Nanos);
+            let startup = framework
+                .startup
+                .most()
+                .unwrap_or(framework.startup.mean() as Nanos);
             jobs.iter().fold(end, |end, (job, _)| {
-                end.max(job.arrives).saturating_add(startup).saturating_add(job.runs.unwrap_or(0))
+                end.max(job.arrives)
+                    .saturating_add(startup)
+                    .saturating_add(job.runs.unwrap_or(0))
             })
         })
     }
 
     /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. Without a reach, frameworks notice `faults` at once.
-    pub fn new(plan: &Plan, seed: u64, reach: Option<u8>, faults: Option<&FaultTimeline>) -> Arc<Self> {
-        let problems = faults.map_or(std::slice::from_ref(&plan.instance), FaultTimeline::problems);
+    pub fn new(
+        plan: &Plan,
+        seed: u64,
+        reach: Option<u8>,
+        faults: Option<&FaultTimeline>,
+    ) -> Arc<Self> {
+        let problems = faults.map_or(
+            std::slice::from_ref(&plan.instance),
+            FaultTimeline::problems,
+        );
         let container = &plan.instance.container;
         let queue = |(number, framework): (usize, &Framework)| {
             let jobs = framework.jobs(number, container, seed).into_iter();
-            jobs.map(|job| (job, framework.hosts_for(job.kind as usize))).collect()
+            jobs.map(|job| (job, framework.hosts_for(job.kind as usize)))
+                .collect()
         };
         // Only auctions need links.
         let in_reach = |framework: &Framework, works: &dyn Fn(LinkId) -> bool| match reach {
             Some(reach) => {
-                let near =
-                    container.by_hops(framework.entry, works).take_while(|(_, hops)| *hops <= reach.into());
+                let near = container
+                    .by_hops(framework.entry, works)
+                    .take_while(|(_, hops)| *hops <= reach.into());
                 near.map(|(node, _)| node).collect()
             }
             None => container.nodes().collect::<Vec<_>>(),
         };
         let most = |framework| {
-            let hosts = |node| problems.iter().map(|it| hosts_on(framework, &it.container, node)).max();
-            in_reach(framework, &|_| true).into_iter().filter_map(hosts).fold(0, u32::saturating_add)
+            let hosts = |node| {
+                problems
+                    .iter()
+                    .map(|it| hosts_on(framework, &it.container, node))
+                    .max()
+            };
+            in_reach(framework, &|_| true)
+                .into_iter()
+                .filter_map(hosts)
+                .fold(0, u32::saturating_add)
         };
         let most_in_the_end = |framework: &Framework| {
-            let (Some(faults), end) = (faults, FaultTimeline::END) else { return u32::MAX };
+            let (Some(faults), end) = (faults, FaultTimeline::END) else {
+                return u32::MAX;
+            };
             let works = |link| faults.carries(container, link, end);
-            let left = in_reach(framework, &works).into_iter().filter(|node| !faults.is_down(*node, end));
+            let left = in_reach(framework, &works)
+                .into_iter()
+                .filter(|node| !faults.is_down(*node, end));
             left.map(|node| hosts_on(framework, &faults.final_problem().container, node))
                 .fold(0, u32::saturating_add)
         };
         let most_in_the_end = plan.frameworks().iter().map(most_in_the_end).collect();
         let last_event = faults.map_or(0, FaultTimeline::last);
-        let faults =
-            faults.filter(|_| reach.is_some() && !plan.frameworks().is_empty()).cloned().map(Arc::new);
-        let working = |framework| Some(WorkingHosts::new(framework, &plan.instance, faults.as_ref()?));
+        let faults = faults
+            .filter(|_| reach.is_some() && !plan.frameworks().is_empty())
+            .cloned()
+            .map(Arc::new);
+        let working = |framework| {
+            Some(WorkingHosts::new(
+                framework,
+                &plan.instance,
+                faults.as_ref()?,
+            ))
+        };
         Arc::new(Self {
             queues: plan.frameworks().iter().enumerate().map(queue).collect(),
             most: plan.frameworks().iter().map(most).collect(),
-            all: plan.jobs().map(|jobs| Arc::clone(&jobs.frameworks)).unwrap_or_default(),
+            all: plan
+                .jobs()
+                .map(|jobs| Arc::clone(&jobs.frameworks))
+                .unwrap_or_default(),
             most_in_the_end,
             seed,
             last_event,
@@ -114,7 +161,13 @@ impl Frameworks {
     /// A host of a framework, as a job of the cluster. Its kind is the position of the framework.
     pub fn host(&self, framework: usize) -> Job {
         let entry = self.all[framework].entry;
-        Job { arrives: Job::ON_DEMAND, runs: None, estimate: None, entry, kind: framework as u32 }
+        Job {
+            arrives: Job::ON_DEMAND,
+            runs: None,
+            estimate: None,
+            entry,
+            kind: framework as u32,
+        }
     }
 }
 

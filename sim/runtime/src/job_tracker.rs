@@ -63,7 +63,11 @@ impl JobTracker {
     /// The state of a run before the first of these jobs has arrived.
     pub fn new(workload: &Arc<Workload>, container: &Container, jobs: &[Job]) -> Self {
         let nothing = vec![0; workload.resources.len()];
-        let load = Load { requested: vec![0; nothing.len()], allocated: nothing, ..Load::default() };
+        let load = Load {
+            requested: vec![0; nothing.len()],
+            allocated: nothing,
+            ..Load::default()
+        };
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
@@ -100,7 +104,9 @@ impl JobTracker {
                 .all(|at| schedule.is_down(entry, *at))
         };
         self.faults = Some(Faults {
-            unheard: (0..self.jobs.len()).filter(|job| is_unheard(self.jobs[*job].job)).collect(),
+            unheard: (0..self.jobs.len())
+                .filter(|job| is_unheard(self.jobs[*job].job))
+                .collect(),
             changes,
             problems: schedule.problems().to_vec(),
             reservations: Vec::new(),
@@ -115,7 +121,12 @@ impl JobTracker {
         for (job, place) in settled {
             let tasks = std::iter::once((0, place.held.clone())).collect();
             self.enter(0, place.node, job as usize, JobEvent::Reserved(tasks));
-            self.enter(0, place.node, job as usize, JobEvent::Started(vec![place.clone()]));
+            self.enter(
+                0,
+                place.node,
+                job as usize,
+                JobEvent::Started(vec![place.clone()]),
+            );
         }
     }
 
@@ -167,7 +178,14 @@ impl JobTracker {
             JobEvent::Finished if is_running && self.is_due(job) => self.finished(job),
             JobEvent::Refused if self.jobs[job].state == JobState::Waiting => {
                 let has_run = self.has_run.contains_key(&(job as u32));
-                self.refused(job, if has_run { JobState::Lost } else { JobState::NoRoom });
+                self.refused(
+                    job,
+                    if has_run {
+                        JobState::Lost
+                    } else {
+                        JobState::NoRoom
+                    },
+                );
             }
             _ => return,
         }
@@ -176,18 +194,30 @@ impl JobTracker {
 
     fn is_due(&self, job: usize) -> bool {
         let JobRecord { started, job, .. } = &self.jobs[job];
-        started.zip(job.runs).is_some_and(|(started, runs)| started.saturating_add(runs) <= self.load.at)
+        started
+            .zip(job.runs)
+            .is_some_and(|(started, runs)| started.saturating_add(runs) <= self.load.at)
     }
 
     /// Whether all of these places of a job still have the room for it that they had when it started.
     fn is_whole(&self, job: usize, places: &[Place], started: Nanos) -> bool {
-        places.iter().enumerate().all(|(task, place)| self.has_room(job, (task, place), started))
+        places
+            .iter()
+            .enumerate()
+            .all(|(task, place)| self.has_room(job, (task, place), started))
     }
 
     fn has_room(&self, job: usize, (task, place): (usize, &Place), started: Nanos) -> bool {
-        let Some(faults) = &self.faults else { return true };
-        let held = faults.open.get(&(job as u32, place.node)).map(|position| &faults.reservations[*position]);
-        held.is_some_and(|it| it.from <= started && it.tasks.iter().any(|(own, _)| usize::from(*own) == task))
+        let Some(faults) = &self.faults else {
+            return true;
+        };
+        let held = faults
+            .open
+            .get(&(job as u32, place.node))
+            .map(|position| &faults.reservations[*position]);
+        held.is_some_and(|it| {
+            it.from <= started && it.tasks.iter().any(|(own, _)| usize::from(*own) == task)
+        })
     }
 
     /// A place of a job has the room back that it had given since a moment.
@@ -196,7 +226,9 @@ impl JobTracker {
         if record.state == JobState::Finished {
             return;
         }
-        if record.state != JobState::Running || !record.places.iter().any(|place| place.node == node) {
+        if record.state != JobState::Running
+            || !record.places.iter().any(|place| place.node == node)
+        {
             return self.lost_room_of_copy(job, node, since);
         }
         if self.is_due(job) {
@@ -204,10 +236,9 @@ impl JobTracker {
         }
         self.interrupt(job);
         // After a partition, it may still run elsewhere.
-        let others = self
-            .interrupted
-            .iter()
-            .rposition(|stay| stay.job as usize == job && self.is_whole(job, &stay.places, stay.started));
+        let others = self.interrupted.iter().rposition(|stay| {
+            stay.job as usize == job && self.is_whole(job, &stay.places, stay.started)
+        });
         match others {
             Some(other) => self.go_back(other),
             None if self.has_lost_its_framework(job) => self.give_up(job),
@@ -218,21 +249,29 @@ impl JobTracker {
     /// Whether a job is a host whose entry has crashed since it took it. Nobody looks for another place for it.
     fn has_lost_its_framework(&self, job: usize) -> bool {
         let Job { entry, arrives, .. } = self.jobs[job].job;
-        let crashed = self.faults.as_ref().and_then(|faults| faults.crashes.get(&entry));
+        let crashed = self
+            .faults
+            .as_ref()
+            .and_then(|faults| faults.crashes.get(&entry));
         self.has_hosts && crashed.is_some_and(|crashed| *crashed > arrives)
     }
 
     /// Nobody looks after a job that waits.
     fn give_up(&mut self, job: usize) {
         let has_run = self.has_run.contains_key(&(job as u32));
-        self.jobs[job].state = if has_run { JobState::Lost } else { JobState::EntryDown };
+        self.jobs[job].state = if has_run {
+            JobState::Lost
+        } else {
+            JobState::EntryDown
+        };
         self.load.waiting -= 1;
     }
 
     /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even if a later copy still runs beyond a partition.
     fn lost_room_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let (runs, now) = (self.jobs[job].job.runs, self.load.at);
-        let is_due = |stay: &Stay| runs.is_some_and(|runs| stay.started.saturating_add(runs) <= now);
+        let is_due =
+            |stay: &Stay| runs.is_some_and(|runs| stay.started.saturating_add(runs) <= now);
         let was_whole = |stay: &Stay| {
             let mut tasks = stay.places.iter().enumerate();
             since <= stay.started
@@ -257,9 +296,18 @@ impl JobTracker {
 
     /// A job still runs where it was thought to be interrupted.
     fn go_back(&mut self, position: usize) {
-        let Stay { job, started, places, .. } = self.interrupted.remove(position);
-        self.has_run =
-            self.interrupted.iter().enumerate().map(|(position, stay)| (stay.job, position)).collect();
+        let Stay {
+            job,
+            started,
+            places,
+            ..
+        } = self.interrupted.remove(position);
+        self.has_run = self
+            .interrupted
+            .iter()
+            .enumerate()
+            .map(|(position, stay)| (stay.job, position))
+            .collect();
         self.started(job as usize, places);
         self.jobs[job as usize].started = Some(started);
     }
@@ -269,14 +317,28 @@ impl JobTracker {
         loop {
             let next = self.load.arrived as usize;
             let arrival = self.jobs.get(next).map(|record| record.job.arrives);
-            let change = self.faults.as_ref().and_then(|faults| Some(faults.changes.front()?.0));
-            let Some(at) = arrival.into_iter().chain(change).min().filter(|at| *at <= now) else { return };
+            let change = self
+                .faults
+                .as_ref()
+                .and_then(|faults| Some(faults.changes.front()?.0));
+            let Some(at) = arrival
+                .into_iter()
+                .chain(change)
+                .min()
+                .filter(|at| *at <= now)
+            else {
+                return;
+            };
             self.pass_time(at);
             if change == Some(at) {
                 self.change();
             } else {
                 self.arrived(next);
-                if self.faults.as_ref().is_some_and(|faults| faults.unheard.contains(&next)) {
+                if self
+                    .faults
+                    .as_ref()
+                    .is_some_and(|faults| faults.unheard.contains(&next))
+                {
                     self.refused(next, JobState::EntryDown);
                 }
             }
@@ -286,9 +348,17 @@ impl JobTracker {
 
     /// A node gets other amounts.
     fn change(&mut self) {
-        let Some(faults) = &mut self.faults else { return };
-        let Some((at, node, problem)) = faults.changes.pop_front() else { return };
-        let room = Room::of(&self.workload.resources, &faults.problems[problem as usize].container, node);
+        let Some(faults) = &mut self.faults else {
+            return;
+        };
+        let Some((at, node, problem)) = faults.changes.pop_front() else {
+            return;
+        };
+        let room = Room::of(
+            &self.workload.resources,
+            &faults.problems[problem as usize].container,
+            node,
+        );
         self.resized(at, node, room);
     }
 
@@ -299,31 +369,49 @@ impl JobTracker {
             self.follow(before);
         }
         self.pass_time(at);
-        let Some(faults) = &mut self.faults else { return };
+        let Some(faults) = &mut self.faults else {
+            return;
+        };
         if faults.memory_losses.contains(&(node, at)) {
             faults.crashes.insert(node, at);
             let waiting = self.waiting.extract_if(.., |(_, holder)| *holder == node);
-            self.forgotten.extend(waiting.map(|(job, _)| (job, node, at)));
+            self.forgotten
+                .extend(waiting.map(|(job, _)| (job, node, at)));
         }
-        let mut held: Vec<(u32, usize)> =
-            faults.open.iter().filter(|((_, on), _)| *on == node).map(|((job, _), it)| (*job, *it)).collect();
+        let mut held: Vec<(u32, usize)> = faults
+            .open
+            .iter()
+            .filter(|((_, on), _)| *on == node)
+            .map(|((job, _), it)| (*job, *it))
+            .collect();
         held.order();
         for (job, position) in &held {
             faults.open.remove(&(*job, node));
             faults.reservations[*position].to = Some(at);
         }
-        let since = held.iter().map(|(job, position)| (*job, faults.reservations[*position].from));
+        let since = held
+            .iter()
+            .map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
-        held.iter().for_each(|(job, since)| self.lost_room(*job as usize, node, *since));
+        held.iter()
+            .for_each(|(job, since)| self.lost_room(*job as usize, node, *since));
         self.sample();
     }
 
     fn reserved(&mut self, now: Nanos, node: ContainerId, job: usize, tasks: Tasks) {
         self.awards.made += 1;
         if let Some(faults) = &mut self.faults {
-            faults.open.insert((job as u32, node), faults.reservations.len());
+            faults
+                .open
+                .insert((job as u32, node), faults.reservations.len());
             let (job, tasks) = (job as u32, tasks.into_vec());
-            return faults.reservations.push(Reservation { job, node, tasks, from: now, to: None });
+            return faults.reservations.push(Reservation {
+                job,
+                node,
+                tasks,
+                from: now,
+                to: None,
+            });
         }
         let demands = &self.workload.kinds[self.jobs[job].job.kind as usize].demands;
         for (task, held) in &tasks {
@@ -354,7 +442,10 @@ impl JobTracker {
     /// A framework takes another host: a job that arrives now. Returns its position.
     pub fn take(&mut self, job: Job, now: Nanos) -> usize {
         self.has_hosts = true;
-        self.jobs.push(waiting(&Job { arrives: now, ..job }));
+        self.jobs.push(waiting(&Job {
+            arrives: now,
+            ..job
+        }));
         self.jobs.len() - 1
     }
 
@@ -395,7 +486,10 @@ impl JobTracker {
 
     pub fn started(&mut self, job: usize, places: Vec<Place>) {
         let now = self.load.at;
-        let last = self.has_run.get(&(job as u32)).map(|position| &mut self.interrupted[*position]);
+        let last = self
+            .has_run
+            .get(&(job as u32))
+            .map(|position| &mut self.interrupted[*position]);
         if let Some(stay) = last.filter(|stay| stay.next.is_empty()) {
             (stay.settled, stay.next) = (Some(now), places.clone());
         }
@@ -418,7 +512,10 @@ impl JobTracker {
         let record = &mut self.jobs[job];
         record.state = JobState::Finished;
         // Nodes that paused report it late.
-        record.ended = record.started.zip(record.job.runs).map(|(started, runs)| started + runs);
+        record.ended = record
+            .started
+            .zip(record.job.runs)
+            .map(|(started, runs)| started + runs);
         if record.ended == record.started {
             record.turns.end = self.starts;
         }
@@ -449,7 +546,9 @@ impl JobTracker {
 
     /// A job has just left a node for one of a higher priority.
     pub fn preempted(&mut self, job: usize, node: ContainerId) {
-        let Some(position) = self.has_run.get(&(job as u32)) else { return };
+        let Some(position) = self.has_run.get(&(job as u32)) else {
+            return;
+        };
         let stay = &mut self.interrupted[*position];
         // After a partition, it may have been an earlier copy.
         stay.is_preempted |= stay.ended == self.load.at && stay.places[0].node == node;
@@ -494,7 +593,12 @@ impl JobTracker {
             used: vec![nothing; self.rooms.len()],
             ..JobsGlimpse::default()
         };
-        for (number, record) in self.jobs.iter().enumerate().take(self.load.arrived as usize) {
+        for (number, record) in self
+            .jobs
+            .iter()
+            .enumerate()
+            .take(self.load.arrived as usize)
+        {
             match record.state {
                 JobState::Running => {
                     let demands = &self.workload.kinds[record.job.kind as usize].demands;
@@ -503,20 +607,47 @@ impl JobTracker {
                         used.zip(demand).for_each(|(used, amount)| *used += amount);
                     }
                 }
-                JobState::Waiting if self.has_run.contains_key(&(number as u32)) => seen.moving += 1,
+                JobState::Waiting if self.has_run.contains_key(&(number as u32)) => {
+                    seen.moving += 1
+                }
                 JobState::Waiting => seen.waiting += 1,
                 JobState::Finished => seen.finished += 1,
                 JobState::Lost => seen.lost += 1,
                 _ => seen.refused.push(record.job.arrives),
             }
         }
-        let first = self.interrupted.len().saturating_sub(JobsGlimpse::MOST_MOVES);
-        for Stay { job, ended: lost, places, settled, next, .. } in &self.interrupted[first..] {
-            let task = places.iter().zip(next).position(|(from, to)| from.node != to.node).unwrap_or(0);
+        let first = self
+            .interrupted
+            .len()
+            .saturating_sub(JobsGlimpse::MOST_MOVES);
+        for Stay {
+            job,
+            ended: lost,
+            places,
+            settled,
+            next,
+            ..
+        } in &self.interrupted[first..]
+        {
+            let task = places
+                .iter()
+                .zip(next)
+                .position(|(from, to)| from.node != to.node)
+                .unwrap_or(0);
             let (from, to) = (places[task].node, next.get(task).map(|place| place.node));
-            seen.moves.push(Move { job: *job, lost: *lost, settled: *settled, from, to });
+            seen.moves.push(Move {
+                job: *job,
+                lost: *lost,
+                settled: *settled,
+                from,
+                to,
+            });
         }
-        seen.outages = self.interrupted.iter().map(|stay| (stay.ended, stay.resumed())).collect();
+        seen.outages = self
+            .interrupted
+            .iter()
+            .map(|stay| (stay.ended, stay.resumed()))
+            .collect();
         seen
     }
 
@@ -524,12 +655,19 @@ impl JobTracker {
     /// The second argument of `gone` says whether a node crashed while it looked after the job.
     pub fn forget(&mut self, until: Nanos, gone: impl Fn(&Job, bool) -> bool) {
         self.follow(until);
-        let forgotten: FxHashSet<usize> = self.forgotten.iter().map(|(job, ..)| *job as usize).collect();
+        let forgotten: FxHashSet<usize> = self
+            .forgotten
+            .iter()
+            .map(|(job, ..)| *job as usize)
+            .collect();
         for job in 0..self.load.arrived as usize {
             let is_held = self.waiting.range((job as u32, ContainerId(0))..).next();
             let is_held = is_held.is_some_and(|(held, _)| *held as usize == job);
             let record = &self.jobs[job];
-            if record.state == JobState::Waiting && !is_held && gone(&record.job, forgotten.contains(&job)) {
+            if record.state == JobState::Waiting
+                && !is_held
+                && gone(&record.job, forgotten.contains(&job))
+            {
                 self.give_up(job);
             }
         }
@@ -546,11 +684,14 @@ impl JobTracker {
 
     /// With faults, takes what is still reserved from what nodes have.
     fn settle(&mut self) -> Vec<Reservation> {
-        let Some(faults) = self.faults.take() else { return Vec::new() };
+        let Some(faults) = self.faults.take() else {
+            return Vec::new();
+        };
         for ((job, node), position) in &faults.open {
             let demands = &self.workload.kinds[self.jobs[*job as usize].job.kind as usize].demands;
             let tasks = faults.reservations[*position].tasks.iter();
-            self.rooms[node.index()].keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held)));
+            self.rooms[node.index()]
+                .keep(tasks.map(|(task, held)| (&demands[usize::from(*task)], held)));
         }
         faults.reservations
     }
@@ -585,7 +726,9 @@ impl State for Load {
     }
 
     fn values(&self) -> impl Iterator<Item = u64> {
-        [self.running, self.waiting].into_iter().chain(self.allocated.iter().copied())
+        [self.running, self.waiting]
+            .into_iter()
+            .chain(self.allocated.iter().copied())
     }
 
     fn with_means(&self, means: &[f64]) -> Self {
@@ -612,5 +755,8 @@ fn waiting(job: &Job) -> JobRecord {
 
 /// What nodes have when nothing runs.
 pub fn empty_rooms(workload: &Workload, container: &Container) -> Vec<Room> {
-    container.nodes().map(|node| workload.room(container, node)).collect()
+    container
+        .nodes()
+        .map(|node| workload.room(container, node))
+        .collect()
 }

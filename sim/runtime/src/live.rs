@@ -76,17 +76,33 @@ pub(crate) fn run_and_tell(
     let observer = observer.map(|observer| observer as &mut dyn Observer);
     let mut environment = Environment::new(plan.clone(), seed)?;
     if observer.is_some() {
-        environment.observed.extend(0..plan.instance.container.len());
+        environment
+            .observed
+            .extend(0..plan.instance.container.len());
     }
     let network = &mut environment.plan.network;
     if !network.injected {
         network.latency = Latency::Drawn(Distribution::Constant(0));
     }
-    let horizons = passed.map(|_| plan.instance.container.nodes().map(|_| AtomicU64::new(0)).collect());
-    let run = Arc::new(Run { strategy, environment, log: Log::default(), horizons, actors: OnceLock::new() });
+    let horizons = passed.map(|_| {
+        plan.instance
+            .container
+            .nodes()
+            .map(|_| AtomicU64::new(0))
+            .collect()
+    });
+    let run = Arc::new(Run {
+        strategy,
+        environment,
+        log: Log::default(),
+        horizons,
+        actors: OnceLock::new(),
+    });
     let actors = Actors::start(&run)?;
     let mut recorder = Recorder::new(&run, observer);
-    let ending = recorder.follow(control, || passed.into_iter().for_each(|passed| passed(run.horizon())))?;
+    let ending = recorder.follow(control, || {
+        passed.into_iter().for_each(|passed| passed(run.horizon()))
+    })?;
     drop(actors);
     recorder.finish(ending)
 }
@@ -105,14 +121,20 @@ struct Run {
 impl Run {
     /// Time since the clock started.
     fn now(&self) -> Nanos {
-        self.actors.get().map_or(0, |(begun, _)| begun.elapsed().as_nanos() as Nanos)
+        self.actors
+            .get()
+            .map_or(0, |(begun, _)| begun.elapsed().as_nanos() as Nanos)
     }
 
     /// No node will take a step before this moment any more.
     fn horizon(&self) -> Nanos {
         // The clock is read first: a node that begins a step unseen reads a later time.
         let now = self.now();
-        self.horizons.iter().flatten().map(|horizon| horizon.load(Ordering::SeqCst)).fold(now, Nanos::min)
+        self.horizons
+            .iter()
+            .flatten()
+            .map(|horizon| horizon.load(Ordering::SeqCst))
+            .fold(now, Nanos::min)
     }
 
     /// Lets something arrive at a node after a delay. Call this on a thread of the run.
@@ -131,7 +153,10 @@ impl Run {
     /// Lets the agent of a node act. If it panics, the run ends with an error.
     fn guard<T>(&self, node: ContainerId, act: impl FnOnce() -> T) -> Option<T> {
         catch_unwind(AssertUnwindSafe(act))
-            .map_err(|panic| self.log.panicked(self.environment.container().name(node), &*panic))
+            .map_err(|panic| {
+                self.log
+                    .panicked(self.environment.container().name(node), &*panic)
+            })
             .ok()
     }
 
@@ -139,10 +164,22 @@ impl Run {
     fn agendas(&self) -> Vec<Agenda> {
         let start = |(node, at)| {
             let key = self.environment.own_key(at, node);
-            (at, node, Task::Event(Scheduled { key, event: Pending::Start }))
+            (
+                at,
+                node,
+                Task::Event(Scheduled {
+                    key,
+                    event: Pending::Start,
+                }),
+            )
         };
-        let faults = self.environment.node_faults().iter().map(|it| (it.at, it.node, Task::Fault(it.step)));
-        let mut agendas = Vec::from_iter(self.environment.container().nodes().map(|_| Agenda::new()));
+        let faults = self
+            .environment
+            .node_faults()
+            .iter()
+            .map(|it| (it.at, it.node, Task::Fault(it.step)));
+        let mut agendas =
+            Vec::from_iter(self.environment.container().nodes().map(|_| Agenda::new()));
         // As in simulated time, faults come first at each moment.
         for (at, node, task) in faults.chain(self.environment.starts().into_iter().map(start)) {
             add_task(&mut agendas[node.index()], at, task);
@@ -168,21 +205,37 @@ impl Actors {
         let cores = available_parallelism().map_or(1, usize::from);
         let count = cores.min(run.environment.container().len()).max(1);
         let (ready, started) = channel();
-        let thread = thread::Builder::new().name("huddle-live".to_owned()).spawn(move || {
-            let runner = System::new();
-            match (0..count).map(|_| Arbiter::try_new()).collect::<io::Result<Vec<Arbiter>>>() {
-                Ok(arbiters) => {
-                    let handles: Vec<ArbiterHandle> = arbiters.iter().map(Arbiter::handle).collect();
-                    let _ = ready.send(Ok((System::current(), handles)));
-                    let _ = runner.run();
-                    arbiters.into_iter().for_each(|arbiter| drop(arbiter.join()));
+        let thread = thread::Builder::new()
+            .name("huddle-live".to_owned())
+            .spawn(move || {
+                let runner = System::new();
+                match (0..count)
+                    .map(|_| Arbiter::try_new())
+                    .collect::<io::Result<Vec<Arbiter>>>()
+                {
+                    Ok(arbiters) => {
+                        let handles: Vec<ArbiterHandle> =
+                            arbiters.iter().map(Arbiter::handle).collect();
+                        let _ = ready.send(Ok((System::current(), handles)));
+                        let _ = runner.run();
+                        arbiters
+                            .into_iter()
+                            .for_each(|arbiter| drop(arbiter.join()));
+                    }
+                    Err(refusal) => drop(ready.send(Err(refusal))),
                 }
-                Err(refusal) => drop(ready.send(Err(refusal))),
-            }
-        })?;
-        let refused = |_| Err(io::Error::other("the live runtime could not create an event loop"));
+            })?;
+        let refused = |_| {
+            Err(io::Error::other(
+                "the live runtime could not create an event loop",
+            ))
+        };
         let (system, arbiters) = started.recv().unwrap_or_else(refused)?;
-        let actors = Self { run: Arc::clone(run), system, thread: Some(thread) };
+        let actors = Self {
+            run: Arc::clone(run),
+            system,
+            thread: Some(thread),
+        };
         actors.begin(&arbiters);
         Ok(actors)
     }
@@ -193,7 +246,9 @@ impl Actors {
         let (mut actors, mut reminders) = (Vec::with_capacity(container.len()), Vec::new());
         for (node, agenda) in container.nodes().zip(run.agendas()) {
             reminders.extend(agenda.iter().map(|(at, _)| (node, *at)));
-            let Some(actor) = run.guard(node, || Node::new(run, node, agenda)) else { return };
+            let Some(actor) = run.guard(node, || Node::new(run, node, agenda)) else {
+                return;
+            };
             // Neighbours often have numbers close to each other, and messages within an arbiter are faster.
             let arbiter = node.index() * arbiters.len() / container.len();
             actors.push(Node::start_in_arbiter(&arbiters[arbiter], move |_| actor));
@@ -210,7 +265,9 @@ impl Actors {
         let run = Arc::clone(run);
         run.log.expect(reminders.len());
         arbiters[0].spawn_fn(move || {
-            reminders.into_iter().for_each(|(node, at)| run.send(node, Arrival(None), at));
+            reminders
+                .into_iter()
+                .for_each(|(node, at)| run.send(node, Arrival(None), at));
         });
     }
 }

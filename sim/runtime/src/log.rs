@@ -23,7 +23,11 @@ pub struct Log {
 impl Log {
     /// An empty log.
     pub fn new(path: Option<PathBuf>) -> Self {
-        Self { path, written: 0, held: Vec::new() }
+        Self {
+            path,
+            written: 0,
+            held: Vec::new(),
+        }
     }
 
     /// Goes on from when the file was saved with this length, and forgets what was added later.
@@ -44,12 +48,18 @@ impl Log {
         self.held.extend((entry.len() as u64).to_le_bytes());
         self.held.extend(crc32fast::hash(entry).to_le_bytes());
         self.held.extend_from_slice(entry);
-        if self.held.len() > MOST_HELD { self.write().map(drop) } else { Ok(()) }
+        if self.held.len() > MOST_HELD {
+            self.write().map(drop)
+        } else {
+            Ok(())
+        }
     }
 
     /// Moves what is held to the file, if there is to be one.
     fn write(&mut self) -> io::Result<Option<File>> {
-        let Some(path) = &self.path else { return Ok(None) };
+        let Some(path) = &self.path else {
+            return Ok(None);
+        };
         let append = || {
             path.parent().map_or(Ok(()), fs::create_dir_all)?;
             let mut file = File::options().create(true).append(true).open(path)?;
@@ -73,10 +83,18 @@ impl Log {
         let left = self.written + self.held.len() as u64;
         let held = Cursor::new(std::mem::take(&mut self.held));
         let bytes: Box<dyn Read + Send> = match self.path.as_ref().filter(|_| self.written > 0) {
-            Some(path) => Box::new(BufReader::new(File::open(path)?).take(self.written).chain(held)),
+            Some(path) => Box::new(
+                BufReader::new(File::open(path)?)
+                    .take(self.written)
+                    .chain(held),
+            ),
             None => Box::new(held),
         };
-        Ok(Entries { path: self.path.clone().unwrap_or_default(), bytes, left })
+        Ok(Entries {
+            path: self.path.clone().unwrap_or_default(),
+            bytes,
+            left,
+        })
     }
 }
 
@@ -99,21 +117,35 @@ impl Entries {
     /// If there is none, or the file is damaged.
     pub fn read(&mut self) -> io::Result<Vec<u8>> {
         let (mut length, mut checksum) = ([0; 8], [0; 4]);
-        self.left = self.left.checked_sub(HEAD).ok_or_else(|| damaged(&self.path))?;
+        self.left = self
+            .left
+            .checked_sub(HEAD)
+            .ok_or_else(|| damaged(&self.path))?;
         self.bytes.read_exact(&mut length)?;
         self.bytes.read_exact(&mut checksum)?;
         let length = u64::from_le_bytes(length);
-        self.left = self.left.checked_sub(length).ok_or_else(|| damaged(&self.path))?;
+        self.left = self
+            .left
+            .checked_sub(length)
+            .ok_or_else(|| damaged(&self.path))?;
         let mut entry = vec![0; length as usize];
         self.bytes.read_exact(&mut entry)?;
-        if crc32fast::hash(&entry).to_le_bytes() == checksum { Ok(entry) } else { Err(damaged(&self.path)) }
+        if crc32fast::hash(&entry).to_le_bytes() == checksum {
+            Ok(entry)
+        } else {
+            Err(damaged(&self.path))
+        }
     }
 }
 
 fn damaged(path: &Path) -> io::Error {
     // Each process has a folder of its own in that of the checkpoints, and they can only start over together.
-    let (file, folder) = (path.display(), path.ancestors().nth(2).unwrap_or(path).display());
-    let message =
-        format!("{file} is missing or damaged; to start the run over, remove {folder} on all machines");
+    let (file, folder) = (
+        path.display(),
+        path.ancestors().nth(2).unwrap_or(path).display(),
+    );
+    let message = format!(
+        "{file} is missing or damaged; to start the run over, remove {folder} on all machines"
+    );
     io::Error::new(io::ErrorKind::InvalidData, message)
 }

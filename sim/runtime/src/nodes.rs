@@ -49,18 +49,36 @@ pub struct Key {
 impl Key {
     /// No event of a moment comes before this.
     pub fn first_at(at: Nanos) -> Self {
-        Self { at, receiver: ContainerId(0), sender: ContainerId(0), number: 0, slot: 0 }
+        Self {
+            at,
+            receiver: ContainerId(0),
+            sender: ContainerId(0),
+            number: 0,
+            slot: 0,
+        }
     }
 
     /// Every event of a moment comes before this.
     pub fn last_at(at: Nanos) -> Self {
         let last = ContainerId(u32::MAX);
-        Self { at, receiver: last, sender: last, number: u32::MAX, slot: u32::MAX }
+        Self {
+            at,
+            receiver: last,
+            sender: last,
+            number: u32::MAX,
+            slot: u32::MAX,
+        }
     }
 
     /// The first event that the node in this slot causes itself.
     pub fn own(at: Nanos, node: ContainerId, slot: u32) -> Self {
-        Self { at, receiver: node, sender: node, number: 0, slot }
+        Self {
+            at,
+            receiver: node,
+            sender: node,
+            number: 0,
+            slot,
+        }
     }
 }
 
@@ -122,7 +140,11 @@ impl Report {
 
     #[inline]
     fn note(&mut self, environment: &Environment, at: Nanos, node: ContainerId, kind: EventKind) {
-        if environment.observes(node) || kind.other_end().is_some_and(|other| environment.observes(other)) {
+        if environment.observes(node)
+            || kind
+                .other_end()
+                .is_some_and(|other| environment.observes(other))
+        {
             self.notes.push(Event { at, node, kind });
         }
     }
@@ -165,14 +187,25 @@ impl NodeState {
     /// The key of the next event that the node causes itself.
     fn next_key(&mut self, at: Nanos, node: ContainerId, slot: u32) -> Key {
         self.own_events += 1;
-        Key { number: self.own_events - 1, ..Key::own(at, node, slot) }
+        Key {
+            number: self.own_events - 1,
+            ..Key::own(at, node, slot)
+        }
     }
 }
 
 impl<S: Insight> Default for Nodes<S> {
     fn default() -> Self {
         let (first, nodes, links, inboxes, stashed, scheduled, report) = Default::default();
-        Self { first, nodes, links, inboxes, stashed, scheduled, report }
+        Self {
+            first,
+            nodes,
+            links,
+            inboxes,
+            stashed,
+            scheduled,
+            report,
+        }
     }
 }
 
@@ -181,12 +214,19 @@ impl<S: Insight> Nodes<S> {
     pub fn new(strategy: &S, environment: &Environment, nodes: &[ContainerId]) -> Self {
         let mut links = 0;
         let node = |&node| {
-            let state =
-                NodeState { first_link: links, is_down: environment.is_absent(node), ..NodeState::default() };
+            let state = NodeState {
+                first_link: links,
+                is_down: environment.is_absent(node),
+                ..NodeState::default()
+            };
             links += environment.container().links(node).len() as u32;
             (strategy.agent(node, 0), state)
         };
-        let inboxes = if environment.plan.network.has_processing() { nodes.len() } else { 0 };
+        let inboxes = if environment.plan.network.has_processing() {
+            nodes.len()
+        } else {
+            0
+        };
         Self {
             first: environment.slots.of(nodes[0]),
             nodes: nodes.iter().map(node).collect(),
@@ -218,13 +258,27 @@ impl<S: Insight> Nodes<S> {
 
     /// How long the busiest link or node needs for the messages that wait for it.
     pub fn backlog(&self, environment: &Environment, now: Nanos) -> Nanos {
-        let waiting = self.inboxes.iter().map(|inbox| inbox.iter().count()).max().unwrap_or(0);
+        let waiting = self
+            .inboxes
+            .iter()
+            .map(|inbox| inbox.iter().count())
+            .max()
+            .unwrap_or(0);
         let processing = waiting as f64 * environment.plan.network.processing.mean();
-        self.links.all_free_at().saturating_sub(now).max(processing as Nanos)
+        self.links
+            .all_free_at()
+            .saturating_sub(now)
+            .max(processing as Nanos)
     }
 
     /// Schedules an event that the receiver of this key causes itself, at the time of the key.
-    pub fn schedule(&mut self, Key { at, receiver, slot, .. }: Key, event: Pending<S::Message>) {
+    pub fn schedule(
+        &mut self,
+        Key {
+            at, receiver, slot, ..
+        }: Key,
+        event: Pending<S::Message>,
+    ) {
         let index = self.index(slot);
         let key = self.nodes[index].1.next_key(at, receiver, slot);
         self.scheduled.push(Scheduled { key, event });
@@ -232,7 +286,12 @@ impl<S: Insight> Nodes<S> {
 
     /// Handles an event. A node that takes time to process messages answers once it has processed one, unless it went down before.
     #[inline(always)]
-    pub fn handle(&mut self, strategy: &S, environment: &Environment, scheduled: Scheduled<S::Message>) {
+    pub fn handle(
+        &mut self,
+        strategy: &S,
+        environment: &Environment,
+        scheduled: Scheduled<S::Message>,
+    ) {
         let key @ Key { at: now, .. } = scheduled.key;
         self.report.latest = self.report.latest.max(now);
         self.report.events += 1;
@@ -261,15 +320,33 @@ impl<S: Insight> Nodes<S> {
     fn begin_processing(&mut self, environment: &Environment, key: Key) {
         let index = self.index(key.slot);
         if let Some(number) = self.inboxes[index].begin() {
-            let at = key.at.saturating_add(environment.durations().processing(key.receiver, number));
+            let at = key
+                .at
+                .saturating_add(environment.durations().processing(key.receiver, number));
             self.schedule(Key { at, ..key }, Pending::Processed(number));
         }
     }
 
     /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node that is down waits.
     #[inline(always)]
-    fn deliver(&mut self, strategy: &S, environment: &Environment, now: Nanos, event: Scheduled<S::Message>) {
-        let Scheduled { key: Key { receiver: node, sender: from, number, slot, .. }, event } = event;
+    fn deliver(
+        &mut self,
+        strategy: &S,
+        environment: &Environment,
+        now: Nanos,
+        event: Scheduled<S::Message>,
+    ) {
+        let Scheduled {
+            key:
+                Key {
+                    receiver: node,
+                    sender: from,
+                    number,
+                    slot,
+                    ..
+                },
+            event,
+        } = event;
         let index = self.index(slot);
         let state = &mut self.nodes[index].1;
         let (kind, input) = match event {
@@ -280,7 +357,11 @@ impl<S: Insight> Nodes<S> {
                 }
                 (StepKind::Timer(timer), Input::Timer(timer))
             }
-            Pending::Delivery { neighbour, hops, message } => {
+            Pending::Delivery {
+                neighbour,
+                hops,
+                message,
+            } => {
                 self.report.traffic.deliver(hops, &mut state.hops);
                 if environment.observes(node) || environment.observes(from) {
                     let (bytes, topic) = (strategy.wire_bytes(&message), strategy.topic(&message));
@@ -288,11 +369,25 @@ impl<S: Insight> Nodes<S> {
                         environment,
                         now,
                         node,
-                        EventKind::Delivered { from, bytes, hops, topic },
+                        EventKind::Delivered {
+                            from,
+                            bytes,
+                            hops,
+                            topic,
+                        },
                     );
                 }
-                let input = Input::Message { neighbour: neighbour as usize, message };
-                (StepKind::Delivery { neighbour, number: number + 1 }, input)
+                let input = Input::Message {
+                    neighbour: neighbour as usize,
+                    message,
+                };
+                (
+                    StepKind::Delivery {
+                        neighbour,
+                        number: number + 1,
+                    },
+                    input,
+                )
             }
             _ => return,
         };
@@ -303,21 +398,35 @@ impl<S: Insight> Nodes<S> {
     }
 
     /// Drops a message that its receiver will not process.
-    fn lose(&mut self, strategy: &S, environment: &Environment, now: Nanos, lost: Scheduled<S::Message>) {
+    fn lose(
+        &mut self,
+        strategy: &S,
+        environment: &Environment,
+        now: Nanos,
+        lost: Scheduled<S::Message>,
+    ) {
         if let Pending::Delivery { message, .. } = &lost.event {
             self.report.traffic.lost += 1;
-            let kind = EventKind::Lost { to: lost.key.receiver, bytes: strategy.wire_bytes(message) };
+            let kind = EventKind::Lost {
+                to: lost.key.receiver,
+                bytes: strategy.wire_bytes(message),
+            };
             self.report.note(environment, now, lost.key.sender, kind);
         }
     }
 
     /// Lets a fault happen.
     pub fn apply(&mut self, strategy: &S, environment: &Environment, fault: NodeStep) {
-        let NodeStep { at: now, node, step } = fault;
+        let NodeStep {
+            at: now,
+            node,
+            step,
+        } = fault;
         self.report.latest = self.report.latest.max(now);
         let key = environment.own_key(now, node);
         let index = self.index(key.slot);
-        let disturb = |nodes: &mut Self, how| nodes.step(strategy, environment, key, Input::Disturbed(how));
+        let disturb =
+            |nodes: &mut Self, how| nodes.step(strategy, environment, key, Input::Disturbed(how));
         match step {
             Step::ProblemChanged(problem) => disturb(self, Disturbance::ProblemChanged(problem)),
             Step::Down { leaves } => {
@@ -333,7 +442,12 @@ impl<S: Insight> Nodes<S> {
                 );
                 self.report.changes.push((now, node, ViewChange::Gone));
                 self.report.note(environment, now, node, EventKind::Stopped);
-                for received in self.inboxes.get_mut(index).map(Inbox::drop_all).unwrap_or_default() {
+                for received in self
+                    .inboxes
+                    .get_mut(index)
+                    .map(Inbox::drop_all)
+                    .unwrap_or_default()
+                {
                     self.lose(strategy, environment, now, received);
                 }
             }
@@ -345,8 +459,13 @@ impl<S: Insight> Nodes<S> {
                     *agent = strategy.agent(node, state.incarnation);
                 }
                 let (incarnation, timers) = (state.incarnation, self.stashed.remove(&node));
-                self.report.changes.push((now, node, ViewChange::Back(strategy.fingerprint(agent))));
-                self.report.note(environment, now, node, EventKind::Restarted { incarnation });
+                self.report.changes.push((
+                    now,
+                    node,
+                    ViewChange::Back(strategy.fingerprint(agent)),
+                ));
+                self.report
+                    .note(environment, now, node, EventKind::Restarted { incarnation });
                 if memory {
                     for timer in timers.unwrap_or_default() {
                         self.schedule(key, Pending::Timer(timer, incarnation));
@@ -354,7 +473,10 @@ impl<S: Insight> Nodes<S> {
                     disturb(self, Disturbance::Resumed);
                 }
                 // A node must not bid on an old problem. Hearing of the new one starts it, too.
-                let faults = environment.faults.as_ref().filter(|_| environment.plan.workload().is_none());
+                let faults = environment
+                    .faults
+                    .as_ref()
+                    .filter(|_| environment.plan.workload().is_none());
                 if !faults.is_some_and(|faults| faults.tells_of_problem(node, now)) {
                     self.step(strategy, environment, key, Input::Start);
                 }
@@ -364,19 +486,55 @@ impl<S: Insight> Nodes<S> {
 
     /// Steps the receiver of an event, and reports whether its state changed or it failed.
     #[inline(always)]
-    fn step(&mut self, strategy: &S, environment: &Environment, key: Key, input: Input<S::Message>) {
-        let (Key { at: now, receiver: node, slot, .. }, index) = (key, self.index(key.slot));
-        let Self { nodes, links, scheduled, report, .. } = self;
+    fn step(
+        &mut self,
+        strategy: &S,
+        environment: &Environment,
+        key: Key,
+        input: Input<S::Message>,
+    ) {
+        let (
+            Key {
+                at: now,
+                receiver: node,
+                slot,
+                ..
+            },
+            index,
+        ) = (key, self.index(key.slot));
+        let Self {
+            nodes,
+            links,
+            scheduled,
+            report,
+            ..
+        } = self;
         let (agent, state) = &mut nodes[index];
         let before = strategy.fingerprint(agent);
         // With one type of world for all runtimes, the steps of a strategy are compiled only once.
-        let mut world: &mut dyn World<S::Message> =
-            &mut Outbox { strategy, environment, node, slot, now, state, links, scheduled, report };
+        let mut world: &mut dyn World<S::Message> = &mut Outbox {
+            strategy,
+            environment,
+            node,
+            slot,
+            now,
+            state,
+            links,
+            scheduled,
+            report,
+        };
         strategy.step(agent, input, now, &mut world);
         let fingerprint = strategy.fingerprint(agent);
         if fingerprint != before {
-            report.changes.push((now, node, ViewChange::State(fingerprint)));
-            report.note(environment, now, node, EventKind::StateChanged { fingerprint });
+            report
+                .changes
+                .push((now, node, ViewChange::State(fingerprint)));
+            report.note(
+                environment,
+                now,
+                node,
+                EventKind::StateChanged { fingerprint },
+            );
         }
         if let Some(reason) = strategy.failure(agent) {
             report.failure.get_or_insert(((node, now), reason));
@@ -401,9 +559,12 @@ impl<S: Speed> Nodes<S> {
             let coming = match event {
                 Pending::Start | Pending::Processed(_) => Coming::Start,
                 Pending::Timer(timer, _) => Coming::Timer(*timer),
-                Pending::Delivery { neighbour, message, .. } => {
-                    Coming::Message { neighbour: *neighbour as usize, message }
-                }
+                Pending::Delivery {
+                    neighbour, message, ..
+                } => Coming::Message {
+                    neighbour: *neighbour as usize,
+                    message,
+                },
             };
             strategy.prefetch(agent, coming);
         }
@@ -425,13 +586,31 @@ struct Outbox<'a, S: Insight> {
 
 impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     fn send(&mut self, neighbour: usize, message: S::Message) {
-        let (link, bytes) = (self.state.first_link + neighbour as u32, self.strategy.wire_bytes(&message));
-        let (used, [original, copy]) =
-            self.links.send(self.environment, self.report, (self.node, self.now), link, bytes);
+        let (link, bytes) = (
+            self.state.first_link + neighbour as u32,
+            self.strategy.wire_bytes(&message),
+        );
+        let (used, [original, copy]) = self.links.send(
+            self.environment,
+            self.report,
+            (self.node, self.now),
+            link,
+            bytes,
+        );
         let slot = self.links.slot_of_target(link);
         let delivery = |at, message| Scheduled {
-            key: Key { at, receiver: used.target, sender: self.node, number: used.sent, slot },
-            event: Pending::Delivery { neighbour: used.back, hops: self.state.hops + 1, message },
+            key: Key {
+                at,
+                receiver: used.target,
+                sender: self.node,
+                number: used.sent,
+                slot,
+            },
+            event: Pending::Delivery {
+                neighbour: used.back,
+                hops: self.state.hops + 1,
+                message,
+            },
         };
         if let Some(at) = copy {
             self.scheduled.push(delivery(at, message.clone()));
@@ -443,11 +622,15 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
 
     fn wake_after(&mut self, delay: Nanos, timer: Timer) {
         let key = self.state.next_key(self.now + delay, self.node, self.slot);
-        self.scheduled.push(Scheduled { key, event: Pending::Timer(timer, self.state.incarnation) });
+        self.scheduled.push(Scheduled {
+            key,
+            event: Pending::Timer(timer, self.state.incarnation),
+        });
     }
 
     fn busy_until(&self, neighbour: usize) -> Nanos {
-        self.links.busy_until(self.state.first_link + neighbour as u32)
+        self.links
+            .busy_until(self.state.first_link + neighbour as u32)
     }
 
     fn is_recorded(&self) -> bool {
@@ -456,7 +639,11 @@ impl<S: Insight> World<S::Message> for Outbox<'_, S> {
 
     fn note(&mut self, what: EventKind) {
         if self.is_recorded() {
-            self.report.notes.push(Event { at: self.now, node: self.node, kind: what });
+            self.report.notes.push(Event {
+                at: self.now,
+                node: self.node,
+                kind: what,
+            });
         }
     }
 }

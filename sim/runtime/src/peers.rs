@@ -77,8 +77,12 @@ pub(crate) fn write<T: Serialize>(value: &T) -> Vec<u8> {
 /// # Errors
 /// If it is something else: the processes do not run the same program.
 pub(crate) fn read<T: DeserializeOwned>(bytes: &mut &[u8]) -> io::Result<T> {
-    let nonsense =
-        |error| io::Error::new(io::ErrorKind::InvalidData, format!("another process sent nonsense: {error}"));
+    let nonsense = |error| {
+        io::Error::new(
+            io::ErrorKind::InvalidData,
+            format!("another process sent nonsense: {error}"),
+        )
+    };
     let (value, rest) = sets_once(|| postcard::take_from_bytes(bytes)).map_err(nonsense)?;
     *bytes = rest;
     Ok(value)
@@ -131,12 +135,19 @@ impl Threads {
         thread::scope(|scope| {
             let start = |process| scope.spawn(move || work(process));
             let threads: Vec<_> = Self::new(count).into_iter().map(start).collect();
-            threads.into_iter().map(|thread| thread.join().expect("no thread panics")).collect()
+            threads
+                .into_iter()
+                .map(|thread| thread.join().expect("no thread panics"))
+                .collect()
         })
     }
 
     fn new(count: usize) -> Vec<Self> {
-        let own = |own| Self { own, to: Vec::new(), from: Mutex::default() };
+        let own = |own| Self {
+            own,
+            to: Vec::new(),
+            from: Mutex::default(),
+        };
         let mut all: Vec<Self> = (0..count).map(own).collect();
         for sender in 0..count {
             for receiver in 0..count {
@@ -159,11 +170,19 @@ impl Peers for Threads {
     }
 
     fn exchange(&self, given: Vec<Vec<u8>>) -> io::Result<Vec<Vec<u8>>> {
-        let lost =
-            || io::Error::new(io::ErrorKind::ConnectionAborted, "a thread that simulates the run has ended");
+        let lost = || {
+            io::Error::new(
+                io::ErrorKind::ConnectionAborted,
+                "a thread that simulates the run has ended",
+            )
+        };
         for (to, bytes) in self.to.iter().zip(given) {
             to.send(bytes).map_err(|_| lost())?;
         }
-        self.from.lock().iter().map(|from| from.recv().map_err(|_| lost())).collect()
+        self.from
+            .lock()
+            .iter()
+            .map(|from| from.recv().map_err(|_| lost()))
+            .collect()
     }
 }

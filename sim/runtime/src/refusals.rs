@@ -45,9 +45,15 @@ pub fn refusals(
     let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
     let scorer = Scorer::new(workload, instance, 0);
     let mut tallies = scorer.affinities().tallies();
-    for record in outcome.jobs.iter().filter(|record| record.state == JobState::Running) {
+    for record in outcome
+        .jobs
+        .iter()
+        .filter(|record| record.state == JobState::Running)
+    {
         if let [place] = &record.places[..] {
-            scorer.affinities().count(&mut tallies, record.job.kind as usize, place.node, true);
+            scorer
+                .affinities()
+                .count(&mut tallies, record.job.kind as usize, place.node, true);
         }
     }
     let nodes = Nodes {
@@ -57,29 +63,46 @@ pub fn refusals(
         is_up: &|node: ContainerId| schedule.is_none_or(|schedule| !schedule.is_down(node, at)),
     };
     let may_add_room = |step: &NodeStep| step.at <= at && !matches!(step.step, Step::Down { .. });
-    let has_gained_room = outcome.jobs.iter().any(|record| record.state == JobState::Finished)
+    let has_gained_room = outcome
+        .jobs
+        .iter()
+        .any(|record| record.state == JobState::Finished)
         || !outcome.interrupted.is_empty()
         || schedule.is_some_and(|schedule| schedule.steps().iter().any(may_add_room));
-    let total = |resource| workload.total(resource, before).max(workload.total(resource, nodes.container));
+    let total = |resource| {
+        workload
+            .total(resource, before)
+            .max(workload.total(resource, nodes.container))
+    };
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
-    let most_kinds = FEW_KINDS.max(MOST_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
+    let most_kinds =
+        FEW_KINDS.max(MOST_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
     // Nodes also become better for a job when others start that it must be near.
-    let may_have_gained = |kind: usize| has_gained_room || !workload.kinds[kind].relations.is_empty();
+    let may_have_gained =
+        |kind: usize| has_gained_room || !workload.kinds[kind].relations.is_empty();
     let last_refused = if (0..workload.kinds.len()).any(may_have_gained) {
         last_refused(outcome, most_kinds)
     } else {
         HashMap::new()
     };
-    let reservations = if last_refused.is_empty() { Cow::default() } else { outcome.all_reservations() };
+    let reservations = if last_refused.is_empty() {
+        Cow::default()
+    } else {
+        outcome.all_reservations()
+    };
     let refusal = |(kind, has_no_place): (usize, bool)| {
-        let refusal = has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
+        let refusal =
+            has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
         // Nobody has looked for a place since these jobs were given up, so room at the end says nothing against the search.
         let is_late = !waits[kind] && has_gained_room;
         let is_too_large =
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
         Some(if is_too_large {
             refusal.with_open_nodes("with room for a task, but all nodes together are too small")
-        } else if let Some(at) = last_refused.get(&kind).filter(|_| !waits[kind] && may_have_gained(kind)) {
+        } else if let Some(at) = last_refused
+            .get(&kind)
+            .filter(|_| !waits[kind] && may_have_gained(kind))
+        {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
             refusal.with_open_nodes(match ControlPlane::is_meant(&plan.bidding.parameters) {
                 true => {
@@ -117,11 +140,19 @@ pub fn refusals(
 
 /// When the last job of a kind was refused, for the `most_kinds` kinds with the most refusals.
 fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nanos> {
-    let refused = outcome.jobs.iter().filter(|record| record.state == JobState::NoRoom);
-    let times = refused.filter_map(|record| Some((record.job.kind as usize, record.ended?))).into_group_map();
-    let most =
-        times.into_iter().sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind)).take(most_kinds);
-    most.filter_map(|(kind, times)| Some((kind, times.into_iter().max()?))).collect()
+    let refused = outcome
+        .jobs
+        .iter()
+        .filter(|record| record.state == JobState::NoRoom);
+    let times = refused
+        .filter_map(|record| Some((record.job.kind as usize, record.ended?)))
+        .into_group_map();
+    let most = times
+        .into_iter()
+        .sorted_by_key(|(kind, times)| (Reverse(times.len()), *kind))
+        .take(most_kinds);
+    most.filter_map(|(kind, times)| Some((kind, times.into_iter().max()?)))
+        .collect()
 }
 
 /// What was wrong with the nodes at a moment, for jobs of a kind. `reservations` are those of the whole run.
@@ -142,24 +173,41 @@ pub fn refusal_at(
     let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
     // A framework that gives up returns its other hosts in the same moment. Their room was never free for this one.
     let is_own = |it: &Reservation| !plan.frameworks().is_empty() && kind_of(it) as usize == kind;
-    let is_open =
-        |it: &&Reservation| it.from <= at && it.to.is_none_or(|to| to > at || to == at && is_own(it));
+    let is_open = |it: &&Reservation| {
+        it.from <= at && it.to.is_none_or(|to| to > at || to == at && is_own(it))
+    };
     let open = reservations.iter().filter(is_open);
-    let by_node = open.clone().into_group_map_by(|reservation| reservation.node);
+    let by_node = open
+        .clone()
+        .into_group_map_by(|reservation| reservation.node);
     let room = |node: ContainerId| {
         let mut room = Room::of(&workload.resources, container, node);
-        let tasks = by_node.get(&node).into_iter().flatten().flat_map(|reservation| {
-            let demands = &workload.kinds[kind_of(reservation) as usize].demands;
-            reservation.tasks.iter().map(|(task, held)| (&demands[usize::from(*task)], held))
-        });
+        let tasks = by_node
+            .get(&node)
+            .into_iter()
+            .flatten()
+            .flat_map(|reservation| {
+                let demands = &workload.kinds[kind_of(reservation) as usize].demands;
+                reservation
+                    .tasks
+                    .iter()
+                    .map(|(task, held)| (&demands[usize::from(*task)], held))
+            });
         room.keep(tasks);
         room
     };
     let rooms = container.nodes().map(room).collect_vec();
     let is_up = |node| schedule.is_none_or(|schedule| !schedule.is_down(node, at));
-    let nodes = Nodes { container, before: &plan.instance.container, rooms: &rooms, is_up: &is_up };
+    let nodes = Nodes {
+        container,
+        before: &plan.instance.container,
+        rooms: &rooms,
+        is_up: &is_up,
+    };
     let scorer = Scorer::new(workload, instance, 0);
-    let tally = scorer.affinities().tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
+    let tally = scorer
+        .affinities()
+        .tally(kind, &open.map(|it| (kind_of(it), it.node)).collect_vec());
     let refusal = Refusal::new(workload, &scorer, kind, &nodes, &tally);
     match unused_by_scheduler(plan, schedule, kind, at) {
         Some(what) => refusal.with_open_nodes(what),
@@ -175,12 +223,14 @@ fn unused_by_scheduler(
     at: Nanos,
 ) -> Option<&'static str> {
     let container = &plan.instance.container;
-    let servers =
-        Some(ControlPlane::servers(&plan.bidding.parameters, container)).filter(|it| !it.is_empty())?;
+    let servers = Some(ControlPlane::servers(&plan.bidding.parameters, container))
+        .filter(|it| !it.is_empty())?;
     let is_up = |node| schedule.is_none_or(|it| !it.is_down(node, at));
     let works = |link| schedule.is_none_or(|it| it.carries(container, link, at));
     let joined = |server: &ContainerId| {
-        let joined = container.by_hops(*server, works).filter(|(node, _)| servers.contains(node));
+        let joined = container
+            .by_hops(*server, works)
+            .filter(|(node, _)| servers.contains(node));
         if is_up(*server) { joined.count() } else { 0 }
     };
     let most = servers.iter().map(joined).max()?;
@@ -190,5 +240,8 @@ fn unused_by_scheduler(
     let waits = "with room, but out of reach, or the job waits until its old node is heard again";
     // A server that has lost its disk can only vote together with all others.
     let unelected = "with room (but out of reach, or the remaining servers cannot elect a leader)";
-    plan.workload()?.kinds[kind].at_most_once.then_some(waits).or((most < servers.len()).then_some(unelected))
+    plan.workload()?.kinds[kind]
+        .at_most_once
+        .then_some(waits)
+        .or((most < servers.len()).then_some(unelected))
 }

@@ -27,7 +27,9 @@ use crate::{Control, auctions, central, clusters, live, virtual_time};
 type Make = Box<dyn Fn(&Arc<Instance>, &Bidding) -> AnyStrategy + Send + Sync>;
 
 /// Runs a plan without faults in virtual time, compiled for one type of strategy.
-type Run = Box<dyn Fn(&Plan, u64, Option<&mut dyn Observer>, &Control) -> io::Result<Outcome> + Send + Sync>;
+type Run = Box<
+    dyn Fn(&Plan, u64, Option<&mut dyn Observer>, &Control) -> io::Result<Outcome> + Send + Sync,
+>;
 
 struct Registered {
     spec: StrategySpec,
@@ -45,7 +47,10 @@ pub struct Registry {
 impl Default for Registry {
     /// The strategies that come with Huddle.
     fn default() -> Self {
-        let mut registry = Self { strategies: FxHashMap::default(), central: central::spec() };
+        let mut registry = Self {
+            strategies: FxHashMap::default(),
+            central: central::spec(),
+        };
         registry.register_fast(Coalition::spec(), Coalition::new);
         registry.register(Cbba::spec(), Cbba::new);
         registry.register(Classic::spec(), Classic::new);
@@ -64,8 +69,16 @@ impl Registry {
         spec: StrategySpec,
         make: impl Fn(&Arc<Instance>, &Bidding) -> S + Send + Sync + 'static,
     ) {
-        let make: Make = Box::new(move |instance, bidding| AnyStrategy::new(make(instance, bidding)));
-        self.strategies.insert(spec.name.clone(), Registered { spec, make, run: None });
+        let make: Make =
+            Box::new(move |instance, bidding| AnyStrategy::new(make(instance, bidding)));
+        self.strategies.insert(
+            spec.name.clone(),
+            Registered {
+                spec,
+                make,
+                run: None,
+            },
+        );
     }
 
     /// Like [`register`](Self::register), but also compiles the virtual runtime for this strategy alone. Runs
@@ -78,9 +91,17 @@ impl Registry {
         let name = spec.name.clone();
         self.register(spec, make.clone());
         let run: Run = Box::new(move |plan, seed, observer, control| {
-            virtual_time::run(&make(&plan.instance, &plan.bidding), plan, seed, observer, control)
+            virtual_time::run(
+                &make(&plan.instance, &plan.bidding),
+                plan,
+                seed,
+                observer,
+                control,
+            )
         });
-        self.strategies.entry(name).and_modify(|registered| registered.run = Some(run));
+        self.strategies
+            .entry(name)
+            .and_modify(|registered| registered.run = Some(run));
     }
 
     /// The specs of all strategies, sorted by name.
@@ -98,7 +119,10 @@ impl Registry {
     /// The spec of a strategy.
     pub fn spec(&self, name: &str) -> Option<&StrategySpec> {
         let central = || Some(&self.central).filter(|spec| spec.name == name);
-        self.strategies.get(name).map(|registered| &registered.spec).or_else(central)
+        self.strategies
+            .get(name)
+            .map(|registered| &registered.spec)
+            .or_else(central)
     }
 
     /// Runs a plan once, with the strategy and the runtime that it names.
@@ -119,41 +143,71 @@ impl Registry {
         let Registered { make, run, .. } = self.registered(plan)?;
         if plan.needs_resilience() {
             let schedule = faults::FaultTimeline::new(plan, seed)?;
-            let strategies = schedule.problems().iter().map(|problem| make(problem, &plan.bidding)).collect();
-            let resilient = Resilient::new(strategies, &plan.instance.container, timing(plan, &schedule));
+            let strategies = schedule
+                .problems()
+                .iter()
+                .map(|problem| make(problem, &plan.bidding))
+                .collect();
+            let resilient = Resilient::new(
+                strategies,
+                &plan.instance.container,
+                timing(plan, &schedule),
+            );
             return match plan.run.runtime {
-                RuntimeKind::Virtual => {
-                    virtual_time::run_event_by_event(&resilient, plan, seed, observer, control, |_| {})
+                RuntimeKind::Virtual => virtual_time::run_event_by_event(
+                    &resilient,
+                    plan,
+                    seed,
+                    observer,
+                    control,
+                    |_| {},
+                ),
+                RuntimeKind::Live => {
+                    live::run(AnyStrategy::new(resilient), plan, seed, observer, control)
                 }
-                RuntimeKind::Live => live::run(AnyStrategy::new(resilient), plan, seed, observer, control),
             };
         }
         let strategy = || make(&plan.instance, &plan.bidding);
         match (plan.run.runtime, run) {
             (RuntimeKind::Live, _) => live::run(strategy(), plan, seed, observer, control),
             (RuntimeKind::Virtual, Some(run)) => run(plan, seed, observer, control),
-            (RuntimeKind::Virtual, None) => virtual_time::run(&strategy(), plan, seed, observer, control),
+            (RuntimeKind::Virtual, None) => {
+                virtual_time::run(&strategy(), plan, seed, observer, control)
+            }
         }
     }
 
     /// Why the strategy of a plan cannot place its jobs, if it has any: the field of the scenario to change, and a message.
     pub fn refusal(plan: &Plan) -> Option<(&'static str, String)> {
         let (workload, name) = (plan.workload()?, &plan.bidding.strategy);
-        let (plans_ahead, is_live) =
-            (workload.when_full == WhenFull::Backfill, plan.run.runtime == RuntimeKind::Live);
-        let [runtime, strategy, when_full] = ["run.runtime", "bidding.strategy", "workload.when_full"];
+        let (plans_ahead, is_live) = (
+            workload.when_full == WhenFull::Backfill,
+            plan.run.runtime == RuntimeKind::Live,
+        );
+        let [runtime, strategy, when_full] =
+            ["run.runtime", "bidding.strategy", "workload.when_full"];
         let container = &plan.instance.container;
         // The way of a message is a list of positions among neighbours, of two bytes each.
         let is_too_large = |node: &_| container.neighbours(*node).len() > usize::from(u16::MAX);
         let sends_messages = !workload.kinds.is_empty() && !central::is_meant(plan);
-        if let Some(hub) = container.nodes().filter(|_| sends_messages).find(is_too_large) {
+        if let Some(hub) = container
+            .nodes()
+            .filter(|_| sends_messages)
+            .find(is_too_large)
+        {
             let refused = "has more than 65,535 neighbours, too many for messages about jobs";
-            Some((strategy, format!("{} {refused}; use `central` without `at`", container.name(hub))))
+            Some((
+                strategy,
+                format!(
+                    "{} {refused}; use `central` without `at`",
+                    container.name(hub)
+                ),
+            ))
         } else if workload.kinds.is_empty() && is_live {
-            let refused =
-                "entities and their elections only run in virtual time, and there are no jobs to run live";
+            let refused = "entities and their elections only run in virtual time, and there are no jobs to run live";
             Some((runtime, format!("{refused}; use --runtime virtual")))
-        } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters) {
+        } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters)
+        {
             if !ControlPlane::hears_in_time(&plan.bidding.parameters) {
                 let refused = "`not_ready_after` must be longer than `heartbeat`, or every node is given up between two heartbeats";
                 return Some((strategy, refused.to_owned()));
@@ -164,7 +218,10 @@ impl Registry {
                     "frameworks take hosts from a scheduler that sees everything, or from `contract_net`",
                 )
             } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
-                (strategy, "a scheduler on a node places jobs of one task, as Kubernetes places pods")
+                (
+                    strategy,
+                    "a scheduler on a node places jobs of one task, as Kubernetes places pods",
+                )
             } else {
                 plans_ahead.then_some((
                     when_full,
@@ -179,14 +236,16 @@ impl Registry {
                     format!("`{time}` needs `at`: without it, `{name}` knows everything at once"),
                 ));
             }
-            let refused =
-                "sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`";
+            let refused = "sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`";
             is_live.then(|| (runtime, format!("`{name}` {refused}")))
         } else if *name != ContractNet::spec().name {
             Some((strategy, format!("the strategy `{name}` places no jobs")))
         } else if plan.mobility().is_some() && workload.groups().iter().any(Option::is_some) {
             let refused = "jobs that depend on where others run must enter at one node, but those of entities enter at their leaders";
-            Some((strategy, format!("under `{name}`, {refused}; use `central`")))
+            Some((
+                strategy,
+                format!("under `{name}`, {refused}; use `central`"),
+            ))
         } else {
             let refused = "cannot plan ahead: there is no common queue; use `when_full: wait`";
             plans_ahead.then(|| (when_full, format!("`{name}` {refused}")))
@@ -205,44 +264,78 @@ impl Registry {
         if let Some((_, message)) = Self::refusal(plan) {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
-        let Jobs { workload, frameworks, mobility } = jobs;
+        let Jobs {
+            workload,
+            frameworks,
+            mobility,
+        } = jobs;
         if let Some(mobility) = mobility {
             // Checkpoints hold one simulation, that of the jobs. So a run that is resumed holds its elections again.
             let unsaved = control.unsaved();
             let outcome = clusters::run(plan, mobility, seed, &unsaved.unfollowed())?;
             // If that was cut short, the jobs are not those of a checkpoint.
-            let control = if unsaved.cancel_together()? { &unsaved } else { control };
+            let control = if unsaved.cancel_together()? {
+                &unsaved
+            } else {
+                control
+            };
             let container = &plan.instance.container;
-            let (drawn, kept) =
-                clusters::enter(workload, container, (mobility, &outcome), seed, plan.run.until.time);
-            let workload = Workload { drawn: Some(drawn.into()), ..Workload::clone(workload) };
-            let jobs = Jobs { workload: workload.into(), frameworks: Arc::clone(frameworks), mobility: None };
-            let plan = Plan { work: Work::Jobs(jobs), ..plan.clone() };
+            let (drawn, kept) = clusters::enter(
+                workload,
+                container,
+                (mobility, &outcome),
+                seed,
+                plan.run.until.time,
+            );
+            let workload = Workload {
+                drawn: Some(drawn.into()),
+                ..Workload::clone(workload)
+            };
+            let jobs = Jobs {
+                workload: workload.into(),
+                frameworks: Arc::clone(frameworks),
+                mobility: None,
+            };
+            let plan = Plan {
+                work: Work::Jobs(jobs),
+                ..plan.clone()
+            };
             let mut found = self.run(&plan, seed, observer, control)?;
             // Nobody knows what would have become of the jobs after that.
             let is_stopped = found.partial
-                || found.verdict == Verdict::Exhausted && found.delivered >= plan.run.until.messages;
+                || found.verdict == Verdict::Exhausted
+                    && found.delivered >= plan.run.until.messages;
             if mobility.is_cut || found.partial {
                 found.verdict = Verdict::Exhausted;
             }
-            let ways_end = if mobility.is_cut { plan.run.until.time } else { mobility.ends() };
+            let ways_end = if mobility.is_cut {
+                plan.run.until.time
+            } else {
+                mobility.ends()
+            };
             if !is_stopped || plan.workload().is_none_or(|it| it.kinds.is_empty()) {
                 found.ended_at = found.ended_at.max(ways_end);
             } else if found.ended_at < ways_end {
                 found.notices.push(
-                    "The jobs stopped early, so the figures of entities cover a longer time.".to_owned(),
+                    "The jobs stopped early, so the figures of entities cover a longer time."
+                        .to_owned(),
                 );
             }
             if let Placed::Jobs(jobs) = &mut found.placed {
                 jobs.extend_to(found.ended_at);
-                jobs.mobility = Some(MobilityOutcome { jobs_kept: kept, ..outcome });
+                jobs.mobility = Some(MobilityOutcome {
+                    jobs_kept: kept,
+                    ..outcome
+                });
             }
             return Ok(found);
         }
         if central::is_meant(plan) {
             let outcome = central::run(plan, seed, control)?;
             if let Some(observer) = observer {
-                central::events(outcome.jobs()).iter().try_for_each(|event| observer.observe(event))?;
+                central::events(outcome.jobs())
+                    .iter()
+                    .try_for_each(|event| observer.observe(event))?;
             }
             return Ok(outcome);
         }
@@ -274,14 +367,21 @@ impl Registry {
     ///
     /// # Errors
     /// Fails with `InvalidInput` if the plan [cannot be checked](Self::can_check), or no strategy of that name is registered.
-    pub fn check(&self, plan: &Plan, settings: &Settings, control: &Control) -> io::Result<Checked> {
+    pub fn check(
+        &self,
+        plan: &Plan,
+        settings: &Settings,
+        control: &Control,
+    ) -> io::Result<Checked> {
         Self::can_check(plan, settings)?;
         if let Some(mobility) = plan.mobility() {
             let (election, plan) = clusters::election(plan, mobility)?;
             let mut checked = explore_all(election, &plan, settings, control);
             let anew = "After a crash or a false alarm, all nodes elect anew here, and lost messages are sent again. In runs, \
                 nodes repeat their state at each beat, and only those near a fault elect anew; that is not explored.";
-            checked.notices.extend((!settings.faults.is_empty()).then(|| anew.to_owned()));
+            checked
+                .notices
+                .extend((!settings.faults.is_empty()).then(|| anew.to_owned()));
             return Ok(checked);
         }
         if plan.workload().is_some() {
@@ -302,15 +402,21 @@ impl Registry {
         let refused = if let Some(mobility) = plan.mobility() {
             return clusters::election(plan, mobility).map(drop);
         } else if plan.workload().is_none() && plan.bidding.strategy == name && loses_nodes {
-            format!("under `{name}`, all nodes must answer a request, so `--crashes` needs `--restarts`")
+            format!(
+                "under `{name}`, all nodes must answer a request, so `--crashes` needs `--restarts`"
+            )
         } else if plan.workload().is_none() {
             return Ok(());
         } else if !plan.frameworks().is_empty() {
             "frameworks wait for their jobs, which takes too many steps to explore".to_owned()
         } else if plan.bidding.strategy != name {
-            format!("jobs can only be checked under `{name}`, not `{}`", plan.bidding.strategy)
+            format!(
+                "jobs can only be checked under `{name}`, not `{}`",
+                plan.bidding.strategy
+            )
         } else if settings.order == explore::LinkOrder::Fifo {
-            "messages about jobs are explored in any order, which includes that of `--links fifo`".to_owned()
+            "messages about jobs are explored in any order, which includes that of `--links fifo`"
+                .to_owned()
         } else if settings.faults.false_alarms > 0 {
             "false alarms are not explored for jobs; try `huddle run` with an event `partition` or `link_down`"
                 .to_owned()
@@ -327,13 +433,21 @@ impl Registry {
         }
         let name = &plan.bidding.strategy;
         self.strategies.get(name).ok_or_else(|| {
-            io::Error::new(io::ErrorKind::InvalidInput, format!("no strategy is registered as `{name}`"))
+            io::Error::new(
+                io::ErrorKind::InvalidInput,
+                format!("no strategy is registered as `{name}`"),
+            )
         })
     }
 }
 
 /// Explores every interleaving of a strategy, with the faults that the settings allow.
-fn explore_all(strategy: AnyStrategy, plan: &Plan, settings: &Settings, control: &Control) -> Checked {
+fn explore_all(
+    strategy: AnyStrategy,
+    plan: &Plan,
+    settings: &Settings,
+    control: &Control,
+) -> Checked {
     if settings.faults.is_empty() {
         return explore::check(&strategy, plan, settings, None, control);
     }

@@ -85,7 +85,10 @@ pub enum StepKind {
 impl StepKind {
     /// Whether the network or a node fails here.
     pub fn is_fault(self) -> bool {
-        matches!(self, Self::Loss { .. } | Self::Unacknowledged { .. } | Self::Suspicion { .. } | Self::Crash)
+        matches!(
+            self,
+            Self::Loss { .. } | Self::Unacknowledged { .. } | Self::Suspicion { .. } | Self::Crash
+        )
     }
 
     /// The position of the neighbour that it is about, if there is one.
@@ -110,7 +113,10 @@ impl StepKind {
             | Self::Loss { number, .. }
             | Self::Unacknowledged { number, .. }
             | Self::Timeout { number, .. }
-            | Self::Detection { incarnation: number, .. } => number,
+            | Self::Detection {
+                incarnation: number,
+                ..
+            } => number,
             _ => 0,
         }
     }
@@ -128,9 +134,14 @@ pub struct Step {
 impl Step {
     /// The name of the node, and that of the neighbour that the event is about, which is empty if there is none.
     fn names(self, container: &Container) -> (&str, &str) {
-        let neighbour =
-            self.kind.neighbour().map(|position| container.neighbours(self.node)[position as usize]);
-        (container.name(self.node), neighbour.map_or("", |neighbour| container.name(neighbour)))
+        let neighbour = self
+            .kind
+            .neighbour()
+            .map(|position| container.neighbours(self.node)[position as usize]);
+        (
+            container.name(self.node),
+            neighbour.map_or("", |neighbour| container.name(neighbour)),
+        )
     }
 
     /// What happens, for people.
@@ -140,7 +151,9 @@ impl Step {
             StepKind::Start => format!("{name} starts"),
             StepKind::Timer(_) => format!("{name}'s timer {number} expires"),
             StepKind::Delivery { .. } => format!("{name} hears {other} (message {number})"),
-            StepKind::Loss { .. } => format!("the message from {other} to {name} (message {number}) is lost"),
+            StepKind::Loss { .. } => {
+                format!("the message from {other} to {name} (message {number}) is lost")
+            }
             StepKind::Unacknowledged { .. } => {
                 format!("{name}'s acknowledgement to {other} (of message {number}) will be lost")
             }
@@ -148,7 +161,9 @@ impl Step {
                 format!("{name} has received no acknowledgement from {other} (of message {number})")
             }
             StepKind::Detection { .. } => format!("{name} notices that {other} has crashed"),
-            StepKind::Suspicion { .. } => format!("{name} takes {other} for dead, although it lives"),
+            StepKind::Suspicion { .. } => {
+                format!("{name} takes {other} for dead, although it lives")
+            }
             StepKind::Probe { .. } => format!("{name} probes {other}"),
             StepKind::Crash => format!("{name} crashes"),
             StepKind::Restart => format!("{name} restarts without memory"),
@@ -178,12 +193,24 @@ impl Replay {
     /// A schedule for a plan.
     pub fn new(plan: &Plan, steps: Vec<Step>, rounds: Vec<usize>, story: Vec<String>) -> Self {
         let (scenario, strategy) = (plan.name.clone(), plan.bidding.strategy.clone());
-        Self { scenario, strategy, steps, rounds, story, resilient: false }
+        Self {
+            scenario,
+            strategy,
+            steps,
+            rounds,
+            story,
+            resilient: false,
+        }
     }
 
     /// The nodes that are up after the last step, and the problem that has only these.
     pub fn judged(&self, problem: &Arc<Instance>) -> (Components, Arc<Instance>) {
-        let count = |node, kind| self.steps.iter().filter(|step| **step == Step { node, kind }).count();
+        let count = |node, kind| {
+            self.steps
+                .iter()
+                .filter(|step| **step == Step { node, kind })
+                .count()
+        };
         let is_up = |node| count(node, StepKind::Crash) <= count(node, StepKind::Restart);
         what_is_left(problem, is_up, |_| true)
     }
@@ -191,11 +218,19 @@ impl Replay {
     /// The faults that a replay must allow.
     pub fn faults(&self) -> FaultBudget {
         let restarts = self.steps.iter().any(|step| step.kind == StepKind::Restart);
-        FaultBudget { losses: u8::MAX, crashes: u8::MAX, restarts, false_alarms: u8::MAX }
+        FaultBudget {
+            losses: u8::MAX,
+            crashes: u8::MAX,
+            restarts,
+            false_alarms: u8::MAX,
+        }
     }
 
     /// Number of messages delivered.
     pub fn deliveries(&self) -> usize {
-        self.steps.iter().filter(|step| matches!(step.kind, StepKind::Delivery { .. })).count()
+        self.steps
+            .iter()
+            .filter(|step| matches!(step.kind, StepKind::Delivery { .. }))
+            .count()
     }
 }

@@ -142,16 +142,23 @@ impl Tracker {
     /// because they are down at the end, are ignored throughout. `instance` defines the welfare.
     pub fn new(instance: &Arc<Instance>, judged: Components) -> Self {
         let count = judged.nodes();
-        let bound = (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
+        let bound =
+            (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
         let mut nodes = vec![TrackedNode::default(); instance.container.len()];
-        let (mut views, mut sizes, empty) = (Views::new(instance), Vec::new(), empty_view(instance));
+        let (mut views, mut sizes, empty) =
+            (Views::new(instance), Vec::new(), empty_view(instance));
         for (component, members) in (0..).zip(judged.all()) {
             let mut size = 0;
             for node in members {
                 let is_watched = bound.is_none_or(|bound| mix(u64::from(node.0) ^ WATCH) < bound);
                 let view = Some(Arc::clone(&empty));
-                nodes[node.index()] =
-                    TrackedNode { view, component, is_judged: true, is_watched, ..TrackedNode::default() };
+                nodes[node.index()] = TrackedNode {
+                    view,
+                    component,
+                    is_judged: true,
+                    is_watched,
+                    ..TrackedNode::default()
+                };
                 size += u32::from(is_watched);
             }
             views.count(&empty.stitching, component, size as i32);
@@ -182,20 +189,37 @@ impl Tracker {
     #[must_use]
     pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
         let problems = faults.problems();
-        let earlier = faults.problem_changes().iter().copied().zip(problems.iter().cloned());
+        let earlier = faults
+            .problem_changes()
+            .iter()
+            .copied()
+            .zip(problems.iter().cloned());
         let earlier = earlier.take_while(|(at, _)| *at <= end).collect();
         let holders = Holders::new(&problems[0].request, self.instance.request.len());
-        Self { holders, earlier, splits: faults.splits(end).into(), ..self }
+        Self {
+            holders,
+            earlier,
+            splits: faults.splits(end).into(),
+            ..self
+        }
     }
 
     /// The problem at a moment, if it is not yet the last one.
     fn earlier_at(&self, at: Nanos) -> Option<&Instance> {
-        self.earlier.iter().find(|(until, _)| at < *until).map(|(_, problem)| &**problem)
+        self.earlier
+            .iter()
+            .find(|(until, _)| at < *until)
+            .map(|(_, problem)| &**problem)
     }
 
     /// Records a change.
     pub fn enter(&mut self, at: Nanos, node: ContainerId, change: ViewChange) {
-        let TrackedNode { is_judged, is_watched, is_changed, .. } = self.nodes[node.index()];
+        let TrackedNode {
+            is_judged,
+            is_watched,
+            is_changed,
+            ..
+        } = self.nodes[node.index()];
         let is_up = self.nodes[node.index()].is_up();
         self.pass_time(at);
         if !matches!(change, ViewChange::State(_)) {
@@ -204,7 +228,8 @@ impl Tracker {
         match change {
             ViewChange::State(fingerprint) if is_up => {
                 let tracked = &mut self.nodes[node.index()];
-                (tracked.fingerprint, tracked.changed_at, tracked.is_changed) = (fingerprint, at, true);
+                (tracked.fingerprint, tracked.changed_at, tracked.is_changed) =
+                    (fingerprint, at, true);
                 if !is_changed {
                     self.list(node);
                 }
@@ -232,8 +257,18 @@ impl Tracker {
 
     /// Takes note of what has happened to the problem and to links until a moment.
     fn pass_time(&mut self, at: Nanos) {
-        while self.earlier.pop_front_if(|(until, _)| *until <= at).is_some() {
-            self.holders.change(&self.earlier.front().map_or(&self.instance, |(_, problem)| problem).request);
+        while self
+            .earlier
+            .pop_front_if(|(until, _)| *until <= at)
+            .is_some()
+        {
+            self.holders.change(
+                &self
+                    .earlier
+                    .front()
+                    .map_or(&self.instance, |(_, problem)| problem)
+                    .request,
+            );
             self.end_phase();
         }
         while self.splits.pop_front_if(|split| *split <= at).is_some() {
@@ -260,14 +295,21 @@ impl Tracker {
     fn set_view(&mut self, node: ContainerId, view: Option<Arc<Decision>>) -> bool {
         let tracked = &mut self.nodes[node.index()];
         let before = std::mem::replace(&mut tracked.view, view);
-        let (before, after) = (before.as_ref().map(|view| &view.stitching), tracked.stitching());
+        let (before, after) = (
+            before.as_ref().map(|view| &view.stitching),
+            tracked.stitching(),
+        );
         let is_changed = before != after;
         if is_changed && tracked.is_watched {
             self.holders.replace(before, after);
-            for (view, change) in after.map(|view| (view, 1)).into_iter().chain(before.map(|view| (view, -1)))
+            for (view, change) in after
+                .map(|view| (view, 1))
+                .into_iter()
+                .chain(before.map(|view| (view, -1)))
             {
                 let holders = self.views.count(view, tracked.component, change);
-                self.samples.count(tracked.component, hash_of(view), holders);
+                self.samples
+                    .count(tracked.component, hash_of(view), holders);
             }
         }
         is_changed
@@ -305,10 +347,20 @@ impl Tracker {
     pub fn glimpse(&self, at: Nanos, traffic: Traffic) -> Glimpse {
         let (welfare, stitched, _) = self.views.leading(self.earlier_at(at));
         let leading = self.views.leading_by_component().into_values();
-        let agreeing =
-            leading.filter(|(view, _)| view.stitching.stitched() > 0).map(|(_, count)| count).sum();
+        let agreeing = leading
+            .filter(|(view, _)| view.stitching.stitched() > 0)
+            .map(|(_, count)| count)
+            .sum();
         let (live, holders) = (self.live, self.holders().to_vec());
-        Glimpse { at, live, agreeing, welfare, stitched, holders, traffic }
+        Glimpse {
+            at,
+            live,
+            agreeing,
+            welfare,
+            stitched,
+            holders,
+            traffic,
+        }
     }
 
     /// Takes a sample of the present states.
@@ -343,10 +395,16 @@ impl Tracker {
     /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state is still undecided keep their old view
     /// until the next sample. The interval then doubles, as it does after many costly decisions, so that they do not dominate a run.
     fn look(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
-        let state =
-            |node: ContainerId| ChangedState { node, fingerprint: self.nodes[node.index()].fingerprint };
-        let states: Vec<_> =
-            self.changed.drain(..).chain(self.changed_unwatched.drain(..)).map(state).collect();
+        let state = |node: ContainerId| ChangedState {
+            node,
+            fingerprint: self.nodes[node.index()].fingerprint,
+        };
+        let states: Vec<_> = self
+            .changed
+            .drain(..)
+            .chain(self.changed_unwatched.drain(..))
+            .map(state)
+            .collect();
         let (mut spent, costly_before) = (0, self.costly);
         for (position, &ChangedState { node, fingerprint }) in states.iter().enumerate() {
             if !self.decisions.contains_key(&fingerprint) {
@@ -362,11 +420,15 @@ impl Tracker {
                 self.costly += u32::from(decision.steps >= SAMPLE_STEPS);
                 self.decisions.insert(fingerprint, Arc::new(decision));
             }
-            let (decision, tracked) =
-                (Arc::clone(&self.decisions[&fingerprint]), &mut self.nodes[node.index()]);
+            let (decision, tracked) = (
+                Arc::clone(&self.decisions[&fingerprint]),
+                &mut self.nodes[node.index()],
+            );
             (tracked.is_unsure, tracked.is_changed) = (decision.budget_exhausted, false);
             if self.set_view(node, Some(decision)) {
-                self.last_view_change = self.last_view_change.max(self.nodes[node.index()].changed_at);
+                self.last_view_change = self
+                    .last_view_change
+                    .max(self.nodes[node.index()].changed_at);
                 self.view_changes += 1;
             }
         }
@@ -381,8 +443,9 @@ impl Tracker {
         if self.covers_unwatched || self.judged.nodes() <= MOST_WATCHED {
             return Ok(());
         }
-        let is_missing =
-            |node: &ContainerId| self.nodes[node.index()].is_changed && !self.nodes[node.index()].is_watched;
+        let is_missing = |node: &ContainerId| {
+            self.nodes[node.index()].is_changed && !self.nodes[node.index()].is_watched
+        };
         self.changed_unwatched = self.instance.container.nodes().filter(is_missing).collect();
         self.covers_unwatched = true;
         self.look(steps, decide)
@@ -393,7 +456,14 @@ impl Tracker {
     /// # Errors
     /// Those of `decide`.
     pub fn finish(mut self, ended: Ended, decide: Decide<'_>) -> io::Result<Outcome> {
-        let Ended { ending, at, traffic, footprints, cycle, notices } = ended;
+        let Ended {
+            ending,
+            at,
+            traffic,
+            footprints,
+            cycle,
+            notices,
+        } = ended;
         let steps = FINAL_STEPS.saturating_mul(self.judged.all().len().max(1) as u64);
         self.look_at_all(steps, decide)?;
         if self.has_changes() || self.samples.last_at() != Some(at) {
@@ -404,9 +474,13 @@ impl Tracker {
             }
             self.sample(at, traffic, decide)?;
         }
-        let (components, live): (Vec<ComponentOutcome>, Vec<usize>) = self.components().into_iter().unzip();
-        let agreed: f64 =
-            components.iter().zip(&live).map(|(component, live)| component.agreement * *live as f64).sum();
+        let (components, live): (Vec<ComponentOutcome>, Vec<usize>) =
+            self.components().into_iter().unzip();
+        let agreed: f64 = components
+            .iter()
+            .zip(&live)
+            .map(|(component, live)| component.agreement * *live as f64)
+            .sum();
         let agreement = agreed / live.iter().sum::<usize>().max(1) as f64;
         self.samples.end_phase(|| {
             (0..)
@@ -421,7 +495,10 @@ impl Tracker {
         let is_any_left = !components.is_empty() || self.nodes.is_empty();
         let verdict = match ending {
             Ending::Silent
-                if is_any_left && components.iter().all(|component| component.agreement == 1.0) =>
+                if is_any_left
+                    && components
+                        .iter()
+                        .all(|component| component.agreement == 1.0) =>
             {
                 Verdict::Converged
             }
@@ -429,13 +506,20 @@ impl Tracker {
             Ending::Oscillating => Verdict::Oscillating,
             Ending::Limit | Ending::Cancelled => Verdict::Exhausted,
         };
-        let rank = |position: &usize| components[*position].stitching.rank(components[*position].welfare);
+        let rank = |position: &usize| {
+            components[*position]
+                .stitching
+                .rank(components[*position].welfare)
+        };
         let request = RequestOutcome {
             problem: self.instance,
             headline: (0..components.len()).min_by_key(rank).unwrap_or(0),
             components,
             hops: traffic.hops,
-            flips: self.holders.are_counted.then(|| self.holders.flips.iter().sum()),
+            flips: self
+                .holders
+                .are_counted
+                .then(|| self.holders.flips.iter().sum()),
             agreement,
             converged_at: (verdict == Verdict::Converged).then_some(self.last_view_change),
             quiescent_at: (ending == Ending::Silent).then_some(at),
@@ -464,7 +548,10 @@ impl Tracker {
     /// For each component, the view that most of its nodes hold, and how many of its nodes are up.
     fn components(&self) -> Vec<(ComponentOutcome, usize)> {
         let mut views = Views::new(&self.instance);
-        for equal in self.nodes.chunk_by(|a, b| (a.component, &a.view) == (b.component, &b.view)) {
+        for equal in self
+            .nodes
+            .chunk_by(|a, b| (a.component, &a.view) == (b.component, &b.view))
+        {
             if let Some(view) = equal[0].stitching() {
                 views.count(view, equal[0].component, equal.len() as i32);
             }
@@ -472,12 +559,17 @@ impl Tracker {
         let leading = views.leading_by_component();
         let outcome = |(component, members): (u32, &Vec<ContainerId>)| {
             let (view, count): (Option<&View>, _) = leading.get(&component).copied().unzip();
-            let live = members.iter().filter(|node| self.nodes[node.index()].is_up()).count();
+            let live = members
+                .iter()
+                .filter(|node| self.nodes[node.index()].is_up())
+                .count();
             let outcome = ComponentOutcome {
                 lowest: members[0],
                 nodes: members.len(),
-                stitching: view
-                    .map_or_else(|| Stitching::empty(self.instance.request.len()), |it| it.stitching.clone()),
+                stitching: view.map_or_else(
+                    || Stitching::empty(self.instance.request.len()),
+                    |it| it.stitching.clone(),
+                ),
                 welfare: view.map_or_else(Credits::default, |view| view.welfare),
                 agreement: f64::from(count.unwrap_or(0)) / live.max(1) as f64,
             };

@@ -68,7 +68,14 @@ pub fn run_inspected<S: Speed>(
     mut inspect: impl FnMut(&[&S::Agent]),
 ) -> io::Result<Outcome> {
     let windows = (obstacle(plan).is_none() && !strategy.can_fail()).then(|| Windows::of(plan));
-    simulate(strategy, (plan, seed), control.windows.unwrap_or(windows), observer, control, &mut inspect)
+    simulate(
+        strategy,
+        (plan, seed),
+        control.windows.unwrap_or(windows),
+        observer,
+        control,
+        &mut inspect,
+    )
 }
 
 /// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies need that track the jobs of a run.
@@ -83,7 +90,14 @@ pub fn run_event_by_event<S: Speed>(
     control: &Control,
     mut inspect: impl FnMut(&[&S::Agent]),
 ) -> io::Result<Outcome> {
-    simulate(strategy, (plan, seed), None, observer, control, &mut inspect)
+    simulate(
+        strategy,
+        (plan, seed),
+        None,
+        observer,
+        control,
+        &mut inspect,
+    )
 }
 
 fn simulate<S: Speed>(
@@ -94,7 +108,8 @@ fn simulate<S: Speed>(
     control: &Control,
     inspect: &mut dyn FnMut(&[&S::Agent]),
 ) -> io::Result<Outcome> {
-    let (mut environment, division) = engine::prepare(plan, seed, windows, observer.as_deref(), control)?;
+    let (mut environment, division) =
+        engine::prepare(plan, seed, windows, observer.as_deref(), control)?;
     environment.reports_steps = strategy.can_fail() && !plan.needs_resilience();
     let shards = Shards::new(strategy, &environment, &division);
     let outcome = engine::run(&shards, &environment, &division, observer, control)?;

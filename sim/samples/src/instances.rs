@@ -19,8 +19,8 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use huddle_problem::model::{
-    Capacity, Container, ContainerBuilder, ContainerId, Demand, Edge, Expression, Instance, Resource,
-    TYPE_ATTRIBUTE, Validator, Value, WHOLE,
+    Capacity, Container, ContainerBuilder, ContainerId, Demand, Edge, Expression, Instance,
+    Resource, TYPE_ATTRIBUTE, Validator, Value, WHOLE,
 };
 use huddle_problem::random::{Purpose, draw, stream};
 use huddle_solver::exhaustive;
@@ -100,7 +100,12 @@ impl Mix {
             attribute_conditions: 0..=3,
             soft: 0.6,
             compositions: 0..=4,
-            kinds: CompositionWeights { same: 1, diff: 3, share: 3, nshare: 2 },
+            kinds: CompositionWeights {
+                same: 1,
+                diff: 3,
+                share: 3,
+                nshare: 2,
+            },
             further: 0..=0,
             promoted: 0.0,
             capacity: 0.0,
@@ -112,17 +117,32 @@ impl Mix {
 
     /// As [`Mix::small`], with 2 to 4 compositions over 3 or 4 request nodes, so that they overlap more.
     pub fn coupled() -> Self {
-        Self { requests: 3..=4, compositions: 2..=4, attribute_conditions: 0..=2, ..Self::small() }
+        Self {
+            requests: 3..=4,
+            compositions: 2..=4,
+            attribute_conditions: 0..=2,
+            ..Self::small()
+        }
     }
 
     /// As [`Mix::small`], with up to 30 nodes and 6 request nodes, which is too much for brute force.
     pub fn medium() -> Self {
-        Self { nodes: 6..=30, requests: 2..=6, ..Self::small() }
+        Self {
+            nodes: 6..=30,
+            requests: 2..=6,
+            ..Self::small()
+        }
     }
 
     /// Up to 2,000 nodes and 20 request nodes, and attributes with up to 12 values.
     pub fn large() -> Self {
-        Self { nodes: 100..=2000, requests: 4..=20, groupings: 2..=12, edge_density: 0.0, ..Self::small() }
+        Self {
+            nodes: 100..=2000,
+            requests: 4..=20,
+            groupings: 2..=12,
+            edge_density: 0.0,
+            ..Self::small()
+        }
     }
 
     /// As [`Mix::small`], and sometimes with capacities, demands, promoted validators, credits expressions, scores and several
@@ -141,7 +161,12 @@ impl Mix {
 
     /// As [`Mix::everything`], with fewer other conditions and up to 3 further ones.
     pub fn further() -> Self {
-        Self { attribute_conditions: 0..=2, compositions: 0..=2, further: 1..=3, ..Self::everything() }
+        Self {
+            attribute_conditions: 0..=2,
+            compositions: 0..=2,
+            further: 1..=3,
+            ..Self::everything()
+        }
     }
 }
 
@@ -154,7 +179,11 @@ pub fn random(seed: u64, mix: &Mix) -> Instance {
     let types = source.random_range(mix.types.clone());
     let mut builder = container(&mut source, mix, types);
     let limits = Limits::draw(&mut builder, seed, mix);
-    with_further(limits.apply(complete(&mut source, mix, types, builder.build())), seed, mix)
+    with_further(
+        limits.apply(complete(&mut source, mix, types, builder.build())),
+        seed,
+        mix,
+    )
 }
 
 /// A random instance with the nodes and edges of a given graph. Only attributes, request and conditions are random.
@@ -169,7 +198,11 @@ pub fn over(seed: u64, mix: &Mix, mut graph: ContainerBuilder) -> Instance {
         attributes.assign(&mut graph, ContainerId::at(position), &mut source);
     }
     let limits = Limits::draw(&mut graph, seed, mix);
-    with_further(limits.apply(complete(&mut source, mix, types, graph.build())), seed, mix)
+    with_further(
+        limits.apply(complete(&mut source, mix, types, graph.build())),
+        seed,
+        mix,
+    )
 }
 
 /// Adds further conditions from a random stream of their own.
@@ -177,9 +210,15 @@ fn with_further(mut instance: Instance, seed: u64, mix: &Mix) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 3);
     let count = source.random_range(mix.further.clone());
     if count > 0 {
-        instance.conditions.extend(conditions::further(&mut source, count, instance.request.len() as u32));
+        instance.conditions.extend(conditions::further(
+            &mut source,
+            count,
+            instance.request.len() as u32,
+        ));
         instance.find_places();
-        instance.container.set_latencies(|link| draw(seed, Purpose::Sampling, link.into(), 4) % 9 + 1);
+        instance
+            .container
+            .set_latencies(|link| draw(seed, Purpose::Sampling, link.into(), 4) % 9 + 1);
     }
     instance
 }
@@ -194,7 +233,9 @@ impl Limits {
     /// Draws a capacity, and the attributes `slots`, `cpu` and `gpu`.
     fn draw(builder: &mut ContainerBuilder, seed: u64, mix: &Mix) -> Self {
         let mut source = stream(seed, Purpose::Sampling, 1);
-        let capacity = source.random_bool(mix.capacity).then(|| capacity(&mut source));
+        let capacity = source
+            .random_bool(mix.capacity)
+            .then(|| capacity(&mut source));
         if let Some(Capacity::Attribute(_)) = capacity {
             assign(builder, SLOTS, 3, mix.missing, &mut source);
         }
@@ -211,13 +252,23 @@ impl Limits {
     fn apply(self, mut instance: Instance) -> Instance {
         instance.capacity = self.capacity;
         if let Some(mut source) = self.demands {
-            let resource = |name: &str, in_units| Resource { name: name.into(), in_units };
+            let resource = |name: &str, in_units| Resource {
+                name: name.into(),
+                in_units,
+            };
             instance.resources = vec![resource("cpu", false), resource("gpu", true)];
             // In steps of a twentieth, so that rests can be filled exactly.
             let mut part = |most: u64| source.random_range(0..=most) * WHOLE / 20;
             for node in &mut instance.request.nodes {
                 let (cpu, gpu) = (part(80), part(40));
-                node.demand = Demand::from_slice(&[cpu, if gpu < WHOLE { gpu } else { gpu / WHOLE * WHOLE }]);
+                node.demand = Demand::from_slice(&[
+                    cpu,
+                    if gpu < WHOLE {
+                        gpu
+                    } else {
+                        gpu / WHOLE * WHOLE
+                    },
+                ]);
             }
         }
         instance
@@ -225,7 +276,13 @@ impl Limits {
 }
 
 /// Gives nodes a whole number from 0 to `most` as an attribute.
-fn assign(builder: &mut ContainerBuilder, attribute: &str, most: i64, missing: f64, source: &mut ChaCha8Rng) {
+fn assign(
+    builder: &mut ContainerBuilder,
+    attribute: &str,
+    most: i64,
+    missing: f64,
+    source: &mut ChaCha8Rng,
+) {
     for position in 0..builder.len() {
         if !source.random_bool(missing) {
             let value = Value::Integer(source.random_range(0..=most));
@@ -239,15 +296,27 @@ fn complete(source: &mut ChaCha8Rng, mix: &Mix, types: u32, container: Container
     let requests = source.random_range(mix.requests.clone());
     let mut request = request(source, requests, types);
     let conditions = conditions::conditions(source, mix, request.len() as u32, types);
-    let credits = source.random_bool(mix.expression).then(|| expression(source));
+    let credits = source
+        .random_bool(mix.expression)
+        .then(|| expression(source));
     let validators = match source.random_bool(mix.promoted) {
         true => vec![promoted_validator(source, &container, types)],
         false => Vec::new(),
     };
     if source.random_bool(mix.scores) {
-        request.nodes.iter_mut().for_each(|node| node.scores = scores(source, &container));
+        request
+            .nodes
+            .iter_mut()
+            .for_each(|node| node.scores = scores(source, &container));
     }
-    Instance { container, request, conditions, credits, validators, ..Instance::default() }
+    Instance {
+        container,
+        request,
+        conditions,
+        credits,
+        validators,
+        ..Instance::default()
+    }
 }
 
 /// A random instance with a complete valid stitching: the first one in a sequence that depends on the seed.
@@ -279,12 +348,21 @@ struct AttributeSource {
 impl AttributeSource {
     fn draw(source: &mut ChaCha8Rng, mix: &Mix, types: u32) -> Self {
         let ties = source.random_bool(mix.ties);
-        Self { types, groupings: source.random_range(mix.groupings.clone()), ties, missing: mix.missing }
+        Self {
+            types,
+            groupings: source.random_range(mix.groupings.clone()),
+            ties,
+            missing: mix.missing,
+        }
     }
 
     /// Sets the attributes of a node.
     fn assign(&self, builder: &mut ContainerBuilder, node: ContainerId, source: &mut ChaCha8Rng) {
-        builder.attribute(node, TYPE_ATTRIBUTE, type_name(source.random_range(0..self.types)));
+        builder.attribute(
+            node,
+            TYPE_ATTRIBUTE,
+            type_name(source.random_range(0..self.types)),
+        );
         for grouping in GROUPINGS {
             if !source.random_bool(self.missing) {
                 let value = source.random_range(0..self.groupings);
@@ -307,19 +385,29 @@ fn container(source: &mut ChaCha8Rng, mix: &Mix, types: u32) -> ContainerBuilder
     }
     for (from, to) in edges(source, mix, count) {
         let directed = source.random_bool(mix.directed);
-        builder.edge(Edge { from, to, directed, attributes: Default::default() });
+        builder.edge(Edge {
+            from,
+            to,
+            directed,
+            attributes: Default::default(),
+        });
     }
     builder
 }
 
 /// The edges of one, two or three random trees, and some more edges inside each.
 fn edges(source: &mut ChaCha8Rng, mix: &Mix, count: u32) -> Vec<(ContainerId, ContainerId)> {
-    let parts = if source.random_bool(mix.disconnected) { source.random_range(2..=3) } else { 1 };
+    let parts = if source.random_bool(mix.disconnected) {
+        source.random_range(2..=3)
+    } else {
+        1
+    };
     let component_of: Vec<u32> = (0..count).map(|_| source.random_range(0..parts)).collect();
     let mut edges = Vec::new();
     for node in 0..count {
-        let earlier: Vec<u32> =
-            (0..node).filter(|other| component_of[*other as usize] == component_of[node as usize]).collect();
+        let earlier: Vec<u32> = (0..node)
+            .filter(|other| component_of[*other as usize] == component_of[node as usize])
+            .collect();
         if earlier.is_empty() {
             continue;
         }
@@ -343,18 +431,28 @@ fn scores(source: &mut ChaCha8Rng, container: &Container) -> BTreeMap<ContainerI
 }
 
 fn promoted_validator(source: &mut ChaCha8Rng, container: &Container, types: u32) -> Validator {
-    let most = container.nodes().map(|node| container.incoming(node)).max().unwrap_or(0);
+    let most = container
+        .nodes()
+        .map(|node| container.incoming(node))
+        .max()
+        .unwrap_or(0);
     Validator {
         kind: type_name(source.random_range(0..types)),
         edges: source.random_range(1..=most + 2),
-        rank: source.random_bool(0.3).then(|| f64::from(source.random_range(0..4_u32))),
+        rank: source
+            .random_bool(0.3)
+            .then(|| f64::from(source.random_range(0..4_u32))),
         promote: true,
     }
 }
 
 fn expression(source: &mut ChaCha8Rng) -> Expression {
-    const SOURCES: [&str; 4] =
-        ["base + 0.5 * rank", "2 * base - or(rank, 0)", "min(base, 3)", "base + 1 / (1 + abs(rank))"];
+    const SOURCES: [&str; 4] = [
+        "base + 0.5 * rank",
+        "2 * base - or(rank, 0)",
+        "min(base, 3)",
+        "base + 1 / (1 + abs(rank))",
+    ];
     let text = SOURCES[source.random_range(0..SOURCES.len() as u32) as usize];
     Expression::parse(text).expect("the expressions above are well formed")
 }

@@ -5,10 +5,12 @@ pub mod instances;
 use std::sync::Arc;
 
 use huddle_problem::model::{
-    Composition, CompositionCondition, Condition, Container, ContainerBuilder, ContainerId, Credits, Enforce,
-    Instance, Request, RequestId, RequestNode, Stitching, Validator, Value,
+    Composition, CompositionCondition, Condition, Container, ContainerBuilder, ContainerId,
+    Credits, Enforce, Instance, Request, RequestId, RequestNode, Stitching, Validator, Value,
 };
-use huddle_problem::outcome::{ComponentOutcome, Course, Outcome, Placed, RequestOutcome, Sample, Verdict};
+use huddle_problem::outcome::{
+    ComponentOutcome, Course, Outcome, Placed, RequestOutcome, Sample, Verdict,
+};
 use huddle_problem::plan::{
     Bidding, Expectations, Expected, MILLISECOND, Network, Plan, Range, RunSettings, Work,
 };
@@ -35,16 +37,29 @@ pub fn hostile_name() -> impl Strategy<Value = String> {
         "'; --",
         "null",
     ];
-    prop_oneof![prop::sample::select(FIXED).prop_map(str::to_owned), "\\PC{1,8}", "[\",\r\n\\[\\] ]{1,4}"]
+    prop_oneof![
+        prop::sample::select(FIXED).prop_map(str::to_owned),
+        "\\PC{1,8}",
+        "[\",\r\n\\[\\] ]{1,4}"
+    ]
 }
 
 /// A path of three nodes A, B and C, and two request nodes x and y that must be on different nodes.
 pub fn instance() -> Instance {
     let mut instance = named_instance(&["A", "B", "C"], &["x", "y"]);
     let nodes = vec![RequestId(0), RequestId(1)];
-    let condition = CompositionCondition { nodes, composition: Composition::Diff, enforce: Enforce::Hard };
+    let condition = CompositionCondition {
+        nodes,
+        composition: Composition::Diff,
+        enforce: Enforce::Hard,
+    };
     instance.conditions.push(Condition::Composition(condition));
-    instance.validators.push(Validator { kind: Value::text("a"), edges: 2, rank: None, promote: false });
+    instance.validators.push(Validator {
+        kind: Value::text("a"),
+        edges: 2,
+        rank: None,
+        promote: false,
+    });
     instance
 }
 
@@ -58,7 +73,10 @@ pub fn named_instance<T: AsRef<str>>(container: &[T], request: &[T]) -> Instance
     };
     Instance {
         container: path(container),
-        request: Request { nodes: request.iter().map(request_node).collect(), edges: Vec::new() },
+        request: Request {
+            nodes: request.iter().map(request_node).collect(),
+            edges: Vec::new(),
+        },
         ..Instance::default()
     }
 }
@@ -78,8 +96,12 @@ fn path<T: AsRef<str>>(names: &[T]) -> Container {
 
 /// A plan for [`instance`]. [`outcome`] does not meet all of its expectations.
 pub fn plan() -> Plan {
-    let within =
-        |key: &str, at_least, at_most| (key.to_owned(), Expected::Within(Range { at_least, at_most }));
+    let within = |key: &str, at_least, at_most| {
+        (
+            key.to_owned(),
+            Expected::Within(Range { at_least, at_most }),
+        )
+    };
     Plan {
         files: Vec::new(),
         name: "pair".to_owned(),
@@ -135,7 +157,11 @@ pub fn outcome() -> Outcome {
         ceiling_budget_exhausted: false,
         decision_budget_exhausted: false,
         cycle: None,
-        course: Course { interval: 0, watched: None, samples: vec![first_sample(), last_sample()] },
+        course: Course {
+            interval: 0,
+            watched: None,
+            samples: vec![first_sample(), last_sample()],
+        },
     };
     Outcome {
         verdict: Verdict::Converged,

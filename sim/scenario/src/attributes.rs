@@ -54,12 +54,15 @@ pub fn lay(
     let nodes = builder.nodes();
     // The value of each node, from its position and 64 random bits.
     let drawn = |value: &dyn Fn(usize, u64) -> Value| -> Vec<(ContainerId, Value)> {
-        nodes.map(|node| (node, value(node.index(), stream.next_u64()))).collect()
+        nodes
+            .map(|node| (node, value(node.index(), stream.next_u64())))
+            .collect()
     };
     let values = match *overlay {
         Overlay::Choice(ref choices) => {
             let mut thresholds: Vec<f64> = choices.iter().map(|(_, weight)| *weight).collect();
-            (1..thresholds.len()).for_each(|position| thresholds[position] += thresholds[position - 1]);
+            (1..thresholds.len())
+                .for_each(|position| thresholds[position] += thresholds[position - 1]);
             drawn(&|_, bits| choices[chosen(&thresholds, bits)].0.clone())
         }
         Overlay::UniformInt(least, most) => {
@@ -76,11 +79,14 @@ pub fn lay(
         Overlay::Cycle(ref values) => drawn(&|node, _| values[node % values.len()].clone()),
         Overlay::Constant(ref value) => drawn(&|_, _| value.clone()),
         Overlay::ByNode(ref listed) => listed.clone(),
-        Overlay::Copy(ref other) => {
-            builder.values(other).map(|(node, value)| (node, value.clone())).collect()
-        }
+        Overlay::Copy(ref other) => builder
+            .values(other)
+            .map(|(node, value)| (node, value.clone()))
+            .collect(),
     };
-    values.into_iter().for_each(|(node, value)| builder.attribute(node, attribute, value));
+    values
+        .into_iter()
+        .for_each(|(node, value)| builder.attribute(node, attribute, value));
     Ok(())
 }
 
@@ -117,11 +123,15 @@ fn check(overlay: &Overlay) -> Result<(), String> {
         Overlay::UniformInt(from, to) if from > to => {
             format!("uniform_int goes from {from} down to {to}; {ORDER}")
         }
-        Overlay::Uniform(from, to) if from > to => format!("uniform goes from {from} down to {to}; {ORDER}"),
+        Overlay::Uniform(from, to) if from > to => {
+            format!("uniform goes from {from} down to {to}; {ORDER}")
+        }
         Overlay::Normal { deviation, .. } if *deviation < 0.0 => {
             format!("the deviation is {deviation}; it must be at least 0")
         }
-        Overlay::Exponential { mean } if *mean <= 0.0 => format!("the mean is {mean}; it must be above 0"),
+        Overlay::Exponential { mean } if *mean <= 0.0 => {
+            format!("the mean is {mean}; it must be above 0")
+        }
         _ => return Ok(()),
     })
 }
@@ -136,7 +146,10 @@ mod tests {
 
     fn laid(attribute: &str, overlay: &Overlay) -> Vec<Value> {
         let container = overlaid(&[(attribute, overlay)]);
-        container.nodes().map(|node| container.attribute(node, attribute).expect("laid").clone()).collect()
+        container
+            .nodes()
+            .map(|node| container.attribute(node, attribute).expect("laid").clone())
+            .collect()
     }
 
     fn overlaid(overlays: &[(&str, &Overlay)]) -> Container {
@@ -175,16 +188,39 @@ mod tests {
         assert!((0..=9).all(|digit| (share(&integers, digit) - 0.1).abs() < 0.02));
         let floats = laid("load", &Overlay::Uniform(-1.0, 3.0));
         assert!((mean(&floats) - 1.0).abs() < 0.05);
-        assert!(floats.iter().all(|value| (-1.0..=3.0).contains(&value.number().unwrap())));
-        assert!((mean(&laid("cpu", &Overlay::Normal { mean: 8.0, deviation: 2.0 })) - 8.0).abs() < 0.1);
+        assert!(
+            floats
+                .iter()
+                .all(|value| (-1.0..=3.0).contains(&value.number().unwrap()))
+        );
+        assert!(
+            (mean(&laid(
+                "cpu",
+                &Overlay::Normal {
+                    mean: 8.0,
+                    deviation: 2.0
+                }
+            )) - 8.0)
+                .abs()
+                < 0.1
+        );
         assert!((mean(&laid("wait", &Overlay::Exponential { mean: 5.0 })) - 5.0).abs() < 0.2);
     }
 
     #[test]
     fn a_cycle_starts_again_after_its_last_value_and_a_constant_is_everywhere() {
-        let values = laid("type", &Overlay::Cycle(vec!["a".into(), "b".into(), "c".into()]));
-        assert_eq!(values[..4], ["a".into(), "b".into(), "c".into(), Value::from("a")]);
-        assert_eq!(share(&laid("on", &Overlay::Constant(true.into())), true), 1.0);
+        let values = laid(
+            "type",
+            &Overlay::Cycle(vec!["a".into(), "b".into(), "c".into()]),
+        );
+        assert_eq!(
+            values[..4],
+            ["a".into(), "b".into(), "c".into(), Value::from("a")]
+        );
+        assert_eq!(
+            share(&laid("on", &Overlay::Constant(true.into())), true),
+            1.0
+        );
     }
 
     #[test]
@@ -192,7 +228,10 @@ mod tests {
         let all = Overlay::Constant(1.into());
         let some = Overlay::ByNode(vec![(ContainerId(3), "three".into())]);
         let container = overlaid(&[("rank", &all), ("rank", &some), ("label", &some)]);
-        assert_eq!(container.attribute(ContainerId(3), "rank"), Some(&"three".into()));
+        assert_eq!(
+            container.attribute(ContainerId(3), "rank"),
+            Some(&"three".into())
+        );
         assert_eq!(container.attribute(ContainerId(4), "rank"), Some(&1.into()));
         assert_eq!(container.attribute(ContainerId(4), "label"), None);
     }
@@ -200,7 +239,10 @@ mod tests {
     #[test]
     fn an_attribute_changes_no_other_and_differs_from_another_of_the_same_overlay() {
         let drawn = Overlay::UniformInt(0, 1_000_000);
-        let (alone, both) = (overlaid(&[("cpu", &drawn)]), overlaid(&[("rank", &drawn), ("cpu", &drawn)]));
+        let (alone, both) = (
+            overlaid(&[("cpu", &drawn)]),
+            overlaid(&[("rank", &drawn), ("cpu", &drawn)]),
+        );
         assert_eq!(alone.column("cpu"), both.column("cpu"));
         assert_ne!(both.column("rank"), both.column("cpu"));
     }
@@ -213,7 +255,10 @@ mod tests {
             first(Overlay::Choice(choices)),
             first(Overlay::UniformInt(0, 9)),
             first(Overlay::Uniform(0.0, 1.0)),
-            first(Overlay::Normal { mean: 0.0, deviation: 1.0 }),
+            first(Overlay::Normal {
+                mean: 0.0,
+                deviation: 1.0
+            }),
             first(Overlay::Exponential { mean: 1.0 }),
         ]);
     }
@@ -233,7 +278,10 @@ mod tests {
             Overlay::Choice(vec![("a".into(), f64::MAX), ("b".into(), f64::MAX)]),
             Overlay::UniformInt(3, 2),
             Overlay::Uniform(1.0, 0.5),
-            Overlay::Normal { mean: 0.0, deviation: -1.0 },
+            Overlay::Normal {
+                mean: 0.0,
+                deviation: -1.0,
+            },
             Overlay::Exponential { mean: 0.0 },
         ];
         let messages = refused.map(|overlay| {

@@ -41,8 +41,9 @@ pub struct DifferingField {
 /// # Errors
 /// The syntax error of the first text that is not YAML.
 pub fn differing(documents: &[(&Path, &str)]) -> Result<Differing, Diagnostics> {
-    let read =
-        |(file, text): &(&Path, &str)| tree::parse(text, 0).map_err(|error| unparsed(file, text, error));
+    let read = |(file, text): &(&Path, &str)| {
+        tree::parse(text, 0).map_err(|error| unparsed(file, text, error))
+    };
     let documents: Vec<Node> = documents.iter().map(read).collect::<Result<_, _>>()?;
     let mut differing = Differing::default();
     differing.compare("", &documents.iter().map(Some).collect::<Vec<_>>());
@@ -53,18 +54,30 @@ impl Differing {
     fn compare(&mut self, path: &str, nodes: &[Option<&Node>]) {
         if let Some(inside) = fields(nodes).or_else(|| items(nodes)) {
             for (step, values) in inside {
-                let step = step.strip_prefix('.').filter(|_| path.is_empty()).unwrap_or(&step);
+                let step = step
+                    .strip_prefix('.')
+                    .filter(|_| path.is_empty())
+                    .unwrap_or(&step);
                 self.compare(&format!("{path}{step}"), &values);
             }
             return;
         }
-        let values = nodes.iter().map(|node| node.map(|node| format!("{node:#}"))).collect_vec();
+        let values = nodes
+            .iter()
+            .map(|node| node.map(|node| format!("{node:#}")))
+            .collect_vec();
         match values.iter().all_equal() {
             true => {}
             false if self.fields.len() == Self::MOST => self.more += 1,
             false => {
-                let values = values.into_iter().map(|value| value.map(shortened)).collect();
-                self.fields.push(DifferingField { field: path.to_owned(), values });
+                let values = values
+                    .into_iter()
+                    .map(|value| value.map(shortened))
+                    .collect();
+                self.fields.push(DifferingField {
+                    field: path.to_owned(),
+                    values,
+                });
             }
         }
     }
@@ -76,11 +89,18 @@ type Inside<'n> = IndexMap<String, Vec<Option<&'n Node>>>;
 /// The fields of mappings in the order of first appearance, of duplicate keys the first; `None` when some are not mappings, or all are empty.
 fn fields<'n>(nodes: &[Option<&'n Node>]) -> Option<Inside<'n>> {
     let mut inside = Inside::new();
-    for (document, node) in nodes.iter().enumerate().filter_map(|(document, node)| Some((document, (*node)?)))
+    for (document, node) in nodes
+        .iter()
+        .enumerate()
+        .filter_map(|(document, node)| Some((document, (*node)?)))
     {
-        let Content::Map(fields) = &node.content else { return None };
+        let Content::Map(fields) = &node.content else {
+            return None;
+        };
         for (key, value) in fields {
-            let values = inside.entry(format!(".{}", key.text)).or_insert_with(|| vec![None; nodes.len()]);
+            let values = inside
+                .entry(format!(".{}", key.text))
+                .or_insert_with(|| vec![None; nodes.len()]);
             values[document].get_or_insert(value);
         }
     }
@@ -94,16 +114,28 @@ fn items<'n>(nodes: &[Option<&'n Node>]) -> Option<Inside<'n>> {
         _ => None,
     });
     let lists: Vec<_> = lists.collect::<Option<_>>()?;
-    let length = lists.iter().map(|items| items.len()).all_equal_value().ok()?;
+    let length = lists
+        .iter()
+        .map(|items| items.len())
+        .all_equal_value()
+        .ok()?;
     Some(
         (0..length)
-            .map(|at| (format!("[{at}]"), lists.iter().map(|items| items.get(at)).collect()))
+            .map(|at| {
+                (
+                    format!("[{at}]"),
+                    lists.iter().map(|items| items.get(at)).collect(),
+                )
+            })
             .collect(),
     )
 }
 
 fn shortened(text: String) -> String {
-    text.char_indices().nth(SHOWN_MAX).map(|(end, _)| format!("{}…", &text[..end])).unwrap_or(text)
+    text.char_indices()
+        .nth(SHOWN_MAX)
+        .map(|(end, _)| format!("{}…", &text[..end]))
+        .unwrap_or(text)
 }
 
 #[cfg(test)]
@@ -116,11 +148,21 @@ mod tests {
     }
 
     fn rows(texts: &[&str]) -> Vec<(String, Vec<Option<String>>)> {
-        compared(texts).fields.into_iter().map(|field| (field.field, field.values)).collect()
+        compared(texts)
+            .fields
+            .into_iter()
+            .map(|field| (field.field, field.values))
+            .collect()
     }
 
     fn row(field: &str, values: &[Option<&str>]) -> (String, Vec<Option<String>>) {
-        (field.to_owned(), values.iter().map(|value| value.map(str::to_owned)).collect())
+        (
+            field.to_owned(),
+            values
+                .iter()
+                .map(|value| value.map(str::to_owned))
+                .collect(),
+        )
     }
 
     #[test]
@@ -148,19 +190,35 @@ mod tests {
 
     #[test]
     fn invalid_yaml_is_reported_with_its_file_and_line() {
-        let (one, other) = (Path::new("one/scenario.yaml"), Path::new("other/scenario.yaml"));
+        let (one, other) = (
+            Path::new("one/scenario.yaml"),
+            Path::new("other/scenario.yaml"),
+        );
         let error = differing(&[(one, "a: 1"), (other, "b: 1\na: [1")]).unwrap_err();
-        assert!(error.render(false).contains("other/scenario.yaml:"), "{}", error.render(false));
+        assert!(
+            error.render(false).contains("other/scenario.yaml:"),
+            "{}",
+            error.render(false)
+        );
     }
 
     #[test]
     fn long_values_are_cut_and_fields_beyond_the_bound_are_counted() {
         let long = "x".repeat(500);
         let values = rows(&[&format!("a: {long}"), "a: 1"]);
-        assert_eq!(values[0].1[0].as_ref().unwrap().chars().count(), SHOWN_MAX + 1);
-        let many =
-            |value: u32| (0..Differing::MOST + 7).map(|key| format!("k{key}: {value}\n")).collect::<String>();
+        assert_eq!(
+            values[0].1[0].as_ref().unwrap().chars().count(),
+            SHOWN_MAX + 1
+        );
+        let many = |value: u32| {
+            (0..Differing::MOST + 7)
+                .map(|key| format!("k{key}: {value}\n"))
+                .collect::<String>()
+        };
         let differing = compared(&[&many(1), &many(2)]);
-        assert_eq!((differing.fields.len(), differing.more), (Differing::MOST, 7));
+        assert_eq!(
+            (differing.fields.len(), differing.more),
+            (Differing::MOST, 7)
+        );
     }
 }

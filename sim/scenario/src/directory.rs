@@ -105,7 +105,11 @@ impl fmt::Display for Retries {
         match (self.left as u64, self.field) {
             (0, field) => write!(formatter, "its Job has no retry left ({field})"),
             (left, field) => {
-                write!(formatter, "its Job fails if it loses more than {} ({field})", counted(left, "pod"))
+                write!(
+                    formatter,
+                    "its Job fails if it loses more than {} ({field})",
+                    counted(left, "pod")
+                )
             }
         }
     }
@@ -142,19 +146,35 @@ impl Directory {
     pub fn of_plan(plan: &Plan) -> Self {
         let container = &plan.instance.container;
         let labels = |node| {
-            let value =
-                |name: &str| Some((name.to_owned(), container.attribute(node, name).map(Value::to_string)?));
+            let value = |name: &str| {
+                Some((
+                    name.to_owned(),
+                    container.attribute(node, name).map(Value::to_string)?,
+                ))
+            };
             container.attributes().filter_map(value).collect()
         };
-        let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
+        let kinds = plan
+            .workload()
+            .into_iter()
+            .flat_map(|workload| &workload.kinds);
         let owner = |kind: &Kind| {
-            let budget = Budget { least: kind.available.into(), ..Budget::default() };
+            let budget = Budget {
+                least: kind.available.into(),
+                ..Budget::default()
+            };
             let budget = (kind.available > 0).then(|| (kind.name.to_string(), budget));
-            Owner { name: kind.name.to_string(), budgets: BTreeMap::from_iter(budget), ..Owner::default() }
+            Owner {
+                name: kind.name.to_string(),
+                budgets: BTreeMap::from_iter(budget),
+                ..Owner::default()
+            }
         };
         Self {
             nodes: container.nodes().map(labels).collect(),
-            owners: kinds.map(|kind| (kind.name.to_string(), owner(kind))).collect(),
+            owners: kinds
+                .map(|kind| (kind.name.to_string(), owner(kind)))
+                .collect(),
             ..Self::default()
         }
     }
@@ -167,7 +187,11 @@ impl Directory {
     /// What the control plane lacks because these nodes are lost, if it then stops. It needs more than half of the members of etcd, and one server.
     /// Unless nodes have the role `etcd`, each server is taken for a member.
     pub fn lacks_without(&self, lost: &[usize]) -> Option<&'static str> {
-        let with = |roles| (0..self.nodes.len()).filter(|node| self.has_role(*node, roles)).collect_vec();
+        let with = |roles| {
+            (0..self.nodes.len())
+                .filter(|node| self.has_role(*node, roles))
+                .collect_vec()
+        };
         let fails = |nodes: &[usize], needed: usize| {
             let ready = nodes.iter().filter(|node| !self.not_ready.contains(node));
             let (gone, left): (Vec<&usize>, Vec<_>) = ready.partition(|node| lost.contains(node));
@@ -180,7 +204,9 @@ impl Directory {
     }
 
     fn has_role(&self, node: usize, roles: &[&str]) -> bool {
-        roles.iter().any(|role| self.nodes[node].contains_key(&format!("node-role.kubernetes.io/{role}")))
+        roles
+            .iter()
+            .any(|role| self.nodes[node].contains_key(&format!("node-role.kubernetes.io/{role}")))
     }
 
     /// The nodes with each value of a label, which may be named by its end.
@@ -189,8 +215,11 @@ impl Directory {
     /// When no node has it, or the name can mean several labels.
     pub fn nodes_by(&self, label: &str) -> Result<BTreeMap<&str, Vec<usize>>, String> {
         let label = known(label, self.nodes.iter())?;
-        let nodes =
-            self.nodes.iter().enumerate().filter_map(|(node, labels)| Some((&**labels.get(label)?, node)));
+        let nodes = self
+            .nodes
+            .iter()
+            .enumerate()
+            .filter_map(|(node, labels)| Some((&**labels.get(label)?, node)));
         Ok(nodes.into_group_map().into_iter().collect())
     }
 
@@ -207,10 +236,18 @@ impl Directory {
     /// # Errors
     /// When it is no selector, or no pod fits.
     pub fn kinds_with(&self, selector: &str) -> Result<BTreeSet<&str>, String> {
-        let kinds = self.owners.iter().map(|(kind, owner)| (kind.as_str(), &owner.labels));
-        let aside =
-            if self.daemons.is_empty() { "" } else { "; pods of DaemonSets that have a node are left out" };
-        selected(selector, kinds, "pod").map(BTreeSet::from_iter).map_err(|error| error + aside)
+        let kinds = self
+            .owners
+            .iter()
+            .map(|(kind, owner)| (kind.as_str(), &owner.labels));
+        let aside = if self.daemons.is_empty() {
+            ""
+        } else {
+            "; pods of DaemonSets that have a node are left out"
+        };
+        selected(selector, kinds, "pod")
+            .map(BTreeSet::from_iter)
+            .map_err(|error| error + aside)
     }
 
     /// Checks the name of a namespace.
@@ -221,18 +258,29 @@ impl Directory {
         if name == "default" || self.namespaces.contains(name) {
             return Ok(());
         }
-        let (hint, empty) =
-            (advice(name, self.namespaces.iter()), "if it is empty, add `namespaces` to `kubectl get`");
-        Err(format!("nothing is in the namespace {}{hint}; {empty}", quoted(name)))
+        let (hint, empty) = (
+            advice(name, self.namespaces.iter()),
+            "if it is empty, add `namespaces` to `kubectl get`",
+        );
+        Err(format!(
+            "nothing is in the namespace {}{hint}; {empty}",
+            quoted(name)
+        ))
     }
 
     /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone. A pod stands for its controller.
     ///
     /// # Errors
     /// When there is none, or several objects have this name.
-    pub fn kinds_of(&self, object: &str, namespace: Option<&str>) -> Result<BTreeSet<&str>, String> {
+    pub fn kinds_of(
+        &self,
+        object: &str,
+        namespace: Option<&str>,
+    ) -> Result<BTreeSet<&str>, String> {
         // The name of a kind of job may have a slash of its own.
-        let parts = object.split_once('/').filter(|_| self.owners.values().all(|owner| owner.name != object));
+        let parts = object
+            .split_once('/')
+            .filter(|_| self.owners.values().all(|owner| owner.name != object));
         let (word, name) = parts.map_or((None, object), |(word, name)| (Some(word), name));
         let unknown = |word: &str| match word.to_lowercase().split('.').next() {
             Some("ds" | "daemonset" | "daemonsets") => {
@@ -248,29 +296,55 @@ impl Directory {
                 .map(|it| &*it.kind)
                 .find(|kind| *kind == word || word.strip_suffix('s') == Some(kind))
         };
-        let wanted = word.map(|word| kind(word).or(custom(word)).ok_or_else(|| unknown(word))).transpose()?;
+        let wanted = word
+            .map(|word| kind(word).or(custom(word)).ok_or_else(|| unknown(word)))
+            .transpose()?;
         let is_meant = |owner: &Owner| match wanted {
             _ if namespace.is_some_and(|namespace| owner.namespace != namespace) => false,
-            Some("pod") if owner.pods.iter().chain(&owner.replaced).any(|pod| pod == name) => true,
-            _ => owner.name == name && wanted.is_none_or(|kind| owner.kind == kind || owner.kind.is_empty()),
+            Some("pod")
+                if owner
+                    .pods
+                    .iter()
+                    .chain(&owner.replaced)
+                    .any(|pod| pod == name) =>
+            {
+                true
+            }
+            _ => {
+                owner.name == name
+                    && wanted.is_none_or(|kind| owner.kind == kind || owner.kind.is_empty())
+            }
         };
         let found = self.owners.iter().filter(|(_, owner)| is_meant(owner));
         let Some((_, first)) = found.clone().next() else {
-            let place = namespace.map_or(String::new(), |namespace| format!(" in the namespace {namespace}"));
-            let hint =
-                advice(name, self.owners.values().map(|owner| &owner.name).filter(|it| !it.is_empty()));
+            let place = namespace.map_or(String::new(), |namespace| {
+                format!(" in the namespace {namespace}")
+            });
+            let hint = advice(
+                name,
+                self.owners
+                    .values()
+                    .map(|owner| &owner.name)
+                    .filter(|it| !it.is_empty()),
+            );
             let ended = match wanted {
                 Some("job") => ", or it is suspended or has ended",
                 Some("cronjob") => ", or it is suspended, or `cronjobs` was not in `kubectl get`",
                 _ => "",
             };
-            return Err(format!("there is no {}{place}{ended}{hint}", quoted(object)));
+            return Err(format!(
+                "there is no {}{place}{ended}{hint}",
+                quoted(object)
+            ));
         };
         match found.clone().find(|(_, owner)| !owner.is(first)) {
             Some((_, other)) => Err(format!("{} can be {first} or {other}", quoted(object))),
-            None => {
-                Ok(self.owners.iter().filter(|(_, it)| it.is(first)).map(|(kind, _)| kind.as_str()).collect())
-            }
+            None => Ok(self
+                .owners
+                .iter()
+                .filter(|(_, it)| it.is(first))
+                .map(|(kind, _)| kind.as_str())
+                .collect()),
         }
     }
 }
@@ -292,7 +366,8 @@ pub fn kind(word: &str) -> Option<&'static str> {
 
 /// The end of a message about an unknown name: what would fit.
 fn advice<'n>(name: &str, known: impl Iterator<Item = &'n String>) -> String {
-    hint(name, known.map(String::as_str).sorted().dedup()).map_or(String::new(), |hint| format!("; {hint}"))
+    hint(name, known.map(String::as_str).sorted().dedup())
+        .map_or(String::new(), |hint| format!("; {hint}"))
 }
 
 /// The label that a name means.
@@ -300,8 +375,15 @@ fn known<'l>(name: &str, all: impl Iterator<Item = &'l Labels> + Clone) -> Resul
     let keys = all.flat_map(Labels::keys);
     match labels::meant(name, keys.clone().map(String::as_str))[..] {
         [label] => Ok(label),
-        [] => Err(format!("there is no label {}{}", quoted(name), advice(name, keys))),
-        [one, other, ..] => Err(format!("the label {} can be {one} or {other}", quoted(name))),
+        [] => Err(format!(
+            "there is no label {}{}",
+            quoted(name),
+            advice(name, keys)
+        )),
+        [one, other, ..] => Err(format!(
+            "the label {} can be {one} or {other}",
+            quoted(name)
+        )),
     }
 }
 
@@ -311,8 +393,16 @@ fn selected<'l, T>(
     all: impl Iterator<Item = (T, &'l Labels)> + Clone,
     what: &str,
 ) -> Result<Vec<T>, String> {
-    let selector =
-        Selector::parse(selector, |name| known(name, all.clone().map(|pair| pair.1)).map(str::to_owned))?;
-    let selected = all.filter(|(_, labels)| selector.matches(labels)).map(|(thing, _)| thing).collect_vec();
-    if selected.is_empty() { Err(format!("no {what} has these labels")) } else { Ok(selected) }
+    let selector = Selector::parse(selector, |name| {
+        known(name, all.clone().map(|pair| pair.1)).map(str::to_owned)
+    })?;
+    let selected = all
+        .filter(|(_, labels)| selector.matches(labels))
+        .map(|(thing, _)| thing)
+        .collect_vec();
+    if selected.is_empty() {
+        Err(format!("no {what} has these labels"))
+    } else {
+        Ok(selected)
+    }
 }

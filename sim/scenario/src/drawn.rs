@@ -16,7 +16,9 @@ mod container;
 #[cfg(test)]
 mod tests;
 
-use huddle_problem::model::{Condition, Container, ContainerId, Request, RequestId, Stitching, Value};
+use huddle_problem::model::{
+    Condition, Container, ContainerId, Request, RequestId, Stitching, Value,
+};
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::random::{Purpose, stream};
 use huddle_solver::instances::{self, SLOTS};
@@ -84,13 +86,16 @@ pub fn draw(
         true => planted(&mut source, recipe, &drawn.container)?,
         false => Problem {
             request: instances::request(&mut source, recipe.requests, recipe.types),
-            conditions: conditions::holding(&mut source, recipe, |_| true).expect("every condition will do"),
+            conditions: conditions::holding(&mut source, recipe, |_| true)
+                .expect("every condition will do"),
             plant: None,
         },
     };
     let text = write(name, origin, recipe, &drawn, &problem);
     let plan = writing::read_back(&text, strategies).map_err(|findings| findings.to_string())?;
-    let is_valid = problem.plant.is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));
+    let is_valid = problem
+        .plant
+        .is_none_or(|plant| plant.is_complete() && plan.instance.is_valid(&plant));
     if is_valid {
         Ok(text)
     } else {
@@ -102,17 +107,26 @@ fn check(recipe: &Recipe) -> Result<(), String> {
     fn within(what: &str, found: impl Into<f64>, least: u32, most: u32) -> Result<(), String> {
         match found.into() {
             found if (least.into()..=most.into()).contains(&found) => Ok(()),
-            found => Err(format!("{what}: found {found}, expected a number from {least} to {most}")),
+            found => Err(format!(
+                "{what}: found {found}, expected a number from {least} to {most}"
+            )),
         }
     }
     within("request nodes", recipe.requests, 1, COUNT_MAX)?;
     within("types", recipe.types, 1, 26)?;
     within("values of groups", recipe.groups, 1, 1_000_000)?;
     within("conditions", recipe.conditions, 0, COUNT_MAX)?;
-    within("compositions", recipe.compositions.len() as u32, 0, COUNT_MAX)?;
+    within(
+        "compositions",
+        recipe.compositions.len() as u32,
+        0,
+        COUNT_MAX,
+    )?;
     within("the share of soft comparisons", recipe.soft, 0, 1)?;
     if recipe.requests < 2 && !recipe.compositions.is_empty() {
-        return Err("a composition is over two or more request nodes, but there is only one".to_owned());
+        return Err(
+            "a composition is over two or more request nodes, but there is only one".to_owned(),
+        );
     }
     if recipe.conditions > 0 && recipe.tests.iter().all(|(_, weight)| *weight == 0) {
         return Err("no kind of attribute condition has a weight above 0".to_owned());
@@ -129,15 +143,25 @@ struct Problem {
 }
 
 /// A request, a stitching of it, and conditions that the stitching meets.
-fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> Result<Problem, String> {
+fn planted(
+    source: &mut ChaCha8Rng,
+    recipe: &Recipe,
+    container: &Container,
+) -> Result<Problem, String> {
     for _ in 0..REQUESTS_MAX {
         let request = instances::request(source, recipe.requests, recipe.types);
         let candidates = candidates(container, &request);
         for _ in 0..PLANTS_MAX {
-            let Some(plant) = plant(source, container, &candidates) else { continue };
+            let Some(plant) = plant(source, container, &candidates) else {
+                continue;
+            };
             let is_met = |condition: &Condition| conditions::is_met(condition, container, &plant);
             if let Some(conditions) = conditions::holding(source, recipe, is_met) {
-                return Ok(Problem { request, conditions, plant: Some(plant) });
+                return Ok(Problem {
+                    request,
+                    conditions,
+                    plant: Some(plant),
+                });
             }
         }
     }
@@ -150,12 +174,26 @@ fn planted(source: &mut ChaCha8Rng, recipe: &Recipe, container: &Container) -> R
 
 /// The container nodes of the largest component that fit each request node.
 fn candidates(container: &Container, request: &Request) -> Vec<Vec<ContainerId>> {
-    let largest = container.components().iter().rev().max_by_key(|component| component.len());
+    let largest = container
+        .components()
+        .iter()
+        .rev()
+        .max_by_key(|component| component.len());
     let fitting = |fits: &[Value]| {
         let nodes = largest.into_iter().flatten().copied();
-        nodes.filter(|node| container.kind(*node).is_some_and(|kind| fits.contains(kind))).collect()
+        nodes
+            .filter(|node| {
+                container
+                    .kind(*node)
+                    .is_some_and(|kind| fits.contains(kind))
+            })
+            .collect()
     };
-    request.nodes.iter().map(|node| fitting(&node.fits)).collect()
+    request
+        .nodes
+        .iter()
+        .map(|node| fitting(&node.fits))
+        .collect()
 }
 
 /// A random stitching of all request nodes that respects types and capacities; `None` when a node fits nowhere. Some
@@ -165,27 +203,66 @@ fn plant(
     container: &Container,
     candidates: &[Vec<ContainerId>],
 ) -> Option<Stitching> {
-    let (mut plant, mut taken, mut full) = (Stitching::empty(candidates.len()), Vec::new(), Vec::new());
+    let (mut plant, mut taken, mut full) =
+        (Stitching::empty(candidates.len()), Vec::new(), Vec::new());
     for (position, fitting) in candidates.iter().enumerate() {
-        let fitting: Vec<ContainerId> = fitting.iter().copied().filter(|node| !full.contains(node)).collect();
-        let shared: Vec<ContainerId> = taken.iter().copied().filter(|node| fitting.contains(node)).collect();
-        let from = if !shared.is_empty() && source.random_bool(0.3) { &shared } else { &fitting };
-        let node = (!from.is_empty()).then(|| from[source.random_range(0..from.len() as u32) as usize])?;
+        let fitting: Vec<ContainerId> = fitting
+            .iter()
+            .copied()
+            .filter(|node| !full.contains(node))
+            .collect();
+        let shared: Vec<ContainerId> = taken
+            .iter()
+            .copied()
+            .filter(|node| fitting.contains(node))
+            .collect();
+        let from = if !shared.is_empty() && source.random_bool(0.3) {
+            &shared
+        } else {
+            &fitting
+        };
+        let node =
+            (!from.is_empty()).then(|| from[source.random_range(0..from.len() as u32) as usize])?;
         taken.push(node);
         let load = taken.iter().filter(|other| **other == node).count();
         let slots = container.attribute(node, SLOTS).and_then(Value::number);
-        full.extend(slots.is_some_and(|slots| slots <= load as f64).then_some(node));
+        full.extend(
+            slots
+                .is_some_and(|slots| slots <= load as f64)
+                .then_some(node),
+        );
         plant.set(RequestId::at(position), Some(node));
     }
     Some(plant)
 }
 
 /// The text of the scenario, with comments that say what can be changed.
-fn write(name: &str, origin: &str, recipe: &Recipe, drawn: &DrawnContainer, problem: &Problem) -> String {
-    let (Problem { request, conditions, plant }, DrawnContainer { topology, attributes, container }) =
-        (problem, drawn);
-    let (name, seed, requests, nodes, count) =
-        (writing::name(name), recipe.seed, recipe.requests, container.len(), conditions.len());
+fn write(
+    name: &str,
+    origin: &str,
+    recipe: &Recipe,
+    drawn: &DrawnContainer,
+    problem: &Problem,
+) -> String {
+    let (
+        Problem {
+            request,
+            conditions,
+            plant,
+        },
+        DrawnContainer {
+            topology,
+            attributes,
+            container,
+        },
+    ) = (problem, drawn);
+    let (name, seed, requests, nodes, count) = (
+        writing::name(name),
+        recipe.seed,
+        recipe.requests,
+        container.len(),
+        conditions.len(),
+    );
     let promise = match plant {
         None => "Nothing promises that it has a complete stitching.",
         Some(_) => "It has a complete valid stitching; one is at the end. Others may be better.",
@@ -198,9 +275,11 @@ fn write(name: &str, origin: &str, recipe: &Recipe, drawn: &DrawnContainer, prob
          container:\n  generate: {{{topology}, connected: true}}\n  attributes:\n{attributes}  seed: {seed}\n"
     );
     text += &format!("\n# What is bid on.\n{}", writing::request(request));
-    text += &format!("\n# Which container types each request type fits.\n{}", writing::mapping(request));
-    let comment =
-        "`enforce: soft` on a comparison only changes what a bid is worth; a hard one also rules nodes out.";
+    text += &format!(
+        "\n# Which container types each request type fits.\n{}",
+        writing::mapping(request)
+    );
+    let comment = "`enforce: soft` on a comparison only changes what a bid is worth; a hard one also rules nodes out.";
     text += &writing::conditions(comment, request, conditions);
     if recipe.capacity.is_some() {
         text += &format!(
@@ -210,13 +289,13 @@ fn write(name: &str, origin: &str, recipe: &Recipe, drawn: &DrawnContainer, prob
     text += "\n# `huddle run --seed N` lets messages take other orders on the same container.\n";
     text += &format!("network: {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{seed: {seed}}}\n");
     if let Some(plant) = plant {
+        text += "\n# What is expected of every run; `huddle test --bless` adds the stitching that comes out.\n";
         text +=
-            "\n# What is expected of every run; `huddle test --bless` adds the stitching that comes out.\n";
-        text += "expect: {verdict: converged, complete: true, valid: true}\n# A complete stitching:\n";
+            "expect: {verdict: converged, complete: true, valid: true}\n# A complete stitching:\n";
         text.extend(
-            plant
-                .stitches()
-                .map(|(id, node)| format!("#   {} -> {}\n", request.name(id), container.name(node))),
+            plant.stitches().map(|(id, node)| {
+                format!("#   {} -> {}\n", request.name(id), container.name(node))
+            }),
         );
     }
     text

@@ -46,38 +46,66 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
         }
     }
     if files.is_empty() {
-        return Err(FindError::Empty(paths.iter().map(|path| path.display()).join(", ")));
+        return Err(FindError::Empty(
+            paths.iter().map(|path| path.display()).join(", "),
+        ));
     }
     // Links can give a file several paths, and a filter may match any of them.
     let identity = |file: &&PathBuf| file.canonicalize().unwrap_or_else(|_| file.to_path_buf());
     let fits = |path: &&PathBuf| {
-        filters.is_empty() || filters.iter().any(|filter| path.to_string_lossy().contains(filter))
+        filters.is_empty()
+            || filters
+                .iter()
+                .any(|filter| path.to_string_lossy().contains(filter))
     };
-    let found = files.iter().filter(fits).unique_by(identity).cloned().collect_vec();
+    let found = files
+        .iter()
+        .filter(fits)
+        .unique_by(identity)
+        .cloned()
+        .collect_vec();
     if found.is_empty() {
         let searched = files.iter().unique_by(identity).count();
-        return Err(FindError::Filtered { filters: filters.join("` or `"), searched });
+        return Err(FindError::Filtered {
+            filters: filters.join("` or `"),
+            searched,
+        });
     }
     Ok(found)
 }
 
 /// Whether a path is named like a scenario: `*.yaml` or `*.yml`.
 pub fn is_yaml(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
+    path.extension()
+        .is_some_and(|extension| extension == "yaml" || extension == "yml")
 }
 
 fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error> {
     let is_hidden = |path: &Path| {
-        path != folder && path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
+        path != folder
+            && path
+                .file_name()
+                .is_some_and(|name| name.as_encoded_bytes().starts_with(b"."))
     };
     // Results include schedules, and copies of scenarios that must stay as they were run.
     let has_results = |path: &Path| {
-        let is_run = || ["summary.json", "scenario.yaml"].iter().all(|file| path.join(file).is_file());
+        let is_run = || {
+            ["summary.json", "scenario.yaml"]
+                .iter()
+                .all(|file| path.join(file).is_file())
+        };
         path != folder && (path.ends_with("output") || is_run())
     };
-    let entries = WalkDir::new(folder).follow_links(true).sort_by_file_name().into_iter();
-    for entry in entries.filter_entry(|entry| !is_hidden(entry.path()) && !has_results(entry.path())) {
-        let path = entry.map(DirEntry::into_path).or_else(|error| broken_link(&error).ok_or(error))?;
+    let entries = WalkDir::new(folder)
+        .follow_links(true)
+        .sort_by_file_name()
+        .into_iter();
+    for entry in
+        entries.filter_entry(|entry| !is_hidden(entry.path()) && !has_results(entry.path()))
+    {
+        let path = entry
+            .map(DirEntry::into_path)
+            .or_else(|error| broken_link(&error).ok_or(error))?;
         // Broken links come as errors, so the filter above has not seen them.
         if is_yaml(&path) && !path.is_dir() && !is_hidden(&path) {
             files.push(path);
@@ -100,7 +128,10 @@ mod tests {
     use super::*;
 
     fn names(files: Vec<PathBuf>, folder: &Path) -> Vec<String> {
-        files.iter().map(|file| file.strip_prefix(folder).unwrap().display().to_string()).collect()
+        files
+            .iter()
+            .map(|file| file.strip_prefix(folder).unwrap().display().to_string())
+            .collect()
     }
 
     #[test]
@@ -110,17 +141,34 @@ mod tests {
         for inner in ["b", ".hidden"] {
             fs::create_dir(folder.join(inner)).unwrap();
         }
-        for file in ["b/z.yaml", "a.yaml", "b/y.yaml", "b/graph.json", ".hidden/x.yaml", "c.yml"] {
+        for file in [
+            "b/z.yaml",
+            "a.yaml",
+            "b/y.yaml",
+            "b/graph.json",
+            ".hidden/x.yaml",
+            "c.yml",
+        ] {
             fs::write(folder.join(file), "").unwrap();
         }
         let all = find(&[folder.join("b/z.yaml"), folder.to_owned()], &[]).unwrap();
-        assert_eq!(names(all, folder), ["b/z.yaml", "a.yaml", "b/y.yaml", "c.yml"]);
+        assert_eq!(
+            names(all, folder),
+            ["b/z.yaml", "a.yaml", "b/y.yaml", "c.yml"]
+        );
         let filtered = find(&[folder.to_owned()], &["/y".to_owned(), "z.y".to_owned()]).unwrap();
         assert_eq!(names(filtered, folder), ["b/y.yaml", "b/z.yaml"]);
         let none = find(&[folder.to_owned()], &["absent".to_owned()]).unwrap_err();
-        assert_eq!(none.to_string(), "no path contains `absent` (scenarios searched: 4)");
+        assert_eq!(
+            none.to_string(),
+            "no path contains `absent` (scenarios searched: 4)"
+        );
         let hidden = find(&[folder.join(".hidden")], &[]).unwrap();
-        assert_eq!(names(hidden, folder), [".hidden/x.yaml"], "a hidden folder is searched when it is named");
+        assert_eq!(
+            names(hidden, folder),
+            [".hidden/x.yaml"],
+            "a hidden folder is searched when it is named"
+        );
     }
 
     #[test]
@@ -128,7 +176,9 @@ mod tests {
     fn linked_folders_are_searched_and_broken_links_matter_only_as_scenarios() {
         let place = tempfile::tempdir().unwrap();
         let [folder, other] = ["own", "other"].map(|name| place.path().join(name));
-        [&folder, &other].into_iter().for_each(|folder| fs::create_dir(folder).unwrap());
+        [&folder, &other]
+            .into_iter()
+            .for_each(|folder| fs::create_dir(folder).unwrap());
         fs::write(other.join("a.yaml"), "").unwrap();
         let links = [
             ("linked", "../other"),
@@ -141,8 +191,12 @@ mod tests {
         for (link, target) in links {
             std::os::unix::fs::symlink(target, folder.join(link)).unwrap();
         }
-        let found =
-            |filters: &[String]| names(find(std::slice::from_ref(&folder), filters).unwrap(), &folder);
+        let found = |filters: &[String]| {
+            names(
+                find(std::slice::from_ref(&folder), filters).unwrap(),
+                &folder,
+            )
+        };
         assert_eq!(found(&[]), ["linked/a.yaml", "x.yaml"]);
         assert_eq!(found(&["same/".to_owned()]), ["same/a.yaml"]);
     }

@@ -50,14 +50,25 @@ impl<'t> Findings<'t> {
     /// No findings yet. Those to come are in the scenario `file` with this text, or in `overrides`, each named as the user
     /// wrote it.
     pub fn new(file: &Path, text: &'t str, overrides: impl IntoIterator<Item = String>) -> Self {
-        let overrides = overrides.into_iter().map(|label| (PathBuf::from(label), false));
-        let origins = std::iter::once((file.to_owned(), true)).chain(overrides).collect();
-        Self { origins, text, ..Self::default() }
+        let overrides = overrides
+            .into_iter()
+            .map(|label| (PathBuf::from(label), false));
+        let origins = std::iter::once((file.to_owned(), true))
+            .chain(overrides)
+            .collect();
+        Self {
+            origins,
+            text,
+            ..Self::default()
+        }
     }
 
     /// No findings yet, in several files.
     pub fn of_files(files: impl IntoIterator<Item = PathBuf>) -> Self {
-        Self { origins: files.into_iter().map(|file| (file, true)).collect(), ..Self::default() }
+        Self {
+            origins: files.into_iter().map(|file| (file, true)).collect(),
+            ..Self::default()
+        }
     }
 
     /// The folder of the scenario, to which the paths in it are relative.
@@ -75,22 +86,35 @@ impl<'t> Findings<'t> {
     /// A declared default, which is read like a value that is written.
     pub fn default_value(&self, text: &'static str) -> Rc<Node> {
         let parsed = || Rc::new(tree::parse(text, 0).expect("defaults are YAML"));
-        Rc::clone(self.defaults.borrow_mut().entry(text).or_insert_with(parsed))
+        Rc::clone(
+            self.defaults
+                .borrow_mut()
+                .entry(text)
+                .or_insert_with(parsed),
+        )
     }
 
     /// Adds a finding at a spot.
     pub fn refuse(&self, spot: &Spot, message: impl Into<String>, hint: Option<String>) {
         let (file, is_file) = &self.origins[spot.mark.origin as usize];
         let place = (*is_file && spot.mark.line > 0).then(|| spot.mark.place());
-        self.add(Finding { field: spot.field.clone(), ..Finding::new(file, place, message.into(), hint) });
+        self.add(Finding {
+            field: spot.field.clone(),
+            ..Finding::new(file, place, message.into(), hint)
+        });
     }
 
     /// How many columns after its mark a byte of a string stands, if the string is written on one line without escapes.
     pub fn columns_to(&self, mark: Mark, value: &str, offset: usize) -> Option<u32> {
-        let rest = self.text.get(mark.byte as usize..).filter(|_| mark.origin == 0)?;
+        let rest = self
+            .text
+            .get(mark.byte as usize..)
+            .filter(|_| mark.origin == 0)?;
         let quotes = usize::from(rest.starts_with(['"', '\'']));
         let before = value.get(..offset)?;
-        rest[quotes..].starts_with(value).then(|| (quotes + before.chars().count()) as u32)
+        rest[quotes..]
+            .starts_with(value)
+            .then(|| (quotes + before.chars().count()) as u32)
     }
 
     /// Adds a finding made elsewhere, such as in a graph file.
@@ -107,7 +131,11 @@ impl<'t> Findings<'t> {
     pub fn place(&self, mark: Mark) -> String {
         let (TextPosition { line, column }, (name, is_file)) =
             (mark.place(), &self.origins[mark.origin as usize]);
-        if *is_file { format!("line {line}, column {column}") } else { name.display().to_string() }
+        if *is_file {
+            format!("line {line}, column {column}")
+        } else {
+            name.display().to_string()
+        }
     }
 
     /// How many findings there are so far.
@@ -122,23 +150,39 @@ impl<'t> Findings<'t> {
 
     /// The findings, and each notice once.
     pub fn finish(self) -> (Vec<Finding>, Vec<String>) {
-        (self.list.into_inner(), self.notices.into_inner().into_iter().unique().collect())
+        (
+            self.list.into_inner(),
+            self.notices.into_inner().into_iter().unique().collect(),
+        )
     }
 
     /// The hint for an unknown name: the nearest known one, and what fits, unless that is too much to list.
-    pub fn hint<'n>(&self, name: &str, known: impl Iterator<Item = &'n str> + Clone) -> Option<String> {
-        let nearest = self.nearest(name, known.clone()).map(|near| format!("did you mean {}?", quoted(near)));
+    pub fn hint<'n>(
+        &self,
+        name: &str,
+        known: impl Iterator<Item = &'n str> + Clone,
+    ) -> Option<String> {
+        let nearest = self
+            .nearest(name, known.clone())
+            .map(|near| format!("did you mean {}?", quoted(near)));
         let listed: Vec<String> = known.take(LISTED_MAX + 1).map(quoted).dedup().collect();
         let fits = match listed.len() {
             1 => Some(format!("only {} fits", listed[0])),
             2..=LISTED_MAX => Some(format!("these fit: {}", listed.join(", "))),
             _ => None,
         };
-        nearest.into_iter().chain(fits).reduce(|nearest, fits| format!("{nearest} {fits}"))
+        nearest
+            .into_iter()
+            .chain(fits)
+            .reduce(|nearest, fits| format!("{nearest} {fits}"))
     }
 
     /// The known name with the fewest edits from `name`, if those are few; the first of equals.
-    pub(crate) fn nearest<'n>(&self, name: &str, known: impl Iterator<Item = &'n str>) -> Option<&'n str> {
+    pub(crate) fn nearest<'n>(
+        &self,
+        name: &str,
+        known: impl Iterator<Item = &'n str>,
+    ) -> Option<&'n str> {
         let length = name.chars().count();
         known
             .take(COMPARED_MAX.saturating_sub(self.compared.get()))
@@ -165,13 +209,21 @@ mod tests {
 
     fn column_of(text: &str, value: &str, column: u32, offset: usize) -> usize {
         let findings = Findings::new(Path::new("a.yaml"), text, []);
-        let mark = Mark { line: 1, column, byte: column - 1, ..Mark::default() };
+        let mark = Mark {
+            line: 1,
+            column,
+            byte: column - 1,
+            ..Mark::default()
+        };
         (column + findings.columns_to(mark, value, offset).unwrap_or(0)) as usize
     }
 
     #[test]
     fn a_finding_inside_a_string_points_at_the_character() {
-        assert_eq!(column_of("credits: base + ü * )", "base + ü * )", 10, 12), 21);
+        assert_eq!(
+            column_of("credits: base + ü * )", "base + ü * )", 10, 12),
+            21
+        );
         assert_eq!(column_of("credits: \"base + )\"", "base + )", 10, 7), 18);
     }
 

@@ -106,12 +106,19 @@ pub fn generate_named(
     connected: bool,
     seed: u64,
 ) -> ContainerBuilder {
-    let unlimited = Limits { nodes: u64::MAX, edges: u64::MAX };
-    topology.check_within(unlimited).expect("a topology is checked before it is made");
+    let unlimited = Limits {
+        nodes: u64::MAX,
+        edges: u64::MAX,
+    };
+    topology
+        .check_within(unlimited)
+        .expect("a topology is checked before it is made");
     let (count, mut builder) = (topology.nodes() as u32, ContainerBuilder::default());
     match *topology {
         _ if !names.is_empty() => names.iter().for_each(|name| _ = builder.node(name)),
-        Topology::FatTree { k } => regular::fat_tree_nodes(k).for_each(|(name, ..)| _ = builder.node(name)),
+        Topology::FatTree { k } => {
+            regular::fat_tree_nodes(k).for_each(|(name, ..)| _ = builder.node(name))
+        }
         _ => (0..count).for_each(|number| _ = builder.node(format!("n{number}"))),
     }
     let draws = &mut stream(seed, Purpose::Topology, 0);
@@ -123,16 +130,24 @@ pub fn generate_named(
         Topology::Grid { rows, columns } => regular::grid(rows, columns, false, &mut builder),
         Topology::Torus { rows, columns } => regular::grid(rows, columns, true, &mut builder),
         Topology::FatTree { k } => regular::fat_tree(k, &mut builder),
-        Topology::ErdosRenyi { nodes, probability } => random::erdos_renyi(nodes, probability, draws),
+        Topology::ErdosRenyi { nodes, probability } => {
+            random::erdos_renyi(nodes, probability, draws)
+        }
         Topology::BarabasiAlbert { nodes, m } => random::barabasi_albert(nodes, m, draws),
-        Topology::WattsStrogatz { nodes, k, rewire } => random::watts_strogatz(nodes, k, rewire, draws),
-        Topology::RandomGeometric { nodes, radius } => random::geometric(nodes, radius, draws, &mut builder),
+        Topology::WattsStrogatz { nodes, k, rewire } => {
+            random::watts_strogatz(nodes, k, rewire, draws)
+        }
+        Topology::RandomGeometric { nodes, radius } => {
+            random::geometric(nodes, radius, draws, &mut builder)
+        }
         Topology::RandomRegular { nodes, degree } => random::regular(nodes, degree, draws),
     };
     if connected {
         random::join_components(count, &mut edges, &mut stream(seed, Purpose::Topology, 1));
     }
-    edges.into_iter().for_each(|(from, to)| builder.undirected(ContainerId(from), ContainerId(to)));
+    edges
+        .into_iter()
+        .for_each(|(from, to)| builder.undirected(ContainerId(from), ContainerId(to)));
     builder
 }
 

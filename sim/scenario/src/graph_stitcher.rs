@@ -58,7 +58,8 @@ pub struct Adopted {
 impl Adopted {
     /// Reads the text back as a scenario, and adds the notices of that.
     pub(crate) fn checked(mut self, strategies: &[StrategySpec]) -> Result<Self, Diagnostics> {
-        self.notices.extend(writing::read_back(&self.text, strategies)?.notices);
+        self.notices
+            .extend(writing::read_back(&self.text, strategies)?.notices);
         Ok(self)
     }
 }
@@ -67,27 +68,48 @@ impl Adopted {
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
-pub fn adopt(files: &Files, name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
+pub fn adopt(
+    files: &Files,
+    name: &str,
+    strategies: &[StrategySpec],
+) -> Result<Adopted, Diagnostics> {
     let (mut found, mut notices) = (Vec::new(), Vec::new());
     let [container, graph] = [&files.container, &files.request].map(|path| {
         // Files of no known extension are read as JSON, which the tool takes.
         let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
-        let imported = import::read(path, format, false).map_err(|findings| found.extend(findings)).ok()?;
-        notices.extend(imported.notices.iter().map(|notice| format!("{}: {notice}", path.display())));
+        let imported = import::read(path, format, false)
+            .map_err(|findings| found.extend(findings))
+            .ok()?;
+        notices.extend(
+            imported
+                .notices
+                .iter()
+                .map(|notice| format!("{}: {notice}", path.display())),
+        );
         Some(imported.builder.build())
     });
     // The position of a file here is the origin of its values.
-    let paths = [Some(&files.request), Some(&files.mapping), files.conditions.as_ref()];
+    let paths = [
+        Some(&files.request),
+        Some(&files.mapping),
+        files.conditions.as_ref(),
+    ];
     let mut read = |path: &Path| {
         source::read_text_up_to(path, import::FILE_BYTES_MAX).map_err(|finding| found.push(finding))
     };
     let [request, mapping, conditions] = paths.map(|path| path.and_then(|path| read(path).ok()));
     let findings = Findings::of_files(paths.into_iter().flatten().cloned());
-    let request = graph.as_ref().map(|graph| request_section(graph, &request.unwrap_or_default()));
+    let request = graph
+        .as_ref()
+        .map(|graph| request_section(graph, &request.unwrap_or_default()));
     let mapping = mapping.and_then(|text| parse(&text, 0, 1, &findings));
     let conditions = conditions.and_then(|text| conditions::read(&text, 2, &findings));
     let built = container.map(Built::from);
-    let problem = read_problem(&document(request, mapping.clone(), conditions), built.as_ref(), &findings);
+    let problem = read_problem(
+        &document(request, mapping.clone(), conditions),
+        built.as_ref(),
+        &findings,
+    );
     found.extend(findings.finish().0);
     let (Some((request, conditions)), Some(built), Some(graph), Some(mapping), []) =
         (problem, built, graph, mapping, &found[..])
@@ -95,8 +117,18 @@ pub fn adopt(files: &Files, name: &str, strategies: &[StrategySpec]) -> Result<A
         return Err(located(found, Path::new(""), ""));
     };
     notices.extend(left_out(files, &graph, &request, &mapping));
-    let instance = Instance { container: built.container, request, conditions, ..Instance::default() };
-    notices.extend(instance.conditions.iter().filter_map(|each| conditions::difference(each, &instance)));
+    let instance = Instance {
+        container: built.container,
+        request,
+        conditions,
+        ..Instance::default()
+    };
+    notices.extend(
+        instance
+            .conditions
+            .iter()
+            .filter_map(|each| conditions::difference(each, &instance)),
+    );
     let text = write(name, files, &instance, &mut notices);
     Adopted { text, notices }.checked(strategies)
 }
@@ -113,18 +145,31 @@ pub fn parse_conditions(
 ) -> Result<Vec<Condition>, Vec<Finding>> {
     let findings = Findings::of_files([file.to_owned()]);
     let section = |text: String, key| crate::tree::parse(&text, 0).ok()?.get(key).cloned();
-    let (nodes, mapping) =
-        (section(writing::request(request), "request"), section(writing::mapping(request), "mapping"));
+    let (nodes, mapping) = (
+        section(writing::request(request), "request"),
+        section(writing::mapping(request), "mapping"),
+    );
     let document = document(nodes, mapping, conditions::read(text, 0, &findings));
     let problem = read_problem(&document, Some(&container.clone().into()), &findings);
     let (found, _) = findings.finish();
-    problem.map(|(_, conditions)| conditions).filter(|_| found.is_empty()).ok_or(found)
+    problem
+        .map(|(_, conditions)| conditions)
+        .filter(|_| found.is_empty())
+        .ok_or(found)
 }
 
 /// A scenario with those of these sections that are there.
 fn document(request: Option<Node>, mapping: Option<Node>, conditions: Option<Node>) -> Node {
-    let sections = [("request", request), ("mapping", mapping), ("conditions", conditions)];
-    Node::map(sections.into_iter().filter_map(|(key, section)| Some((key, section?))))
+    let sections = [
+        ("request", request),
+        ("mapping", mapping),
+        ("conditions", conditions),
+    ];
+    Node::map(
+        sections
+            .into_iter()
+            .filter_map(|(key, section)| Some((key, section?))),
+    )
 }
 
 /// The value of Python that starts at a byte of a text, with marks of this origin; or a finding.
@@ -132,12 +177,31 @@ fn parse(text: &str, at: usize, origin: u16, findings: &Findings) -> Option<Node
     let place = locator(text);
     let mark = |at| {
         let TextPosition { line, column } = place(at);
-        Mark { origin, line: line as u32, column: column as u32, ..Mark::default() }
+        Mark {
+            origin,
+            line: line as u32,
+            column: column as u32,
+            ..Mark::default()
+        }
     };
-    let refuse = |Mistake { at, field, message, hint }| {
-        findings.refuse(&Spot { mark: mark(at.unwrap_or(0)), field }, message, hint)
+    let refuse = |Mistake {
+                      at,
+                      field,
+                      message,
+                      hint,
+                  }| {
+        findings.refuse(
+            &Spot {
+                mark: mark(at.unwrap_or(0)),
+                field,
+            },
+            message,
+            hint,
+        )
     };
-    literal::parse(Scanner { text, at }, &mark).map_err(refuse).ok()
+    literal::parse(Scanner { text, at }, &mark)
+        .map_err(refuse)
+        .ok()
 }
 
 /// The section `request` of a graph. Its nodes stand where the text has them, if it is JSON.
@@ -145,13 +209,25 @@ fn request_section(graph: &Container, text: &str) -> Node {
     let marks = node_marks(text).unwrap_or_default();
     let nodes = graph.nodes().map(|node| {
         let mark = marks.get(graph.name(node)).copied().unwrap_or_default();
-        let entry = |key: &str, content| (Key { mark, ..Key::new(key) }, Node { content, mark });
-        let kind = graph.kind(node).map(|kind| entry(TYPE_ATTRIBUTE, kind.into()));
+        let entry = |key: &str, content| {
+            (
+                Key {
+                    mark,
+                    ..Key::new(key)
+                },
+                Node { content, mark },
+            )
+        };
+        let kind = graph
+            .kind(node)
+            .map(|kind| entry(TYPE_ATTRIBUTE, kind.into()));
         entry(graph.name(node), Content::Map(kind.into_iter().collect()))
     });
     let name = |node| Node::new(Content::Text(graph.name(node).to_owned()));
-    let edges =
-        graph.edges().iter().map(|edge| Node::new(Content::List(vec![name(edge.from), name(edge.to)])));
+    let edges = graph
+        .edges()
+        .iter()
+        .map(|edge| Node::new(Content::List(vec![name(edge.from), name(edge.to)])));
     Node::map([
         ("nodes", Node::new(Content::Map(nodes.collect()))),
         ("edges", Node::new(Content::List(edges.collect()))),
@@ -161,26 +237,48 @@ fn request_section(graph: &Container, text: &str) -> Node {
 /// Where the nodes stand in node-link JSON, by id; `None` for any other text.
 fn node_marks(text: &str) -> Option<HashMap<String, Mark>> {
     let root = parse(text, 0, 0, &Findings::of_files([PathBuf::new()]))?;
-    let Content::List(nodes) = &root.get("nodes")?.content else { return None };
-    Some(nodes.iter().filter_map(|node| Some((node.get("id")?.content.spelled()?, node.mark))).collect())
+    let Content::List(nodes) = &root.get("nodes")?.content else {
+        return None;
+    };
+    Some(
+        nodes
+            .iter()
+            .filter_map(|node| Some((node.get("id")?.content.spelled()?, node.mark)))
+            .collect(),
+    )
 }
 
 /// Notices on what the request and the mapping have and a scenario has not.
 fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node) -> Vec<String> {
     let (file, mut notices) = (files.request.display(), Vec::new());
-    for name in graph.attributes().filter(|name| *name != TYPE_ATTRIBUTE).map(quoted) {
+    for name in graph
+        .attributes()
+        .filter(|name| *name != TYPE_ATTRIBUTE)
+        .map(quoted)
+    {
         notices.push(format!(
             "{file}: the attribute {name} is left out: request nodes have a type and nothing else"
         ));
     }
     if graph.edges().iter().any(|edge| !edge.attributes.is_empty()) {
-        notices.push(format!("{file}: the attributes of edges are left out: those of a request have none"));
+        notices.push(format!(
+            "{file}: the attributes of edges are left out: those of a request have none"
+        ));
     }
-    let Content::Map(kinds) = &mapping.content else { return notices };
-    let is_asked = |kind: &Key| request.nodes.iter().any(|node| node.kind.to_string() == kind.text);
+    let Content::Map(kinds) = &mapping.content else {
+        return notices;
+    };
+    let is_asked = |kind: &Key| {
+        request
+            .nodes
+            .iter()
+            .any(|node| node.kind.to_string() == kind.text)
+    };
     for (kind, _) in kinds.iter().filter(|(kind, _)| !is_asked(kind)) {
         let (file, kind) = (files.mapping.display(), quoted(&kind.text));
-        notices.push(format!("{file}: the type {kind} is left out: no request node is of it"));
+        notices.push(format!(
+            "{file}: the type {kind} is left out: no request node is of it"
+        ));
     }
     notices
 }
@@ -194,12 +292,22 @@ fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<Strin
         notices.push(format!(
             "the container is not written out, since {why}: the scenario reads it from its file"
         ));
-        let format =
-            if Format::from_extension(&files.container).is_some() { "" } else { "  format: node_link\n" };
-        format!("  file: {}\n{format}", writing::text(&recorded::absolute(&files.container)))
+        let format = if Format::from_extension(&files.container).is_some() {
+            ""
+        } else {
+            "  format: node_link\n"
+        };
+        format!(
+            "  file: {}\n{format}",
+            writing::text(&recorded::absolute(&files.container))
+        )
     };
-    let paths =
-        [&files.container, &files.request, &files.mapping, &files.conditions.clone().unwrap_or_default()];
+    let paths = [
+        &files.container,
+        &files.request,
+        &files.mapping,
+        &files.conditions.clone().unwrap_or_default(),
+    ];
     let [container_file, request_file, mapping_file, conditions_file] =
         paths.map(|path| escaped(&path.display().to_string()));
     let comment = format!(
@@ -207,9 +315,14 @@ fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<Strin
          `enforce: soft` beside `value` would do the same."
     );
     let conditions = writing::conditions(&comment, &instance.request, &instance.conditions);
-    let (request, mapping) = (writing::request(&instance.request), writing::mapping(&instance.request));
-    let (changes, title) =
-        (writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice))), writing::name(name));
+    let (request, mapping) = (
+        writing::request(&instance.request),
+        writing::mapping(&instance.request),
+    );
+    let (changes, title) = (
+        writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice))),
+        writing::name(name),
+    );
     format!(
         "# Made by `huddle import` of files of graph_stitcher (github.com/tmetsch/graph_stitcher).\n\
          # Run it:   huddle run {name}.yaml\n\

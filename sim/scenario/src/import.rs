@@ -77,19 +77,31 @@ const FORMATS: [(&str, Format, &[&str]); 6] = [
 
 impl Format {
     /// The names by which a scenario names formats.
-    pub const NAMES: &[&str] =
-        &[FORMATS[0].0, FORMATS[1].0, FORMATS[2].0, FORMATS[3].0, FORMATS[4].0, FORMATS[5].0];
+    pub const NAMES: &[&str] = &[
+        FORMATS[0].0,
+        FORMATS[1].0,
+        FORMATS[2].0,
+        FORMATS[3].0,
+        FORMATS[4].0,
+        FORMATS[5].0,
+    ];
 
     /// The format of a name among [`Format::NAMES`].
     pub fn from_name(name: &str) -> Option<Self> {
-        FORMATS.iter().find(|(known, _, _)| *known == name).map(|(_, format, _)| *format)
+        FORMATS
+            .iter()
+            .find(|(known, _, _)| *known == name)
+            .map(|(_, format, _)| *format)
     }
 
     /// The format that a file's extension stands for, whatever its case. It may be followed by `.gz`.
     pub fn from_extension(path: &Path) -> Option<Self> {
         let name = path.file_name()?.to_string_lossy().to_ascii_lowercase();
         let (_, extension) = name.trim_end_matches(".gz").rsplit_once('.')?;
-        FORMATS.iter().find(|(_, _, known)| known.contains(&extension)).map(|(_, format, _)| *format)
+        FORMATS
+            .iter()
+            .find(|(_, _, known)| known.contains(&extension))
+            .map(|(_, format, _)| *format)
     }
 }
 
@@ -103,7 +115,10 @@ impl Format {
 pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Imported, Vec<Finding>> {
     let text = source::read_text_up_to(path, FILE_BYTES_MAX).map_err(|finding| vec![finding])?;
     let Some(format) = format.or_else(|| Format::from_extension(path)) else {
-        let hint = format!("name it with `format:`, one of {}", Format::NAMES.join(", "));
+        let hint = format!(
+            "name it with `format:`, one of {}",
+            Format::NAMES.join(", ")
+        );
         let mistake = Mistake::new(None, "no graph format has this extension").with_hint(hint);
         return Err(Mistake::locate([mistake], path, ""));
     };
@@ -114,7 +129,12 @@ pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Impor
 ///
 /// # Errors
 /// As for [`read`], but for what concerns the file itself.
-pub fn parse(path: &Path, text: &str, format: Format, directed: bool) -> Result<Imported, Vec<Finding>> {
+pub fn parse(
+    path: &Path,
+    text: &str,
+    format: Format,
+    directed: bool,
+) -> Result<Imported, Vec<Finding>> {
     let read = match format {
         Format::NodeLinkJson => node_link::read,
         Format::GraphMl => graphml::read,
@@ -125,7 +145,9 @@ pub fn parse(path: &Path, text: &str, format: Format, directed: bool) -> Result<
     };
     let mut draft = Draft::new(directed, VALUES_MAX);
     read(text, &mut draft).unwrap_or_else(|mistake| draft.report(mistake));
-    draft.finish().map_err(|mistakes| Mistake::locate(mistakes, path, text))
+    draft
+        .finish()
+        .map_err(|mistakes| Mistake::locate(mistakes, path, text))
 }
 
 #[cfg(test)]

@@ -70,7 +70,10 @@ impl Source {
     /// # Errors
     /// When it is no text, or too large.
     pub fn read(path: &Path) -> Result<Self, Finding> {
-        Ok(Self { file: path.to_owned(), text: source::read_text_up_to(path, FILE_BYTES_MAX)? })
+        Ok(Self {
+            file: path.to_owned(),
+            text: source::read_text_up_to(path, FILE_BYTES_MAX)?,
+        })
     }
 
     /// Takes the bytes that were read from somewhere, such as standard input.
@@ -78,7 +81,10 @@ impl Source {
     /// # Errors
     /// When they are no text.
     pub fn decode(file: PathBuf, bytes: Vec<u8>) -> Result<Self, Finding> {
-        Ok(Self { text: source::decode(&file, bytes)?, file })
+        Ok(Self {
+            text: source::decode(&file, bytes)?,
+            file,
+        })
     }
 
     /// Whether there are Kubernetes objects in it: they have an `apiVersion`, or at least a `kind` at the top level.
@@ -93,8 +99,14 @@ impl Source {
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
-pub fn adopt(sources: &[Source], name: &str, strategies: &[StrategySpec]) -> Result<Adopted, Diagnostics> {
-    convert(sources, name, Interest::Waiting(""))?.0.checked(strategies)
+pub fn adopt(
+    sources: &[Source],
+    name: &str,
+    strategies: &[StrategySpec],
+) -> Result<Adopted, Diagnostics> {
+    convert(sources, name, Interest::Waiting(""))?
+        .0
+        .checked(strategies)
 }
 
 /// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the cluster. Notices for those who edit the scenario
@@ -112,13 +124,23 @@ pub fn read(
     let mut plan = writing::read_back(&text, strategies)?;
     // The answer says which labels are missing.
     plan.notices.retain(|notice| !notice.contains(NO_ATTRIBUTE));
-    plan.notices.splice(..0, notices.into_iter().filter(|notice| kinds::is_about_pods(notice)));
+    plan.notices.splice(
+        ..0,
+        notices
+            .into_iter()
+            .filter(|notice| kinds::is_about_pods(notice)),
+    );
     Ok((plan, directory))
 }
 
-fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopted, Directory), Diagnostics> {
+fn convert(
+    sources: &[Source],
+    name: &str,
+    interest: Interest,
+) -> Result<(Adopted, Directory), Diagnostics> {
     let located = |found| {
-        let with_source = |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
+        let with_source =
+            |found: Diagnostics, source: &Source| found.with_source(&source.file, &source.text);
         sources.iter().fold(Diagnostics::new(found), with_source)
     };
     let mut objects = Objects::read(sources).map_err(located)?;
@@ -127,27 +149,60 @@ fn convert(sources: &[Source], name: &str, interest: Interest) -> Result<(Adopte
     let mut cluster = Cluster::new(&objects, &mut notices);
     if !cluster.has("pods") {
         let message = "no Node is ready and says how many `pods` it can run (`status.allocatable`)";
-        let mistake = Mistake::new(None, message).with_hint("add what `kubectl get nodes -o yaml` prints");
+        let mistake =
+            Mistake::new(None, message).with_hint("add what `kubectl get nodes -o yaml` prints");
         let file = sources.first().map_or(Path::new(""), |source| &source.file);
         return Err(located(Mistake::locate([mistake], file, "")));
     }
     let workload = kinds::gather(&objects, interest, &mut cluster, &mut notices);
     let rules = rules::of_all(&workload, &mut cluster, &objects, &mut notices);
-    let text = page::write(name, sources, &cluster, &workload.kinds, &rules, &mut notices);
-    let bytes = cluster.resources.into_iter().filter(|(resource, _)| cluster.in_bytes.contains(resource));
-    let used = objects.pods.keys().chain(objects.controllers.keys()).map(|[_, namespace, _]| namespace);
+    let text = page::write(
+        name,
+        sources,
+        &cluster,
+        &workload.kinds,
+        &rules,
+        &mut notices,
+    );
+    let bytes = cluster
+        .resources
+        .into_iter()
+        .filter(|(resource, _)| cluster.in_bytes.contains(resource));
+    let used = objects
+        .pods
+        .keys()
+        .chain(objects.controllers.keys())
+        .map(|[_, namespace, _]| namespace);
     let mut directory = Directory {
         namespaces: used.chain(objects.namespaces.keys()).cloned().collect(),
         in_mebibytes: bytes.map(|(_, name)| name).collect(),
-        not_ready: cluster.nodes.iter().positions(|node| !node.is_ready).collect(),
-        cordoned: cluster.nodes.iter().positions(cluster::Node::is_cordoned).collect(),
+        not_ready: cluster
+            .nodes
+            .iter()
+            .positions(|node| !node.is_ready)
+            .collect(),
+        cordoned: cluster
+            .nodes
+            .iter()
+            .positions(cluster::Node::is_cordoned)
+            .collect(),
         daemons: workload.daemons,
         nodes: cluster.nodes.into_iter().map(|node| node.labels).collect(),
-        owners: workload.kinds.into_iter().map(|kind| (kind.name, kind.owner)).collect(),
+        owners: workload
+            .kinds
+            .into_iter()
+            .map(|kind| (kind.name, kind.owner))
+            .collect(),
         missing: objects.missing(),
     };
     if directory.owners.is_empty() {
-        directory.owners.insert(page::EXAMPLE.to_owned(), Owner { is_planned: true, ..Owner::default() });
+        directory.owners.insert(
+            page::EXAMPLE.to_owned(),
+            Owner {
+                is_planned: true,
+                ..Owner::default()
+            },
+        );
     }
     Ok((Adopted { text, notices }, directory))
 }

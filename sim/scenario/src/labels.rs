@@ -3,7 +3,11 @@
 use std::collections::BTreeSet;
 
 /// The beginnings of the labels that Kubernetes itself gives to nodes.
-const WELL_KNOWN: [&str; 3] = ["topology.kubernetes.io/", "kubernetes.io/", "node.kubernetes.io/"];
+const WELL_KNOWN: [&str; 3] = [
+    "topology.kubernetes.io/",
+    "kubernetes.io/",
+    "node.kubernetes.io/",
+];
 
 /// The labels that a name can mean: the one that is called so, else the one of Kubernetes that ends with it, else all that end with it.
 ///
@@ -18,10 +22,17 @@ const WELL_KNOWN: [&str; 3] = ["topology.kubernetes.io/", "kubernetes.io/", "nod
 /// ```
 pub fn meant<'l>(name: &str, labels: impl IntoIterator<Item = &'l str>) -> Vec<&'l str> {
     let before = |label: &&'l str| label.strip_suffix(name);
-    let ends = |before: &str| before.is_empty() || before.ends_with(|letter: char| !letter.is_alphanumeric());
-    let found: BTreeSet<&str> = labels.into_iter().filter(|label| before(label).is_some_and(ends)).collect();
+    let ends = |before: &str| {
+        before.is_empty() || before.ends_with(|letter: char| !letter.is_alphanumeric())
+    };
+    let found: BTreeSet<&str> = labels
+        .into_iter()
+        .filter(|label| before(label).is_some_and(ends))
+        .collect();
     let only = |beginnings: &[&str]| {
-        let mut fits = found.iter().filter(|label| beginnings.iter().any(|it| before(label) == Some(it)));
+        let mut fits = found
+            .iter()
+            .filter(|label| beginnings.iter().any(|it| before(label) == Some(it)));
         fits.next().copied()
     };
     match only(&[""]).or_else(|| only(&WELL_KNOWN)) {

@@ -68,16 +68,22 @@ const ABOUT: &str = "What free room is worth to a node. Room for n jobs of a kin
 /// The largest amount of each resource on any node.
 pub fn largest(workload: &Workload, container: &Container) -> IndexMap<String, f64> {
     let largest = |(position, resource): (usize, &huddle_problem::workload::Resource)| {
-        let amounts = container.nodes().map(|node| workload.amount(position, container, node));
-        (resource.name.to_string(), amounts.max().unwrap_or(0) as f64 / WHOLE as f64)
+        let amounts = container
+            .nodes()
+            .map(|node| workload.amount(position, container, node));
+        (
+            resource.name.to_string(),
+            amounts.max().unwrap_or(0) as f64 / WHOLE as f64,
+        )
     };
     workload.resources.iter().enumerate().map(largest).collect()
 }
 
 /// The text of a table's file.
 pub fn write(table: &Learned, workload: &Workload, trained_on: TrainedOn) -> String {
-    let together =
-        pairs(workload).map(|pair| pair.join(" ")).zip(table.together.iter().flatten().copied().map(round));
+    let together = pairs(workload)
+        .map(|pair| pair.join(" "))
+        .zip(table.together.iter().flatten().copied().map(round));
     let row = |row: &Row| FileRow {
         kind: workload.kinds[row.kind as usize].name.to_string(),
         part: task_name(workload, row.kind as usize, row.task),
@@ -115,9 +121,13 @@ fn task_name(workload: &Workload, kind: usize, task: u16) -> Option<String> {
 }
 
 fn needs(workload: &Workload, kind: usize, task: u16) -> IndexMap<String, f64> {
-    let demand = workload.kinds[kind].demands[usize::from(task)].iter().zip(&workload.resources);
+    let demand = workload.kinds[kind].demands[usize::from(task)]
+        .iter()
+        .zip(&workload.resources);
     let wanted = demand.filter(|(amount, _)| **amount > 0);
-    wanted.map(|(amount, resource)| (resource.name.to_string(), *amount as f64 / WHOLE as f64)).collect()
+    wanted
+        .map(|(amount, resource)| (resource.name.to_string(), *amount as f64 / WHOLE as f64))
+        .collect()
 }
 
 /// Reads the table in a file for a workload.
@@ -131,41 +141,85 @@ pub fn read(
 ) -> Result<(Learned, TrainedOn), (String, String)> {
     let text = source::read_text_up_to(path, BYTES_MAX).map_err(|finding| finding.message);
     let table = text.and_then(|text| parse(&text, workload, container));
-    table.map_err(|message| (message, "`huddle learn` makes a table for this scenario".to_owned()))
+    table.map_err(|message| {
+        (
+            message,
+            "`huddle learn` makes a table for this scenario".to_owned(),
+        )
+    })
 }
 
-fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Learned, TrainedOn), String> {
-    let File { version, trained_on, exponent, price, together: worths, kinds, .. } =
-        serde_json::from_str(text).map_err(|error| format!("this is no learned table: {error}"))?;
+fn parse(
+    text: &str,
+    workload: &Workload,
+    container: &Container,
+) -> Result<(Learned, TrainedOn), String> {
+    let File {
+        version,
+        trained_on,
+        exponent,
+        price,
+        together: worths,
+        kinds,
+        ..
+    } = serde_json::from_str(text).map_err(|error| format!("this is no learned table: {error}"))?;
     if version != VERSION {
-        return Err(format!("the table has version {version}, expected {VERSION}"));
+        return Err(format!(
+            "the table has version {version}, expected {VERSION}"
+        ));
     }
-    let (trained, nodes) =
-        (format!("the table was trained on `{}`", trained_on.scenario), largest(workload, container));
+    let (trained, nodes) = (
+        format!("the table was trained on `{}`", trained_on.scenario),
+        largest(workload, container),
+    );
     if trained_on.nodes != nodes {
-        let [there, here] = [&trained_on.nodes, &nodes]
-            .map(|amounts| amounts.iter().map(|(name, amount)| format!("{amount} {name}")).join(", "));
-        return Err(format!("{trained}, where nodes have up to {there}; here they have up to {here}"));
+        let [there, here] = [&trained_on.nodes, &nodes].map(|amounts| {
+            amounts
+                .iter()
+                .map(|(name, amount)| format!("{amount} {name}"))
+                .join(", ")
+        });
+        return Err(format!(
+            "{trained}, where nodes have up to {there}; here they have up to {here}"
+        ));
     }
     // JSON has no numbers that are not finite.
     if let Some(FileRow { kind, worth, .. }) = kinds.iter().find(|row| row.worth < 0.0) {
-        return Err(format!("the worth of `{kind}` is {worth}, expected a number from 0"));
+        return Err(format!(
+            "the worth of `{kind}` is {worth}, expected a number from 0"
+        ));
     }
     let rows = kinds.iter().filter_map(|row| {
-        let kind = workload.kinds.iter().position(|kind| *kind.name == row.kind)?;
+        let kind = workload
+            .kinds
+            .iter()
+            .position(|kind| *kind.name == row.kind)?;
         let fits = |task: &u16| {
-            task_name(workload, kind, *task) == row.part && needs(workload, kind, *task) == row.needs
+            task_name(workload, kind, *task) == row.part
+                && needs(workload, kind, *task) == row.needs
         };
         let task = (0..workload.kinds[kind].demands.len() as u16).find(fits)?;
-        Some(Row { kind: kind as u32, task, worth: row.worth })
+        Some(Row {
+            kind: kind as u32,
+            task,
+            worth: row.worth,
+        })
     });
     let (rows, shares) = (rows.collect_vec(), workload.importance());
-    let tasks = rows.iter().map(|row| (row.kind as usize, row.task)).unique();
-    let known =
-        tasks.fold(0.0, |sum, (kind, _)| sum + shares[kind] / workload.kinds[kind].demands.len() as f64);
+    let tasks = rows
+        .iter()
+        .map(|row| (row.kind as usize, row.task))
+        .unique();
+    let known = tasks.fold(0.0, |sum, (kind, _)| {
+        sum + shares[kind] / workload.kinds[kind].demands.len() as f64
+    });
     if known < KNOWN_LEAST {
         let (known, least) = ((known * 100.0).floor(), KNOWN_LEAST * 100.0);
-        let jobs = if workload.has_worth() { "the worth of all jobs" } else { "the jobs" };
+        let jobs = if workload.has_worth() {
+            "the worth of all jobs"
+        } else {
+            "the jobs"
+        };
         return Err(format!(
             "{trained} and knows only {known:.0} % of {jobs} here, but must know {least:.0} %"
         ));
@@ -176,15 +230,32 @@ fn parse(text: &str, workload: &Workload, container: &Container) -> Result<(Lear
     let mut together = Learned::untrained(workload).together;
     // The table may have the resources in another order.
     let worth = |[one, other]: [&str; 2]| {
-        worths.get(&format!("{one} {other}")).or(worths.get(&format!("{other} {one}")))
+        worths
+            .get(&format!("{one} {other}"))
+            .or(worths.get(&format!("{other} {one}")))
     };
     if pairs(workload).filter_map(worth).count() < worths.len() {
-        let [found, pairs] =
-            [worths.keys().join("`, `"), pairs(workload).map(|pair| pair.join(" ")).join("`, `")];
-        return Err(format!("`together` has `{found}`; expected at most one entry for each of `{pairs}`"));
+        let [found, pairs] = [
+            worths.keys().join("`, `"),
+            pairs(workload).map(|pair| pair.join(" ")).join("`, `"),
+        ];
+        return Err(format!(
+            "`together` has `{found}`; expected at most one entry for each of `{pairs}`"
+        ));
     }
-    together.iter_mut().flatten().set_from(pairs(workload).map(|pair| worth(pair).copied().unwrap_or(0.0)));
+    together
+        .iter_mut()
+        .flatten()
+        .set_from(pairs(workload).map(|pair| worth(pair).copied().unwrap_or(0.0)));
     // Without `worth`, no job is better than another, so there is nothing to keep room for.
     let price = price.filter(|_| workload.has_worth());
-    Ok((Learned { rows, exponent, together, price }, trained_on))
+    Ok((
+        Learned {
+            rows,
+            exponent,
+            together,
+            price,
+        },
+        trained_on,
+    ))
 }

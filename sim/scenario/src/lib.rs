@@ -64,7 +64,11 @@ pub mod reading {
 ///
 /// # Errors
 /// All findings, in the scenario, its overrides and its graph file.
-pub fn load(path: &Path, overrides: &Overrides, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
+pub fn load(
+    path: &Path,
+    overrides: &Overrides,
+    strategies: &[StrategySpec],
+) -> Result<Plan, Diagnostics> {
     let text = source::read_text(path).map_err(|finding| Diagnostics::new(vec![finding]))?;
     load_text(&text, path, overrides, strategies)
 }
@@ -90,7 +94,13 @@ pub fn load_text(
     let (found, notices) = findings.finish();
     let plan = plan.ok_or_else(|| located(found, file, text))?;
     let source = recorded::write(text, root, &edits, &folder, &plan.instance.container).into();
-    Ok(Plan { variant: overrides.variant(), source, files, notices, ..plan })
+    Ok(Plan {
+        variant: overrides.variant(),
+        source,
+        files,
+        notices,
+        ..plan
+    })
 }
 
 /// A mistake in a scenario that could be read. It points at a field such as `run.runtime`, in the file or in the override that set it.
@@ -100,13 +110,28 @@ pub fn refuse(
     strategies: &[StrategySpec],
     (field, message): (&str, String),
 ) -> Diagnostics {
-    let (text, edits) = (source::read_text(file).unwrap_or_default(), overrides.edits());
+    let (text, edits) = (
+        source::read_text(file).unwrap_or_default(),
+        overrides.edits(),
+    );
     let findings = Findings::new(file, &text, edits.iter().map(|edit| edit.label.clone()));
     let mark = tree::parse(&text, 0).ok().and_then(|mut root| {
         overrides::apply(&mut root, &edits, strategies, &findings);
-        Some(field.split('.').try_fold(&root, |node, key| node.get(key))?.mark)
+        Some(
+            field
+                .split('.')
+                .try_fold(&root, |node, key| node.get(key))?
+                .mark,
+        )
     });
-    findings.refuse(&Spot { mark: mark.unwrap_or_default(), field: field.to_owned() }, message, None);
+    findings.refuse(
+        &Spot {
+            mark: mark.unwrap_or_default(),
+            field: field.to_owned(),
+        },
+        message,
+        None,
+    );
     located(findings.finish().0, file, &text)
 }
 
@@ -117,16 +142,27 @@ pub fn hint<'n>(name: &str, known: impl Iterator<Item = &'n str> + Clone) -> Opt
 
 /// The finding for a text that is not YAML.
 pub fn unparsed(file: &Path, text: &str, error: SyntaxError) -> Diagnostics {
-    Diagnostics::new(vec![Finding::new(file, error.place, error.message, None)]).with_source(file, text)
+    Diagnostics::new(vec![Finding::new(file, error.place, error.message, None)])
+        .with_source(file, text)
 }
 
 /// Adds the source lines that the findings point at, from the scenario and from graph files.
 pub fn located(found: Vec<Finding>, file: &Path, text: &str) -> Diagnostics {
-    let elsewhere = found.iter().filter(|finding| finding.place.is_some() && finding.file != file);
-    let others = elsewhere.map(|finding| finding.file.clone()).unique().collect_vec();
-    let texts = others
+    let elsewhere = found
         .iter()
-        .filter_map(|other| Some((other, source::read_text_up_to(other, import::FILE_BYTES_MAX).ok()?)));
+        .filter(|finding| finding.place.is_some() && finding.file != file);
+    let others = elsewhere
+        .map(|finding| finding.file.clone())
+        .unique()
+        .collect_vec();
+    let texts = others.iter().filter_map(|other| {
+        Some((
+            other,
+            source::read_text_up_to(other, import::FILE_BYTES_MAX).ok()?,
+        ))
+    });
     let diagnostics = Diagnostics::new(found).with_source(file, text);
-    texts.fold(diagnostics, |diagnostics, (other, text)| diagnostics.with_source(other, &text))
+    texts.fold(diagnostics, |diagnostics, (other, text)| {
+        diagnostics.with_source(other, &text)
+    })
 }

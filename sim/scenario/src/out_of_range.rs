@@ -29,7 +29,13 @@ pub fn notice(instance: &Instance) -> Option<String> {
         count if count == NAMED_MAX + 1 => ", and for 1 more request node".to_owned(),
         count => format!(", and for {} more request nodes", count - NAMED_MAX),
     };
-    let some = if looked_at < nodes { format!(", of the first {looked_at} nodes") } else { String::new() };
+    let some = if looked_at < nodes {
+        format!(", of the first {looked_at} nodes")
+    } else {
+        String::new()
+    };
     let (limit, named) = (Credits::LIMIT, named.join(", "));
-    Some(format!("credits that are not finite or beyond ±{limit} make no bid{some}: {named}{more}"))
+    Some(format!(
+        "credits that are not finite or beyond ±{limit} make no bid{some}: {named}{more}"
+    ))
 }

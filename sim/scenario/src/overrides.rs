@@ -58,15 +58,29 @@ const VARIANT_MAX: usize = 80;
 
 /// Settings that change no result, or that the name of a run's folder gives anyway. `run.seed` is not one of them: unlike `--seed`,
 /// it draws another container.
-const NO_VARIANT: [&str; 5] = ["name", "description", "run.repeat", "run.threads", "run.runtime"];
+const NO_VARIANT: [&str; 5] = [
+    "name",
+    "description",
+    "run.repeat",
+    "run.threads",
+    "run.runtime",
+];
 
 impl Overrides {
     /// The settings that `--set` changes, as part of a folder's name: `network.loss=0.3`. A long one ends in a checksum.
     pub fn variant(&self) -> String {
-        let changes = self.set.iter().filter(|(path, _)| !NO_VARIANT.contains(&path.as_str()));
-        let all = changes.map(|(path, value)| format!("{path}={value}")).join(",");
+        let changes = self
+            .set
+            .iter()
+            .filter(|(path, _)| !NO_VARIANT.contains(&path.as_str()));
+        let all = changes
+            .map(|(path, value)| format!("{path}={value}"))
+            .join(",");
         let is_plain = |letter: char| letter.is_alphanumeric() || ".,=+-_[]".contains(letter);
-        let name: String = all.chars().map(|letter| if is_plain(letter) { letter } else { '_' }).collect();
+        let name: String = all
+            .chars()
+            .map(|letter| if is_plain(letter) { letter } else { '_' })
+            .collect();
         if name == all && name.len() <= VARIANT_MAX {
             return name;
         }
@@ -82,9 +96,12 @@ impl Overrides {
     pub fn for_contender(mut self, own: Option<&StrategySpec>, all: &[StrategySpec]) -> Self {
         for changes in [&mut self.set, &mut self.varied] {
             changes.retain(|(path, _)| {
-                let Some(name) = parameter(path, all) else { return true };
+                let Some(name) = parameter(path, all) else {
+                    return true;
+                };
                 let own = own.filter(|own| own.parameter(name).is_some());
-                own.inspect(|own| self.strategy = Some(own.name.clone())).is_some()
+                own.inspect(|own| self.strategy = Some(own.name.clone()))
+                    .is_some()
             });
         }
         self
@@ -93,7 +110,10 @@ impl Overrides {
     /// The edits in the order in which they apply: those by option last, since they are the more specific.
     pub fn edits(&self) -> Vec<Edit> {
         let set = self.set.iter().map(|assignment| ("--set", assignment));
-        let varied = self.varied.iter().map(|assignment| (self.varied_by, assignment));
+        let varied = self
+            .varied
+            .iter()
+            .map(|assignment| (self.varied_by, assignment));
         let assigned = set.chain(varied).map(|(option, (path, value))| Edit {
             label: format!("{option} {path}={value}"),
             option,
@@ -104,8 +124,16 @@ impl Overrides {
             ("--strategy", "bidding.strategy", self.strategy.clone()),
             ("--runtime", "run.runtime", self.runtime.clone()),
             ("--seed", "run.seed", self.seed.map(|seed| seed.to_string())),
-            ("--threads", "run.threads", self.threads.map(|threads| threads.to_string())),
-            ("--repeat", "run.repeat", self.repeat.map(|repeat| repeat.to_string())),
+            (
+                "--threads",
+                "run.threads",
+                self.threads.map(|threads| threads.to_string()),
+            ),
+            (
+                "--repeat",
+                "run.repeat",
+                self.repeat.map(|repeat| repeat.to_string()),
+            ),
         ];
         let options = options.into_iter().filter_map(|(option, path, value)| {
             value.map(|value| Edit {
@@ -126,12 +154,18 @@ pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it ke
 /// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the origin of what it sets.
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findings: &Findings) {
     let numbered = edits.iter().enumerate();
-    for (position, edit) in numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some()) {
-        let mark = Mark { origin: position as u16 + 1, ..Mark::default() };
+    for (position, edit) in
+        numbered.sorted_by_key(|(_, edit)| parameter(&edit.path, strategies).is_some())
+    {
+        let mark = Mark {
+            origin: position as u16 + 1,
+            ..Mark::default()
+        };
         let keys = |root: &Node| {
             // The keys of other sections can exclude each other.
-            let section =
-                root.get(&edit.path).filter(|_| ["network", "bidding", "run"].contains(&&*edit.path));
+            let section = root
+                .get(&edit.path)
+                .filter(|_| ["network", "bidding", "run"].contains(&&*edit.path));
             let entries = section.into_iter().flat_map(Node::entries);
             entries.map(|(key, _)| key.text.clone()).collect_vec()
         };
@@ -139,17 +173,29 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
         if let Some(notice) = makes_up(root, &edit.path) {
             findings.notice(notice);
         }
-        let at =
-            ["bidding", "strategy", &edit.value, "at"].iter().try_fold(&*root, |node, key| node.get(key));
+        let at = ["bidding", "strategy", &edit.value, "at"]
+            .iter()
+            .try_fold(&*root, |node, key| node.get(key));
         if edit.option == "--strategy" && at.is_some() {
             findings.notice(KEEPS_AT.to_owned());
         }
         if let Err((message, hint)) = apply_one(root, edit, strategies, mark) {
-            findings.refuse(&Spot { mark, field: edit.path.clone() }, message, hint);
+            findings.refuse(
+                &Spot {
+                    mark,
+                    field: edit.path.clone(),
+                },
+                message,
+                hint,
+            );
         }
         // It is easy to write a nested mapping, and to expect that it changes only the keys that it has.
         let (after, section) = (keys(root), &edit.path);
-        if let Some((gone, new)) = before.iter().find(|key| !after.contains(key)).zip(after.first()) {
+        if let Some((gone, new)) = before
+            .iter()
+            .find(|key| !after.contains(key))
+            .zip(after.first())
+        {
             findings.notice(format!(
                 "setting all of `{section}` removes `{section}.{gone}`; set `{section}.{new}` to keep it"
             ));
@@ -163,59 +209,109 @@ fn makes_up(root: &Node, path: &str) -> Option<String> {
     let segments = segments(path)?;
     let is_usual = |attribute| ["type", "rank"].contains(&attribute);
     if let [Key("container"), Key("attributes"), Key(attribute), ..] = segments[..] {
-        let has = |key| root.get("container").and_then(|container| container.get(key));
-        let listed =
-            ["nodes", "pools"].into_iter().filter_map(has).flat_map(Node::entries).map(|(_, node)| node);
+        let has = |key| {
+            root.get("container")
+                .and_then(|container| container.get(key))
+        };
+        let listed = ["nodes", "pools"]
+            .into_iter()
+            .filter_map(has)
+            .flat_map(Node::entries)
+            .map(|(_, node)| node);
         // The nodes of a file may have any attribute.
-        let is_new =
-            has("file").is_none() && listed.chain(has("attributes")).all(|it| it.get(attribute).is_none());
-        return (is_new && !is_usual(attribute))
-            .then(|| format!("setting `{path}` adds an attribute: no node has {}", quoted(attribute)));
+        let is_new = has("file").is_none()
+            && listed
+                .chain(has("attributes"))
+                .all(|it| it.get(attribute).is_none());
+        return (is_new && !is_usual(attribute)).then(|| {
+            format!(
+                "setting `{path}` adds an attribute: no node has {}",
+                quoted(attribute)
+            )
+        });
     }
-    let [Key(graph @ ("container" | "request")), Key("nodes"), Key(node), Key(attribute), ..] = segments[..]
+    let [
+        Key(graph @ ("container" | "request")),
+        Key("nodes"),
+        Key(node),
+        Key(attribute),
+        ..,
+    ] = segments[..]
     else {
         return None;
     };
     let nodes = root.get(graph)?.get("nodes")?;
     if nodes.get(node).is_none() {
-        return Some(format!("setting `{path}` adds a node: the {graph} has none named {}", quoted(node)));
+        return Some(format!(
+            "setting `{path}` adds a node: the {graph} has none named {}",
+            quoted(node)
+        ));
     }
-    if root.get(graph)?.get("attributes").is_some_and(|laid| laid.get(attribute).is_some()) {
+    if root
+        .get(graph)?
+        .get("attributes")
+        .is_some_and(|laid| laid.get(attribute).is_some())
+    {
         return Some(format!(
             "setting `{path}` may have no effect: `container.attributes.{attribute}` replaces what nodes list"
         ));
     }
-    let is_new = nodes.entries().iter().all(|(_, node)| node.get(attribute).is_none());
-    (is_new && graph == "container" && !is_usual(attribute))
-        .then(|| format!("setting `{path}` adds an attribute: no node lists {}", quoted(attribute)))
+    let is_new = nodes
+        .entries()
+        .iter()
+        .all(|(_, node)| node.get(attribute).is_none());
+    (is_new && graph == "container" && !is_usual(attribute)).then(|| {
+        format!(
+            "setting `{path}` adds an attribute: no node lists {}",
+            quoted(attribute)
+        )
+    })
 }
 
 /// A message and a hint.
 type Refusal = (String, Option<String>);
 
-fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Mark) -> Result<(), Refusal> {
+fn apply_one(
+    root: &mut Node,
+    edit: &Edit,
+    strategies: &[StrategySpec],
+    mark: Mark,
+) -> Result<(), Refusal> {
     let value = tree::parse(&edit.value, mark.origin).map_err(|error| (error.message, None))?;
     let hint = "paths look like `run.until.time` or `conditions[0].gt.value`";
-    let mut path = segments(&edit.path).ok_or(("the path is malformed".into(), Some(hint.into())))?;
-    let given = root.get("bidding").and_then(|bidding| bidding.get("strategy"));
+    let mut path =
+        segments(&edit.path).ok_or(("the path is malformed".into(), Some(hint.into())))?;
+    let given = root
+        .get("bidding")
+        .and_then(|bidding| bidding.get("strategy"));
     // The parameters that the scenario gives to the same strategy stay.
     if edit.option == "--strategy" && given.is_some_and(|given| given.get(&edit.value).is_some()) {
         return Ok(());
     }
-    let name = given.and_then(|given| given.text().or(given.entries().first().map(|(name, _)| &*name.text)));
+    let name = given.and_then(|given| {
+        given
+            .text()
+            .or(given.entries().first().map(|(name, _)| &*name.text))
+    });
     let has_request = root.get("request").is_some();
-    let usual = if has_request { Bidding::default() } else { Bidding::of_jobs() };
+    let usual = if has_request {
+        Bidding::default()
+    } else {
+        Bidding::of_jobs()
+    };
     let strategy = name.map_or(usual.strategy, str::to_owned);
     if let Some(parameter) = parameter(&edit.path, strategies) {
-        path = ["bidding", "strategy", &strategy, parameter].map(Segment::Key).into();
+        path = ["bidding", "strategy", &strategy, parameter]
+            .map(Segment::Key)
+            .into();
     }
     if edit.option == "--seed" {
         keep_container(root, mark);
     }
     let mut target = root;
     for (position, segment) in path.iter().enumerate() {
-        target =
-            descend(target, *segment, edit, mark).map_err(|message| (message, bracketed(&path, position)))?;
+        target = descend(target, *segment, edit, mark)
+            .map_err(|message| (message, bracketed(&path, position)))?;
     }
     // Parameters are set last, but what a later edit has set stays.
     if target.mark.origin > mark.origin {
@@ -223,29 +319,67 @@ fn apply_one(root: &mut Node, edit: &Edit, strategies: &[StrategySpec], mark: Ma
     }
     let is_added = edit.value.trim_start().starts_with('+');
     // Only a request has a time limit by default.
-    let default = || default(&path, strategies).filter(|_| has_request || edit.path != "run.until.time");
-    *target = if is_added { sum(target, value, default())? } else { value };
+    let default =
+        || default(&path, strategies).filter(|_| has_request || edit.path != "run.until.time");
+    *target = if is_added {
+        sum(target, value, default())?
+    } else {
+        value
+    };
     Ok(())
 }
 
 /// A number or a duration with more added to it. Where none is written, its default counts.
 fn sum(present: &Node, more: Node, default: Option<String>) -> Result<Node, Refusal> {
     let default = default.and_then(|default| tree::parse(&default, 0).ok());
-    let present = default.as_ref().filter(|_| present.content == Content::Null).unwrap_or(present);
-    let content = match (&present.content, &more.content, duration::of(present).zip(duration::of(&more))) {
-        (Content::Integer(present), Content::Integer(more), _) => Some(Content::Integer(present + more)),
+    let present = default
+        .as_ref()
+        .filter(|_| present.content == Content::Null)
+        .unwrap_or(present);
+    let content = match (
+        &present.content,
+        &more.content,
+        duration::of(present).zip(duration::of(&more)),
+    ) {
+        (Content::Integer(present), Content::Integer(more), _) => {
+            Some(Content::Integer(present + more))
+        }
         (.., Some((present, more))) => Some(Content::Text(format!("{}ns", present + more))),
-        (present, more, _) => present.number().zip(more.number()).map(|(a, b)| Content::Float(a + b)),
+        (present, more, _) => present
+            .number()
+            .zip(more.number())
+            .map(|(a, b)| Content::Float(a + b)),
     };
-    let refusal = || (format!("found {}, to which this cannot be added", present.describe()), None);
-    Ok(Node { content: content.ok_or_else(refusal)?, mark: more.mark })
+    let refusal = || {
+        (
+            format!(
+                "found {}, to which this cannot be added",
+                present.describe()
+            ),
+            None,
+        )
+    };
+    Ok(Node {
+        content: content.ok_or_else(refusal)?,
+        mark: more.mark,
+    })
 }
 
 /// The declared default of a field or of a strategy's parameter, as YAML.
 fn default(path: &[Segment], strategies: &[StrategySpec]) -> Option<String> {
-    let (Segment::Key(last), before) = path.split_last()? else { return None };
-    if let [Segment::Key("bidding"), Segment::Key("strategy"), Segment::Key(name)] = before {
-        let parameter = strategies.iter().find(|strategy| strategy.name == *name)?.parameter(last)?;
+    let (Segment::Key(last), before) = path.split_last()? else {
+        return None;
+    };
+    if let [
+        Segment::Key("bidding"),
+        Segment::Key("strategy"),
+        Segment::Key(name),
+    ] = before
+    {
+        let parameter = strategies
+            .iter()
+            .find(|strategy| strategy.name == *name)?
+            .parameter(last)?;
         return parameter.default.as_ref().map(ToString::to_string);
     }
     let section = before.iter().fold(FORM, |form, segment| match segment {
@@ -257,7 +391,11 @@ fn default(path: &[Segment], strategies: &[StrategySpec]) -> Option<String> {
 
 /// The parameter of a strategy that a path such as `bidding.assigned_boost` means.
 pub fn parameter<'p>(path: &'p str, strategies: &[StrategySpec]) -> Option<&'p str> {
-    parameter_name(path).filter(|name| strategies.iter().any(|strategy| strategy.parameter(name).is_some()))
+    parameter_name(path).filter(|name| {
+        strategies
+            .iter()
+            .any(|strategy| strategy.parameter(name).is_some())
+    })
 }
 
 /// The `NAME` of a path `bidding.NAME`, unless it is a key of `bidding` itself.
@@ -270,16 +408,36 @@ pub fn parameter_name(path: &str) -> Option<&str> {
 fn keep_container(root: &mut Node, mark: Mark) {
     let fallback = Content::Integer(RunSettings::default().seed.into());
     let seed = root.get("run").and_then(|run| run.get("seed")).cloned();
-    let seed = seed.unwrap_or(Node { content: fallback, mark });
-    let overlay = root.get("network").and_then(|network| network.get("overlay"));
+    let seed = seed.unwrap_or(Node {
+        content: fallback,
+        mark,
+    });
+    let overlay = root
+        .get("network")
+        .and_then(|network| network.get("overlay"));
     let entities = root.get("entities").map(Node::entries).unwrap_or_default();
     let walks = entities.iter().filter_map(|(_, entity)| entity.get("walk"));
-    let drawn_over = walks.chain(overlay).any(|drawn| drawn.get("seed").is_none());
-    let Some(container) = root.get_mut("container") else { return };
-    let drawn = drawn_over || ["generate", "attributes"].iter().any(|key| container.get(key).is_some());
-    if let (true, Content::Map(entries)) = (drawn && container.get("seed").is_none(), &mut container.content)
-    {
-        entries.push((Key { mark, ..Key::new("seed") }, seed));
+    let drawn_over = walks
+        .chain(overlay)
+        .any(|drawn| drawn.get("seed").is_none());
+    let Some(container) = root.get_mut("container") else {
+        return;
+    };
+    let drawn = drawn_over
+        || ["generate", "attributes"]
+            .iter()
+            .any(|key| container.get(key).is_some());
+    if let (true, Content::Map(entries)) = (
+        drawn && container.get("seed").is_none(),
+        &mut container.content,
+    ) {
+        entries.push((
+            Key {
+                mark,
+                ..Key::new("seed")
+            },
+            seed,
+        ));
     }
 }
 
@@ -301,7 +459,9 @@ fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
         segments.push(Segment::Key(Some(key).filter(|key| !key.is_empty())?));
         let mut parts = behind.splitn(2, '.');
         for index in parts.next()?.split_inclusive(']') {
-            segments.push(Segment::Index(index.strip_prefix('[')?.strip_suffix(']')?.parse().ok()?));
+            segments.push(Segment::Index(
+                index.strip_prefix('[')?.strip_suffix(']')?.parse().ok()?,
+            ));
         }
         rest = parts.next();
     }
@@ -310,14 +470,19 @@ fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
 
 /// The path with the number at a position in brackets, as list entries are written; `None` where it is not a number.
 fn bracketed(path: &[Segment], position: usize) -> Option<String> {
-    let Segment::Key(key) = path[position] else { return None };
+    let Segment::Key(key) = path[position] else {
+        return None;
+    };
     let mut path = path.to_vec();
     path[position] = Segment::Index(key.parse().ok()?);
     let mut written = path.iter().map(|segment| match segment {
         Segment::Key(key) => format!(".{key}"),
         Segment::Index(index) => format!("[{index}]"),
     });
-    Some(format!("write list entries as in {}", quoted(written.join("").trim_start_matches('.'))))
+    Some(format!(
+        "write list entries as in {}",
+        quoted(written.join("").trim_start_matches('.'))
+    ))
 }
 
 fn descend<'n>(
@@ -328,29 +493,49 @@ fn descend<'n>(
 ) -> Result<&'n mut Node, String> {
     let found = node.describe();
     // A name alone, such as `strategy: classic`, means the same as an empty mapping under it.
-    if matches!(segment, Segment::Key(key) if node.content == Content::Null || node.text() == Some(key)) {
+    if matches!(segment, Segment::Key(key) if node.content == Content::Null || node.text() == Some(key))
+    {
         node.content = Content::Map(Vec::new());
     }
     match (segment, &mut node.content) {
         (Segment::Key(key), Content::Map(entries)) => {
-            let position = entries.iter().position(|(known, _)| known.text == key).unwrap_or_else(|| {
-                // As in a file, a number or a boolean is one unless it is in quotes.
-                let scalar = tree::parse(key, 0).ok().filter(|_| !edit.path.contains(&format!("\"{key}\"")));
-                let scalar = scalar
-                    .map(|node| node.content)
-                    .filter(|it| it.number().is_some() || matches!(it, Content::Boolean(_)));
-                entries.push((Key { mark, scalar, ..Key::new(key) }, Node { content: Content::Null, mark }));
-                entries.len() - 1
-            });
+            let position = entries
+                .iter()
+                .position(|(known, _)| known.text == key)
+                .unwrap_or_else(|| {
+                    // As in a file, a number or a boolean is one unless it is in quotes.
+                    let scalar = tree::parse(key, 0)
+                        .ok()
+                        .filter(|_| !edit.path.contains(&format!("\"{key}\"")));
+                    let scalar = scalar
+                        .map(|node| node.content)
+                        .filter(|it| it.number().is_some() || matches!(it, Content::Boolean(_)));
+                    entries.push((
+                        Key {
+                            mark,
+                            scalar,
+                            ..Key::new(key)
+                        },
+                        Node {
+                            content: Content::Null,
+                            mark,
+                        },
+                    ));
+                    entries.len() - 1
+                });
             Ok(&mut entries[position].1)
         }
         (Segment::Index(index), Content::List(items)) => {
             let count = items.len();
-            items.get_mut(index).ok_or_else(|| format!("the list has {count} entries, numbered from 0"))
+            items
+                .get_mut(index)
+                .ok_or_else(|| format!("the list has {count} entries, numbered from 0"))
         }
-        (Segment::Key(key), _) => Err(format!("found {found} on the way, expected a mapping with `{key}`")),
-        (Segment::Index(index), _) => {
-            Err(format!("found {found} on the way, expected a list with entry {index}"))
-        }
+        (Segment::Key(key), _) => Err(format!(
+            "found {found} on the way, expected a mapping with `{key}`"
+        )),
+        (Segment::Index(index), _) => Err(format!(
+            "found {found} on the way, expected a list with entry {index}"
+        )),
     }
 }

@@ -27,11 +27,17 @@ impl Patterns {
     /// # Errors
     /// Why it is refused, in one sentence.
     pub fn compile(&self, pattern: &str) -> Result<Regex, String> {
-        let refused =
-            |why: &str| Err(format!("the regular expression {} is refused: {why}", quoted(pattern)));
+        let refused = |why: &str| {
+            Err(format!(
+                "the regular expression {} is refused: {why}",
+                quoted(pattern)
+            ))
+        };
         let length = pattern.chars().count();
         if length > LENGTH_MAX {
-            return refused(&format!("it has {length} characters, at most {LENGTH_MAX} fit"));
+            return refused(&format!(
+                "it has {length} characters, at most {LENGTH_MAX} fit"
+            ));
         }
         let before = self.spent.get();
         for size in SIZES {
@@ -43,7 +49,11 @@ impl Patterns {
                 ));
             }
             self.spent.set(self.spent.get() + size);
-            match RegexBuilder::new(pattern).size_limit(size).dfa_size_limit(size).build() {
+            match RegexBuilder::new(pattern)
+                .size_limit(size)
+                .dfa_size_limit(size)
+                .build()
+            {
                 Ok(regex) => {
                     self.spent.set(before + size);
                     return Ok(regex);
@@ -52,12 +62,20 @@ impl Patterns {
                 // The lines above the last one show the pattern.
                 Err(error) => {
                     return refused(
-                        error.to_string().lines().last().unwrap_or_default().trim_start_matches("error: "),
+                        error
+                            .to_string()
+                            .lines()
+                            .last()
+                            .unwrap_or_default()
+                            .trim_start_matches("error: "),
                     );
                 }
             }
         }
-        refused(&format!("it takes more than {} MiB when compiled", SIZES[SIZES.len() - 1] >> 20))
+        refused(&format!(
+            "it takes more than {} MiB when compiled",
+            SIZES[SIZES.len() - 1] >> 20
+        ))
     }
 }
 
@@ -66,12 +84,19 @@ mod tests {
     use super::*;
 
     fn refusal(pattern: &str) -> String {
-        Patterns::default().compile(pattern).expect_err("it is refused")
+        Patterns::default()
+            .compile(pattern)
+            .expect_err("it is refused")
     }
 
     #[test]
     fn usual_patterns_are_compiled() {
-        for pattern in ["^edge-[0-9]+$", "(?i)zone|area", r"^\w{1,63}$", r"\p{Greek}+"] {
+        for pattern in [
+            "^edge-[0-9]+$",
+            "(?i)zone|area",
+            r"^\w{1,63}$",
+            r"\p{Greek}+",
+        ] {
             assert!(Patterns::default().compile(pattern).is_ok(), "{pattern}");
         }
     }
@@ -89,7 +114,10 @@ mod tests {
             refusal(r"(\w{100}){100}"),
             r"the regular expression `(\w{100}){100}` is refused: it takes more than 10 MiB when compiled"
         );
-        assert_eq!(refusal("a("), "the regular expression `a(` is refused: unclosed group");
+        assert_eq!(
+            refusal("a("),
+            "the regular expression `a(` is refused: unclosed group"
+        );
     }
 
     #[test]
@@ -106,7 +134,9 @@ mod tests {
     #[test]
     fn once_the_patterns_are_too_large_together_no_other_is_tried() {
         let patterns = Patterns::default();
-        let refused = (0..10_000).filter(|_| patterns.compile(r"(\w{100}){100}").is_err()).count();
+        let refused = (0..10_000)
+            .filter(|_| patterns.compile(r"(\w{100}){100}").is_err())
+            .count();
         assert_eq!((refused, patterns.spent.get()), (10_000, TOTAL_MAX));
         assert!(patterns.compile("a").is_err());
     }

@@ -32,18 +32,32 @@ const KEYED_BY_VALUE: [&[&str]; 5] = [
 ];
 
 /// The text to record.
-pub fn write(text: &str, mut root: Node, edits: &[Edit], folder: &Path, container: &Container) -> String {
-    let file = root.get("container").and_then(|section| section.get("file")).cloned();
+pub fn write(
+    text: &str,
+    mut root: Node,
+    edits: &[Edit],
+    folder: &Path,
+    container: &Container,
+) -> String {
+    let file = root
+        .get("container")
+        .and_then(|section| section.get("file"))
+        .cloned();
     let names_others = make_absolute(&mut root, "", folder);
     if edits.is_empty() && file.is_none() && !names_others {
         return text.to_owned();
     }
-    let mut head = writing::lines("# changed by ", edits.iter().map(|edit| escaped(&edit.label)));
+    let mut head = writing::lines(
+        "# changed by ",
+        edits.iter().map(|edit| escaped(&edit.label)),
+    );
     if let Some(Content::Text(path)) = file.map(|node| node.content) {
         head += &format!("# container read from file {}\n", escaped(&path));
         replace_file(&mut root, &folder.join(path), container);
     }
-    KEYED_BY_VALUE.iter().for_each(|path| spell_values(&mut root, path));
+    KEYED_BY_VALUE
+        .iter()
+        .for_each(|path| spell_values(&mut root, path));
     match serde_yaml::to_string(&root) {
         Ok(document) => head + &document,
         Err(error) => format!("{head}# the changed document cannot be written: {error}\n{text}"),
@@ -53,36 +67,47 @@ pub fn write(text: &str, mut root: Node, edits: &[Edit], folder: &Path, containe
 /// Gives the absolute paths of files that exist beside the scenario, apart from that of the graph. Returns whether there are any. `section`
 /// is the key of the node.
 fn make_absolute(node: &mut Node, section: &str, folder: &Path) -> bool {
-    let in_entry = |(key, value): &mut (Key, Node)| match (section, key.text.as_str(), &mut value.content) {
-        ("workload" | "trace", "file", Content::Text(path)) | ("credits", "learned", Content::Text(path)) => {
-            let names_file = Path::new(path).is_relative() && folder.join(&*path).is_file();
-            if names_file {
-                *path = absolute(&folder.join(&*path));
+    let in_entry =
+        |(key, value): &mut (Key, Node)| match (section, key.text.as_str(), &mut value.content) {
+            ("workload" | "trace", "file", Content::Text(path))
+            | ("credits", "learned", Content::Text(path)) => {
+                let names_file = Path::new(path).is_relative() && folder.join(&*path).is_file();
+                if names_file {
+                    *path = absolute(&folder.join(&*path));
+                }
+                names_file
             }
-            names_file
-        }
-        _ => make_absolute(value, &key.text, folder),
-    };
+            _ => make_absolute(value, &key.text, folder),
+        };
     match &mut node.content {
         Content::Map(entries) => entries.iter_mut().map(in_entry).fold(false, BitOr::bitor),
-        Content::List(items) => {
-            items.iter_mut().map(|item| make_absolute(item, section, folder)).fold(false, BitOr::bitor)
-        }
+        Content::List(items) => items
+            .iter_mut()
+            .map(|item| make_absolute(item, section, folder))
+            .fold(false, BitOr::bitor),
         _ => false,
     }
 }
 
 /// The absolute form of a path, if it can be found.
 pub(super) fn absolute(path: &Path) -> String {
-    std::path::absolute(path).as_deref().unwrap_or(path).display().to_string()
+    std::path::absolute(path)
+        .as_deref()
+        .unwrap_or(path)
+        .display()
+        .to_string()
 }
 
 /// Spells the keys under a path as values are written. All other keys are written as names, which keep their spelling.
 fn spell_values(node: &mut Node, path: &[&str]) {
-    let Content::Map(entries) = &mut node.content else { return };
+    let Content::Map(entries) = &mut node.content else {
+        return;
+    };
     for (key, value) in entries {
         match path {
-            [] if let Some(spelled) = key.scalar.as_ref().and_then(Content::spelled) => key.text = spelled,
+            [] if let Some(spelled) = key.scalar.as_ref().and_then(Content::spelled) => {
+                key.text = spelled
+            }
             [first, rest @ ..] if *first == "*" || key.text == *first => spell_values(value, rest),
             _ => {}
         }
@@ -90,7 +115,9 @@ fn spell_values(node: &mut Node, path: &[&str]) {
 }
 
 fn replace_file(root: &mut Node, path: &Path, container: &Container) {
-    let Some(section) = root.get_mut("container") else { return };
+    let Some(section) = root.get_mut("container") else {
+        return;
+    };
     if fits_inline(container) {
         // Shortcuts and walks are drawn from this seed, too.
         let seed = section.get("seed").map(|seed| ("seed", seed.clone()));
@@ -111,8 +138,14 @@ pub(super) fn fits_inline(container: &Container) -> bool {
     };
     let of_nodes = |name| container.values(name).map(move |(_, value)| (name, value));
     let values = || container.attributes().flat_map(of_nodes).chain(of_edges());
-    let ends = container.edges().iter().flat_map(|edge| [edge.from, edge.to]);
-    let names = container.nodes().chain(ends).map(|node| container.name(node).len());
+    let ends = container
+        .edges()
+        .iter()
+        .flat_map(|edge| [edge.from, edge.to]);
+    let names = container
+        .nodes()
+        .chain(ends)
+        .map(|node| container.name(node).len());
     let bytes = names.chain(values().map(|(name, value)| name.len() + value.to_string().len()));
     container.len() + container.edges().len() <= INLINED_MAX
         && values().count() <= INLINED_VALUES_MAX
@@ -124,16 +157,30 @@ pub(super) fn fits_inline(container: &Container) -> bool {
 fn inlined(container: &Container) -> [(&'static str, Node); 2] {
     let scalar = |value: &Value| Node::new(value.into());
     let nodes = container.nodes().map(|id| {
-        let attributes =
-            container.attributes().filter_map(|name| Some((name, scalar(container.attribute(id, name)?))));
+        let attributes = container
+            .attributes()
+            .filter_map(|name| Some((name, scalar(container.attribute(id, name)?))));
         (container.name(id), Node::map(attributes))
     });
     let edges = container.edges().iter().map(|edge| {
         let ends = [("from", edge.from), ("to", edge.to)];
-        let ends = ends.map(|(key, end)| (key, Node::new(Content::Text(container.name(end).to_owned()))));
-        let directed = edge.directed.then(|| ("directed", Node::new(Content::Boolean(true))));
-        let attributes = edge.attributes.iter().map(|(name, value)| (name.as_str(), scalar(value)));
+        let ends = ends.map(|(key, end)| {
+            (
+                key,
+                Node::new(Content::Text(container.name(end).to_owned())),
+            )
+        });
+        let directed = edge
+            .directed
+            .then(|| ("directed", Node::new(Content::Boolean(true))));
+        let attributes = edge
+            .attributes
+            .iter()
+            .map(|(name, value)| (name.as_str(), scalar(value)));
         Node::map(ends.into_iter().chain(directed).chain(attributes))
     });
-    [("nodes", Node::map(nodes)), ("edges", Node::new(Content::List(edges.collect())))]
+    [
+        ("nodes", Node::map(nodes)),
+        ("edges", Node::new(Content::List(edges.collect()))),
+    ]
 }

@@ -84,7 +84,9 @@ pub enum RewriteError {
 /// # Errors
 /// When the text cannot be changed in place; it is then left as it is.
 pub fn rewrite(text: &str, changes: &[Change]) -> Result<String, RewriteError> {
-    let (mark, old) = text.strip_prefix('\u{feff}').map_or(("", text), |rest| ("\u{feff}", rest));
+    let (mark, old) = text
+        .strip_prefix('\u{feff}')
+        .map_or(("", text), |rest| ("\u{feff}", rest));
     let unreadable = |error: SyntaxError| RewriteError::Unreadable(error.message);
     let (mut new, mut root) = (old.to_owned(), tree::parse(old, 0).map_err(unreadable)?);
     // The layout is read again for each change, since the one before may have moved things.
@@ -93,9 +95,12 @@ pub fn rewrite(text: &str, changes: &[Change]) -> Result<String, RewriteError> {
         change::make(&mut root, change)?;
         new = edit::edited(&new, before.as_ref(), root.get("expect"))?;
     }
-    let found = tree::parse(&new, 0).map_err(|_| RewriteError::SideEffect("the result would not be YAML"))?;
+    let found = tree::parse(&new, 0)
+        .map_err(|_| RewriteError::SideEffect("the result would not be YAML"))?;
     if !change::same(&root, &found) {
-        return Err(RewriteError::SideEffect("the result would mean something else"));
+        return Err(RewriteError::SideEffect(
+            "the result would mean something else",
+        ));
     }
     if layout::read(old)?.comments != layout::read(&new)?.comments {
         return Err(RewriteError::SideEffect("comments would be lost"));

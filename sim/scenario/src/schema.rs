@@ -55,8 +55,10 @@ const MOST_OF_NAME: usize = 100;
 
 const NAME_IN_WORDS: &str = "letters, digits, `.`, `_` and `-`, at most 100, not starting with `.`";
 
-const NAME: Form =
-    Form::Any(&[Form::Pattern("^[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}$", NAME_IN_WORDS), i64::FORM]);
+const NAME: Form = Form::Any(&[
+    Form::Pattern("^[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}$", NAME_IN_WORDS),
+    i64::FORM,
+]);
 
 /// The whole scenario.
 pub static SCENARIO: Section = *FORM.section();
@@ -154,10 +156,16 @@ section! {
 
 /// Reads a scenario; `None` when there are findings. The plan's `source` and `notices` are left empty.
 pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Option<Plan> {
-    let at = At { strategies, ..At::root(root, findings) };
+    let at = At {
+        strategies,
+        ..At::root(root, findings)
+    };
     at.refuse_duplicate_keys();
     if root.get("vary").is_some() && root.get("container").is_none() {
-        return at.fail("this is a study, not a scenario", "give it to `huddle sweep`");
+        return at.fail(
+            "this is a study, not a scenario",
+            "give it to `huddle sweep`",
+        );
     }
     let at = at.fields(&SCENARIO)?;
     at.required("version", read_version);
@@ -166,17 +174,42 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     let mapping = at.optional("mapping", request::read_mapping);
     let built = at.required("container", |at| container::read(at, run.seed));
     let built = built.map(|built| network::lay_shortcuts(&at, built));
-    let at = At { mapping: mapping.as_ref(), ..at.among(built.as_ref()) };
-    let resources = at.get("resources").map_or(Some(Vec::new()), |at| resources::read(&at));
-    let at = At { resources: resources.as_deref(), ..at };
+    let at = At {
+        mapping: mapping.as_ref(),
+        ..at.among(built.as_ref())
+    };
+    let resources = at
+        .get("resources")
+        .map_or(Some(Vec::new()), |at| resources::read(&at));
+    let at = At {
+        resources: resources.as_deref(),
+        ..at
+    };
 
-    let has_jobs = ["workload", "entities", "frameworks"].iter().any(|key| at.has(key));
+    let has_jobs = ["workload", "entities", "frameworks"]
+        .iter()
+        .any(|key| at.has(key));
     let (network, detector) = at.optional("network", network::read).unwrap_or_default();
-    let plan = Plan { network, run, ..Plan::default() };
-    let plan = if has_jobs { read_jobs(&at, plan) } else { read_request(&at, plan) };
-    let mut plan = Plan { name: name?, description: description?, ..plan.filter(|_| findings.is_empty())? };
+    let plan = Plan {
+        network,
+        run,
+        ..Plan::default()
+    };
+    let plan = if has_jobs {
+        read_jobs(&at, plan)
+    } else {
+        read_request(&at, plan)
+    };
+    let mut plan = Plan {
+        name: name?,
+        description: description?,
+        ..plan.filter(|_| findings.is_empty())?
+    };
     plan.faults.detector = detector;
-    let kinds = plan.workload().into_iter().flat_map(|workload| &workload.kinds);
+    let kinds = plan
+        .workload()
+        .into_iter()
+        .flat_map(|workload| &workload.kinds);
     let later = plan.faults.requests().flat_map(|change| &change.conditions);
     let needs_latencies = kinds
         .flat_map(|kind| &kind.conditions)
@@ -186,11 +219,15 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     let instance = Arc::make_mut(&mut plan.instance);
     instance.container = built?.container;
     if needs_latencies {
-        instance.container.set_latencies(|link| plan.network.most_latency(link).unwrap_or(Nanos::MAX));
+        instance
+            .container
+            .set_latencies(|link| plan.network.most_latency(link).unwrap_or(Nanos::MAX));
     }
     if !has_jobs {
         instance.find_places();
-        out_of_range::notice(instance).into_iter().for_each(|notice| findings.notice(notice));
+        out_of_range::notice(instance)
+            .into_iter()
+            .for_each(|notice| findings.notice(notice));
     }
     Some(plan)
 }
@@ -198,11 +235,20 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
 /// Reads the sections about a request into a plan; its container stays empty.
 fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     let (problem, names) = read_conditioned(at);
-    let at = At { requests: names.as_ref(), ..*at };
-    let bidding = at.get("bidding").map_or(Some(Bidding::default()), |at| bidding::read(&at, false));
-    let solvers = at.optional("solvers", bidding::read_solvers).unwrap_or_default();
+    let at = At {
+        requests: names.as_ref(),
+        ..*at
+    };
+    let bidding = at
+        .get("bidding")
+        .map_or(Some(Bidding::default()), |at| bidding::read(&at, false));
+    let solvers = at
+        .optional("solvers", bidding::read_solvers)
+        .unwrap_or_default();
     let faults = at
-        .optional("events", |at| event::read(at, names.as_ref().map(|_| problem.clone())))
+        .optional("events", |at| {
+            event::read(at, names.as_ref().map(|_| problem.clone()))
+        })
         .unwrap_or_default();
     let credits = at.optional("credits", condition::read_credits);
     if let (Some(events), Some(Bidding { strategy, .. })) = (at.get("events"), &bidding)
@@ -216,31 +262,65 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     let validators = at.optional("validate", validate::read).unwrap_or_default();
     let subject = Subject::Request(at.types().map(|_| validators.as_slice()));
     let last = names.as_ref().map(|names| names.at_the_end(&faults));
-    let expect = At { requests: last.as_ref(), ..at }
-        .optional("expect", |at| expect::read(at, subject))
-        .unwrap_or_default();
+    let expect = At {
+        requests: last.as_ref(),
+        ..at
+    }
+    .optional("expect", |at| expect::read(at, subject))
+    .unwrap_or_default();
     let (conditions, request) = (event::in_force(&problem), problem.request);
-    at.optional("network", |at| network::check_latencies(at, &plan.network, &problem.conditions));
-    credits.iter().for_each(|formula| unused::notice_base(&at, formula, &request, &conditions));
+    at.optional("network", |at| {
+        network::check_latencies(at, &plan.network, &problem.conditions)
+    });
+    credits
+        .iter()
+        .for_each(|formula| unused::notice_base(&at, formula, &request, &conditions));
     let (container, resources) = (Container::default(), at.resources?.to_vec());
-    let instance =
-        Arc::new(Instance { container, request, conditions, credits, resources, capacity, validators });
-    Some(Plan { instance, bidding: bidding?, solvers, faults, expect, ..plan })
+    let instance = Arc::new(Instance {
+        container,
+        request,
+        conditions,
+        credits,
+        resources,
+        capacity,
+        validators,
+    });
+    Some(Plan {
+        instance,
+        bidding: bidding?,
+        solvers,
+        faults,
+        expect,
+        ..plan
+    })
 }
 
 /// Reads the request with all its conditions, and the names of its nodes. Where it has findings, it is empty and has no names.
 fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
     let (mut problem, names) = match at.optional("request", request::read) {
         Some((problem, names)) => (problem, Some(names)),
-        None => (RequestChange { request: Request::default(), conditions: Vec::new() }, None),
+        None => (
+            RequestChange {
+                request: Request::default(),
+                conditions: Vec::new(),
+            },
+            None,
+        ),
     };
-    let at = At { requests: names.as_ref(), ..*at };
-    if let (Some(types), Some(mapping)) = (at.types(), at.get("mapping").filter(|_| names.is_some())) {
+    let at = At {
+        requests: names.as_ref(),
+        ..*at
+    };
+    if let (Some(types), Some(mapping)) =
+        (at.types(), at.get("mapping").filter(|_| names.is_some()))
+    {
         types.check(&mapping, &problem.request);
     }
-    problem
-        .conditions
-        .splice(0..0, at.optional("conditions", condition::read_of_request).unwrap_or_default());
+    problem.conditions.splice(
+        0..0,
+        at.optional("conditions", condition::read_of_request)
+            .unwrap_or_default(),
+    );
     (problem, names)
 }
 
@@ -250,10 +330,16 @@ pub fn read_problem(
     built: Option<&Built>,
     findings: &Findings,
 ) -> Option<(Request, Vec<Condition>)> {
-    let at = At { form: FORM, ..At::root(root, findings).among(built) };
+    let at = At {
+        form: FORM,
+        ..At::root(root, findings).among(built)
+    };
     at.refuse_duplicate_keys();
     let mapping = at.optional("mapping", request::read_mapping);
-    let (problem, names) = read_conditioned(&At { mapping: mapping.as_ref(), ..at });
+    let (problem, names) = read_conditioned(&At {
+        mapping: mapping.as_ref(),
+        ..at
+    });
     let conditions = event::in_force(&problem);
     names.map(|_| (problem.request, conditions))
 }
@@ -261,24 +347,50 @@ pub fn read_problem(
 /// Reads the sections about jobs and what moves into a plan.
 fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
     // Without a limit, a run goes on until all jobs have ended.
-    let limit = at.node.get("run").and_then(|run| run.get("until")?.get("time")).map(|_| plan.run.until.time);
+    let limit = at
+        .node
+        .get("run")
+        .and_then(|run| run.get("until")?.get("time"))
+        .map(|_| plan.run.until.time);
     plan.run.until.time = limit.unwrap_or(huddle_problem::plan::LONGEST_RUN);
-    let frameworks = at.optional("frameworks", |at| frameworks::read_all(at, limit)).unwrap_or_default();
+    let frameworks = at
+        .optional("frameworks", |at| frameworks::read_all(at, limit))
+        .unwrap_or_default();
     let mut workload = match at.get("workload") {
         Some(at) => workload::read(&at),
-        None => Some(frameworks::hosts(&frameworks, at.resources.unwrap_or_default())),
+        None => Some(frameworks::hosts(
+            &frameworks,
+            at.resources.unwrap_or_default(),
+        )),
     };
-    let mobility = at.optional("entities", |at| clusters::read(at, limit, workload.as_mut())).map(Arc::new);
-    if mobility.as_ref().is_some_and(|mobility| mobility.jobs_follow) && !at.has("workload") {
-        at.findings.notice("`clusters.jobs` changes nothing without a `workload`".to_owned());
+    let mobility = at
+        .optional("entities", |at| {
+            clusters::read(at, limit, workload.as_mut())
+        })
+        .map(Arc::new);
+    if mobility
+        .as_ref()
+        .is_some_and(|mobility| mobility.jobs_follow)
+        && !at.has("workload")
+    {
+        at.findings
+            .notice("`clusters.jobs` changes nothing without a `workload`".to_owned());
     }
-    let once = workload.iter().flat_map(|workload| &workload.kinds).find(|kind| kind.at_most_once);
+    let once = workload
+        .iter()
+        .flat_map(|workload| &workload.kinds)
+        .find(|kind| kind.at_most_once);
     if let (Some(kind), Some(clusters)) = (once, at.get("clusters"))
         && let Some(jobs) = clusters.get("jobs")
-        && mobility.as_ref().is_some_and(|mobility| mobility.jobs_follow)
+        && mobility
+            .as_ref()
+            .is_some_and(|mobility| mobility.jobs_follow)
     {
         let why = "a job that follows its entity can run on two nodes at a hand-off";
-        jobs.refuse(format!("{why}, but {} is `at_most_once`", quoted(&kind.name)), "jobs: stay");
+        jobs.refuse(
+            format!("{why}, but {} is `at_most_once`", quoted(&kind.name)),
+            "jobs: stay",
+        );
     }
     if let (Some(credits), Some(workload)) = (at.get("credits"), &mut workload) {
         if credits.is_mapping() && !at.has("workload") {
@@ -286,8 +398,12 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         }
         workload.rule = workload::read_rule(&credits, workload).unwrap_or_default();
     }
-    let bidding = at.get("bidding").map_or(Some(Bidding::of_jobs()), |at| bidding::read(&at, true));
-    let faults = at.optional("events", |at| event::read(at, None)).unwrap_or_default();
+    let bidding = at
+        .get("bidding")
+        .map_or(Some(Bidding::of_jobs()), |at| bidding::read(&at, true));
+    let faults = at
+        .optional("events", |at| event::read(at, None))
+        .unwrap_or_default();
     if let Some((events, workload)) = at.get("events").zip(workload.as_ref()) {
         event::check_running(&events, &faults, &workload.kinds);
     }
@@ -297,29 +413,45 @@ fn read_jobs(at: &At, mut plan: Plan) -> Option<Plan> {
         unused::notice(at, workload);
     }
     for kind in workload.iter().flat_map(|workload| &workload.kinds) {
-        at.optional("network", |at| network::check_latencies(at, &plan.network, &kind.conditions));
+        at.optional("network", |at| {
+            network::check_latencies(at, &plan.network, &kind.conditions)
+        });
     }
     if let Some(network) = at.get("network").filter(|_| !at.has("entities"))
         && let Some(detector) = network.get("detector")
     {
         let hint = "set `lease` of `contract_net`, or `not_ready_after` of `central`";
-        detector
-            .on_key()
-            .refuse("strategies for jobs have their own way to notice that a node is gone", hint);
+        detector.on_key().refuse(
+            "strategies for jobs have their own way to notice that a node is gone",
+            hint,
+        );
     }
-    let expect = at.optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks))).unwrap_or_default();
+    let expect = at
+        .optional("expect", |at| expect::read(at, Subject::Jobs(&frameworks)))
+        .unwrap_or_default();
     if mobility.is_some() {
         Arc::make_mut(&mut plan.instance).request = Mobility::role();
     }
-    let work = Work::Jobs(Jobs { workload: Arc::new(workload?), frameworks: frameworks.into(), mobility });
-    Some(Plan { work, bidding: bidding?, faults, expect, ..plan })
+    let work = Work::Jobs(Jobs {
+        workload: Arc::new(workload?),
+        frameworks: frameworks.into(),
+        mobility,
+    });
+    Some(Plan {
+        work,
+        bidding: bidding?,
+        faults,
+        expect,
+        ..plan
+    })
 }
 
 fn read_version(at: &At) -> Option<i64> {
     match at.node.content {
-        Content::Integer(number) if number != VERSION => {
-            at.fail(format!("version {number} of the format is not known"), "version: 1")
-        }
+        Content::Integer(number) if number != VERSION => at.fail(
+            format!("version {number} of the format is not known"),
+            "version: 1",
+        ),
         _ => at.integer(),
     }
 }
@@ -328,8 +460,14 @@ fn read_version(at: &At) -> Option<i64> {
 fn read_name(at: &At) -> Option<String> {
     let name = at.name()?;
     let is_safe = |character: char| character.is_ascii_alphanumeric() || "._-".contains(character);
-    if (1..=MOST_OF_NAME).contains(&name.len()) && !name.starts_with('.') && name.chars().all(is_safe) {
+    if (1..=MOST_OF_NAME).contains(&name.len())
+        && !name.starts_with('.')
+        && name.chars().all(is_safe)
+    {
         return Some(name.into_owned());
     }
-    at.fail("the name cannot name an output folder", Some(format!("it takes {NAME_IN_WORDS}")))
+    at.fail(
+        "the name cannot name an output folder",
+        Some(format!("it takes {NAME_IN_WORDS}")),
+    )
 }

@@ -20,7 +20,13 @@ use super::tree::{self, Content, Key, Mark, Node};
 const BIDDING_KEYS: [&str; 3] = ["auction", "gossip_interval", "start"];
 
 /// Where settings stand: findings name them as the user wrote them.
-const MARK: Mark = Mark { origin: 1, is_respelled: false, line: 0, column: 0, byte: 0 };
+const MARK: Mark = Mark {
+    origin: 1,
+    is_respelled: false,
+    line: 0,
+    column: 0,
+    byte: 0,
+};
 
 /// The `bidding` of a strategy with these settings applied, for a workload if it `has_jobs`. `label` is what the user wrote.
 ///
@@ -36,30 +42,62 @@ pub fn of_strategy(
 ) -> Result<Bidding, Diagnostics> {
     let findings = Findings::new(Path::new(""), "", [label.to_owned()]);
     let bidding_keys: &[&str] = if has_jobs { &[] } else { &BIDDING_KEYS };
-    let (parameters, others): (Vec<_>, Vec<_>) =
-        entries(settings, &findings).into_iter().partition(|(key, _)| spec.parameter(&key.text).is_some());
-    let (mut keys, unknown): (Vec<_>, Vec<_>) =
-        others.into_iter().partition(|(key, _)| bidding_keys.contains(&&*key.text));
+    let (parameters, others): (Vec<_>, Vec<_>) = entries(settings, &findings)
+        .into_iter()
+        .partition(|(key, _)| spec.parameter(&key.text).is_some());
+    let (mut keys, unknown): (Vec<_>, Vec<_>) = others
+        .into_iter()
+        .partition(|(key, _)| bidding_keys.contains(&&*key.text));
     for (Key { text: field, .. }, _) in unknown {
         let known = spec.parameters.iter().map(|parameter| parameter.name);
         let hint = findings.hint(&field, known.chain(bidding_keys.iter().copied()));
-        let message = format!("the strategy {} has no setting {}", quoted(&spec.name), quoted(&field));
+        let message = format!(
+            "the strategy {} has no setting {}",
+            quoted(&spec.name),
+            quoted(&field)
+        );
         findings.refuse(&Spot { mark: MARK, field }, message, hint);
     }
     keys.push(entry("strategy", vec![entry(&spec.name, parameters)]));
     let (_, document) = entry("", vec![entry("bidding", keys)]);
     let (nodes, strategies) = (Some(container.names()), std::slice::from_ref(spec));
-    let at = At { form: FORM, nodes, strategies, ..At::root(&document, &findings) };
+    let at = At {
+        form: FORM,
+        nodes,
+        strategies,
+        ..At::root(&document, &findings)
+    };
     at.refuse_duplicate_keys();
-    let read = at.optional("bidding", |at| bidding::read(at, has_jobs)).unwrap_or_default();
+    let read = at
+        .optional("bidding", |at| bidding::read(at, has_jobs))
+        .unwrap_or_default();
     let [auction, interval, start] =
-        BIDDING_KEYS.map(|key| match at.get("bidding").is_some_and(|at| at.has(key)) {
-            true => &read,
-            false => &bidding,
-        });
-    let (auction, gossip_interval, start) = (auction.auction, interval.gossip_interval, start.start.clone());
-    let parameters = bidding.parameters.into_iter().chain(read.parameters).collect();
-    finish(findings, Bidding { parameters, auction, gossip_interval, start, ..bidding })
+        BIDDING_KEYS.map(
+            |key| match at.get("bidding").is_some_and(|at| at.has(key)) {
+                true => &read,
+                false => &bidding,
+            },
+        );
+    let (auction, gossip_interval, start) = (
+        auction.auction,
+        interval.gossip_interval,
+        start.start.clone(),
+    );
+    let parameters = bidding
+        .parameters
+        .into_iter()
+        .chain(read.parameters)
+        .collect();
+    finish(
+        findings,
+        Bidding {
+            parameters,
+            auction,
+            gossip_interval,
+            start,
+            ..bidding
+        },
+    )
 }
 
 /// The parameters of a solver with these settings applied. `label` is what the user wrote.
@@ -73,30 +111,63 @@ pub fn of_solver(
     mut given: Parameters,
 ) -> Result<Parameters, Diagnostics> {
     let findings = Findings::new(Path::new(""), "", [label.to_owned()]);
-    let (_, document) = entry("", vec![entry("solvers", vec![entry(solver, entries(settings, &findings))])]);
+    let (_, document) = entry(
+        "",
+        vec![entry(
+            "solvers",
+            vec![entry(solver, entries(settings, &findings))],
+        )],
+    );
     let at = At::root(&document, &findings);
     at.refuse_duplicate_keys();
-    given.extend(at.optional("solvers", bidding::read_solvers).unwrap_or_default().into_values().flatten());
+    given.extend(
+        at.optional("solvers", bidding::read_solvers)
+            .unwrap_or_default()
+            .into_values()
+            .flatten(),
+    );
     finish(findings, given)
 }
 
 fn finish<T>(findings: Findings<'_>, value: T) -> Result<T, Diagnostics> {
     let (found, _) = findings.finish();
-    if found.is_empty() { Ok(value) } else { Err(Diagnostics::new(found)) }
+    if found.is_empty() {
+        Ok(value)
+    } else {
+        Err(Diagnostics::new(found))
+    }
 }
 
 /// A key with a mapping under it.
 fn entry(key: &str, entries: Vec<(Key, Node)>) -> (Key, Node) {
-    (Key { mark: MARK, ..Key::new(key) }, Node { content: Content::Map(entries), mark: MARK })
+    (
+        Key {
+            mark: MARK,
+            ..Key::new(key)
+        },
+        Node {
+            content: Content::Map(entries),
+            mark: MARK,
+        },
+    )
 }
 
 /// Settings as entries of a mapping; their values are YAML.
 fn entries(settings: &[(String, String)], findings: &Findings) -> Vec<(Key, Node)> {
     let parsed = settings.iter().filter_map(|(name, value)| {
-        let spot = Spot { mark: MARK, field: name.clone() };
-        let value =
-            tree::parse(value, MARK.origin).map_err(|error| findings.refuse(&spot, error.message, None));
-        Some((Key { mark: MARK, ..Key::new(name) }, value.ok()?))
+        let spot = Spot {
+            mark: MARK,
+            field: name.clone(),
+        };
+        let value = tree::parse(value, MARK.origin)
+            .map_err(|error| findings.refuse(&spot, error.message, None));
+        Some((
+            Key {
+                mark: MARK,
+                ..Key::new(name)
+            },
+            value.ok()?,
+        ))
     });
     parsed.collect()
 }

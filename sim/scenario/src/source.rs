@@ -36,26 +36,44 @@ pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Finding> {
 /// One finding about the file as a whole: missing, not a regular file, too large, empty or damaged.
 pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
     let unreadable = |error: io::Error| match error.kind() {
-        io::ErrorKind::NotFound if path.is_symlink() => refuse(path, "this link leads to no file", None),
+        io::ErrorKind::NotFound if path.is_symlink() => {
+            refuse(path, "this link leads to no file", None)
+        }
         io::ErrorKind::NotFound => refuse(path, "there is no such file", None),
-        io::ErrorKind::PermissionDenied => refuse(path, "there is no permission to read this file", None),
+        io::ErrorKind::PermissionDenied => {
+            refuse(path, "there is no permission to read this file", None)
+        }
         _ => refuse(path, &format!("the file cannot be read: {error}"), None),
     };
     let too_large = |length: u64| {
         let hint = format!("at most {} MiB are read", most >> 20);
-        refuse(path, &format!("the file is too large: {} MiB", length.div_ceil(1 << 20)), Some(&hint))
+        refuse(
+            path,
+            &format!("the file is too large: {} MiB", length.div_ceil(1 << 20)),
+            Some(&hint),
+        )
     };
     // At most one byte beyond the limit: the file may have grown since its size was looked up.
     let read = |source: &mut dyn Read| {
         let mut bytes = Vec::new();
-        source.take(most.saturating_add(1)).read_to_end(&mut bytes).map(|_| bytes).map_err(unreadable)
+        source
+            .take(most.saturating_add(1))
+            .read_to_end(&mut bytes)
+            .map(|_| bytes)
+            .map_err(unreadable)
     };
     let metadata = fs::metadata(path).map_err(unreadable)?;
     let mut bytes = match metadata.len() {
-        _ if metadata.is_dir() => Err(refuse(path, "this is a directory", Some("name a file in it"))),
-        _ if !metadata.is_file() => {
-            Err(refuse(path, "this is a device, pipe or socket", Some("only regular files are read")))
-        }
+        _ if metadata.is_dir() => Err(refuse(
+            path,
+            "this is a directory",
+            Some("name a file in it"),
+        )),
+        _ if !metadata.is_file() => Err(refuse(
+            path,
+            "this is a device, pipe or socket",
+            Some("only regular files are read"),
+        )),
         0 => Err(refuse(path, "the file is empty", None)),
         length if length > most => Err(too_large(length)),
         _ => read(&mut File::open(path).map_err(unreadable)?),
@@ -63,19 +81,36 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
     if bytes.starts_with(&[0x1f, 0x8b]) {
         bytes = read(&mut MultiGzDecoder::new(&*bytes))?;
     }
-    if bytes.len() as u64 > most { Err(too_large(bytes.len() as u64)) } else { Ok(bytes) }
+    if bytes.len() as u64 > most {
+        Err(too_large(bytes.len() as u64))
+    } else {
+        Ok(bytes)
+    }
 }
 
 /// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.
 pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
-    if matches!(error, roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream) {
+    if matches!(
+        error,
+        roxmltree::Error::UnclosedRootNode | roxmltree::Error::UnexpectedEndOfStream
+    ) {
         let last = text.lines().last().unwrap_or_default();
         let reason = "the file ends before its last element does; it may have been cut off";
-        return (text.lines().count(), last.chars().count() + 1, reason.to_owned());
+        return (
+            text.lines().count(),
+            last.chars().count() + 1,
+            reason.to_owned(),
+        );
     }
     let (position, reason) = (error.pos(), error.to_string());
-    let reason = reason.strip_suffix(&format!(" at {position}")).unwrap_or(&reason);
-    (position.row as usize, position.col as usize, format!("this is not valid XML: {reason}"))
+    let reason = reason
+        .strip_suffix(&format!(" at {position}"))
+        .unwrap_or(&reason);
+    (
+        position.row as usize,
+        position.col as usize,
+        format!("this is not valid XML: {reason}"),
+    )
 }
 
 /// The text that the bytes of a file are.
@@ -84,13 +119,24 @@ pub(super) fn decode(path: &Path, bytes: Vec<u8>) -> Result<String, Finding> {
         [0xff, 0xfe, ..] => from_utf16(path, &bytes, u16::from_le_bytes)?,
         [0xfe, 0xff, ..] => from_utf16(path, &bytes, u16::from_be_bytes)?,
         _ if bytes.contains(&0) => {
-            return Err(refuse(path, "this is a binary file", Some("expected UTF-8 text")));
+            return Err(refuse(
+                path,
+                "this is a binary file",
+                Some("expected UTF-8 text"),
+            ));
         }
         _ => String::from_utf8(bytes)
             .map_err(|error| not_text(path, "UTF-8", error.utf8_error().valid_up_to()))?,
     };
-    let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
-    if text.trim().is_empty() { Err(refuse(path, "the file is empty", None)) } else { Ok(text) }
+    let text = text
+        .strip_prefix('\u{feff}')
+        .map(str::to_owned)
+        .unwrap_or(text);
+    if text.trim().is_empty() {
+        Err(refuse(path, "the file is empty", None))
+    } else {
+        Ok(text)
+    }
 }
 
 /// Spreadsheets and the shell of Windows write such files.
@@ -98,9 +144,15 @@ fn from_utf16(path: &Path, bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Str
     let (pairs, rest) = bytes.as_chunks::<2>();
     let mut text = String::with_capacity(pairs.len());
     for character in char::decode_utf16(pairs.iter().map(|pair| unit(*pair))) {
-        text.push(character.map_err(|_| not_text(path, "UTF-16", 2 * text.encode_utf16().count()))?);
+        text.push(
+            character.map_err(|_| not_text(path, "UTF-16", 2 * text.encode_utf16().count()))?,
+        );
     }
-    if rest.is_empty() { Ok(text) } else { Err(not_text(path, "UTF-16", bytes.len() - 1)) }
+    if rest.is_empty() {
+        Ok(text)
+    } else {
+        Err(not_text(path, "UTF-16", bytes.len() - 1))
+    }
 }
 
 fn not_text(path: &Path, encoding: &str, offset: usize) -> Finding {
@@ -136,7 +188,10 @@ mod tests {
         let path = folder.path().join("graph.json");
         fs::write(&path, "{}\n").unwrap();
         assert_eq!(read_text_up_to(&path, 3).unwrap(), "{}\n");
-        assert_eq!(read_text_up_to(&path, 2).unwrap_err().message, "the file is too large: 1 MiB");
+        assert_eq!(
+            read_text_up_to(&path, 2).unwrap_err().message,
+            "the file is too large: 1 MiB"
+        );
     }
 
     #[test]
@@ -147,7 +202,10 @@ mod tests {
             (&b""[..], "the file is empty"),
             (&b" \n\n"[..], "the file is empty"),
             (&b"\x7fELF\0\0"[..], "this is a binary file"),
-            (&b"name: caf\xe9\n"[..], "this is not UTF-8 text: byte 9 is not part of a character"),
+            (
+                &b"name: caf\xe9\n"[..],
+                "this is not UTF-8 text: byte 9 is not part of a character",
+            ),
         ] {
             fs::write(&path, bytes).unwrap();
             assert_eq!(message(&path), expected);
@@ -158,12 +216,21 @@ mod tests {
     fn directories_devices_and_missing_files_are_refused() {
         let folder = tempfile::tempdir().unwrap();
         assert_eq!(message(folder.path()), "this is a directory");
-        assert_eq!(message(&folder.path().join("none.yaml")), "there is no such file");
+        assert_eq!(
+            message(&folder.path().join("none.yaml")),
+            "there is no such file"
+        );
         #[cfg(unix)]
         {
             std::os::unix::fs::symlink("none.yaml", folder.path().join("link.yaml")).unwrap();
-            assert_eq!(message(&folder.path().join("link.yaml")), "this link leads to no file");
-            assert_eq!(message(Path::new("/dev/zero")), "this is a device, pipe or socket");
+            assert_eq!(
+                message(&folder.path().join("link.yaml")),
+                "this link leads to no file"
+            );
+            assert_eq!(
+                message(Path::new("/dev/zero")),
+                "this is a device, pipe or socket"
+            );
         }
         if cfg!(target_os = "linux") {
             assert_eq!(message(Path::new("/proc/uptime")), "the file is empty");
@@ -189,10 +256,16 @@ mod tests {
             assert_eq!(read_text(&path).unwrap(), "Ærø,𝄞\n");
             bytes.push(0x20);
             fs::write(&path, &bytes).unwrap();
-            assert_eq!(message(&path), "this is not UTF-16 text: byte 16 is not part of a character");
+            assert_eq!(
+                message(&path),
+                "this is not UTF-16 text: byte 16 is not part of a character"
+            );
             bytes.truncate(12);
             fs::write(&path, &bytes).unwrap();
-            assert_eq!(message(&path), "this is not UTF-16 text: byte 10 is not part of a character");
+            assert_eq!(
+                message(&path),
+                "this is not UTF-16 text: byte 10 is not part of a character"
+            );
         }
     }
 }

@@ -17,7 +17,12 @@ use super::{Overrides, load_text};
 const FULL: &str = include_str!("tests/full.yaml");
 
 pub fn strategies() -> Vec<StrategySpec> {
-    let parameter = |name, kind| ParameterSpec { name, summary: "a summary", kind, default: None };
+    let parameter = |name, kind| ParameterSpec {
+        name,
+        summary: "a summary",
+        kind,
+        default: None,
+    };
     let strategy = |name: &str, parameters| StrategySpec {
         name: name.to_owned(),
         summary: String::new(),
@@ -45,12 +50,19 @@ pub fn strategies() -> Vec<StrategySpec> {
 }
 
 fn load(text: &str) -> Result<Plan, Diagnostics> {
-    load_text(text, Path::new("scenario.yaml"), &Overrides::default(), &strategies())
+    load_text(
+        text,
+        Path::new("scenario.yaml"),
+        &Overrides::default(),
+        &strategies(),
+    )
 }
 
 /// What a text that does not fit is reported as.
 fn reported(text: &str) -> String {
-    load(text).expect_err("the scenario has findings").to_string()
+    load(text)
+        .expect_err("the scenario has findings")
+        .to_string()
 }
 
 /// The least scenario that fits, with lines put in place of or below its own sections.
@@ -58,18 +70,31 @@ fn with(sections: &str) -> String {
     let base = [
         ("version", "version: 1"),
         ("name", "name: least"),
-        ("container", "container: {nodes: {A: {type: a, rank: 1}, B: {type: b, rank: 2}}, edges: [[A, B]]}"),
+        (
+            "container",
+            "container: {nodes: {A: {type: a, rank: 1}, B: {type: b, rank: 2}}, edges: [[A, B]]}",
+        ),
         ("request", "request: {nodes: {x: {type: t}, y: {type: u}}}"),
         ("mapping", "mapping: {t: a, u: b}"),
     ];
-    let own = |key: &str| sections.lines().any(|line| line.starts_with(&format!("{key}:")));
-    let kept: Vec<&str> = base.iter().filter(|(key, _)| !own(key)).map(|(_, line)| *line).collect();
+    let own = |key: &str| {
+        sections
+            .lines()
+            .any(|line| line.starts_with(&format!("{key}:")))
+    };
+    let kept: Vec<&str> = base
+        .iter()
+        .filter(|(key, _)| !own(key))
+        .map(|(_, line)| *line)
+        .collect();
     format!("{}\n{sections}\n", kept.join("\n"))
 }
 
 #[test]
 fn more_request_nodes_than_bids_can_number_are_refused() {
-    let nodes: String = (0..65_536).map(|node| format!("    r{node}: {{type: t}}\n")).collect();
+    let nodes: String = (0..65_536)
+        .map(|node| format!("    r{node}: {{type: t}}\n"))
+        .collect();
     let text = format!(
         "version: 1\nname: many\ncontainer: {{nodes: {{A: {{type: a}}}}}}\nrequest:\n  nodes:\n{nodes}mapping: {{t: a}}\n"
     );

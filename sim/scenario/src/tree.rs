@@ -54,7 +54,10 @@ pub struct Mark {
 impl Mark {
     /// The place inside its origin.
     pub fn place(self) -> TextPosition {
-        TextPosition { line: self.line as usize, column: self.column as usize }
+        TextPosition {
+            line: self.line as usize,
+            column: self.column as usize,
+        }
     }
 }
 
@@ -120,7 +123,9 @@ pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
 /// Like [`parse`], with another limit on the number of values.
 pub(crate) fn parse_up_to(values: usize, text: &str, origin: u16) -> Result<Node, SyntaxError> {
     let parse = || serde_yaml::from_str_with_options(text, options(values, 1));
-    let mut node: Node = on_enough_stack(text, || parse().map_err(|error| syntax_error(&error, values)))?;
+    let mut node: Node = on_enough_stack(text, || {
+        parse().map_err(|error| syntax_error(&error, values))
+    })?;
     node.settle(text, origin)?;
     Ok(node)
 }
@@ -131,17 +136,24 @@ pub(crate) fn parse_up_to(values: usize, text: &str, origin: u16) -> Result<Node
 /// As for [`parse`]; the limits are on all documents together.
 pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
     let parse = || serde_yaml::from_multiple_with_options(text, options(NODES_MAX, NODES_MAX));
-    let mut nodes: Vec<Node> =
-        on_enough_stack(text, || parse().map_err(|error| syntax_error(&error, NODES_MAX)))?;
-    nodes.iter_mut().for_each(|node| spell_overflows(node, text));
+    let mut nodes: Vec<Node> = on_enough_stack(text, || {
+        parse().map_err(|error| syntax_error(&error, NODES_MAX))
+    })?;
+    nodes
+        .iter_mut()
+        .for_each(|node| spell_overflows(node, text));
     Ok(nodes)
 }
 
 /// What is too large for a number is a text: `kubectl` prints the commit `1234e567` without quotes.
 fn spell_overflows(node: &mut Node, text: &str) {
     match &mut node.content {
-        Content::List(items) => items.iter_mut().for_each(|item| spell_overflows(item, text)),
-        Content::Map(entries) => entries.iter_mut().for_each(|(_, value)| spell_overflows(value, text)),
+        Content::List(items) => items
+            .iter_mut()
+            .for_each(|item| spell_overflows(item, text)),
+        Content::Map(entries) => entries
+            .iter_mut()
+            .for_each(|(_, value)| spell_overflows(value, text)),
         Content::Float(number)
             if number.is_infinite()
                 && let Some(word) = written(text, node.mark) =>
@@ -157,9 +169,16 @@ fn on_enough_stack<T: Send>(text: &str, parse: impl Fn() -> T + Sync) -> T {
     if text.matches(['[', '{', '-', ':', '?']).nth(8).is_none() {
         return parse();
     }
-    thread::scope(|scope| match thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, &parse) {
-        Ok(parser) => parser.join().unwrap_or_else(|cause| panic::resume_unwind(cause)),
-        Err(_) => parse(),
+    thread::scope(|scope| {
+        match thread::Builder::new()
+            .stack_size(STACK_BYTES)
+            .spawn_scoped(scope, &parse)
+        {
+            Ok(parser) => parser
+                .join()
+                .unwrap_or_else(|cause| panic::resume_unwind(cause)),
+            Err(_) => parse(),
+        }
     })
 }
 
@@ -191,8 +210,14 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
 
 fn syntax_error(error: &serde_yaml::Error, values: usize) -> SyntaxError {
     let location = error.location().filter(|at| at.line() > 0);
-    let place = location.map(|at| TextPosition { line: at.line() as usize, column: at.column() as usize });
-    SyntaxError { place, message: own_words(error, values).unwrap_or_else(|| complaint(error)) }
+    let place = location.map(|at| TextPosition {
+        line: at.line() as usize,
+        column: at.column() as usize,
+    });
+    SyntaxError {
+        place,
+        message: own_words(error, values).unwrap_or_else(|| complaint(error)),
+    }
 }
 
 fn complaint(error: &serde_yaml::Error) -> String {
@@ -205,7 +230,9 @@ fn complaint(error: &serde_yaml::Error) -> String {
 }
 
 fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
-    use serde_yaml::Error::{AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor, UnsupportedTag};
+    use serde_yaml::Error::{
+        AliasError, AliasReplayLimitExceeded, Budget, UnknownAnchor, UnsupportedTag,
+    };
     use serde_yaml::budget::BudgetBreach::{Depth, Documents, Events, Nodes, ScalarBytes};
     Some(match error.without_snippet() {
         AliasError { error, .. } => return own_words(error, values),
@@ -214,7 +241,10 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
         }
         UnknownAnchor { .. } => "there is no anchor of this name above".to_owned(),
         UnsupportedTag { tag, .. } => {
-            format!("the tag {} is not supported; write the value itself", quoted(tag))
+            format!(
+                "the tag {} is not supported; write the value itself",
+                quoted(tag)
+            )
         }
         Budget { breach, .. } => match breach {
             Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
@@ -232,12 +262,17 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
 impl Node {
     /// A value that stands nowhere in a text.
     pub fn new(content: Content) -> Self {
-        Self { content, mark: Mark::default() }
+        Self {
+            content,
+            mark: Mark::default(),
+        }
     }
 
     /// A mapping that stands nowhere in a text.
     pub fn map(entries: impl IntoIterator<Item = (impl Into<String>, Self)>) -> Self {
-        let entries = entries.into_iter().map(|(name, value)| (Key::new(name), value));
+        let entries = entries
+            .into_iter()
+            .map(|(name, value)| (Key::new(name), value));
         Self::new(Content::Map(entries.collect()))
     }
 
@@ -263,18 +298,25 @@ impl Node {
     fn settle(&mut self, text: &str, origin: u16) -> Result<(), SyntaxError> {
         self.mark.origin = origin;
         match &mut self.content {
-            Content::List(items) => items.iter_mut().try_for_each(|item| item.settle(text, origin))?,
+            Content::List(items) => items
+                .iter_mut()
+                .try_for_each(|item| item.settle(text, origin))?,
             Content::Map(entries) => {
                 for (key, value) in entries {
                     let length = key.text.chars().count();
                     if length > NAME_MAX {
                         let name = quoted(&key.text);
-                        let message =
-                            format!("the name {name} has {length} characters, at most {NAME_MAX} fit");
-                        return Err(SyntaxError { place: Some(key.mark.place()), message });
+                        let message = format!(
+                            "the name {name} has {length} characters, at most {NAME_MAX} fit"
+                        );
+                        return Err(SyntaxError {
+                            place: Some(key.mark.place()),
+                            message,
+                        });
                     }
                     key.mark.origin = origin;
-                    if let Some(written) = key.scalar.as_ref().and_then(|_| written(text, key.mark)) {
+                    if let Some(written) = key.scalar.as_ref().and_then(|_| written(text, key.mark))
+                    {
                         key.text = written.to_owned();
                     }
                     value.settle(text, origin)?;
@@ -291,35 +333,59 @@ impl Node {
 
     /// The entries of a mapping; none for other values.
     pub fn entries(&self) -> &[(Key, Node)] {
-        if let Content::Map(entries) = &self.content { entries } else { &[] }
+        if let Content::Map(entries) = &self.content {
+            entries
+        } else {
+            &[]
+        }
     }
 
     /// The entries of a list; none for other values.
     pub fn items(&self) -> &[Node] {
-        if let Content::List(items) = &self.content { items } else { &[] }
+        if let Content::List(items) = &self.content {
+            items
+        } else {
+            &[]
+        }
     }
 
     /// The value of a string.
     pub fn text(&self) -> Option<&str> {
-        if let Content::Text(text) = &self.content { Some(text) } else { None }
+        if let Content::Text(text) = &self.content {
+            Some(text)
+        } else {
+            None
+        }
     }
 
     /// The value of a key of a mapping, the first of duplicates.
     pub fn get(&self, key: &str) -> Option<&Node> {
-        self.entries().iter().find(|(known, _)| known.text == key).map(|(_, value)| value)
+        self.entries()
+            .iter()
+            .find(|(known, _)| known.text == key)
+            .map(|(_, value)| value)
     }
 
     /// As [`Node::get`], to be changed.
     pub fn get_mut(&mut self, key: &str) -> Option<&mut Node> {
-        let Content::Map(entries) = &mut self.content else { return None };
-        entries.iter_mut().find(|(known, _)| known.text == key).map(|(_, value)| value)
+        let Content::Map(entries) = &mut self.content else {
+            return None;
+        };
+        entries
+            .iter_mut()
+            .find(|(known, _)| known.text == key)
+            .map(|(_, value)| value)
     }
 }
 
 impl Key {
     /// A key that stands nowhere in a text.
     pub fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), scalar: None, mark: Mark::default() }
+        Self {
+            text: text.into(),
+            scalar: None,
+            mark: Mark::default(),
+        }
     }
 }
 
@@ -334,7 +400,13 @@ impl fmt::Display for Key {
 impl fmt::Display for Node {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let is_for_people = formatter.alternate();
-        let shown = |node: &Node| if is_for_people { format!("{node:#}") } else { node.to_string() };
+        let shown = |node: &Node| {
+            if is_for_people {
+                format!("{node:#}")
+            } else {
+                node.to_string()
+            }
+        };
         let entry = |(key, value): &(Key, Node)| format!("{key}: {}", shown(value));
         formatter.write_str(&match &self.content {
             Content::Float(number) => number.to_string(),
@@ -394,9 +466,18 @@ impl Content {
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         // Values behind an alias keep the place where they are written, so that their mistakes are reported once.
-        let Spanned::<Content> { value: content, defined: at, .. } = Spanned::deserialize(deserializer)?;
+        let Spanned::<Content> {
+            value: content,
+            defined: at,
+            ..
+        } = Spanned::deserialize(deserializer)?;
         let byte = at.span().byte_offset().unwrap_or(u64::MAX) as u32;
-        let mark = Mark { line: at.line() as u32, column: at.column() as u32, byte, ..Mark::default() };
+        let mark = Mark {
+            line: at.line() as u32,
+            column: at.column() as u32,
+            byte,
+            ..Mark::default()
+        };
         Ok(Self { content, mark })
     }
 }
@@ -407,7 +488,11 @@ impl<'de> Deserialize<'de> for Key {
         let text = content
             .spelled()
             .ok_or_else(|| D::Error::custom("a key must be a name, not a list or mapping"))?;
-        Ok(Self { text, scalar: Some(content).filter(|content| !matches!(content, Content::Text(_))), mark })
+        Ok(Self {
+            text,
+            scalar: Some(content).filter(|content| !matches!(content, Content::Text(_))),
+            mark,
+        })
     }
 }
 
@@ -462,18 +547,31 @@ impl<'de> Visitor<'de> for ContentVisitor {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Content, A::Error> {
-        iter::from_fn(|| items.next_element().transpose()).try_collect().map(Content::List)
+        iter::from_fn(|| items.next_element().transpose())
+            .try_collect()
+            .map(Content::List)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Content, A::Error> {
-        iter::from_fn(|| entries.next_entry().transpose()).try_collect().map(Content::Map)
+        iter::from_fn(|| entries.next_entry().transpose())
+            .try_collect()
+            .map(Content::Map)
     }
 }
 
 /// Keys that are no strings stay so, unless they are spelled in a way of their own.
-fn serialize_entries<S: Serializer>(entries: &[(Key, Node)], serializer: S) -> Result<S::Ok, S::Error> {
+fn serialize_entries<S: Serializer>(
+    entries: &[(Key, Node)],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     serializer.collect_map(entries.iter().map(|(key, value)| {
-        let scalar = key.scalar.clone().filter(|scalar| scalar.spelled().as_ref() == Some(&key.text));
-        (scalar.unwrap_or_else(|| Content::Text(key.text.clone())), value)
+        let scalar = key
+            .scalar
+            .clone()
+            .filter(|scalar| scalar.spelled().as_ref() == Some(&key.text));
+        (
+            scalar.unwrap_or_else(|| Content::Text(key.text.clone())),
+            value,
+        )
     }))
 }

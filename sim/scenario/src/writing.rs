@@ -8,8 +8,8 @@ use std::path::Path;
 
 use huddle_problem::diagnostic::{Diagnostics, drives_terminals};
 use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Edge, Enforce,
-    Request, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Edge,
+    Enforce, Request, Test, Value,
 };
 use huddle_problem::parameter::StrategySpec;
 use huddle_problem::plan::Plan;
@@ -22,7 +22,12 @@ pub(crate) const WIDTH_MAX: usize = 110;
 
 /// Reads a scenario that was just written, so that none is handed out that cannot be run.
 pub(crate) fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
-    load_text(text, Path::new("the scenario made of these files"), &Overrides::default(), strategies)
+    load_text(
+        text,
+        Path::new("the scenario made of these files"),
+        &Overrides::default(),
+        strategies,
+    )
 }
 
 /// A string as a scalar: plain where nobody could read anything else in it, in double quotes otherwise.
@@ -58,8 +63,15 @@ fn quoted(text: &str) -> String {
 
 /// The name of a node: as [`text`], but digits alone stay as they are, since the format takes them for a name.
 pub fn name(name: &str) -> String {
-    let is_number = name.len() <= 18 && name.parse().is_ok_and(|number: u64| number.to_string() == name);
-    if is_number { name.to_owned() } else { text(name) }
+    let is_number = name.len() <= 18
+        && name
+            .parse()
+            .is_ok_and(|number: u64| number.to_string() == name);
+    if is_number {
+        name.to_owned()
+    } else {
+        text(name)
+    }
 }
 
 /// A value of an attribute. A float stays one, whatever its value.
@@ -88,7 +100,10 @@ pub(crate) fn texts<'t>(items: impl IntoIterator<Item = &'t String>) -> String {
 
 /// A line for each item, which starts with the prefix.
 pub(crate) fn lines(prefix: &str, items: impl IntoIterator<Item: Display>) -> String {
-    items.into_iter().format_with("", |item, write| write(&format_args!("{prefix}{item}\n"))).to_string()
+    items
+        .into_iter()
+        .format_with("", |item, write| write(&format_args!("{prefix}{item}\n")))
+        .to_string()
 }
 
 /// The key `edges` with a list in brackets, over as many lines as it takes; nothing if there are no edges.
@@ -97,46 +112,81 @@ pub(crate) fn edges(edges: impl Iterator<Item = String>) -> String {
     let indent = " ".repeat(START.len());
     let mut lines = edges.coalesce(|line, edge| {
         let fits = START.len() + line.chars().count() + edge.chars().count() + 3 <= WIDTH_MAX;
-        if fits { Ok(line + ", " + &edge) } else { Err((line, edge)) }
+        if fits {
+            Ok(line + ", " + &edge)
+        } else {
+            Err((line, edge))
+        }
     });
     let list = lines.join(&format!(",\n{indent}"));
-    if list.is_empty() { list } else { format!("{START}{list}]\n") }
+    if list.is_empty() {
+        list
+    } else {
+        format!("{START}{list}]\n")
+    }
 }
 
 /// The content of the section `container`. Edges are pairs where no edge is more than a pair; otherwise each has a line.
 pub(crate) fn container(container: &Container) -> String {
     let entry = |key: &str, found: &Value| format!("{}: {}", text(key), value(found));
     let nodes = container.nodes().map(|node| {
-        let attributes =
-            container.attributes().filter_map(|key| Some(entry(key, container.attribute(node, key)?)));
+        let attributes = container
+            .attributes()
+            .filter_map(|key| Some(entry(key, container.attribute(node, key)?)));
         format!("{}: {}", name(container.name(node)), braces(attributes))
     });
     let is_pair = |edge: &Edge| !edge.directed && edge.attributes.is_empty();
     let shown = container.edges().iter().map(|edge| {
         let [from, to] = [edge.from, edge.to].map(|end| name(container.name(end)));
-        let ends = format!("from: {from}, to: {to}{}", if edge.directed { ", directed: true" } else { "" });
+        let ends = format!(
+            "from: {from}, to: {to}{}",
+            if edge.directed {
+                ", directed: true"
+            } else {
+                ""
+            }
+        );
         let attributes = edge.attributes.iter().map(|(key, found)| entry(key, found));
-        if is_pair(edge) { brackets([from, to]) } else { braces([ends].into_iter().chain(attributes)) }
+        if is_pair(edge) {
+            brackets([from, to])
+        } else {
+            braces([ends].into_iter().chain(attributes))
+        }
     });
     let are_pairs = container.edges().iter().all(is_pair);
-    let edges = if are_pairs { edges(shown) } else { format!("  edges:\n{}", lines("    - ", shown)) };
+    let edges = if are_pairs {
+        edges(shown)
+    } else {
+        format!("  edges:\n{}", lines("    - ", shown))
+    };
     format!("  nodes:\n{}{edges}", lines("    ", nodes))
 }
 
 /// The section `request`.
 pub(crate) fn request(request: &Request) -> String {
-    let nodes =
-        request.nodes.iter().map(|node| format!("{}: {{type: {}}}", name(&node.name), value(&node.kind)));
-    let pairs =
-        request.edges.iter().map(|&(from, to)| brackets([from, to].map(|end| name(request.name(end)))));
-    format!("request:\n  nodes:\n{}{}", lines("    ", nodes), edges(pairs))
+    let nodes = request
+        .nodes
+        .iter()
+        .map(|node| format!("{}: {{type: {}}}", name(&node.name), value(&node.kind)));
+    let pairs = request
+        .edges
+        .iter()
+        .map(|&(from, to)| brackets([from, to].map(|end| name(request.name(end)))));
+    format!(
+        "request:\n  nodes:\n{}{}",
+        lines("    ", nodes),
+        edges(pairs)
+    )
 }
 
 /// The section `mapping`: a line for each request type, in the order of the request.
 pub(crate) fn mapping(request: &Request) -> String {
     let entries = request.nodes.iter().map(|node| {
-        let fits =
-            if let [only] = &node.fits[..] { value(only) } else { brackets(node.fits.iter().map(value)) };
+        let fits = if let [only] = &node.fits[..] {
+            value(only)
+        } else {
+            brackets(node.fits.iter().map(value))
+        };
         format!("{}: {fits}", name(&node.kind.to_string()))
     });
     format!("mapping:\n{}", lines("  ", entries.unique()))
@@ -144,7 +194,12 @@ pub(crate) fn mapping(request: &Request) -> String {
 
 /// The section `conditions` below an empty line and a comment; nothing if there are no conditions.
 pub(crate) fn conditions(comment: &str, request: &Request, conditions: &[Condition]) -> String {
-    let entries = lines("  - ", conditions.iter().filter_map(|entry| condition(request, entry)));
+    let entries = lines(
+        "  - ",
+        conditions
+            .iter()
+            .filter_map(|entry| condition(request, entry)),
+    );
     if conditions.is_empty() {
         entries
     } else {
@@ -157,7 +212,12 @@ fn condition(request: &Request, condition: &Condition) -> Option<String> {
     let node = |node: &_| name(request.name(*node));
     let list = |values: &[Value]| brackets(values.iter().map(value));
     let (key, subject, attribute, argument, enforce) = match condition {
-        Condition::Attribute(AttributeCondition { node: id, attribute, test, enforce }) => {
+        Condition::Attribute(AttributeCondition {
+            node: id,
+            attribute,
+            test,
+            enforce,
+        }) => {
             let wanted = match test {
                 Test::Eq(wanted) | Test::Neq(wanted) => Some(value(wanted)),
                 Test::Compare { threshold, .. } => Some(threshold.to_string()),
@@ -166,9 +226,19 @@ fn condition(request: &Request, condition: &Condition) -> Option<String> {
                 Test::Exists | Test::NotExists => None,
             };
             let argument = wanted.map(|wanted| format!("value: {wanted}"));
-            (test.key(), format!("node: {}", node(id)), Some(attribute.as_str()), argument, enforce)
+            (
+                test.key(),
+                format!("node: {}", node(id)),
+                Some(attribute.as_str()),
+                argument,
+                enforce,
+            )
         }
-        Condition::Composition(CompositionCondition { nodes, composition, enforce }) => {
+        Condition::Composition(CompositionCondition {
+            nodes,
+            composition,
+            enforce,
+        }) => {
             let argument = match composition {
                 Composition::Near(_) | Composition::Together => return None,
                 Composition::AtMost { count, .. } => Some(format!("count: {count}")),
@@ -176,12 +246,19 @@ fn condition(request: &Request, condition: &Condition) -> Option<String> {
                     [] => format!("skew: {skew}"),
                     _ => format!("skew: {skew}, values: {}", list(values)),
                 }),
-                Composition::Same | Composition::Diff | Composition::Share(_) | Composition::Nshare(_) => {
-                    None
-                }
+                Composition::Same
+                | Composition::Diff
+                | Composition::Share(_)
+                | Composition::Nshare(_) => None,
             };
             let subject = format!("nodes: {}", brackets(nodes.iter().map(node)));
-            (composition.key(), subject, composition.attribute(), argument, enforce)
+            (
+                composition.key(),
+                subject,
+                composition.attribute(),
+                argument,
+                enforce,
+            )
         }
     };
     let enforce = match *enforce {
@@ -190,6 +267,11 @@ fn condition(request: &Request, condition: &Condition) -> Option<String> {
         Enforce::Soft(Credits::ZERO) => Some("enforce: soft".to_owned()),
         Enforce::Soft(weight) => Some(format!("enforce: soft, weight: {weight}")),
     };
-    let fields = [Some(subject), attribute.map(|key| format!("attribute: {}", name(key))), argument, enforce];
+    let fields = [
+        Some(subject),
+        attribute.map(|key| format!("attribute: {}", name(key))),
+        argument,
+        enforce,
+    ];
     Some(format!("{key}: {}", braces(fields.iter().flatten())))
 }

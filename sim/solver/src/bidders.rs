@@ -21,10 +21,17 @@ pub fn solve_components(
     limits: Limits,
     heuristic: impl Fn(&Bidders<'_>, &mut ChaCha8Rng, &mut Meter) -> Stitching,
 ) -> Solved {
-    Solved::part_by_part(&instance.container, Meter::new(limits), |number, nodes, meter| {
-        let mut source = stream(seed, Purpose::Solving, number);
-        SolvedComponent::judged(instance, heuristic(&Bidders::new(instance, nodes), &mut source, meter))
-    })
+    Solved::part_by_part(
+        &instance.container,
+        Meter::new(limits),
+        |number, nodes, meter| {
+            let mut source = stream(seed, Purpose::Solving, number);
+            SolvedComponent::judged(
+                instance,
+                heuristic(&Bidders::new(instance, nodes), &mut source, meter),
+            )
+        },
+    )
 }
 
 /// Those of some container nodes that bid on a request node, in the same order, with their credits.
@@ -33,7 +40,10 @@ pub fn bids_on(
     nodes: &[ContainerId],
     request: RequestId,
 ) -> Vec<(ContainerId, Credits)> {
-    nodes.iter().filter_map(|node| Some((*node, instance.base_credits(*node, request).ok()?))).collect()
+    nodes
+        .iter()
+        .filter_map(|node| Some((*node, instance.base_credits(*node, request).ok()?)))
+        .collect()
 }
 
 /// The bids of one component.
@@ -59,11 +69,24 @@ pub struct Score {
 impl<'a> Bidders<'a> {
     /// The bids of these container nodes.
     pub fn new(instance: &'a Instance, nodes: &[ContainerId]) -> Self {
-        let mut bids = instance.request.ids().map(|request| bids_on(instance, nodes, request)).collect_vec();
-        bids.iter_mut()
-            .for_each(|bids| bids.sort_unstable_by_key(|(node, credits)| (Reverse(*credits), *node)));
-        let compositions = instance.composition_conditions().map(|(_, condition)| condition).collect();
-        Self { instance, limited: instance.has_room_limits(), bids, compositions }
+        let mut bids = instance
+            .request
+            .ids()
+            .map(|request| bids_on(instance, nodes, request))
+            .collect_vec();
+        bids.iter_mut().for_each(|bids| {
+            bids.sort_unstable_by_key(|(node, credits)| (Reverse(*credits), *node))
+        });
+        let compositions = instance
+            .composition_conditions()
+            .map(|(_, condition)| condition)
+            .collect();
+        Self {
+            instance,
+            limited: instance.has_room_limits(),
+            bids,
+            compositions,
+        }
     }
 
     /// A random bidder of a request node; `None` if there is none.
@@ -73,28 +96,54 @@ impl<'a> Bidders<'a> {
     }
 
     /// A random bidder of a request node, or `None`, which is as likely as each bidder.
-    pub fn draw_or_leave_out(&self, request: RequestId, source: &mut ChaCha8Rng) -> Option<ContainerId> {
+    pub fn draw_or_leave_out(
+        &self,
+        request: RequestId,
+        source: &mut ChaCha8Rng,
+    ) -> Option<ContainerId> {
         let bids = &self.bids[request.index()];
-        bids.get(below(bids.len() + 1, source)).map(|(bidder, _)| *bidder)
+        bids.get(below(bids.len() + 1, source))
+            .map(|(bidder, _)| *bidder)
     }
 
     /// Stitches every request node to a random bidder, whatever that breaks.
     pub fn draw_all(&self, source: &mut ChaCha8Rng) -> Stitching {
-        self.instance.request.ids().map(|request| self.draw(request, source)).collect_vec().into()
+        self.instance
+            .request
+            .ids()
+            .map(|request| self.draw(request, source))
+            .collect_vec()
+            .into()
     }
 
     /// For a request node that a stitching leaves out: whether a container node can take it without a conflict with any other
     /// request node.
-    pub fn allows(&self, stitching: &Stitching, request: RequestId) -> impl Fn(&ContainerId) -> bool {
-        let listing =
-            self.compositions.iter().filter(|it| it.enforce == Enforce::Hard && it.nodes.contains(&request));
+    pub fn allows(
+        &self,
+        stitching: &Stitching,
+        request: RequestId,
+    ) -> impl Fn(&ContainerId) -> bool {
+        let listing = self
+            .compositions
+            .iter()
+            .filter(|it| it.enforce == Enforce::Hard && it.nodes.contains(&request));
         let listing = listing.collect_vec();
         move |node| {
             let agrees = |condition: &CompositionCondition| {
-                let held = condition.nodes.iter().filter_map(|other| stitching.get(*other)).chain([*node]);
-                condition.composition.breaches(&held.collect_vec(), &self.instance.container) == 0
+                let held = condition
+                    .nodes
+                    .iter()
+                    .filter_map(|other| stitching.get(*other))
+                    .chain([*node]);
+                condition
+                    .composition
+                    .breaches(&held.collect_vec(), &self.instance.container)
+                    == 0
             };
-            let beside = stitching.stitches().filter(|(_, holder)| holder == node).map(|(other, _)| other);
+            let beside = stitching
+                .stitches()
+                .filter(|(_, holder)| holder == node)
+                .map(|(other, _)| other);
             (!self.limited || self.instance.holds(*node, beside.chain([request])))
                 && listing.iter().all(|it| agrees(it))
         }
@@ -107,18 +156,25 @@ impl<'a> Bidders<'a> {
             held.entry(node).or_default().push(request);
         }
         held.retain(|node, requests| !self.instance.holds(*node, requests.iter().copied()));
-        let broken =
-            self.compositions.iter().filter(|it| it.broken_by(stitching, &self.instance.container).is_some());
-        broken.map(|condition| condition.nodes.clone()).chain(held.into_values()).collect()
+        let broken = self
+            .compositions
+            .iter()
+            .filter(|it| it.broken_by(stitching, &self.instance.container).is_some());
+        broken
+            .map(|condition| condition.nodes.clone())
+            .chain(held.into_values())
+            .collect()
     }
 
     /// The score of a stitching of bids.
     pub fn score(&self, stitching: &Stitching) -> Score {
-        let bids = stitching
-            .stitches()
-            .filter_map(|(request, node)| self.bids[request.index()].iter().find(|bid| bid.0 == node));
-        let costs =
-            self.compositions.iter().map(|condition| condition.cost(stitching, &self.instance.container));
+        let bids = stitching.stitches().filter_map(|(request, node)| {
+            self.bids[request.index()].iter().find(|bid| bid.0 == node)
+        });
+        let costs = self
+            .compositions
+            .iter()
+            .map(|condition| condition.cost(stitching, &self.instance.container));
         let welfare = Reverse(bids.map(|(_, credits)| *credits).sum::<Credits>() - costs.sum());
         Score {
             broken: self.broken(stitching).len(),

@@ -53,14 +53,23 @@ pub enum Demand {
 impl Demand {
     /// The demand in the words of the scenario format, with the names of request nodes.
     pub fn describe(self, instance: &Instance) -> String {
-        let names = |nodes: &[RequestId]| nodes.iter().map(|node| instance.request.name(*node)).join(", ");
+        let names = |nodes: &[RequestId]| {
+            nodes
+                .iter()
+                .map(|node| instance.request.name(*node))
+                .join(", ")
+        };
         match self {
             Self::Mapping(request) => format!("mapping of {}", instance.request.name(request)),
             Self::Condition(position) => {
                 let rule = instance.describe_condition(position);
                 match &instance.conditions[position] {
-                    Condition::Attribute(condition) => format!("{rule} for {}", names(&[condition.node])),
-                    Condition::Composition(condition) => format!("{rule} over {}", names(&condition.nodes)),
+                    Condition::Attribute(condition) => {
+                        format!("{rule} for {}", names(&[condition.node]))
+                    }
+                    Condition::Composition(condition) => {
+                        format!("{rule} over {}", names(&condition.nodes))
+                    }
                 }
             }
             Self::Limit(position) => format!("limit {}", instance.validators[position].name()),
@@ -109,8 +118,13 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let (mut lifting, corrections) = (Lifting::new(instance), HittingSet::new(demands.len()));
     let is_monotone = lifting.is_monotone();
     let has_corrections = is_monotone && demands.len() <= MOST_CORRECTED;
-    let mut search =
-        ConflictSearch { lifting, has_corrections, demands, meter: Meter::new(limits), corrections };
+    let mut search = ConflictSearch {
+        lifting,
+        has_corrections,
+        demands,
+        meter: Meter::new(limits),
+        corrections,
+    };
     let all: Vec<usize> = (0..search.demands.len()).collect();
     match search.ask(&all) {
         Answer::Met(_) => return Finding::Completable,
@@ -133,19 +147,35 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
             (kept, at_least)
         }
     };
-    let demands = kept.into_iter().map(|position| search.demands[position]).collect();
-    Finding::Conflict(Conflict { demands, minimal, at_least })
+    let demands = kept
+        .into_iter()
+        .map(|position| search.demands[position])
+        .collect();
+    Finding::Conflict(Conflict {
+        demands,
+        minimal,
+        at_least,
+    })
 }
 
 /// All demands of an instance.
 pub fn demands(instance: &Instance) -> Vec<Demand> {
     let mut demands: Vec<Demand> = instance.request.requested().map(Demand::Mapping).collect();
-    let hard = instance.conditions.iter().positions(|condition| match condition {
-        Condition::Attribute(condition) => condition.enforce == Enforce::Hard,
-        Condition::Composition(condition) => condition.enforce == Enforce::Hard,
-    });
+    let hard = instance
+        .conditions
+        .iter()
+        .positions(|condition| match condition {
+            Condition::Attribute(condition) => condition.enforce == Enforce::Hard,
+            Condition::Composition(condition) => condition.enforce == Enforce::Hard,
+        });
     demands.extend(hard.map(Demand::Condition));
-    demands.extend(instance.validators.iter().positions(|validator| validator.promote).map(Demand::Limit));
+    demands.extend(
+        instance
+            .validators
+            .iter()
+            .positions(|validator| validator.promote)
+            .map(Demand::Limit),
+    );
     demands.extend((0..instance.resources.len()).map(Demand::Resource));
     demands.extend(instance.capacity.is_some().then_some(Demand::Capacity));
     demands.extend(instance.credits.is_some().then_some(Demand::Expression));
@@ -179,7 +209,10 @@ impl ConflictSearch<'_> {
         if self.meter.time_left() == Some(Duration::ZERO) {
             return Completion::Unknown;
         }
-        let kept: Vec<Demand> = kept.iter().map(|position| self.demands[*position]).collect();
+        let kept: Vec<Demand> = kept
+            .iter()
+            .map(|position| self.demands[*position])
+            .collect();
         exact::complete(self.lifting.keeping(&kept), &mut self.meter)
     }
 
@@ -190,7 +223,8 @@ impl ConflictSearch<'_> {
             Completion::Unknown => Answer::Unknown,
             Completion::Possible(_) if !self.has_corrections => Answer::Met(Vec::new()),
             Completion::Possible(stitching) => {
-                let is_broken = |demand: &Demand| !self.lifting.keeping(&[*demand]).is_valid(&stitching);
+                let is_broken =
+                    |demand: &Demand| !self.lifting.keeping(&[*demand]).is_valid(&stitching);
                 Answer::Met(self.demands.iter().positions(is_broken).collect())
             }
         }
@@ -219,7 +253,11 @@ impl ConflictSearch<'_> {
             if self.has_corrections && self.corrections.needs(demand, kept) {
                 continue;
             }
-            let rest = kept.iter().copied().filter(|other| *other != demand).collect_vec();
+            let rest = kept
+                .iter()
+                .copied()
+                .filter(|other| *other != demand)
+                .collect_vec();
             match self.ask(&rest) {
                 Answer::Unmet => *kept = rest,
                 Answer::Met(correction) => self.corrections.add(correction),
@@ -233,7 +271,9 @@ impl ConflictSearch<'_> {
     fn shrink(&mut self, mut kept: Vec<usize>) -> (Vec<usize>, usize) {
         let mut at_least = 0;
         while at_least < kept.len() {
-            let Ok(hit) = self.corrections.of_size(at_least, &mut self.meter) else { break };
+            let Ok(hit) = self.corrections.of_size(at_least, &mut self.meter) else {
+                break;
+            };
             let Some(hit) = hit else {
                 at_least += 1;
                 continue;
@@ -253,7 +293,8 @@ impl ConflictSearch<'_> {
     /// Removes demands from a correction that can be met in addition to the others.
     fn reduced(&mut self, mut correction: Vec<usize>) -> Vec<usize> {
         for demand in correction.clone() {
-            let met = (0..self.demands.len()).filter(|other| *other == demand || !correction.contains(other));
+            let met = (0..self.demands.len())
+                .filter(|other| *other == demand || !correction.contains(other));
             if correction.contains(&demand)
                 && let Answer::Met(smaller) = self.ask(&met.collect_vec())
             {

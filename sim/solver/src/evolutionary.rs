@@ -54,21 +54,56 @@ impl Default for Evolution {
 
 impl Evolution {
     pub(super) fn parameters() -> Vec<ParameterSpec> {
-        let Self { population, cutoff, diversity, mutation, growth, goal, stabiliser, max_steps } =
-            Self::default();
+        let Self {
+            population,
+            cutoff,
+            diversity,
+            mutation,
+            growth,
+            goal,
+            stabiliser,
+            max_steps,
+        } = Self::default();
         let first_generation = "number of random stitchings in the first generation";
         vec![
-            whole("population", 1, MOST_ALIVE as i64, population, first_generation),
+            whole(
+                "population",
+                1,
+                MOST_ALIVE as i64,
+                population,
+                first_generation,
+            ),
             number(
                 "cutoff",
                 1.0,
                 cutoff,
                 "the share of a generation that survives because it is the fittest",
             ),
-            number("diversity", 1.0, diversity, "the share of the others that survives at random"),
-            number("mutation", 1.0, mutation, "the share of survivors that mutates"),
-            number("growth", 10.0, growth, "the size of a generation divided by that of the previous one"),
-            whole("goal", 0, i64::MAX, goal, "the fitness at which the search ends; 0 is complete and valid"),
+            number(
+                "diversity",
+                1.0,
+                diversity,
+                "the share of the others that survives at random",
+            ),
+            number(
+                "mutation",
+                1.0,
+                mutation,
+                "the share of survivors that mutates",
+            ),
+            number(
+                "growth",
+                10.0,
+                growth,
+                "the size of a generation divided by that of the previous one",
+            ),
+            whole(
+                "goal",
+                0,
+                i64::MAX,
+                goal,
+                "the fitness at which the search ends; 0 is complete and valid",
+            ),
             ParameterSpec::new(
                 "stabiliser",
                 ParameterKind::Boolean,
@@ -81,7 +116,9 @@ impl Evolution {
 
     /// Solves every part. A step is one generation.
     pub fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_components(instance, seed, limits, |bidders, source, meter| self.evolve(bidders, source, meter))
+        solve_components(instance, seed, limits, |bidders, source, meter| {
+            self.evolve(bidders, source, meter)
+        })
     }
 
     /// The solver with these parameters, or their defaults.
@@ -98,13 +135,25 @@ impl Evolution {
         }
     }
 
-    fn evolve(&self, bidders: &Bidders<'_>, source: &mut ChaCha8Rng, meter: &mut Meter) -> Stitching {
-        let fitness =
-            |(score, _): &Individual| (score.broken * (bidders.bids.len() + 1) + score.left_out) as u64;
-        let drawn = (0..self.population).take(MOST_ALIVE).map(|_| bidders.draw_all(source));
-        let mut population =
-            drawn.map(|stitching| (bidders.score(&stitching), stitching)).ordered().collect_vec();
-        let Some(mut best) = population.first().cloned() else { return Stitching::empty(bidders.bids.len()) };
+    fn evolve(
+        &self,
+        bidders: &Bidders<'_>,
+        source: &mut ChaCha8Rng,
+        meter: &mut Meter,
+    ) -> Stitching {
+        let fitness = |(score, _): &Individual| {
+            (score.broken * (bidders.bids.len() + 1) + score.left_out) as u64
+        };
+        let drawn = (0..self.population)
+            .take(MOST_ALIVE)
+            .map(|_| bidders.draw_all(source));
+        let mut population = drawn
+            .map(|stitching| (bidders.score(&stitching), stitching))
+            .ordered()
+            .collect_vec();
+        let Some(mut best) = population.first().cloned() else {
+            return Stitching::empty(bidders.bids.len());
+        };
         let mut sum = None;
         for _ in 0..self.max_steps {
             if fitness(&best) <= self.goal || population.is_empty() || !meter.step() {
@@ -131,7 +180,8 @@ impl Evolution {
     ) -> Vec<Individual> {
         let share = |length: usize, share: f64| (length as f64 * share.clamp(0.0, 1.0)) as usize;
         // Otherwise a small population would die out, or never mutate.
-        let some = |length: usize, part: f64| share(length, part).max(length.min(usize::from(part > 0.0)));
+        let some =
+            |length: usize, part: f64| share(length, part).max(length.min(usize::from(part > 0.0)));
         let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MOST_ALIVE);
         let mut unfit = next.split_off(some(next.len(), self.cutoff));
         for _ in 0..share(unfit.len(), self.diversity) {
@@ -147,8 +197,13 @@ impl Evolution {
         }
         while survivors > 0 && next.len() < size {
             let [one, other] = [(); 2].map(|()| next[below(survivors, source)].1.entries());
-            let inherited =
-                one.iter().zip(other).map(|(one, other)| if source.random_bool(0.5) { *one } else { *other });
+            let inherited = one.iter().zip(other).map(|(one, other)| {
+                if source.random_bool(0.5) {
+                    *one
+                } else {
+                    *other
+                }
+            });
             let child = Stitching::from(inherited.collect_vec());
             next.push((bidders.score(&child), child));
         }

@@ -31,22 +31,46 @@ use super::solved::{Bound, Solved, SolvedComponent, Status};
 
 /// The best stitching of every component. The limits are for all components together.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    Solved::part_by_part(&instance.container, Meter::new(limits), |_, nodes, meter| {
-        let start = greedy::grow(&Bidders::new(instance, nodes), None, &mut Meter::new(Limits::NONE));
-        let mut stitching = Stitching::empty(instance.request.len());
-        let (mut bound, mut proof) = (Bound { stitched: 0, welfare: Credits::ZERO }, Proof::Lowest);
-        for program in compile::compile(instance, nodes) {
-            let (choice, most, proven) = solve_program(&program, &start, meter);
-            program.stitch(&choice, &mut stitching);
-            bound = Bound { stitched: bound.stitched + most.stitched, welfare: bound.welfare + most.welfare };
-            proof = proof.min(proven);
-        }
-        let status = match proof {
-            Proof::Bound => Status::Bounded(bound),
-            _ => Status::Optimal { lowest: proof == Proof::Lowest },
-        };
-        SolvedComponent { welfare: instance.welfare(&stitching), stitching, status, violations: Vec::new() }
-    })
+    Solved::part_by_part(
+        &instance.container,
+        Meter::new(limits),
+        |_, nodes, meter| {
+            let start = greedy::grow(
+                &Bidders::new(instance, nodes),
+                None,
+                &mut Meter::new(Limits::NONE),
+            );
+            let mut stitching = Stitching::empty(instance.request.len());
+            let (mut bound, mut proof) = (
+                Bound {
+                    stitched: 0,
+                    welfare: Credits::ZERO,
+                },
+                Proof::Lowest,
+            );
+            for program in compile::compile(instance, nodes) {
+                let (choice, most, proven) = solve_program(&program, &start, meter);
+                program.stitch(&choice, &mut stitching);
+                bound = Bound {
+                    stitched: bound.stitched + most.stitched,
+                    welfare: bound.welfare + most.welfare,
+                };
+                proof = proof.min(proven);
+            }
+            let status = match proof {
+                Proof::Bound => Status::Bounded(bound),
+                _ => Status::Optimal {
+                    lowest: proof == Proof::Lowest,
+                },
+            };
+            SolvedComponent {
+                welfare: instance.welfare(&stitching),
+                stitching,
+                status,
+                violations: Vec::new(),
+            }
+        },
+    )
 }
 
 /// How much is proven about a choice.
@@ -58,25 +82,49 @@ enum Proof {
 }
 
 /// The best choice that is found from a valid stitching, and an upper bound on all choices.
-fn solve_program(program: &Program, start: &Stitching, meter: &mut Meter) -> (Choice, Bound, Proof) {
-    let best_of =
-        |item: &Item| item.columns.clone().map(|column| program.columns[column].credits).fold(0, i64::max);
+fn solve_program(
+    program: &Program,
+    start: &Stitching,
+    meter: &mut Meter,
+) -> (Choice, Bound, Proof) {
+    let best_of = |item: &Item| {
+        item.columns
+            .clone()
+            .map(|column| program.columns[column].credits)
+            .fold(0, i64::max)
+    };
     let most_welfare: i64 = program.items.iter().map(best_of).sum();
     let bound = |stitched: i64, welfare: i64| Bound {
         stitched: stitched as usize,
         welfare: Credits::from_micros(welfare.min(most_welfare)),
     };
     let improve = |relaxation: &mut Relaxation<'_>, known: Choice, floor, meter: &mut Meter| {
-        let found = search(relaxation, Subproblem::everything(program), Some(known), floor..i64::MAX, meter);
-        let Found { best: Some((value, choice)), unexplored } = found else {
+        let found = search(
+            relaxation,
+            Subproblem::everything(program),
+            Some(known),
+            floor..i64::MAX,
+            meter,
+        );
+        let Found {
+            best: Some((value, choice)),
+            unexplored,
+        } = found
+        else {
             unreachable!("a choice is known")
         };
         (value, choice, unexplored)
     };
 
-    let known = program.choice_of(start).unwrap_or_else(|| program.nothing());
-    let (count, choice, unexplored) =
-        improve(&mut Relaxation::new(program, program.counts(), meter), known, -1, meter);
+    let known = program
+        .choice_of(start)
+        .unwrap_or_else(|| program.nothing());
+    let (count, choice, unexplored) = improve(
+        &mut Relaxation::new(program, program.counts(), meter),
+        known,
+        -1,
+        meter,
+    );
     if let Some(most) = unexplored {
         let all: usize = program.items.iter().map(|item| item.members.len()).sum();
         return (choice, bound(most.min(all as i64), i64::MAX), Proof::Bound);
@@ -85,8 +133,11 @@ fn solve_program(program: &Program, start: &Stitching, meter: &mut Meter) -> (Ch
     let counted = program.with_count(count);
     let mut relaxation = Relaxation::new(&counted, program.credits(), meter);
     let (welfare, mut choice, unexplored) = improve(&mut relaxation, choice, i64::MIN, meter);
-    let proof =
-        if unexplored.is_some() { Proof::Bound } else { lower(&mut relaxation, welfare, &mut choice, meter) };
+    let proof = if unexplored.is_some() {
+        Proof::Bound
+    } else {
+        lower(&mut relaxation, welfare, &mut choice, meter)
+    };
     (choice, bound(count, unexplored.unwrap_or(welfare)), proof)
 }
 
@@ -94,25 +145,48 @@ fn solve_program(program: &Program, start: &Stitching, meter: &mut Meter) -> (Ch
 ///
 /// Goes through the items in order. For each item, one search checks whether any lower column is possible with the same welfare.
 /// If so, bisection finds the lowest one.
-fn lower(relaxation: &mut Relaxation<'_>, welfare: i64, choice: &mut Choice, meter: &mut Meter) -> Proof {
+fn lower(
+    relaxation: &mut Relaxation<'_>,
+    welfare: i64,
+    choice: &mut Choice,
+    meter: &mut Meter,
+) -> Proof {
     let program = relaxation.program;
     let mut left = Subproblem::everything(program);
     left.open = relaxation.columns_that_reach(&left, welfare);
-    for item in program.items.iter().positions(|item| !item.members.is_empty()) {
+    for item in program
+        .items
+        .iter()
+        .positions(|item| !item.members.is_empty())
+    {
         let mut lower_exists = false;
         loop {
-            let below =
-                left.columns(program, item).filter(|column| choice[item].is_none_or(|taken| *column < taken));
+            let below = left
+                .columns(program, item)
+                .filter(|column| choice[item].is_none_or(|taken| *column < taken));
             let mut tried = below.collect_vec();
             tried.truncate(tried.len().div_ceil(if lower_exists { 2 } else { 1 }));
             if tried.is_empty() {
                 break;
             }
-            match search(relaxation, left.with_only(program, item, &tried), None, welfare - 1..welfare, meter)
-            {
-                Found { best: Some((_, lower)), .. } => (*choice, lower_exists) = (lower, true),
-                Found { unexplored: Some(_), .. } => return Proof::Optimal,
-                Found { .. } => tried.into_iter().for_each(|column| left.open[column] = false),
+            match search(
+                relaxation,
+                left.with_only(program, item, &tried),
+                None,
+                welfare - 1..welfare,
+                meter,
+            ) {
+                Found {
+                    best: Some((_, lower)),
+                    ..
+                } => (*choice, lower_exists) = (lower, true),
+                Found {
+                    unexplored: Some(_),
+                    ..
+                } => return Proof::Optimal,
+                Found { .. } => tried
+                    .into_iter()
+                    .for_each(|column| left.open[column] = false),
             }
         }
         left = left.with_only(program, item, choice[item].as_slice());
@@ -144,13 +218,20 @@ pub fn complete(instance: &Instance, meter: &mut Meter) -> Completion {
             Completion::Unknown => known = false,
         }
     }
-    if known { Completion::Impossible } else { Completion::Unknown }
+    if known {
+        Completion::Impossible
+    } else {
+        Completion::Unknown
+    }
 }
 
 fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) -> Completion {
     let programs = compile::compile(instance, nodes);
-    let is_wanted =
-        |item: &Item| item.members.iter().any(|it| instance.request.nodes[it.index()].is_requested());
+    let is_wanted = |item: &Item| {
+        item.members
+            .iter()
+            .any(|it| instance.request.nodes[it.index()].is_requested())
+    };
     // An item without columns cannot be stitched.
     if programs
         .iter()
@@ -162,17 +243,39 @@ fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) 
     let (mut stitching, mut known) = (Stitching::empty(instance.request.len()), true);
     for program in &programs {
         let may_rest = program.items.iter().map(|item| !is_wanted(item)).collect();
-        let all: i64 =
-            program.items.iter().filter(|it| is_wanted(it)).map(|item| item.members.len() as i64).sum();
-        let start = Subproblem { may_rest, ..Subproblem::everything(program) };
-        match search(&mut Relaxation::new(program, program.counts(), meter), start, None, all - 1..all, meter)
-        {
-            Found { best: Some((_, choice)), .. } => program.stitch(&choice, &mut stitching),
-            Found { unexplored: Some(_), .. } => known = false,
+        let all: i64 = program
+            .items
+            .iter()
+            .filter(|it| is_wanted(it))
+            .map(|item| item.members.len() as i64)
+            .sum();
+        let start = Subproblem {
+            may_rest,
+            ..Subproblem::everything(program)
+        };
+        match search(
+            &mut Relaxation::new(program, program.counts(), meter),
+            start,
+            None,
+            all - 1..all,
+            meter,
+        ) {
+            Found {
+                best: Some((_, choice)),
+                ..
+            } => program.stitch(&choice, &mut stitching),
+            Found {
+                unexplored: Some(_),
+                ..
+            } => known = false,
             Found { .. } => return Completion::Impossible,
         }
     }
-    if known { Completion::Possible(stitching) } else { Completion::Unknown }
+    if known {
+        Completion::Possible(stitching)
+    } else {
+        Completion::Unknown
+    }
 }
 
 #[cfg(test)]

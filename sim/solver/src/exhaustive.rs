@@ -6,8 +6,8 @@
 //! [`candidates`] lists all complete stitchings instead.
 
 use huddle_problem::model::{
-    Composition, CompositionCondition, Container, ContainerId, Credits, Enforce, Instance, RequestId,
-    RequestNode, Stitching,
+    Composition, CompositionCondition, Container, ContainerId, Credits, Enforce, Instance,
+    RequestId, RequestNode, Stitching,
 };
 use itertools::Itertools;
 
@@ -21,18 +21,27 @@ const MOST_STEPS: u64 = 20_000_000;
 /// The best valid stitching of every component. A step is one stitching. Components with too many of them stay unstitched, with an
 /// upper bound, and so do all once the work is cancelled. There is no time limit.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
-    let meter = Meter::new(Limits { steps: limits.steps.min(MOST_STEPS), ..limits });
+    let meter = Meter::new(Limits {
+        steps: limits.steps.min(MOST_STEPS),
+        ..limits
+    });
     Solved::part_by_part(&instance.container, meter, |_, nodes, meter| {
         let search = BruteForce::new(instance, nodes);
-        if meter.take(search.stitchings()) { search.run(meter) } else { search.give_up() }
+        if meter.take(search.stitchings()) {
+            search.run(meter)
+        } else {
+            search.give_up()
+        }
     })
 }
 
 /// The best valid stitching of every component, however long it takes.
 pub fn best(instance: &Instance) -> Solved {
-    Solved::part_by_part(&instance.container, Meter::new(Limits::NONE), |_, nodes, meter| {
-        BruteForce::new(instance, nodes).run(meter)
-    })
+    Solved::part_by_part(
+        &instance.container,
+        Meter::new(Limits::NONE),
+        |_, nodes, meter| BruteForce::new(instance, nodes).run(meter),
+    )
 }
 
 /// The best valid stitching of one component with its welfare; `None` if there are more than `most_candidates` stitchings to try.
@@ -67,28 +76,54 @@ pub struct Candidate {
 /// They are ordered by component, then by container nodes, where the last request node varies fastest. The list is lazy, so it may be
 /// long.
 pub fn candidates(instance: &Instance) -> impl Iterator<Item = Candidate> {
-    let of_components = instance.container.components().iter().map(|nodes| fitting(instance, nodes));
-    of_components.flat_map(Itertools::multi_cartesian_product).map(Stitching::from).map(|stitching| {
-        let (welfare, is_valid) = (instance.welfare(&stitching), instance.is_valid(&stitching));
-        let mut validators = instance.validators.iter();
-        let passes = is_valid && validators.all(|it| it.broken_by(&stitching, &instance.container).is_none());
-        Candidate { stitching, welfare, is_valid, passes }
-    })
+    let of_components = instance
+        .container
+        .components()
+        .iter()
+        .map(|nodes| fitting(instance, nodes));
+    of_components
+        .flat_map(Itertools::multi_cartesian_product)
+        .map(Stitching::from)
+        .map(|stitching| {
+            let (welfare, is_valid) = (instance.welfare(&stitching), instance.is_valid(&stitching));
+            let mut validators = instance.validators.iter();
+            let passes = is_valid
+                && validators.all(|it| it.broken_by(&stitching, &instance.container).is_none());
+            Candidate {
+                stitching,
+                welfare,
+                is_valid,
+                passes,
+            }
+        })
 }
 
 /// The number of all [`candidates`].
 pub fn count_candidates(instance: &Instance) -> u128 {
-    let of_components = instance.container.components().iter().map(|nodes| fitting(instance, nodes));
-    let counts =
-        of_components.map(|fitting| fitting.map(|nodes| nodes.len() as u128).fold(1, u128::saturating_mul));
+    let of_components = instance
+        .container
+        .components()
+        .iter()
+        .map(|nodes| fitting(instance, nodes));
+    let counts = of_components.map(|fitting| {
+        fitting
+            .map(|nodes| nodes.len() as u128)
+            .fold(1, u128::saturating_mul)
+    });
     counts.fold(0, u128::saturating_add)
 }
 
 /// For each request node, those of some container nodes that have a fitting type; only `None` if it is not requested now.
-fn fitting(instance: &Instance, nodes: &[ContainerId]) -> impl Iterator<Item = Vec<Option<ContainerId>>> {
+fn fitting(
+    instance: &Instance,
+    nodes: &[ContainerId],
+) -> impl Iterator<Item = Vec<Option<ContainerId>>> {
     instance.request.nodes.iter().map(|request: &RequestNode| {
         let fits = |node: &&ContainerId| {
-            instance.container.kind(**node).is_some_and(|kind| request.fits.contains(kind))
+            instance
+                .container
+                .kind(**node)
+                .is_some_and(|kind| request.fits.contains(kind))
         };
         if request.is_requested() {
             nodes.iter().filter(fits).map(|node| Some(*node)).collect()
@@ -113,11 +148,23 @@ struct BruteForce<'a> {
 
 impl<'a> BruteForce<'a> {
     fn new(instance: &'a Instance, nodes: &[ContainerId]) -> Self {
-        let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
-        let due_at = |request| conditions().filter(|it| it.nodes.iter().max() == Some(&request)).collect();
+        let conditions = || {
+            instance
+                .composition_conditions()
+                .map(|(_, condition)| condition)
+        };
+        let due_at = |request| {
+            conditions()
+                .filter(|it| it.nodes.iter().max() == Some(&request))
+                .collect()
+        };
         Self {
             instance,
-            bids: instance.request.ids().map(|request| bids_on(instance, nodes, request)).collect(),
+            bids: instance
+                .request
+                .ids()
+                .map(|request| bids_on(instance, nodes, request))
+                .collect(),
             due: instance.request.ids().map(due_at).collect(),
             limited: instance.has_room_limits(),
             current: vec![None; instance.request.len()],
@@ -127,14 +174,23 @@ impl<'a> BruteForce<'a> {
 
     /// The number of stitchings, valid or not.
     fn stitchings(&self) -> u128 {
-        self.bids.iter().map(|bids| bids.len() as u128 + 1).fold(1, u128::saturating_mul)
+        self.bids
+            .iter()
+            .map(|bids| bids.len() as u128 + 1)
+            .fold(1, u128::saturating_mul)
     }
 
     /// Stitches nothing. The bound is a stitching in which every request node has its highest bid.
     fn give_up(self) -> SolvedComponent {
-        let highest =
-            self.bids.iter().map(|bids| bids.iter().map(|bid| bid.1).fold(Credits::ZERO, Credits::max));
-        let status = Status::Bounded(Bound { stitched: self.bids.len(), welfare: highest.sum() });
+        let highest = self.bids.iter().map(|bids| {
+            bids.iter()
+                .map(|bid| bid.1)
+                .fold(Credits::ZERO, Credits::max)
+        });
+        let status = Status::Bounded(Bound {
+            stitched: self.bids.len(),
+            welfare: highest.sum(),
+        });
         SolvedComponent {
             stitching: Stitching::empty(self.bids.len()),
             welfare: Credits::ZERO,
@@ -150,18 +206,32 @@ impl<'a> BruteForce<'a> {
         }
         let (_, welfare, entries) = self.best.expect("stitching nothing is always valid");
         let status = Status::Optimal { lowest: true };
-        SolvedComponent { stitching: entries.into(), welfare, status, violations: Vec::new() }
+        SolvedComponent {
+            stitching: entries.into(),
+            welfare,
+            status,
+            violations: Vec::new(),
+        }
     }
 
     /// Tries all choices for the request node at `position` and those after it. `stitched` and `welfare` are those of the request
     /// nodes before it.
     fn decide(&mut self, position: usize, stitched: usize, welfare: Credits, meter: &Meter) {
         let within_reach = stitched + self.bids.len() - position;
-        if meter.is_cancelled() || self.best.as_ref().is_some_and(|(most, _, _)| within_reach < *most) {
+        if meter.is_cancelled()
+            || self
+                .best
+                .as_ref()
+                .is_some_and(|(most, _, _)| within_reach < *most)
+        {
             return;
         }
         if position == self.bids.len() {
-            if self.best.as_ref().is_none_or(|(most, best, _)| (stitched, welfare) > (*most, *best)) {
+            if self
+                .best
+                .as_ref()
+                .is_none_or(|(most, best, _)| (stitched, welfare) > (*most, *best))
+            {
                 self.best = Some((stitched, welfare, self.current.clone()));
             }
             return;
@@ -182,7 +252,9 @@ impl<'a> BruteForce<'a> {
     }
 
     fn has_room(&self, node: ContainerId, position: usize) -> bool {
-        let held = self.current[..=position].iter().positions(|holder| *holder == Some(node));
+        let held = self.current[..=position]
+            .iter()
+            .positions(|holder| *holder == Some(node));
         !self.limited || self.instance.holds(node, held.map(RequestId::at))
     }
 
@@ -206,15 +278,19 @@ fn breaches(
     entries: &[Option<ContainerId>],
     container: &Container,
 ) -> Option<usize> {
-    let holders: Vec<ContainerId> =
-        condition.nodes.iter().filter_map(|request| entries[request.index()]).collect();
+    let holders: Vec<ContainerId> = condition
+        .nodes
+        .iter()
+        .filter_map(|request| entries[request.index()])
+        .collect();
     let counts = |node: &&ContainerId| match &condition.composition {
         Composition::Spread { among, .. } => among.nodes.contains(node),
         _ => true,
     };
     let attribute = condition.composition.attribute();
-    let lacks =
-        |node: &&ContainerId| attribute.is_some_and(|name| container.attribute(**node, name).is_none());
+    let lacks = |node: &&ContainerId| {
+        attribute.is_some_and(|name| container.attribute(**node, name).is_none())
+    };
     let lacking = holders.iter().filter(lacks).count();
     let same_place = |left: ContainerId, right: ContainerId| match attribute {
         None => left == right,
@@ -222,27 +298,47 @@ fn breaches(
     };
     // One holder for each place, with the number of all holders there.
     let mut places: Vec<(ContainerId, usize)> = Vec::new();
-    for holder in holders.iter().filter(|holder| !lacks(holder) && counts(holder)) {
-        match places.iter_mut().find(|(place, _)| same_place(*place, *holder)) {
+    for holder in holders
+        .iter()
+        .filter(|holder| !lacks(holder) && counts(holder))
+    {
+        match places
+            .iter_mut()
+            .find(|(place, _)| same_place(*place, *holder))
+        {
             Some((_, count)) => *count += 1,
             None => places.push((*holder, 1)),
         }
     }
-    let above = |most: usize| places.iter().map(|(_, count)| count.saturating_sub(most)).sum::<usize>();
+    let above = |most: usize| {
+        places
+            .iter()
+            .map(|(_, count)| count.saturating_sub(most))
+            .sum::<usize>()
+    };
     let found = match &condition.composition {
         Composition::Same | Composition::Share(_) => places.len().max(1) - 1,
         Composition::Diff | Composition::Nshare(_) => above(1),
         Composition::AtMost { count, .. } => above(*count as usize),
         Composition::Spread { skew, among, .. } => {
             let empty = (places.len() < among.count).then_some(0);
-            let least = places.iter().map(|(_, count)| *count).chain(empty).min().unwrap_or(0);
+            let least = places
+                .iter()
+                .map(|(_, count)| *count)
+                .chain(empty)
+                .min()
+                .unwrap_or(0);
             above(least + *skew as usize)
         }
         Composition::Together => 0,
         Composition::Near(most) => {
-            let latencies =
-                holders.iter().tuple_combinations().map(|(left, right)| container.latency(*left, *right));
-            latencies.filter(|latency| latency.is_none_or(|latency| latency > *most)).count()
+            let latencies = holders
+                .iter()
+                .tuple_combinations()
+                .map(|(left, right)| container.latency(*left, *right));
+            latencies
+                .filter(|latency| latency.is_none_or(|latency| latency > *most))
+                .count()
         }
     };
     let is_partial = !holders.is_empty() && holders.len() < condition.nodes.len();

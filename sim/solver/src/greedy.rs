@@ -15,9 +15,12 @@ use super::solved::Solved;
 ///
 /// A step is one request node; at a limit, the others are left out.
 pub fn solve(instance: &Instance, seed: Option<u64>, limits: Limits) -> Solved {
-    solve_components(instance, seed.unwrap_or(0), limits, |bidders, source, meter| {
-        grow(bidders, seed.map(|_| source), meter)
-    })
+    solve_components(
+        instance,
+        seed.unwrap_or(0),
+        limits,
+        |bidders, source, meter| grow(bidders, seed.map(|_| source), meter),
+    )
 }
 
 /// Grows a stitching of one part: at random if there is a source of random numbers, otherwise greedily.
@@ -29,13 +32,18 @@ pub(super) fn grow(
     let mut stitching = Stitching::empty(bidders.bids.len());
     let order = shuffled((0..bidders.bids.len()).map(RequestId::at), &mut source);
     for request in order.take_while(|_| meter.step()) {
-        let mut nodes = shuffled(bidders.bids[request.index()].iter().map(|(node, _)| *node), &mut source);
+        let mut nodes = shuffled(
+            bidders.bids[request.index()].iter().map(|(node, _)| *node),
+            &mut source,
+        );
         let chosen = nodes.find(bidders.allows(&stitching, request));
         stitching.set(request, chosen);
     }
     // Removing the request nodes of one composition can break another.
     while let Some(requests) = bidders.broken(&stitching).first() {
-        requests.iter().for_each(|request| stitching.set(*request, None));
+        requests
+            .iter()
+            .for_each(|request| stitching.set(*request, None));
     }
     stitching
 }
@@ -47,7 +55,9 @@ fn shuffled<T>(
 ) -> std::vec::IntoIter<T> {
     let mut items = items.collect_vec();
     if let Some(source) = source {
-        (1..items.len()).rev().for_each(|last| items.swap(last, below(last + 1, source)));
+        (1..items.len())
+            .rev()
+            .for_each(|last| items.swap(last, below(last + 1, source)));
     }
     items.into_iter()
 }

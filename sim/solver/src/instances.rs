@@ -31,7 +31,9 @@ pub fn request(source: &mut ChaCha8Rng, count: u32, types: u32) -> Request {
         }
     });
     let nodes = nodes.collect();
-    let edges = (1..count).map(|position| (RequestId(position - 1), RequestId(position))).collect();
+    let edges = (1..count)
+        .map(|position| (RequestId(position - 1), RequestId(position)))
+        .collect();
     Request { nodes, edges }
 }
 
@@ -48,7 +50,10 @@ pub fn type_name(kind: u32) -> Value {
 
 /// A pattern that matches one or two types.
 pub fn type_pattern(source: &mut ChaCha8Rng, types: u32) -> Regex {
-    let kinds = [type_name(source.random_range(0..types)), type_name(source.random_range(0..types))];
+    let kinds = [
+        type_name(source.random_range(0..types)),
+        type_name(source.random_range(0..types)),
+    ];
     let pattern = format!("^({}|{})$", kinds[0], kinds[1]);
     Regex::new(&pattern).expect("type names are letters")
 }
@@ -58,7 +63,10 @@ pub fn members(source: &mut ChaCha8Rng, requests: u32, most: u32) -> Vec<Request
     let count = source.random_range(2..=most);
     let mut members: Vec<RequestId> = (0..requests).map(RequestId).collect();
     for position in 0..count {
-        members.swap(position as usize, source.random_range(position..requests) as usize);
+        members.swap(
+            position as usize,
+            source.random_range(position..requests) as usize,
+        );
     }
     members.truncate(count as usize);
     members

@@ -21,17 +21,28 @@ impl Limits {
 
     /// Limits the number of steps.
     pub const fn steps(steps: u64) -> Self {
-        Self { steps, time: None, cancelled: None }
+        Self {
+            steps,
+            time: None,
+            cancelled: None,
+        }
     }
 
     /// Limits the time.
     pub const fn time(time: Duration) -> Self {
-        Self { steps: u64::MAX, time: Some(time), cancelled: None }
+        Self {
+            steps: u64::MAX,
+            time: Some(time),
+            cancelled: None,
+        }
     }
 
     /// The same limits, which are also reached once this flag is set.
     pub fn until(self, cancelled: Arc<AtomicBool>) -> Self {
-        Self { cancelled: Some(cancelled), ..self }
+        Self {
+            cancelled: Some(cancelled),
+            ..self
+        }
     }
 }
 
@@ -54,8 +65,15 @@ impl Meter {
     /// Starts counting now.
     pub fn new(limits: Limits) -> Self {
         // A deadline beyond the range of `Instant` is no limit.
-        let deadline = limits.time.and_then(|time| Instant::now().checked_add(time));
-        Self { steps: 0, most: limits.steps, deadline, cancelled: limits.cancelled }
+        let deadline = limits
+            .time
+            .and_then(|time| Instant::now().checked_add(time));
+        Self {
+            steps: 0,
+            most: limits.steps,
+            deadline,
+            cancelled: limits.cancelled,
+        }
     }
 
     /// Counts a step, unless a limit is reached. Returns whether the solver may go on.
@@ -75,7 +93,9 @@ impl Meter {
 
     /// Whether another thread has ended the work.
     pub fn is_cancelled(&self) -> bool {
-        self.cancelled.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed))
+        self.cancelled
+            .as_ref()
+            .is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 
     /// Counts this many steps at once, unless they exceed the limit on steps. Returns whether the solver may take them.

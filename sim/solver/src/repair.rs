@@ -42,7 +42,12 @@ impl Repair {
         }
     }
 
-    fn repair(&self, bidders: &Bidders<'_>, source: &mut ChaCha8Rng, meter: &mut Meter) -> Stitching {
+    fn repair(
+        &self,
+        bidders: &Bidders<'_>,
+        source: &mut ChaCha8Rng,
+        meter: &mut Meter,
+    ) -> Stitching {
         let mut stitching = bidders.draw_all(source);
         let mut best = (bidders.score(&stitching), stitching.clone());
         for _ in 0..self.max_steps {
@@ -52,11 +57,16 @@ impl Repair {
             }
             let requests = &broken[below(broken.len(), source)];
             let request = requests[below(requests.len(), source)];
-            let scored = self.choices(bidders, request, source).into_iter().map(|choice| {
-                stitching.set(request, choice);
-                (bidders.score(&stitching), choice)
-            });
-            let (score, choice) = scored.min_by_key(|(score, _)| *score).expect("there is always a choice");
+            let scored = self
+                .choices(bidders, request, source)
+                .into_iter()
+                .map(|choice| {
+                    stitching.set(request, choice);
+                    (bidders.score(&stitching), choice)
+                });
+            let (score, choice) = scored
+                .min_by_key(|(score, _)| *score)
+                .expect("there is always a choice");
             stitching.set(request, choice);
             if score < best.0 {
                 best = (score, stitching.clone());
@@ -76,23 +86,52 @@ impl Repair {
         if source.random_bool(self.noise.clamp(0.0, 1.0)) {
             vec![bidders.draw_or_leave_out(request, source)]
         } else if bids.len() as u64 <= self.bidders {
-            bids.iter().map(|(node, _)| Some(*node)).chain([None]).collect()
+            bids.iter()
+                .map(|(node, _)| Some(*node))
+                .chain([None])
+                .collect()
         } else {
-            (0..self.bidders).map(|_| bidders.draw(request, source)).chain([None]).collect()
+            (0..self.bidders)
+                .map(|_| bidders.draw(request, source))
+                .chain([None])
+                .collect()
         }
     }
 
     pub(super) fn parameters() -> Vec<ParameterSpec> {
-        let Self { max_steps, noise, bidders } = Self::default();
+        let Self {
+            max_steps,
+            noise,
+            bidders,
+        } = Self::default();
         vec![
-            whole("max_steps", 0, 1_000_000_000, max_steps, "the most repairs per component"),
-            number("noise", 1.0, noise, "how often to take a random bidder instead of the best"),
-            whole("bidders", 1, u32::MAX.into(), bidders, "the most bidders to compare in one repair"),
+            whole(
+                "max_steps",
+                0,
+                1_000_000_000,
+                max_steps,
+                "the most repairs per component",
+            ),
+            number(
+                "noise",
+                1.0,
+                noise,
+                "how often to take a random bidder instead of the best",
+            ),
+            whole(
+                "bidders",
+                1,
+                u32::MAX.into(),
+                bidders,
+                "the most bidders to compare in one repair",
+            ),
         ]
     }
 
     /// Solves every part. A step is one repair.
     pub fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
-        solve_components(instance, seed, limits, |bidders, source, meter| self.repair(bidders, source, meter))
+        solve_components(instance, seed, limits, |bidders, source, meter| {
+            self.repair(bidders, source, meter)
+        })
     }
 }

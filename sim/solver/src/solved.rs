@@ -59,13 +59,25 @@ impl SolvedComponent {
     /// Checks whether a stitching is valid.
     pub fn judged(instance: &Instance, stitching: Stitching) -> Self {
         let violations = instance.violations(&stitching);
-        let status = if violations.is_empty() { Status::Valid } else { Status::Invalid };
+        let status = if violations.is_empty() {
+            Status::Valid
+        } else {
+            Status::Invalid
+        };
         let welfare = instance.welfare(&stitching);
-        Self { stitching, welfare, status, violations }
+        Self {
+            stitching,
+            welfare,
+            status,
+            violations,
+        }
     }
 
     fn value(&self) -> Bound {
-        Bound { stitched: self.stitching.stitched(), welfare: self.welfare }
+        Bound {
+            stitched: self.stitching.stitched(),
+            welfare: self.welfare,
+        }
     }
 
     /// The proven upper bound of the component.
@@ -94,10 +106,17 @@ impl Solved {
     /// The result from at least one component.
     pub fn new(components: Vec<SolvedComponent>, steps: u64) -> Self {
         let rank = |component: &SolvedComponent| {
-            (component.status == Status::Invalid, component.stitching.rank(component.welfare))
+            (
+                component.status == Status::Invalid,
+                component.stitching.rank(component.welfare),
+            )
         };
         let headline = components.iter().map(rank).position_min().unwrap_or(0);
-        Self { components, headline, steps }
+        Self {
+            components,
+            headline,
+            steps,
+        }
     }
 
     /// Solves each connected component, given by its number and its nodes, within limits for all together. A container without nodes
@@ -107,10 +126,15 @@ impl Solved {
         mut meter: Meter,
         mut solve: impl FnMut(u64, &[ContainerId], &mut Meter) -> SolvedComponent,
     ) -> Self {
-        let components =
-            if container.components().is_empty() { &[Vec::new()] } else { container.components() };
-        let components =
-            (0..).zip(components).map(|(number, nodes)| solve(number, nodes, &mut meter)).collect();
+        let components = if container.components().is_empty() {
+            &[Vec::new()]
+        } else {
+            container.components()
+        };
+        let components = (0..)
+            .zip(components)
+            .map(|(number, nodes)| solve(number, nodes, &mut meter))
+            .collect();
         Self::new(components, meter.steps())
     }
 
@@ -126,7 +150,12 @@ impl Solved {
 
     /// The upper bound over all components; `None` if any component has none.
     pub fn bound(&self) -> Option<Bound> {
-        self.components.iter().map(SolvedComponent::bound).collect::<Option<Vec<Bound>>>()?.into_iter().max()
+        self.components
+            .iter()
+            .map(SolvedComponent::bound)
+            .collect::<Option<Vec<Bound>>>()?
+            .into_iter()
+            .max()
     }
 
     /// What is proven about this stitching. It is optimal only if no other component can have a better one.
@@ -136,7 +165,9 @@ impl Solved {
             (Status::Invalid, _) => Status::Invalid,
             (_, None) => Status::Valid,
             (_, Some(bound)) if bound != own.value() => Status::Bounded(bound),
-            (status, _) => Status::Optimal { lowest: status == Status::Optimal { lowest: true } },
+            (status, _) => Status::Optimal {
+                lowest: status == Status::Optimal { lowest: true },
+            },
         }
     }
 }

@@ -52,9 +52,11 @@ pub fn all() -> Vec<Solver> {
         ..fixed(name, summary, solve)
     };
     vec![
-        fixed("exact", "the optimum with a proof, by branch and bound", |_, instance, _, limits| {
-            exact::solve(instance, limits)
-        }),
+        fixed(
+            "exact",
+            "the optimum with a proof, by branch and bound",
+            |_, instance, _, limits| exact::solve(instance, limits),
+        ),
         fixed(
             "exhaustive",
             "the optimum by trying every stitching, for small problems",
@@ -64,7 +66,9 @@ pub fn all() -> Vec<Solver> {
             "evolutionary",
             "a population of stitchings that survive, mutate and have children",
             Evolution::parameters(),
-            |settings, instance, seed, limits| Evolution::with(settings).solve(instance, seed, limits),
+            |settings, instance, seed, limits| {
+                Evolution::with(settings).solve(instance, seed, limits)
+            },
         ),
         random(
             "repair",
@@ -93,7 +97,10 @@ pub fn by_name(name: &str) -> Option<Solver> {
 
 /// The same with these values of its parameters.
 pub fn with_parameters(name: &str, settings: &Parameters) -> Option<Solver> {
-    by_name(name).map(|solver| Solver { settings: settings.clone(), ..solver })
+    by_name(name).map(|solver| Solver {
+        settings: settings.clone(),
+        ..solver
+    })
 }
 
 /// A parameter that is a whole number from `least` to `most`.

@@ -18,10 +18,16 @@ fn broken(line: &str, nodes: &[String]) -> Option<(String, bool)> {
         ("verdict", _) => "converged".to_owned(),
         ("stitching", _) => moved(value, nodes)?,
         // No share is above 1.
-        ("agreement" | "optimality", _) => if is_exact { "0.1" } else { "{at_most: 0.1}" }.to_owned(),
+        ("agreement" | "optimality", _) => {
+            if is_exact { "0.1" } else { "{at_most: 0.1}" }.to_owned()
+        }
         _ => {
             let digits = value.trim_matches(|character: char| !character.is_ascii_digit());
-            let far = if value.contains("at_most") { "0.5" } else { "987654" };
+            let far = if value.contains("at_most") {
+                "0.5"
+            } else {
+                "987654"
+            };
             value.replace(digits, far)
         }
     };
@@ -38,11 +44,19 @@ fn moved(stitching: &str, nodes: &[String]) -> Option<String> {
 
 fn node_names(plan: &Plan) -> Vec<String> {
     let container = &plan.instance.container;
-    container.nodes().take(2).map(|node| container.name(node).to_owned()).collect()
+    container
+        .nodes()
+        .take(2)
+        .map(|node| container.name(node).to_owned())
+        .collect()
 }
 
 fn unmet(summary: &Summary) -> usize {
-    summary.expectations.iter().filter(|expectation| !expectation.ok).count()
+    summary
+        .expectations
+        .iter()
+        .filter(|expectation| !expectation.ok)
+        .count()
 }
 
 #[test]
@@ -54,10 +68,19 @@ fn blessing_restores_each_wrong_expectation_and_changes_no_other_line() {
         let plan = plan_of_text(name, &text);
         let nodes = node_names(&plan);
         let reached = outcome(&plan, None);
-        let start = text.find("\nexpect:").expect("every shipped scenario expects something") + 1;
+        let start = text
+            .find("\nexpect:")
+            .expect("every shipped scenario expects something")
+            + 1;
         for line in text[start..].lines().skip(1) {
-            let Some((wrong, is_exact)) = broken(line, &nodes) else { continue };
-            let broken_text = format!("{}{}", &text[..start], text[start..].replacen(line, &wrong, 1));
+            let Some((wrong, is_exact)) = broken(line, &nodes) else {
+                continue;
+            };
+            let broken_text = format!(
+                "{}{}",
+                &text[..start],
+                text[start..].replacen(line, &wrong, 1)
+            );
             let broken_plan = plan_of_text(name, &broken_text);
             let summary = summarise(&broken_plan, plan.run.seed, &reached, Default::default());
             assert_eq!(unmet(&summary), 1, "{name}: {wrong}");
@@ -68,12 +91,26 @@ fn blessing_restores_each_wrong_expectation_and_changes_no_other_line() {
             if is_exact {
                 assert_eq!(blessed, text, "{name}: {wrong}");
             }
-            let differ = text.lines().zip(blessed.lines()).filter(|(before, after)| before != after);
+            let differ = text
+                .lines()
+                .zip(blessed.lines())
+                .filter(|(before, after)| before != after);
             let differing: Vec<_> = differ.map(|(before, _)| before).collect();
-            assert!(differing.is_empty() || differing == [line], "{name}: {differing:?}");
-            assert_eq!(text.lines().count(), blessed.lines().count(), "{name}: {wrong}");
-            let judged =
-                summarise(&plan_of_text(name, &blessed), plan.run.seed, &reached, Default::default());
+            assert!(
+                differing.is_empty() || differing == [line],
+                "{name}: {differing:?}"
+            );
+            assert_eq!(
+                text.lines().count(),
+                blessed.lines().count(),
+                "{name}: {wrong}"
+            );
+            let judged = summarise(
+                &plan_of_text(name, &blessed),
+                plan.run.seed,
+                &reached,
+                Default::default(),
+            );
             assert_eq!(unmet(&judged), 0, "{name}: {wrong} became {blessed}");
             tried += 1;
         }
@@ -86,14 +123,35 @@ fn blessing_adds_expectations_that_the_scenario_meets() {
     for path in with_a_request() {
         let text = std::fs::read_to_string(&path).expect("the file can be read");
         let name = stem(&path);
-        let bare = &text[..text.find("\nexpect:").expect("every shipped scenario expects something") + 1];
+        let bare = &text[..text
+            .find("\nexpect:")
+            .expect("every shipped scenario expects something")
+            + 1];
         let plan = plan_of_text(name, bare);
         let reached = outcome(&plan, None);
         let mut tally = Tally::default();
-        tally.add(&summarise(&plan, plan.run.seed, &reached, Default::default()));
-        let blessed = bless(bare, &plan, &tally).expect("it can be blessed").expect("something is added");
-        assert!(blessed.starts_with(&format!("{bare}expect:\n  verdict: ")), "{name}");
-        let judged = summarise(&plan_of_text(name, &blessed), plan.run.seed, &reached, Default::default());
-        assert!(!judged.expectations.is_empty() && unmet(&judged) == 0, "{name}: {blessed}");
+        tally.add(&summarise(
+            &plan,
+            plan.run.seed,
+            &reached,
+            Default::default(),
+        ));
+        let blessed = bless(bare, &plan, &tally)
+            .expect("it can be blessed")
+            .expect("something is added");
+        assert!(
+            blessed.starts_with(&format!("{bare}expect:\n  verdict: ")),
+            "{name}"
+        );
+        let judged = summarise(
+            &plan_of_text(name, &blessed),
+            plan.run.seed,
+            &reached,
+            Default::default(),
+        );
+        assert!(
+            !judged.expectations.is_empty() && unmet(&judged) == 0,
+            "{name}: {blessed}"
+        );
     }
 }

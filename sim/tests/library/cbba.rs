@@ -25,14 +25,22 @@ fn plan(instance: &Instance, order: u64) -> Plan {
     };
     plan.bidding.gossip_interval = [0, MILLISECOND, 5 * MILLISECOND][order as usize % 3];
     if order % 4 == 1 {
-        plan.bidding.auction = Auction::Dutch { duration: 50 * MILLISECOND, start: None };
+        plan.bidding.auction = Auction::Dutch {
+            duration: 50 * MILLISECOND,
+            start: None,
+        };
     }
     plan.bidding.start = match order % 5 {
-        2 => Start::Nodes(vec![ContainerId(order as u32 % plan.instance.container.len() as u32)]),
+        2 => Start::Nodes(vec![ContainerId(
+            order as u32 % plan.instance.container.len() as u32,
+        )]),
         3 => Start::All(Distribution::Uniform(0, 80 * MILLISECOND)),
         _ => Start::default(),
     };
-    plan.run.until = Limits { time: 600 * SECOND, messages: 50_000 };
+    plan.run.until = Limits {
+        time: 600 * SECOND,
+        messages: 50_000,
+    };
     plan
 }
 
@@ -42,7 +50,12 @@ fn run(instance: &Instance, order: u64) -> Outcome {
 
 /// Instances without compositions, which the paper's model does not have.
 fn plain() -> Mix {
-    Mix { compositions: 0..=0, requests: 2..=6, disconnected: 0.2, ..Mix::small() }
+    Mix {
+        compositions: 0..=0,
+        requests: 2..=6,
+        disconnected: 0.2,
+        ..Mix::small()
+    }
 }
 
 /// The sequential greedy assignment: repeatedly takes the highest bid on a free request node. Of equal bids it takes the
@@ -60,7 +73,10 @@ fn greedy(instance: &Instance, nodes: &[ContainerId]) -> Stitching {
         if full.contains(&node) || stitching.get(request).is_some() {
             continue;
         }
-        let held = stitching.stitches().filter(|(_, holder)| *holder == node).map(|(held, _)| held);
+        let held = stitching
+            .stitches()
+            .filter(|(_, holder)| *holder == node)
+            .map(|(held, _)| held);
         if instance.holds(node, held.chain([request])) {
             stitching.set(request, Some(node));
         } else {
@@ -72,14 +88,24 @@ fn greedy(instance: &Instance, nodes: &[ContainerId]) -> Stitching {
 
 /// The highest welfare of any stitching within the nodes' capacities, however few request nodes it stitches.
 fn most_welfare(instance: &Instance, nodes: &[ContainerId]) -> Credits {
-    fn from(instance: &Instance, nodes: &[ContainerId], request: usize, held: &mut [u32]) -> Credits {
+    fn from(
+        instance: &Instance,
+        nodes: &[ContainerId],
+        request: usize,
+        held: &mut [u32],
+    ) -> Credits {
         if request == instance.request.len() {
             return Credits::ZERO;
         }
         let mut best = from(instance, nodes, request + 1, held);
         for (position, node) in nodes.iter().enumerate() {
-            let Ok(credits) = instance.base_credits(*node, RequestId::at(request)) else { continue };
-            if instance.slots(*node).is_none_or(|slots| held[position] < slots) {
+            let Ok(credits) = instance.base_credits(*node, RequestId::at(request)) else {
+                continue;
+            };
+            if instance
+                .slots(*node)
+                .is_none_or(|slots| held[position] < slots)
+            {
                 held[position] += 1;
                 best = best.max(credits + from(instance, nodes, request + 1, held));
                 held[position] -= 1;
@@ -102,10 +128,21 @@ fn check(seed: u64, mix: &Mix, mut judge: impl FnMut(&Instance, &Outcome, &str))
 
 #[test]
 fn every_message_order_ends_in_the_sequential_greedy_assignment() {
-    let mix = Mix { capacity: 0.8, demands: 0.5, promoted: 0.2, expression: 0.2, ..plain() };
+    let mix = Mix {
+        capacity: 0.8,
+        demands: 0.5,
+        promoted: 0.2,
+        expression: 0.2,
+        ..plain()
+    };
     for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
         check(seed, &mix, |instance, outcome, case| {
-            for (part, nodes) in outcome.request().components.iter().zip(instance.container.components()) {
+            for (part, nodes) in outcome
+                .request()
+                .components
+                .iter()
+                .zip(instance.container.components())
+            {
                 assert!(
                     instance.is_valid(&part.stitching),
                     "{case}: {:?}",
@@ -131,7 +168,12 @@ fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
     for seed in 1_000_000..1_000_000 + from_environment("HUDDLE_INSTANCES", 300) {
         let instance = instances::random(seed, &mix);
         let outcome = run(&instance, seed);
-        for (part, nodes) in outcome.request().components.iter().zip(instance.container.components()) {
+        for (part, nodes) in outcome
+            .request()
+            .components
+            .iter()
+            .zip(instance.container.components())
+        {
             let most = most_welfare(&instance, nodes);
             let twice = part.welfare + part.welfare;
             assert!(twice >= most, "seed {seed}: {} of {most}", part.welfare);
@@ -140,7 +182,10 @@ fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
         }
     }
     assert!(judged > 100, "only {judged} parts had anything to win");
-    assert!(less > 0, "no run missed the highest welfare, so the bound was not tested");
+    assert!(
+        less > 0,
+        "no run missed the highest welfare, so the bound was not tested"
+    );
 }
 
 #[test]
@@ -155,13 +200,21 @@ fn without_capacities_every_request_node_goes_to_its_best_bidder() {
 
 #[test]
 fn no_node_of_capacity_1_gets_two_request_nodes() {
-    let mix = Mix { capacity: 1.0, missing: 0.0, ..plain() };
+    let mix = Mix {
+        capacity: 1.0,
+        missing: 0.0,
+        ..plain()
+    };
     for seed in 3_000_000..3_000_000 + from_environment("HUDDLE_INSTANCES", 100) {
         let mut instance = instances::random(seed, &mix);
         instance.capacity = Some(huddle_sim::model::Capacity::Uniform(1));
         let outcome = run(&instance, seed);
         assert_eq!(outcome.verdict, Verdict::Converged, "seed {seed}");
-        let mut holders: Vec<ContainerId> = outcome.stitching().stitches().map(|(_, node)| node).collect();
+        let mut holders: Vec<ContainerId> = outcome
+            .stitching()
+            .stitches()
+            .map(|(_, node)| node)
+            .collect();
         let stitched = holders.len();
         holders.sort();
         holders.dedup();
@@ -180,16 +233,30 @@ fn compositions_are_ignored_with_a_notice_and_may_be_broken() {
         assert!(notice.starts_with("cbba ignores `"), "{notice}");
         broken += u64::from(!instance.is_valid(outcome.stitching()));
     }
-    assert!(broken > 10, "only {broken} of 60 stitchings break a composition");
+    assert!(
+        broken > 10,
+        "only {broken} of 60 stitchings break a composition"
+    );
 }
 
 #[test]
 fn larger_graphs_end_in_the_greedy_assignment_under_scarce_capacity() {
-    let mix =
-        Mix { nodes: 40..=60, requests: 8..=12, edge_density: 0.02, capacity: 1.0, missing: 0.0, ..plain() };
+    let mix = Mix {
+        nodes: 40..=60,
+        requests: 8..=12,
+        edge_density: 0.02,
+        capacity: 1.0,
+        missing: 0.0,
+        ..plain()
+    };
     for seed in 4_000_000..4_000_000 + from_environment("HUDDLE_INSTANCES", 20) {
         check(seed, &mix, |instance, outcome, case| {
-            for (part, nodes) in outcome.request().components.iter().zip(instance.container.components()) {
+            for (part, nodes) in outcome
+                .request()
+                .components
+                .iter()
+                .zip(instance.container.components())
+            {
                 assert_eq!(part.stitching, greedy(instance, nodes), "{case}");
             }
         });

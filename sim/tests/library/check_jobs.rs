@@ -25,18 +25,35 @@ fn plan(container: Container, parts: usize, jobs: u64) -> Plan {
     kind.request.nodes = vec![kind.request.nodes[0].clone(); parts];
     kind.demands = vec![[WHOLE].into_iter().collect(); parts];
     let workload = Workload {
-        resources: vec![Resource { name: "cpu".into(), in_units: false }],
+        resources: vec![Resource {
+            name: "cpu".into(),
+            in_units: false,
+        }],
         kinds: vec![kind],
         source: Source::Kinds,
         arrivals: Some(Distribution::Constant(SECOND)),
         lifetime: Some(Distribution::Constant(20 * SECOND)),
-        until: Until { jobs: Some(jobs), ..Until::default() },
-        rule: Rule::Formula(Box::new(Expression::parse("rank").expect("it is a formula"))),
+        until: Until {
+            jobs: Some(jobs),
+            ..Until::default()
+        },
+        rule: Rule::Formula(Box::new(
+            Expression::parse("rank").expect("it is a formula"),
+        )),
         ..Workload::default()
     };
-    let mut plan = Plan::new("small", Instance { container, ..Instance::default() });
+    let mut plan = Plan::new(
+        "small",
+        Instance {
+            container,
+            ..Instance::default()
+        },
+    );
     plan.work = workload.into();
-    plan.bidding = Bidding { strategy: "contract_net".to_owned(), ..Bidding::default() };
+    plan.bidding = Bidding {
+        strategy: "contract_net".to_owned(),
+        ..Bidding::default()
+    };
     plan
 }
 
@@ -51,10 +68,18 @@ fn check(parts: usize, jobs: u64, faults: FaultBudget) -> Checked {
 fn check_up_to(states: u64, parts: usize, jobs: u64, faults: FaultBudget) -> Checked {
     let mut plan = plan(container(3, &TRIANGLE), parts, jobs);
     plan.bidding.parameters.insert("reach".to_owned(), 1.into());
-    let settings = Settings { faults, states, ..Settings::default() };
-    let checked =
-        Registry::default().check(&plan, &settings, &Control::default()).expect("it can be checked");
-    println!("{parts} parts, {jobs} jobs, {faults:?}: {:?} {:?}", checked.finding, checked.explored);
+    let settings = Settings {
+        faults,
+        states,
+        ..Settings::default()
+    };
+    let checked = Registry::default()
+        .check(&plan, &settings, &Control::default())
+        .expect("it can be checked");
+    println!(
+        "{parts} parts, {jobs} jobs, {faults:?}: {:?} {:?}",
+        checked.finding, checked.explored
+    );
     for line in &checked.story {
         println!("  {line}");
     }
@@ -64,7 +89,10 @@ fn check_up_to(states: u64, parts: usize, jobs: u64, faults: FaultBudget) -> Che
 #[test]
 fn two_jobs_on_three_nodes_are_placed_whole_or_not_at_all_in_every_order_of_messages() {
     for parts in 1..=2 {
-        assert_eq!(check(parts, 2, FaultBudget::default()).finding, Finding::Holds);
+        assert_eq!(
+            check(parts, 2, FaultBudget::default()).finding,
+            Finding::Holds
+        );
     }
 }
 
@@ -79,7 +107,10 @@ fn a_job_may_wait_for_ever_in_a_full_cluster_if_the_workload_says_so() {
 #[test]
 fn lost_messages_break_no_promise() {
     for (parts, jobs, losses) in [(1, 2, 1), (2, 1, 1), (1, 1, 2)] {
-        let faults = FaultBudget { losses, ..FaultBudget::default() };
+        let faults = FaultBudget {
+            losses,
+            ..FaultBudget::default()
+        };
         assert_eq!(check(parts, jobs, faults).finding, Finding::Holds);
     }
 }
@@ -87,10 +118,17 @@ fn lost_messages_break_no_promise() {
 #[test]
 fn no_crash_among_the_first_states_breaks_a_promise() {
     for (parts, restarts) in [(1, false), (1, true), (2, false)] {
-        let faults = FaultBudget { crashes: 1, restarts, ..FaultBudget::default() };
+        let faults = FaultBudget {
+            crashes: 1,
+            restarts,
+            ..FaultBudget::default()
+        };
         // Nodes that greet each other have too many states to explore all.
         let found = check_up_to(50_000, parts, 1, faults).finding;
-        assert!(matches!(found, Finding::Holds | Finding::Undecided), "{found:?}");
+        assert!(
+            matches!(found, Finding::Holds | Finding::Undecided),
+            "{found:?}"
+        );
     }
 }
 
@@ -99,9 +137,15 @@ fn no_crash_among_the_first_states_breaks_a_promise() {
 fn a_crash_loses_no_job_that_was_handed_over() {
     let mut plan = plan(container(2, &[(0, 1)]), 1, 1);
     for rule in ["rank", "0 - rank"] {
-        plan.workload_mut().rule = Rule::Formula(Box::new(Expression::parse(rule).expect("it is a formula")));
-        let settings =
-            Settings { faults: FaultBudget { crashes: 1, ..FaultBudget::default() }, ..Settings::default() };
+        plan.workload_mut().rule =
+            Rule::Formula(Box::new(Expression::parse(rule).expect("it is a formula")));
+        let settings = Settings {
+            faults: FaultBudget {
+                crashes: 1,
+                ..FaultBudget::default()
+            },
+            ..Settings::default()
+        };
         let checked = Registry::default().check(&plan, &settings, &Control::default());
         let checked = checked.expect("it can be checked");
         assert_eq!(checked.finding, Finding::Holds, "{:#?}", checked.story);
@@ -113,8 +157,17 @@ fn the_coordinator_of_a_group_can_move_without_breaking_a_promise() {
     let text = "version: 1\nname: group\ncontainer: {nodes: {A: {cpu: 0}, B: {cpu: 2}}, edges: [[A, B]]}
 resources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}\nrun: {seed: 1}
 workload: {jobs: {j: {demand: {cpu: 1}, where: [{diff: {}}]}}, arrivals: {interval: 0ms}, until: {jobs: 2}}";
-    let faults = FaultBudget { losses: 1, crashes: 1, restarts: true, ..FaultBudget::default() };
-    let settings = Settings { faults, seed: 1, ..Settings::default() };
+    let faults = FaultBudget {
+        losses: 1,
+        crashes: 1,
+        restarts: true,
+        ..FaultBudget::default()
+    };
+    let settings = Settings {
+        faults,
+        seed: 1,
+        ..Settings::default()
+    };
     let checked = Registry::default().check(
         &crate::support::plan_of_text("group", text),
         &settings,
@@ -129,8 +182,15 @@ fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
         let mut plan = plan(container(3, &[(0, 1), (1, 2)]), 1, 1);
         plan.workload_mut().kinds[0].at_most_once = at_most_once;
         plan.workload_mut().lifetime = None;
-        let faults = FaultBudget { crashes: 1, restarts: true, ..FaultBudget::default() };
-        let settings = Settings { faults, ..Settings::default() };
+        let faults = FaultBudget {
+            crashes: 1,
+            restarts: true,
+            ..FaultBudget::default()
+        };
+        let settings = Settings {
+            faults,
+            ..Settings::default()
+        };
         let checked = Registry::default().check(&plan, &settings, &Control::default());
         let checked = checked.expect("it can be checked");
         assert_eq!(checked.finding, Finding::Holds, "{:#?}", checked.story);
@@ -139,12 +199,21 @@ fn after_a_restart_has_joined_two_sides_they_keep_one_copy_of_a_job() {
 
 #[test]
 fn false_alarms_are_refused_since_they_are_not_explored_for_jobs() {
-    let faults = FaultBudget { false_alarms: 1, ..FaultBudget::default() };
-    let settings = Settings { faults, ..Settings::default() };
+    let faults = FaultBudget {
+        false_alarms: 1,
+        ..FaultBudget::default()
+    };
+    let settings = Settings {
+        faults,
+        ..Settings::default()
+    };
     let plan = plan(container(3, &TRIANGLE), 1, 1);
     let error = Registry::default().check(&plan, &settings, &Control::default());
     let error = error.expect_err("it would prove nothing about false alarms");
-    assert!(error.to_string().contains("not explored for jobs"), "{error}");
+    assert!(
+        error.to_string().contains("not explored for jobs"),
+        "{error}"
+    );
 }
 
 /// A node on which two jobs have swapped their holders once had the same hash.
@@ -168,18 +237,25 @@ workload:
     let without_rank =
         "container: {nodes: {A: {cpu: 1, rank: 1}, B: {cpu: 1}}, edges: [[A, B]]}\ncredits: rank
 workload: {order: listed, when_full: wait, jobs: {web: {demand: {cpu: 1}, replicas: 2}}}";
-    let common =
-        "version: 1\nname: waits\nresources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}";
+    let common = "version: 1\nname: waits\nresources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}";
     for own in [evicted, without_rank] {
         let plan = crate::support::plan_of_text("waits", &format!("{common}\n{own}"));
         for seed in 0..8 {
             let checked = Registry::default().check(
                 &plan,
-                &Settings { seed, ..Settings::default() },
+                &Settings {
+                    seed,
+                    ..Settings::default()
+                },
                 &Control::default(),
             );
             let checked = checked.expect("it can be checked");
-            assert_eq!(checked.finding, Finding::Holds, "seed {seed}: {:#?}", checked.story);
+            assert_eq!(
+                checked.finding,
+                Finding::Holds,
+                "seed {seed}: {:#?}",
+                checked.story
+            );
         }
     }
 }

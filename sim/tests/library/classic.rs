@@ -33,7 +33,10 @@ fn plan(instance: &Instance, strategy: &str, order: u64) -> Plan {
         0 => Latency::Drawn(Distribution::Constant(5 * MILLISECOND)),
         _ => varied_latency(),
     };
-    plan.run.until = Limits { time: 600 * SECOND, messages: 20_000 };
+    plan.run.until = Limits {
+        time: 600 * SECOND,
+        messages: 20_000,
+    };
     plan
 }
 
@@ -82,13 +85,22 @@ fn rates(strategy: &str) -> Rates {
 #[test]
 fn classic_agrees_in_most_runs_but_can_oscillate_and_miss_the_optimum() {
     let rates = rates("classic");
-    assert!(rates.oscillating > 0, "no run was found to oscillate: {rates:?}");
+    assert!(
+        rates.oscillating > 0,
+        "no run was found to oscillate: {rates:?}"
+    );
     assert_eq!(
         rates.oscillating, rates.oscillating_at_constant_latency,
         "a run with varied latencies was found to oscillate: {rates:?}"
     );
-    assert!(rates.agreed * 10 > rates.runs * 8, "too few runs agreed: {rates:?}");
-    assert!(rates.optimal < rates.runs, "every run found the optimum: {rates:?}");
+    assert!(
+        rates.agreed * 10 > rates.runs * 8,
+        "too few runs agreed: {rates:?}"
+    );
+    assert!(
+        rates.optimal < rates.runs,
+        "every run found the optimum: {rates:?}"
+    );
     assert!(
         rates.same_under_all_orders < rates.instances,
         "no outcome depended on the message order: {rates:?}"
@@ -106,11 +118,18 @@ fn a_run_with_the_verdict_oscillating_never_falls_silent() {
         oscillating += 1;
         // With this many more nodes, the run is not watched for recurring states, so it goes on to its limit.
         let mut crowd = copy_nodes(&instance.container, |_| true);
-        instance.container.edges().iter().for_each(|edge| crowd.edge(edge.clone()));
+        instance
+            .container
+            .edges()
+            .iter()
+            .for_each(|edge| crowd.edge(edge.clone()));
         (0..2_001).for_each(|node| {
             crowd.node(format!("idle {node}"));
         });
-        let crowded = Instance { container: crowd.build(), ..instance };
+        let crowded = Instance {
+            container: crowd.build(),
+            ..instance
+        };
         let outcome = run(&crowded, "classic", 0);
         assert_eq!(
             (outcome.verdict, outcome.request().quiescent_at),
@@ -160,7 +179,10 @@ impl Views {
                 *named.entry(holder).or_default() += 1;
             }
             let most = named.values().max();
-            let holder = named.iter().find(|(_, times)| Some(*times) == most).map(|(node, _)| *node);
+            let holder = named
+                .iter()
+                .find(|(_, times)| Some(*times) == most)
+                .map(|(node, _)| *node);
             self.flips += u64::from(self.is_counted && holder != self.holders[request]);
             self.holders[request] = holder;
         }
@@ -176,8 +198,11 @@ impl Observer for Views {
         }
         let view = &mut self.views[event.node.index()];
         match &event.kind {
-            EventKind::Assigned { request, holder, .. } => {
-                view.as_mut().expect("a node that is down assigns nothing")[request.index()] = *holder;
+            EventKind::Assigned {
+                request, holder, ..
+            } => {
+                view.as_mut().expect("a node that is down assigns nothing")[request.index()] =
+                    *holder;
             }
             EventKind::Stopped => *view = None,
             EventKind::Restarted { .. } => *view = Some(vec![None; self.holders.len()]),
@@ -195,15 +220,24 @@ fn reassignments_and_convergence_time_match_the_events_of_the_run() {
         for (strategy, order) in [("classic", 0), ("classic", 1), ("classic", 2), ("cbba", 1)] {
             let mut plan = plan(&instance, strategy, order);
             if seed.is_multiple_of(3) {
-                let fault = Fault::Crash(ContainerId(seed as u32 % instance.container.len() as u32));
+                let fault =
+                    Fault::Crash(ContainerId(seed as u32 % instance.container.len() as u32));
                 let lasts = Some(30 * MILLISECOND);
-                plan.faults.events.push(FaultEvent { at: 40 * MILLISECOND, fault, lasts });
+                plan.faults.events.push(FaultEvent {
+                    at: 40 * MILLISECOND,
+                    fault,
+                    lasts,
+                });
             }
             let mut views = Views::new(&instance);
             let outcome = outcome_of_seed(&plan, order, Some(&mut views));
             views.settle();
             let case = format!("{strategy}, seed {seed}, order {order}");
-            assert_eq!(outcome.request().flips, views.is_counted.then_some(views.flips), "{case}");
+            assert_eq!(
+                outcome.request().flips,
+                views.is_counted.then_some(views.flips),
+                "{case}"
+            );
             if let Some(at) = outcome.request().converged_at {
                 assert_eq!(at, views.last_change, "{case}");
                 converged += 1;
@@ -212,29 +246,52 @@ fn reassignments_and_convergence_time_match_the_events_of_the_run() {
             faulty += u64::from(!plan.faults.events.is_empty());
         }
     }
-    assert!(long > 0 && converged > 0 && faulty > 0, "{long} long, {converged} converged, {faulty} faulty");
+    assert!(
+        long > 0 && converged > 0 && faulty > 0,
+        "{long} long, {converged} converged, {faulty} faulty"
+    );
 }
 
 #[test]
 fn no_node_holds_more_than_it_has_room_for_once_all_agree() {
-    let mix = Mix { requests: 3..=5, capacity: 0.8, demands: 0.5, promoted: 0.4, ..Mix::small() };
+    let mix = Mix {
+        requests: 3..=5,
+        capacity: 0.8,
+        demands: 0.5,
+        promoted: 0.4,
+        ..Mix::small()
+    };
     let mut agreed = 0;
     for seed in 0..instances_tried() * 5 {
         let instance = instances::random(7_000_000 + seed, &mix);
-        for (strategy, order) in [("classic", 0), ("classic", 1), ("classic", 2), ("classic_sync", 0)] {
+        for (strategy, order) in [
+            ("classic", 0),
+            ("classic", 1),
+            ("classic", 2),
+            ("classic_sync", 0),
+        ] {
             let outcome = run(&instance, strategy, order);
             if outcome.verdict != Verdict::Converged {
                 continue;
             }
             agreed += u64::from(instance.has_room_limits());
             for node in instance.container.nodes() {
-                let held = outcome.stitching().stitches().filter(|(_, holder)| *holder == node);
+                let held = outcome
+                    .stitching()
+                    .stitches()
+                    .filter(|(_, holder)| *holder == node);
                 let fits = instance.holds(node, held.map(|(request, _)| request));
-                assert!(fits, "{strategy}, seed {seed}, order {order}: {node} holds too much");
+                assert!(
+                    fits,
+                    "{strategy}, seed {seed}, order {order}: {node} holds too much"
+                );
             }
         }
     }
-    assert!(agreed * 2 > instances_tried() * 5 * 4, "only {agreed} runs agreed under a limit");
+    assert!(
+        agreed * 2 > instances_tried() * 5 * 4,
+        "only {agreed} runs agreed under a limit"
+    );
 }
 
 #[test]
@@ -245,7 +302,10 @@ fn the_synchronous_walk_ends_the_same_under_every_latency() {
         rates.same_under_all_orders >= rates.instances - rates.exhausted - rates.oscillating,
         "{rates:?}"
     );
-    assert!(rates.quiescent * 10 > rates.runs * 8, "too few walks ended: {rates:?}");
+    assert!(
+        rates.quiescent * 10 > rates.runs * 8,
+        "too few walks ended: {rates:?}"
+    );
 }
 
 #[test]
@@ -267,7 +327,10 @@ fn the_synchronous_walk_begins_at_the_node_that_its_parameter_names() {
     for start in instance.container.nodes() {
         let mut plan = Plan::new("walk", instance.clone());
         plan.bidding.strategy = "classic_sync".to_owned();
-        plan.bidding.parameters.insert("start".to_owned(), Value::text(instance.container.name(start)));
+        plan.bidding.parameters.insert(
+            "start".to_owned(),
+            Value::text(instance.container.name(start)),
+        );
         let mut first = FirstStart(None);
         outcome_of_seed(&plan, 0, Some(&mut first));
         assert_eq!(first.0, Some(start));

@@ -24,10 +24,15 @@ fn plan(instance: Instance, order: u64) -> Plan {
     plan.network.latency = varied_latency();
     plan.bidding.gossip_interval = [0, MILLISECOND, 5 * MILLISECOND][order as usize % 3];
     if order % 6 == 4 {
-        plan.bidding.parameters.insert("hold_back".to_owned(), Value::Integer(5));
+        plan.bidding
+            .parameters
+            .insert("hold_back".to_owned(), Value::Integer(5));
     }
     if order % 4 == 1 {
-        plan.bidding.auction = Auction::Dutch { duration: 50 * MILLISECOND, start: None };
+        plan.bidding.auction = Auction::Dutch {
+            duration: 50 * MILLISECOND,
+            start: None,
+        };
     }
     if order % 5 == 2 {
         let nodes = plan.instance.container.len() as u32;
@@ -40,15 +45,22 @@ fn plan(instance: Instance, order: u64) -> Plan {
 fn run(plan: &Plan, order: u64, case: &str) -> Outcome {
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
     let container = &plan.instance.container;
-    let outcome = virtual_time::run_inspected(&strategy, plan, order, None, &Control::default(), |agents| {
-        for (part, nodes) in container.components().iter().enumerate() {
-            let wanted = strategy.retained_of_part(part);
-            for node in nodes {
-                let held = agents[node.index()].retained();
-                assert_eq!(held.ids(), wanted.ids(), "{case}: node {node} at rest");
+    let outcome = virtual_time::run_inspected(
+        &strategy,
+        plan,
+        order,
+        None,
+        &Control::default(),
+        |agents| {
+            for (part, nodes) in container.components().iter().enumerate() {
+                let wanted = strategy.retained_of_part(part);
+                for node in nodes {
+                    let held = agents[node.index()].retained();
+                    assert_eq!(held.ids(), wanted.ids(), "{case}: node {node} at rest");
+                }
             }
-        }
-    });
+        },
+    );
     outcome.expect("the run is possible")
 }
 
@@ -60,19 +72,28 @@ fn check(seed: u64, instance: &Instance, orders: u64) {
         // The registry's runtime is optimised, but does not show its agents.
         let outcome = match (seed + order) % 4 {
             0 => run(&plan, order, &case),
-            _ => registry.run(&plan, order, None, &Control::default()).expect("the run is possible"),
+            _ => registry
+                .run(&plan, order, None, &Control::default())
+                .expect("the run is possible"),
         };
         assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
         assert_eq!(outcome.stitching(), best.stitching(), "{case}: stitching");
-        for (part, SolvedComponent { stitching, welfare, .. }) in
-            outcome.request().components.iter().zip(&best.components)
+        for (
+            part,
+            SolvedComponent {
+                stitching, welfare, ..
+            },
+        ) in outcome.request().components.iter().zip(&best.components)
         {
             assert_eq!(
                 (&part.stitching, part.welfare),
                 (stitching, *welfare),
                 "{case}: stitching and welfare of a part"
             );
-            assert!(instance.is_valid(&part.stitching), "{case}: the stitching is invalid");
+            assert!(
+                instance.is_valid(&part.stitching),
+                "{case}: the stitching is invalid"
+            );
         }
     }
 }
@@ -88,8 +109,12 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
             let case = format!("seed {seed}, order {order}");
             let outcome = run(&plan(instance.clone(), order), order, &case);
             assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
-            for (part, SolvedComponent { stitching, welfare, .. }) in
-                outcome.request().components.iter().zip(&best.components)
+            for (
+                part,
+                SolvedComponent {
+                    stitching, welfare, ..
+                },
+            ) in outcome.request().components.iter().zip(&best.components)
             {
                 assert!(
                     instance.is_valid(&part.stitching),
@@ -97,11 +122,24 @@ fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
                     instance.violations(&part.stitching)
                 );
                 let found = (part.stitching.stitched(), part.welfare);
-                assert_eq!(found, (stitching.stitched(), *welfare), "{case}: {:?}", instance.conditions);
+                assert_eq!(
+                    found,
+                    (stitching.stitched(), *welfare),
+                    "{case}: {:?}",
+                    instance.conditions
+                );
             }
-            let parts: Vec<_> =
-                outcome.request().components.iter().map(|part| part.stitching.clone()).collect();
-            assert_eq!(*first.get_or_insert_with(|| parts.clone()), parts, "{case}: another stitching");
+            let parts: Vec<_> = outcome
+                .request()
+                .components
+                .iter()
+                .map(|part| part.stitching.clone())
+                .collect();
+            assert_eq!(
+                *first.get_or_insert_with(|| parts.clone()),
+                parts,
+                "{case}: another stitching"
+            );
         }
     }
 }
@@ -117,7 +155,11 @@ fn check_random(mix: &Mix, first_seed: u64, instances: u64, orders: u64) {
 #[test]
 fn every_message_order_ends_in_the_best_complete_stitching() {
     for seed in 0..from_environment("HUDDLE_INSTANCES", 2_000) {
-        check(seed, &instances::feasible(seed, &Mix::small()), from_environment("HUDDLE_ORDERS", 20));
+        check(
+            seed,
+            &instances::feasible(seed, &Mix::small()),
+            from_environment("HUDDLE_ORDERS", 20),
+        );
     }
 }
 
@@ -138,7 +180,13 @@ fn every_message_order_ends_in_the_best_stitching_with_parts_room_limits_and_cre
 
 #[test]
 fn every_message_order_ends_in_the_best_stitching_with_capacities_and_demands() {
-    let mix = Mix { requests: 2..=5, capacity: 0.7, demands: 0.7, promoted: 0.1, ..Mix::small() };
+    let mix = Mix {
+        requests: 2..=5,
+        capacity: 0.7,
+        demands: 0.7,
+        promoted: 0.1,
+        ..Mix::small()
+    };
     check_random(&mix, 5_000_000, 800, 5);
 }
 
@@ -146,8 +194,15 @@ fn every_message_order_ends_in_the_best_stitching_with_capacities_and_demands() 
 fn selecting_from_two_selections_gives_the_selection_from_all_their_bids() {
     for seed in 0..from_environment("HUDDLE_INSTANCES", 500) {
         // Without `share` no bundle has a ceiling, so the selection is a join.
-        let mix =
-            Mix { kinds: CompositionWeights { same: 1, diff: 3, share: 0, nshare: 3 }, ..Mix::coupled() };
+        let mix = Mix {
+            kinds: CompositionWeights {
+                same: 1,
+                diff: 3,
+                share: 0,
+                nshare: 3,
+            },
+            ..Mix::coupled()
+        };
         check_join(seed, instances::random(4_000_000 + seed, &mix));
     }
 }
@@ -158,7 +213,11 @@ fn check_join(seed: u64, instance: Instance) {
     let select = |bids: Vec<BidId>| Retained::select(strategy.problem(), bids).ids().to_vec();
     let nodes: Vec<ContainerId> = strategy.problem().instance().container.nodes().collect();
     let bids = |nodes: &[ContainerId]| -> Vec<BidId> {
-        nodes.iter().flat_map(|node| strategy.problem().ids_of(*node)).copied().collect()
+        nodes
+            .iter()
+            .flat_map(|node| strategy.problem().ids_of(*node))
+            .copied()
+            .collect()
     };
     let (left, right) = nodes.split_at(nodes.len() / 2);
     let (left, right) = (select(bids(left)), select(bids(right)));
@@ -177,22 +236,45 @@ fn check_join(seed: u64, instance: Instance) {
 
 /// A problem with 12 to 30 nodes, sometimes with a low cap, and what is retained of the bids of each third of the nodes.
 fn thirds(seed: u64) -> (Coalition, Vec<Retained>) {
-    let plain = CompositionWeights { same: 1, diff: 1, share: 3, nshare: 0 };
+    let plain = CompositionWeights {
+        same: 1,
+        diff: 1,
+        share: 3,
+        nshare: 0,
+    };
     let mix = match seed % 3 {
         0 => Mix::coupled(),
         1 => Mix::everything(),
-        _ => Mix { kinds: plain, requests: 4..=8, compositions: 1..=2, missing: 0.02, ..Mix::small() },
+        _ => Mix {
+            kinds: plain,
+            requests: 4..=8,
+            compositions: 1..=2,
+            missing: 0.02,
+            ..Mix::small()
+        },
     };
-    let instance = Arc::new(instances::random(7_000_000 + seed, &Mix { nodes: 12..=30, ..mix }));
+    let instance = Arc::new(instances::random(
+        7_000_000 + seed,
+        &Mix {
+            nodes: 12..=30,
+            ..mix
+        },
+    ));
     let mut bidding = Bidding::default();
     if seed.is_multiple_of(5) {
-        bidding.parameters.insert("retention_cap".to_owned(), Value::Integer(3));
+        bidding
+            .parameters
+            .insert("retention_cap".to_owned(), Value::Integer(3));
     }
     let strategy = Coalition::new(&instance, &bidding);
     let problem = strategy.problem();
     let nodes: Vec<ContainerId> = instance.container.nodes().collect();
     let thirds = nodes.chunks(nodes.len().div_ceil(3)).map(|nodes| {
-        let bids: Vec<BidId> = nodes.iter().flat_map(|node| problem.ids_of(*node)).copied().collect();
+        let bids: Vec<BidId> = nodes
+            .iter()
+            .flat_map(|node| problem.ids_of(*node))
+            .copied()
+            .collect();
         Retained::select(problem, bids)
     });
     let thirds = thirds.collect();
@@ -214,7 +296,10 @@ fn merging_sets_gives_the_selection_from_all_their_bids() {
         assert!(merged.ceilings().eq(selected.ceilings()), "seed {seed}");
         with_ceilings += u64::from(merged.ceilings().next().is_some());
     }
-    assert!(with_ceilings > 30, "only {with_ceilings} sets had a ceiling");
+    assert!(
+        with_ceilings > 30,
+        "only {with_ceilings} sets had a ceiling"
+    );
 }
 
 #[test]
@@ -231,7 +316,11 @@ fn a_set_admits_exactly_the_bids_that_would_change_it() {
             let changing: Vec<bool> = theirs.ids().iter().map(changes).collect();
             let admitted: Vec<bool> = theirs.ids().iter().map(own.admission(problem)).collect();
             assert_eq!(admitted, changing, "seed {seed}");
-            assert_eq!(own.admits_some_of(problem, theirs), changing.contains(&true), "seed {seed}");
+            assert_eq!(
+                own.admits_some_of(problem, theirs),
+                changing.contains(&true),
+                "seed {seed}"
+            );
         }
     }
 }
@@ -275,7 +364,9 @@ fn outnumbered(seed: u64) -> Instance {
     };
     let mut instance = instances::random(seed, &mix);
     let listed: Vec<RequestId> = instance.request.ids().collect();
-    instance.conditions.push(over(listed[..4].to_vec(), share("group")));
+    instance
+        .conditions
+        .push(over(listed[..4].to_vec(), share("group")));
     instance.conditions.push(over(listed, Composition::Diff));
     instance
 }
@@ -306,7 +397,9 @@ fn every_message_order_ends_in_the_best_stitching_with_more_outside_ties_than_ca
 
 /// The names `n0`, `n1` and so on.
 fn numbered(letter: char, count: u32) -> Vec<String> {
-    (0..count).map(|position| format!("{letter}{position}")).collect()
+    (0..count)
+        .map(|position| format!("{letter}{position}"))
+        .collect()
 }
 
 /// A container of hosts, in which all request nodes must be on different nodes in different racks. They differ only in
@@ -316,7 +409,11 @@ fn one_per_rack(nodes: u32, racks: u32, requests: u32) -> Instance {
     let mut sketch = Sketch::default();
     for (position, host) in (0..).zip(&hosts) {
         let rack = Value::from(i64::from(position % racks));
-        sketch = sketch.node(host, "host", &[("rack", rack), ("free", free(position).into())]);
+        sketch = sketch.node(
+            host,
+            "host",
+            &[("rack", rack), ("free", free(position).into())],
+        );
         if position > 0 {
             sketch = sketch.path(&[&hosts[position as usize / 2], host]);
         }
@@ -326,7 +423,10 @@ fn one_per_rack(nodes: u32, racks: u32, requests: u32) -> Instance {
         sketch = sketch.request(task, &["host"]).test(task, "free", test);
     }
     let tasks: Vec<&str> = tasks.iter().map(String::as_str).collect();
-    sketch.compose(nshare("rack"), &tasks).compose(Composition::Diff, &tasks).build()
+    sketch
+        .compose(nshare("rack"), &tasks)
+        .compose(Composition::Diff, &tasks)
+        .build()
 }
 
 /// A value that differs between up to 997 nodes and does not depend on their rack.
@@ -338,17 +438,27 @@ fn free(position: u32) -> f64 {
 fn twelve_request_nodes_on_different_nodes_and_racks_are_stitched_within_seconds() {
     let (nodes, racks, requests) = (60, 20, 12);
     let began = std::time::Instant::now();
-    let outcome = run(&plan(one_per_rack(nodes, racks, requests), 0), 0, "one per rack");
+    let outcome = run(
+        &plan(one_per_rack(nodes, racks, requests), 0),
+        0,
+        "one per rack",
+    );
     assert_eq!(outcome.verdict, Verdict::Converged);
     assert!(!outcome.request().decision_budget_exhausted);
     // All request nodes prefer the same nodes, so the best nodes of the best racks are chosen, in ascending order.
-    let best =
-        |rack: u32| (0..nodes).filter(|node| node % racks == rack).max_by_key(|node| free(*node) as u64);
+    let best = |rack: u32| {
+        (0..nodes)
+            .filter(|node| node % racks == rack)
+            .max_by_key(|node| free(*node) as u64)
+    };
     let mut chosen: Vec<u32> = (0..racks).filter_map(best).collect();
     chosen.sort_unstable_by_key(|node| std::cmp::Reverse(free(*node) as u64));
     chosen.truncate(requests as usize);
     chosen.sort_unstable();
-    let chosen: Vec<_> = chosen.into_iter().map(|node| Some(ContainerId(node))).collect();
+    let chosen: Vec<_> = chosen
+        .into_iter()
+        .map(|node| Some(ContainerId(node)))
+        .collect();
     assert_eq!(outcome.stitching().entries(), chosen);
     // Trying all orders of ties takes minutes.
     assert!(began.elapsed().as_secs() < 30, "took {:?}", began.elapsed());
@@ -357,42 +467,65 @@ fn twelve_request_nodes_on_different_nodes_and_racks_are_stitched_within_seconds
 /// A path of hosts in one rack, all with equal credits. The request nodes share the rack and must be on different nodes.
 fn one_rack(nodes: u32, requests: u32) -> Instance {
     let (hosts, tasks) = (numbered('n', nodes), numbered('x', requests));
-    let [hosts, tasks] = [&hosts, &tasks].map(|names| names.iter().map(String::as_str).collect::<Vec<_>>());
+    let [hosts, tasks] =
+        [&hosts, &tasks].map(|names| names.iter().map(String::as_str).collect::<Vec<_>>());
     let rack = [("rack", Value::text("r"))];
-    let sketch = hosts.iter().fold(Sketch::default(), |sketch, host| sketch.node(host, "host", &rack));
-    let sketch = tasks.iter().fold(sketch.path(&hosts), |sketch, task| sketch.request(task, &["host"]));
-    sketch.compose(share("rack"), &tasks).compose(Composition::Diff, &tasks).build()
+    let sketch = hosts.iter().fold(Sketch::default(), |sketch, host| {
+        sketch.node(host, "host", &rack)
+    });
+    let sketch = tasks.iter().fold(sketch.path(&hosts), |sketch, task| {
+        sketch.request(task, &["host"])
+    });
+    sketch
+        .compose(share("rack"), &tasks)
+        .compose(Composition::Diff, &tasks)
+        .build()
 }
 
 #[test]
 fn ten_equal_request_nodes_on_one_rack_take_the_ten_lowest_nodes() {
     let outcome = run(&plan(one_rack(14, 10), 0), 0, "one rack");
     assert_eq!(outcome.verdict, Verdict::Converged);
-    let lowest: Vec<_> = (0..10).map(|position| Some(ContainerId(position))).collect();
+    let lowest: Vec<_> = (0..10)
+        .map(|position| Some(ContainerId(position)))
+        .collect();
     assert_eq!(outcome.stitching().entries(), lowest);
 }
 
 #[test]
 fn the_outcome_says_that_the_retention_cap_may_have_dropped_bids() {
     let mut plan = plan(one_rack(14, 3), 0);
-    plan.bidding.parameters.insert("retention_cap".to_owned(), Value::Integer(1));
+    plan.bidding
+        .parameters
+        .insert("retention_cap".to_owned(), Value::Integer(1));
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
-    let outcome =
-        virtual_time::run(&strategy, &plan, 0, None, &Control::default()).expect("the run is possible");
+    let outcome = virtual_time::run(&strategy, &plan, 0, None, &Control::default())
+        .expect("the run is possible");
     assert!(outcome.request().retention_capped);
 }
 
 #[test]
 fn an_exhausted_ceiling_budget_is_reported_and_the_stitching_is_still_the_best() {
-    let kinds = CompositionWeights { same: 1, diff: 3, share: 4, nshare: 2 };
+    let kinds = CompositionWeights {
+        same: 1,
+        diff: 3,
+        share: 4,
+        nshare: 2,
+    };
     let (mut exhausted, mut kept) = (0, 0);
     for seed in 0..from_environment("HUDDLE_INSTANCES", 300) {
-        let mix = if seed % 2 == 0 { Mix::everything() } else { Mix::coupled() };
+        let mix = if seed % 2 == 0 {
+            Mix::everything()
+        } else {
+            Mix::coupled()
+        };
         let instance = instances::random(7_000_000 + seed, &Mix { kinds, ..mix });
         let best = exhaustive::best(&instance);
         for (order, steps) in [1, 4, 12, 40].into_iter().enumerate() {
             let mut plan = plan(instance.clone(), order as u64);
-            plan.bidding.parameters.insert("ceiling_budget".to_owned(), Value::Integer(steps));
+            plan.bidding
+                .parameters
+                .insert("ceiling_budget".to_owned(), Value::Integer(steps));
             let case = format!("seed {seed}, {steps} steps");
             let outcome = run_without_ceilings(&plan, order as u64, &case);
             assert_eq!(outcome.verdict, Verdict::Converged, "{case}");
@@ -401,20 +534,30 @@ fn an_exhausted_ceiling_budget_is_reported_and_the_stitching_is_still_the_best()
             kept += u32::from(!outcome.request().ceiling_budget_exhausted);
         }
     }
-    assert!(exhausted > 100 && kept > 100, "{exhausted} runs exhausted the budget, {kept} did not");
+    assert!(
+        exhausted > 100 && kept > 100,
+        "{exhausted} runs exhausted the budget, {kept} did not"
+    );
 }
 
 #[test]
 fn a_gossip_delay_beyond_the_range_of_time_ends_the_run_at_its_limit() {
     // One node bids, so there is news, and a single link to send it over.
-    let mix = Mix { nodes: 2..=2, requests: 1..=1, disconnected: 0.0, ..Mix::small() };
+    let mix = Mix {
+        nodes: 2..=2,
+        requests: 1..=1,
+        disconnected: 0.0,
+        ..Mix::small()
+    };
     let mut plan = plan(instances::feasible(1, &mix), 0);
     plan.bidding.gossip_interval = Nanos::MAX / 300;
-    plan.bidding.parameters.insert("hold_back".to_owned(), Value::Integer(1_000_000));
+    plan.bidding
+        .parameters
+        .insert("hold_back".to_owned(), Value::Integer(1_000_000));
     plan.run.until.time = Nanos::MAX / 4;
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
-    let outcome =
-        virtual_time::run(&strategy, &plan, 1, None, &Control::default()).expect("the run is possible");
+    let outcome = virtual_time::run(&strategy, &plan, 1, None, &Control::default())
+        .expect("the run is possible");
     assert_eq!(outcome.verdict, Verdict::Exhausted);
 }
 
@@ -424,27 +567,49 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
     let unlimited = Coalition::new(&plan.instance, &Bidding::default());
     let container = &plan.instance.container;
-    let outcome = virtual_time::run_inspected(&strategy, plan, order, None, &Control::default(), |agents| {
-        for (part, nodes) in container.components().iter().enumerate() {
-            let set = agents[nodes[0].index()].retained();
-            let wanted = unlimited.retained_of_part(part);
-            assert!(wanted.ids().iter().all(|id| set.ids().contains(id)), "{case}: a bid is missing");
-            for node in nodes {
-                let held = agents[node.index()].retained();
-                assert_eq!(held.ids(), set.ids(), "{case}: node {node} at rest");
-                assert_eq!(held.fingerprint(), set.fingerprint(), "{case}: node {node} at rest");
+    let outcome = virtual_time::run_inspected(
+        &strategy,
+        plan,
+        order,
+        None,
+        &Control::default(),
+        |agents| {
+            for (part, nodes) in container.components().iter().enumerate() {
+                let set = agents[nodes[0].index()].retained();
+                let wanted = unlimited.retained_of_part(part);
+                assert!(
+                    wanted.ids().iter().all(|id| set.ids().contains(id)),
+                    "{case}: a bid is missing"
+                );
+                for node in nodes {
+                    let held = agents[node.index()].retained();
+                    assert_eq!(held.ids(), set.ids(), "{case}: node {node} at rest");
+                    assert_eq!(
+                        held.fingerprint(),
+                        set.fingerprint(),
+                        "{case}: node {node} at rest"
+                    );
+                }
             }
-        }
-    });
+        },
+    );
     outcome.expect("the run is possible")
 }
 
 /// `count` request nodes that all prefer the same of 100 hosts, which have room for one each. `ALL` in a condition lists them.
 fn crowd(count: usize, condition: &str, strategy: &str) -> Plan {
-    let names = (0..count).map(|number| format!("t{number}")).collect::<Vec<_>>();
-    let nodes = names.iter().map(|name| format!("{name}: {{type: job}}")).collect::<Vec<_>>().join(", ");
-    let prefer: String =
-        names.iter().map(|name| format!("{{gte: {{node: {name}, attribute: cpu, value: 1}}}}, ")).collect();
+    let names = (0..count)
+        .map(|number| format!("t{number}"))
+        .collect::<Vec<_>>();
+    let nodes = names
+        .iter()
+        .map(|name| format!("{name}: {{type: job}}"))
+        .collect::<Vec<_>>()
+        .join(", ");
+    let prefer: String = names
+        .iter()
+        .map(|name| format!("{{gte: {{node: {name}, attribute: cpu, value: 1}}}}, "))
+        .collect();
     let text = format!(
         "version: 1
 name: crowd
@@ -468,9 +633,16 @@ fn a_decision_whose_budget_runs_out_still_stitches_an_easy_request() {
         "{nshare: {nodes: [t0, t1, t2], attribute: rack}}",
         "{spread: {nodes: [ALL], attribute: rack, skew: 2}}",
     ] {
-        let summary = crate::support::run(&crowd(20, condition, "{contract_net: {decision_budget: 1}}"));
+        let summary = crate::support::run(&crowd(
+            20,
+            condition,
+            "{contract_net: {decision_budget: 1}}",
+        ));
         let request = summary.request();
-        assert!(request.decision_budget_exhausted && request.complete && request.valid, "{condition}");
+        assert!(
+            request.decision_budget_exhausted && request.complete && request.valid,
+            "{condition}"
+        );
     }
 }
 
@@ -488,7 +660,11 @@ credits: rank
 conditions: [{{diff: {{nodes: [w, db]}}}}, {{share: {{nodes: [db], attribute: zone}}}}{more}]"
         );
         let plan = plan_of_text("min", &text);
-        plan.instance.welfare(crate::support::outcome(&plan, None).stitching())
+        plan.instance
+            .welfare(crate::support::outcome(&plan, None).stitching())
     };
-    assert_eq!(welfare(", {at_most: {nodes: [w-1, w-2], count: 2}}"), welfare(""));
+    assert_eq!(
+        welfare(", {at_most: {nodes: [w-1, w-2], count: 2}}"),
+        welfare("")
+    );
 }

@@ -11,7 +11,8 @@ use huddle_sim::scenario::Overrides;
 
 /// The plan of a scenario of nodes of type `a` and request nodes that fit them.
 fn plan(container: &str, rest: &str) -> Plan {
-    let text = format!("version: 1\nname: disturbed\ncontainer: {container}\nmapping: {{t: a}}\n{rest}");
+    let text =
+        format!("version: 1\nname: disturbed\ncontainer: {container}\nmapping: {{t: a}}\n{rest}");
     huddle_sim::scenario::load_text(
         &text,
         Path::new("disturbed.yaml"),
@@ -45,42 +46,77 @@ fn holders(outcome: &Outcome) -> Vec<&str> {
 #[test]
 fn a_node_that_returns_when_a_message_arrives_has_restarted_before_it_hears_it() {
     for lasts in 95..=105 {
-        let plan = plan(TWO, &format!("{ONE}events: [{{at: 200ms, leave: B, lasts: {lasts}ms}}]"));
+        let plan = plan(
+            TWO,
+            &format!("{ONE}events: [{{at: 200ms, leave: B, lasts: {lasts}ms}}]"),
+        );
         let (outcome, events) = run(&plan);
         assert_eq!(outcome.verdict, Verdict::Converged, "back after {lasts} ms");
         let of_b = || events.iter().filter(|event| event.node == ContainerId(1));
-        let position =
-            |is: fn(&EventKind) -> bool| of_b().position(|event| is(&event.kind)).expect("it happens");
+        let position = |is: fn(&EventKind) -> bool| {
+            of_b()
+                .position(|event| is(&event.kind))
+                .expect("it happens")
+        };
         let stopped = position(|kind| matches!(kind, EventKind::Stopped));
         let restarted = position(|kind| matches!(kind, EventKind::Restarted { .. }));
-        assert_eq!(restarted, stopped + 1, "B did something while it was gone, back after {lasts} ms");
+        assert_eq!(
+            restarted,
+            stopped + 1,
+            "B did something while it was gone, back after {lasts} ms"
+        );
     }
 }
 
 #[test]
 fn nodes_that_wait_to_be_woken_start_by_themselves_if_nobody_is_left_to_wake_them() {
     let network = "bidding: {start: A}\nnetwork: {latency: 50ms}\n";
-    let (outcome, _) = run(&plan(THREE, &format!("{ONE}{network}events: [{{at: 10ms, crash: A}}]")));
-    assert_eq!((outcome.verdict, holders(&outcome)), (Verdict::Converged, vec!["B"]));
+    let (outcome, _) = run(&plan(
+        THREE,
+        &format!("{ONE}{network}events: [{{at: 10ms, crash: A}}]"),
+    ));
+    assert_eq!(
+        (outcome.verdict, holders(&outcome)),
+        (Verdict::Converged, vec!["B"])
+    );
     let both = "{nodes: {x: {type: t}, y: {type: t}}, conditions: [{diff: {nodes: [x, y]}}]}";
     let events = format!("events: [{{at: 10ms, crash: A}}, {{at: 1s, request: {both}}}]");
     let (outcome, events) = run(&plan(THREE, &format!("{ONE}{network}{events}")));
-    assert_eq!((outcome.verdict, holders(&outcome)), (Verdict::Converged, vec!["B", "C"]));
-    let started = events.iter().filter(|event| event.kind == EventKind::Started).map(|event| event.node.0);
-    assert_eq!(started.collect::<Vec<_>>(), [0, 1, 2], "each node starts once");
+    assert_eq!(
+        (outcome.verdict, holders(&outcome)),
+        (Verdict::Converged, vec!["B", "C"])
+    );
+    let started = events
+        .iter()
+        .filter(|event| event.kind == EventKind::Started)
+        .map(|event| event.node.0);
+    assert_eq!(
+        started.collect::<Vec<_>>(),
+        [0, 1, 2],
+        "each node starts once"
+    );
 }
 
 #[test]
 fn a_node_that_crashes_while_it_processes_a_message_never_answers() {
-    let rest =
-        "bidding: {gossip_interval: 0ms}\nnetwork: {processing: 500ms}\nevents: [{at: 100ms, crash: B}]";
+    let rest = "bidding: {gossip_interval: 0ms}\nnetwork: {processing: 500ms}\nevents: [{at: 100ms, crash: B}]";
     let (outcome, events) = run(&plan(TWO, &format!("{ONE}{rest}")));
-    assert_eq!((outcome.verdict, holders(&outcome)), (Verdict::Converged, vec!["A"]));
-    let from_b =
-        events.iter().filter(|event| matches!(event.kind, EventKind::Delivered { from, .. } if from.0 == 1));
-    let latest = from_b.map(|event| event.at).max().expect("A hears B's first message");
+    assert_eq!(
+        (outcome.verdict, holders(&outcome)),
+        (Verdict::Converged, vec!["A"])
+    );
+    let from_b = events
+        .iter()
+        .filter(|event| matches!(event.kind, EventKind::Delivered { from, .. } if from.0 == 1));
+    let latest = from_b
+        .map(|event| event.at)
+        .max()
+        .expect("A hears B's first message");
     // B's last message left at 100 ms at the latest; A processes it for 500 ms, after one other.
-    assert!(latest <= 1_101 * MILLISECOND, "A heard the dead node at {latest} ns");
+    assert!(
+        latest <= 1_101 * MILLISECOND,
+        "A heard the dead node at {latest} ns"
+    );
 }
 
 #[test]
@@ -89,16 +125,26 @@ fn probes_are_frequent_enough_for_a_short_time_out() {
         "{ONE}network: {{detector: {{lost_after: 50ms}}}}\nevents: [{{at: 10s, link_down: [A, B], lasts: 1ms}}]"
     );
     let (_, events) = run(&plan(TWO, &rest));
-    let mut changes = events.iter().filter(|event| matches!(event.kind, EventKind::Assigned { .. }));
-    assert!(changes.all(|event| event.at < 100 * MILLISECOND), "nodes lose each other without a fault");
+    let mut changes = events
+        .iter()
+        .filter(|event| matches!(event.kind, EventKind::Assigned { .. }));
+    assert!(
+        changes.all(|event| event.at < 100 * MILLISECOND),
+        "nodes lose each other without a fault"
+    );
 }
 
 #[test]
 fn bandwidth_without_end_changes_nothing() {
     let times = |network: &str| {
-        let rest =
-            format!("{ONE}bidding: {{gossip_interval: 20ms}}\nnetwork: {{processing: 500ms, {network}}}");
-        run(&plan(THREE, &rest)).1.into_iter().map(|event| (event.at, event.node)).collect::<Vec<_>>()
+        let rest = format!(
+            "{ONE}bidding: {{gossip_interval: 20ms}}\nnetwork: {{processing: 500ms, {network}}}"
+        );
+        run(&plan(THREE, &rest))
+            .1
+            .into_iter()
+            .map(|event| (event.at, event.node))
+            .collect::<Vec<_>>()
     };
     let plain = times("duplication: 0.000001");
     assert!(plain.len() > 10);
@@ -112,9 +158,13 @@ fn messages_are_not_sent_again_before_they_have_left() {
     let request = "request: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}\n\
                    conditions: [{diff: {nodes: [x, y, z]}}]\nbidding: {gossip_interval: 1ms}\n";
     let messages = |bandwidth: &str, events: &str| {
-        let network =
-            format!("network: {{latency: 0ms, bandwidth: {bandwidth}, duplication: 0.1}}\n{events}");
-        let (outcome, _) = run(&plan(ring, &format!("{request}{network}run: {{until: {{time: 600s}}}}")));
+        let network = format!(
+            "network: {{latency: 0ms, bandwidth: {bandwidth}, duplication: 0.1}}\n{events}"
+        );
+        let (outcome, _) = run(&plan(
+            ring,
+            &format!("{request}{network}run: {{until: {{time: 600s}}}}"),
+        ));
         assert_eq!(outcome.verdict, Verdict::Converged, "{bandwidth}, {events}");
         assert_eq!(holders(&outcome), ["A", "B", "C"], "{bandwidth}, {events}");
         outcome.messages
@@ -122,7 +172,10 @@ fn messages_are_not_sent_again_before_they_have_left() {
     let fast = messages("1GB/s", "");
     for bandwidth in ["10kB/s", "1kB/s", "200B/s"] {
         let slow = messages(bandwidth, "");
-        assert!(slow <= 3 * fast, "{slow} messages at {bandwidth}, {fast} on a fast network");
+        assert!(
+            slow <= 3 * fast,
+            "{slow} messages at {bandwidth}, {fast} on a fast network"
+        );
         messages(bandwidth, "events: [{at: 2s, crash: D}]\n");
         messages(bandwidth, "events: [{at: 2s, crash: A, lasts: 1s}]\n");
     }
@@ -131,8 +184,13 @@ fn messages_are_not_sent_again_before_they_have_left() {
 #[test]
 fn half_of_all_messages_may_be_lost_and_the_run_still_ends_in_time() {
     let plan = plan(TWO, &format!("{ONE}network: {{loss: 0.5, latency: 200ms}}"));
-    let ended: Vec<Verdict> = (0..300).map(|seed| run_seed(&plan, seed).0.verdict).collect();
-    let late = ended.iter().filter(|verdict| **verdict != Verdict::Converged).count();
+    let ended: Vec<Verdict> = (0..300)
+        .map(|seed| run_seed(&plan, seed).0.verdict)
+        .collect();
+    let late = ended
+        .iter()
+        .filter(|verdict| **verdict != Verdict::Converged)
+        .count();
     assert_eq!(late, 0, "of 300 runs");
 }
 
@@ -146,7 +204,11 @@ fn a_run_is_called_oscillating_only_if_it_never_settles() {
                 run: {until: {time: 200s, messages: 60000}}\n";
     // A bandwidth so high that it takes no time switches the detection of cycles off.
     let [watched, unwatched] = ["", ", bandwidth: 1000GB/s"].map(|bandwidth| {
-        run(&plan(container, &format!("{rest}network: {{latency: {{attribute: delay}}{bandwidth}}}"))).0
+        run(&plan(
+            container,
+            &format!("{rest}network: {{latency: {{attribute: delay}}{bandwidth}}}"),
+        ))
+        .0
     });
     assert_eq!(watched.verdict, unwatched.verdict);
     assert_eq!(watched.messages, unwatched.messages);
@@ -157,23 +219,46 @@ fn ties_go_to_the_lowest_nodes_in_the_order_of_the_latest_request() {
     let container = "{nodes: {A: {type: a}, B: {type: a}, C: {type: a}}, edges: [[A, B], [B, C]]}";
     let holders_after = |first: &str, then: &str| {
         let list = |names: &str| {
-            names.chars().map(|name| format!("{name}: {{type: t}}")).collect::<Vec<_>>().join(", ")
+            names
+                .chars()
+                .map(|name| format!("{name}: {{type: t}}"))
+                .collect::<Vec<_>>()
+                .join(", ")
         };
         let diff = format!(
             "[{{diff: {{nodes: [{}]}}}}]",
-            then.chars().map(String::from).collect::<Vec<_>>().join(", ")
+            then.chars()
+                .map(String::from)
+                .collect::<Vec<_>>()
+                .join(", ")
         );
         let change = format!("{{nodes: {{{}}}, conditions: {diff}}}", list(then));
-        let rest =
-            format!("request: {{nodes: {{{}}}}}\nevents: [{{at: 100ms, request: {change}}}]", list(first));
+        let rest = format!(
+            "request: {{nodes: {{{}}}}}\nevents: [{{at: 100ms, request: {change}}}]",
+            list(first)
+        );
         let (outcome, _) = run(&plan(container, &rest));
         let request = &outcome.request().problem.request;
-        let holder =
-            |name: char| holders(&outcome)[request.find(&name.to_string()).expect("it is listed").index()];
+        let holder = |name: char| {
+            holders(&outcome)[request
+                .find(&name.to_string())
+                .expect("it is listed")
+                .index()]
+        };
         then.chars().map(holder).collect::<String>()
     };
-    for (first, then) in [("r", "qr"), ("xy", "yx"), ("xyz", "zxy"), ("xy", "zy"), ("abc", "cd")] {
-        assert_eq!(holders_after(first, then), "ABC"[..then.len()], "{first}, then {then}");
+    for (first, then) in [
+        ("r", "qr"),
+        ("xy", "yx"),
+        ("xyz", "zxy"),
+        ("xy", "zy"),
+        ("abc", "cd"),
+    ] {
+        assert_eq!(
+            holders_after(first, then),
+            "ABC"[..then.len()],
+            "{first}, then {then}"
+        );
     }
 }
 
@@ -187,9 +272,11 @@ fn a_request_whose_nodes_are_replaced_has_had_a_full_placement() {
 fn a_limit_of_latency_is_not_met_over_a_way_that_is_gone() {
     let container = "{nodes: {A: {type: a}, H: {type: hub}, B: {type: a}}, \
                      edges: [{from: A, to: H, d: 1ms}, {from: H, to: B, d: 1ms}, {from: A, to: B, d: 50ms}]}";
-    for (fault, is_valid) in
-        [("crash: H", false), ("link_down: [A, H]", false), ("crash: H, lasts: 1s", true)]
-    {
+    for (fault, is_valid) in [
+        ("crash: H", false),
+        ("link_down: [A, H]", false),
+        ("crash: H, lasts: 1s", true),
+    ] {
         let text = format!(
             "request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, latency: {{at_most: 5ms}}}}]}}
 capacity: 1\nnetwork: {{latency: {{attribute: d}}}}\nevents: [{{at: 1s, {fault}}}]"
@@ -205,11 +292,15 @@ fn together_and_latencies_hold_again_for_a_request_node_that_returns() {
     let changes = "capacity: 1
 events: [{at: 1s, request: {nodes: {x: {type: t}}}}, {at: 2s, request: {nodes: {x: {type: t}, y: {type: t}}}}]";
     let stitched = |container, demands| {
-        let text = format!("request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, {demands}}}\n{changes}");
+        let text =
+            format!("request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, {demands}}}\n{changes}");
         run(&plan(container, &text)).0.stitching().stitched()
     };
     assert_eq!(stitched("{nodes: {A: {type: a}}}", "together: true"), 0);
-    assert_eq!(stitched(TWO, "edges: [{from: x, to: y, latency: {at_most: 1us}}]"), 1);
+    assert_eq!(
+        stitched(TWO, "edges: [{from: x, to: y, latency: {at_most: 1us}}]"),
+        1
+    );
 }
 
 #[test]
@@ -221,15 +312,21 @@ conditions: [{{diff: {{nodes: [web]}}}}]
 events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 3}}}}}}}}]"
     );
     let specs = Registry::default().specs();
-    let load =
-        |text| huddle_sim::scenario::load_text(text, Path::new("a.yaml"), &Overrides::default(), &specs);
-    let findings = load(&text).expect_err("the third copy could join the first").to_string();
+    let load = |text| {
+        huddle_sim::scenario::load_text(text, Path::new("a.yaml"), &Overrides::default(), &specs)
+    };
+    let findings = load(&text)
+        .expect_err("the third copy could join the first")
+        .to_string();
     assert!(findings.contains("`web` gets more copies"), "{findings}");
     let anew = text.replace(
         "request: {nodes: {web: {type: t, replicas: 3",
         "request: {conditions: [{diff: {nodes: [web]}}], nodes: {web: {type: t, replicas: 3",
     );
-    assert_eq!(holders(&run(&load(&anew).expect("the conditions are given")).0), ["A", "B", "C"]);
+    assert_eq!(
+        holders(&run(&load(&anew).expect("the conditions are given")).0),
+        ["A", "B", "C"]
+    );
 }
 
 #[test]
@@ -245,8 +342,15 @@ conditions: [{{diff: {{nodes: [web]}}}}]
 events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 2}}}}}}}}]"
         );
         let specs = Registry::default().specs();
-        let plan = huddle_sim::scenario::load_text(&text, Path::new("a.yaml"), &Overrides::default(), &specs);
-        let findings = plan.expect_err("both copies could share a node").to_string();
+        let plan = huddle_sim::scenario::load_text(
+            &text,
+            Path::new("a.yaml"),
+            &Overrides::default(),
+            &specs,
+        );
+        let findings = plan
+            .expect_err("both copies could share a node")
+            .to_string();
         assert!(findings.contains(finding), "{findings}");
     }
 }
@@ -273,15 +377,17 @@ fn an_expected_stitching_covers_the_copies_that_there_are_at_the_end() {
             "request: {{nodes: {{web: {{type: t, replicas: {first}}}}}}}\nexpect: {{stitching: {{web: A}}}}
 events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: {last}}}}}, conditions: [{{diff: {{nodes: [web]}}}}]}}}}]"
         );
-        assert_eq!(crate::support::run(&plan(THREE, &rest)).meets_expectations(), is_met);
+        assert_eq!(
+            crate::support::run(&plan(THREE, &rest)).meets_expectations(),
+            is_met
+        );
     }
 }
 
 #[test]
 fn of_equally_good_parts_the_one_with_the_lowest_nodes_counts() {
     // B and C are one part, A and D the other, and only C and D are good enough.
-    let container =
-        "{nodes: {A: {type: b}, B: {type: b}, C: {type: a}, D: {type: a}}, edges: [[A, D], [B, C]]}";
+    let container = "{nodes: {A: {type: b}, B: {type: b}, C: {type: a}, D: {type: a}}, edges: [[A, D], [B, C]]}";
     let (outcome, _) = run(&plan(container, ONE));
     assert_eq!(holders(&outcome), ["C"]);
 }

@@ -16,7 +16,9 @@ use huddle_sim::solver::exhaustive;
 use crate::support::{plan_of_text, plan_with, shipped_file, without};
 
 fn check(plan: &Plan, settings: &Settings) -> Checked {
-    Registry::default().check(plan, settings, &Control::default()).expect("the strategy is registered")
+    Registry::default()
+        .check(plan, settings, &Control::default())
+        .expect("the strategy is registered")
 }
 
 fn replay(plan: &Plan, schedule: &Replay) -> std::io::Result<Outcome> {
@@ -25,7 +27,11 @@ fn replay(plan: &Plan, schedule: &Replay) -> std::io::Result<Outcome> {
 
 /// A random connected instance with at most this many nodes and two request nodes.
 fn tiny(seed: u64, nodes: u32, strategy: &str) -> Plan {
-    let mix = Mix { nodes: 2..=nodes, requests: 2..=2, ..Mix::small() };
+    let mix = Mix {
+        nodes: 2..=nodes,
+        requests: 2..=2,
+        ..Mix::small()
+    };
     let mut plan = Plan::new("tiny", instances::feasible(seed, &mix));
     plan.bidding.strategy = strategy.to_owned();
     plan
@@ -36,9 +42,21 @@ fn coalition_is_proven_to_meet_the_expectations_of_shipped_scenarios_in_every_me
     for name in ["triangle", "path-of-four", "for-the-greater-good"] {
         let plan = plan_with(&shipped_file(name), &[]);
         let checked = check(&plan, &Settings::default());
-        assert_eq!(checked.finding, Finding::Converges, "{name}: {:?}", checked.explored);
-        assert!(checked.explored.whole && checked.searched.is_none(), "{name}");
-        let expected = plan.expect.stitching.clone().expect("the scenario expects a stitching");
+        assert_eq!(
+            checked.finding,
+            Finding::Converges,
+            "{name}: {:?}",
+            checked.explored
+        );
+        assert!(
+            checked.explored.whole && checked.searched.is_none(),
+            "{name}"
+        );
+        let expected = plan
+            .expect
+            .stitching
+            .clone()
+            .expect("the scenario expects a stitching");
         for (_, view) in checked.outcomes[0].left() {
             assert_eq!(vec![expect_exactly(view)], expected, "{name}");
         }
@@ -50,16 +68,40 @@ fn coalition_is_proven_to_find_the_best_stitching_which_random_schedules_confirm
     let mut proven = 0;
     for seed in 0..12 {
         let plan = tiny(seed, 3, "coalition");
-        let checked = check(&plan, &Settings { states: 4_000, schedules: 0, ..Settings::default() });
+        let checked = check(
+            &plan,
+            &Settings {
+                states: 4_000,
+                schedules: 0,
+                ..Settings::default()
+            },
+        );
         if checked.finding == Finding::Undecided {
             continue;
         }
         assert_eq!(checked.finding, Finding::Converges, "seed {seed}");
         let best = exhaustive::best(&plan.instance);
-        assert!(checked.outcomes[0].left().all(|(_, view)| view == best.stitching()), "seed {seed}");
-        let sampled = check(&plan, &Settings { states: 1, schedules: 40, seed, ..Settings::default() });
+        assert!(
+            checked.outcomes[0]
+                .left()
+                .all(|(_, view)| view == best.stitching()),
+            "seed {seed}"
+        );
+        let sampled = check(
+            &plan,
+            &Settings {
+                states: 1,
+                schedules: 40,
+                seed,
+                ..Settings::default()
+            },
+        );
         assert_eq!(sampled.finding, Finding::Undecided, "seed {seed}");
-        assert_eq!(sampled.searched.map(|searched| searched.unfinished), Some(0), "seed {seed}");
+        assert_eq!(
+            sampled.searched.map(|searched| searched.unfinished),
+            Some(0),
+            "seed {seed}"
+        );
         assert_eq!(sampled.outcomes, checked.outcomes, "seed {seed}");
         proven += 1;
     }
@@ -72,9 +114,21 @@ fn pruning_changes_the_number_of_states_but_no_finding() {
     for strategy in ["coalition", "classic"] {
         for seed in 0..10 {
             let mut plan = tiny(seed, 3, strategy);
-            plan.bidding.gossip_interval = if seed % 2 == 0 { 0 } else { plan.bidding.gossip_interval };
+            plan.bidding.gossip_interval = if seed % 2 == 0 {
+                0
+            } else {
+                plan.bidding.gossip_interval
+            };
             let [pruned, plain] = [true, false].map(|pruned| {
-                check(&plan, &Settings { states: 3_000, schedules: 0, pruned, ..Settings::default() })
+                check(
+                    &plan,
+                    &Settings {
+                        states: 3_000,
+                        schedules: 0,
+                        pruned,
+                        ..Settings::default()
+                    },
+                )
             });
             if plain.finding == Finding::Undecided || pruned.finding == Finding::Undecided {
                 continue;
@@ -82,7 +136,10 @@ fn pruning_changes_the_number_of_states_but_no_finding() {
             assert_eq!(pruned.finding, plain.finding, "{strategy}, seed {seed}");
             if pruned.finding == Finding::Converges {
                 assert_eq!(pruned.outcomes, plain.outcomes, "{strategy}, seed {seed}");
-                assert!(pruned.explored.states <= plain.explored.states, "{strategy}, seed {seed}");
+                assert!(
+                    pruned.explored.states <= plain.explored.states,
+                    "{strategy}, seed {seed}"
+                );
             } else {
                 refuted += 1;
             }
@@ -95,31 +152,57 @@ fn pruning_changes_the_number_of_states_but_no_finding() {
 
 /// By part, the stitching that a replay ends with.
 fn ends(outcome: &Outcome) -> Vec<Stitching> {
-    outcome.request().components.iter().map(|part| part.stitching.clone()).collect()
+    outcome
+        .request()
+        .components
+        .iter()
+        .map(|part| part.stitching.clone())
+        .collect()
 }
 
 #[test]
 fn saved_counterexamples_of_classic_replay_to_the_outcome_that_was_found() {
     for name in ["triangle", "never-settles"] {
         let plan = plan_with(&shipped_file(name), &[("bidding.strategy", "classic")]);
-        let checked = check(&plan, &Settings { states: 5_000, ..Settings::default() });
-        assert!(!checked.schedules.is_empty(), "{name}: {:?}", checked.finding);
+        let checked = check(
+            &plan,
+            &Settings {
+                states: 5_000,
+                ..Settings::default()
+            },
+        );
+        assert!(
+            !checked.schedules.is_empty(),
+            "{name}: {:?}",
+            checked.finding
+        );
         let container = &plan.instance.container;
         let mut outcomes = Vec::new();
         for schedule in &checked.schedules {
             assert_eq!(schedule.story.len(), schedule.steps.len());
             let text = schedule.write(container, "found by a test");
-            let read = Replay::read(&text, &plan).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
-            assert_eq!((&read.steps, &read.rounds), (&schedule.steps, &schedule.rounds));
+            let read = Replay::read(&text, &plan)
+                .unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
+            assert_eq!(
+                (&read.steps, &read.rounds),
+                (&schedule.steps, &schedule.rounds)
+            );
             let outcome = replay(&plan, &read).expect("the schedule fits");
             assert_eq!(outcome.messages > 0, schedule.deliveries() > 0);
             outcomes.push(outcome);
         }
         match checked.finding {
-            Finding::Disagreement => assert_eq!(outcomes[0].verdict, Verdict::Disagreement, "{name}"),
+            Finding::Disagreement => {
+                assert_eq!(outcomes[0].verdict, Verdict::Disagreement, "{name}")
+            }
             Finding::Endless => assert_eq!(outcomes[0].verdict, Verdict::Oscillating, "{name}"),
             Finding::SeveralOutcomes => {
-                assert!(outcomes.iter().all(|outcome| outcome.verdict == Verdict::Converged), "{name}");
+                assert!(
+                    outcomes
+                        .iter()
+                        .all(|outcome| outcome.verdict == Verdict::Converged),
+                    "{name}"
+                );
                 assert_ne!(ends(&outcomes[0]), ends(&outcomes[1]), "{name}");
             }
             other => panic!("{name}: {other:?}"),
@@ -130,12 +213,20 @@ fn saved_counterexamples_of_classic_replay_to_the_outcome_that_was_found() {
 #[test]
 fn a_state_space_that_is_too_large_is_sampled_and_never_called_proven() {
     let plan = plan_with(&shipped_file("triangle"), &[]);
-    let settings = Settings { states: 50, schedules: 20, seed: 3, ..Settings::default() };
+    let settings = Settings {
+        states: 50,
+        schedules: 20,
+        seed: 3,
+        ..Settings::default()
+    };
     let [first, second] = [check(&plan, &settings), check(&plan, &settings)];
     assert_eq!(first.finding, Finding::Undecided);
     assert!(!first.explored.whole);
     let searched = first.searched.expect("random schedules follow");
-    assert_eq!((searched.schedules, searched.unfinished, searched.seed), (20, 0, 3));
+    assert_eq!(
+        (searched.schedules, searched.unfinished, searched.seed),
+        (20, 0, 3)
+    );
     assert_eq!(first.outcomes, second.outcomes);
 }
 
@@ -143,8 +234,17 @@ fn a_state_space_that_is_too_large_is_sampled_and_never_called_proven() {
 fn links_that_keep_the_message_order_lead_to_no_more_states() {
     let plan = plan_with(&shipped_file("path-of-four"), &[]);
     let any = check(&plan, &Settings::default());
-    let fifo = check(&plan, &Settings { order: LinkOrder::Fifo, ..Settings::default() });
-    assert_eq!((any.finding, fifo.finding), (Finding::Converges, Finding::Converges));
+    let fifo = check(
+        &plan,
+        &Settings {
+            order: LinkOrder::Fifo,
+            ..Settings::default()
+        },
+    );
+    assert_eq!(
+        (any.finding, fifo.finding),
+        (Finding::Converges, Finding::Converges)
+    );
     assert!(fifo.explored.states <= any.explored.states);
 }
 
@@ -159,29 +259,57 @@ fn schedules_that_do_not_fit_are_refused_with_their_position() {
         ),
         (head.replace("triangle", "square") + "  []\n", "`square`"),
         (head.replace("coalition", "classic") + "  []\n", "`classic`"),
-        (format!("{head}  - {{node: A, start: true}}\n  - {{node: Q, start: true}}\n"), "step 2"),
-        (format!("{head}  - {{node: A, start: true, timer: 0}}\n"), "step 1"),
+        (
+            format!("{head}  - {{node: A, start: true}}\n  - {{node: Q, start: true}}\n"),
+            "step 2",
+        ),
+        (
+            format!("{head}  - {{node: A, start: true, timer: 0}}\n"),
+            "step 1",
+        ),
         (format!("{head}  - {{node: A, sart: true}}\n"), "sart"),
     ];
     for (text, told) in wrong {
         let error = Replay::read(&text, &plan).expect_err(&text).to_string();
         assert!(error.contains(told), "{told} is missing from {error}");
     }
-    let early = format!("{head}  - {{node: A, start: true}}\n  - {{node: A, from: B, message: 1}}\n");
+    let early =
+        format!("{head}  - {{node: A, start: true}}\n  - {{node: A, from: B, message: 1}}\n");
     let error = replay(&plan, &Replay::read(&early, &plan).unwrap()).unwrap_err();
     assert_eq!(error.kind(), std::io::ErrorKind::InvalidInput);
-    assert!(error.to_string().contains("step 2: no message 1 from `B` to `A` is in flight"), "{error}");
+    assert!(
+        error
+            .to_string()
+            .contains("step 2: no message 1 from `B` to `A` is in flight"),
+        "{error}"
+    );
 }
 
 fn with_faults(losses: u8, crashes: u8, restarts: bool) -> Settings {
-    let faults = FaultBudget { losses, crashes, restarts, false_alarms: 0 };
-    Settings { faults, schedules: 0, ..Settings::default() }
+    let faults = FaultBudget {
+        losses,
+        crashes,
+        restarts,
+        false_alarms: 0,
+    };
+    Settings {
+        faults,
+        schedules: 0,
+        ..Settings::default()
+    }
 }
 
 /// Living nodes are taken for dead so often.
 fn with_false_alarms(false_alarms: u8) -> Settings {
-    let faults = FaultBudget { false_alarms, ..FaultBudget::default() };
-    Settings { faults, schedules: 0, ..Settings::default() }
+    let faults = FaultBudget {
+        false_alarms,
+        ..FaultBudget::default()
+    };
+    Settings {
+        faults,
+        schedules: 0,
+        ..Settings::default()
+    }
 }
 
 #[test]
@@ -189,10 +317,25 @@ fn coalition_is_proven_to_meet_expectations_although_a_message_is_lost() {
     for name in ["triangle", "path-of-four"] {
         let plan = plan_with(&shipped_file(name), &[]);
         let checked = check(&plan, &with_faults(1, 0, false));
-        assert_eq!(checked.finding, Finding::Converges, "{name}: {:?}", checked.explored);
-        let expected = plan.expect.stitching.clone().expect("the scenario expects a stitching");
-        let [end] = &checked.outcomes[..] else { panic!("{name}: {:?}", checked.outcomes) };
-        assert!(end.left().all(|(_, view)| vec![expect_exactly(view)] == expected), "{name}");
+        assert_eq!(
+            checked.finding,
+            Finding::Converges,
+            "{name}: {:?}",
+            checked.explored
+        );
+        let expected = plan
+            .expect
+            .stitching
+            .clone()
+            .expect("the scenario expects a stitching");
+        let [end] = &checked.outcomes[..] else {
+            panic!("{name}: {:?}", checked.outcomes)
+        };
+        assert!(
+            end.left()
+                .all(|(_, view)| vec![expect_exactly(view)] == expected),
+            "{name}"
+        );
     }
 }
 
@@ -201,35 +344,60 @@ fn after_a_crash_the_remaining_nodes_find_their_best_stitching() {
     let (mut proven, mut judged) = (0, 0);
     for seed in 0..10 {
         let plan = tiny(seed, 3, "coalition");
-        let settings = Settings { states: 30_000, ..with_faults(u8::from(seed < 3), 1, false) };
+        let settings = Settings {
+            states: 30_000,
+            ..with_faults(u8::from(seed < 3), 1, false)
+        };
         let checked = check(&plan, &settings);
         if checked.finding == Finding::Undecided {
             continue;
         }
         assert_eq!(checked.finding, Finding::Converges, "seed {seed}");
-        assert_eq!(checked.outcomes.len(), 1 + plan.instance.container.len(), "seed {seed}");
+        assert_eq!(
+            checked.outcomes.len(),
+            1 + plan.instance.container.len(),
+            "seed {seed}"
+        );
         for end in &checked.outcomes {
             let gone: BTreeSet<ContainerId> = end.gone().collect();
             let container = &plan.instance.container;
-            let left: Vec<ContainerId> = container.nodes().filter(|node| !gone.contains(node)).collect();
+            let left: Vec<ContainerId> = container
+                .nodes()
+                .filter(|node| !gone.contains(node))
+                .collect();
             let smaller = Instance {
                 container: without(container, &gone, &BTreeSet::new()),
                 ..Instance::clone(&plan.instance)
             };
             for (node, view) in end.left() {
-                let here = left.iter().position(|other| *other == node).expect("it is left");
-                let part = smaller.container.component_of(ContainerId::at(here)).expect("it is left");
+                let here = left
+                    .iter()
+                    .position(|other| *other == node)
+                    .expect("it is left");
+                let part = smaller
+                    .container
+                    .component_of(ContainerId::at(here))
+                    .expect("it is left");
                 let best = exhaustive::best_of_part(&smaller, part, u64::MAX);
                 let (stitching, _) = best.expect("there is no limit");
                 let stitches = stitching.stitches();
-                let expected: Vec<_> = stitches.map(|(request, at)| (request, left[at.index()])).collect();
-                assert_eq!(view.stitches().collect::<Vec<_>>(), expected, "seed {seed}, without {gone:?}");
+                let expected: Vec<_> = stitches
+                    .map(|(request, at)| (request, left[at.index()]))
+                    .collect();
+                assert_eq!(
+                    view.stitches().collect::<Vec<_>>(),
+                    expected,
+                    "seed {seed}, without {gone:?}"
+                );
                 judged += 1;
             }
         }
         proven += 1;
     }
-    assert!(proven >= 5 && judged >= 30, "only {proven} instances were small enough, {judged} views judged");
+    assert!(
+        proven >= 5 && judged >= 30,
+        "only {proven} instances were small enough, {judged} views judged"
+    );
 }
 
 #[test]
@@ -237,10 +405,19 @@ fn restarts_without_memory_and_false_alarms_do_not_change_the_outcome() {
     let mut proven = 0;
     for seed in 0..10 {
         let plan = tiny(seed, 2, "coalition");
-        for faults in
-            [with_faults(0, 1, true), with_faults(1, 1, true), with_false_alarms(1), with_false_alarms(2)]
-        {
-            let checked = check(&plan, &Settings { states: 30_000, ..faults });
+        for faults in [
+            with_faults(0, 1, true),
+            with_faults(1, 1, true),
+            with_false_alarms(1),
+            with_false_alarms(2),
+        ] {
+            let checked = check(
+                &plan,
+                &Settings {
+                    states: 30_000,
+                    ..faults
+                },
+            );
             if checked.finding == Finding::Undecided {
                 continue;
             }
@@ -257,15 +434,31 @@ fn restarts_without_memory_and_false_alarms_do_not_change_the_outcome() {
 fn pruning_changes_no_finding_with_faults() {
     let mut compared = 0;
     for seed in 0..8 {
-        let plan = tiny(seed, 2, if seed % 4 == 3 { "classic" } else { "coalition" });
+        let plan = tiny(
+            seed,
+            2,
+            if seed % 4 == 3 {
+                "classic"
+            } else {
+                "coalition"
+            },
+        );
         for faults in [
             with_faults(1, 0, false),
             with_faults(0, 1, false),
             with_faults(0, 1, true),
             with_false_alarms(1),
         ] {
-            let [pruned, plain] = [true, false]
-                .map(|pruned| check(&plan, &Settings { states: 20_000, pruned, ..faults.clone() }));
+            let [pruned, plain] = [true, false].map(|pruned| {
+                check(
+                    &plan,
+                    &Settings {
+                        states: 20_000,
+                        pruned,
+                        ..faults.clone()
+                    },
+                )
+            });
             if plain.finding == Finding::Undecided || pruned.finding == Finding::Undecided {
                 continue;
             }
@@ -281,25 +474,50 @@ fn pruning_changes_no_finding_with_faults() {
 
 #[test]
 fn saved_counterexamples_with_faults_replay_to_the_outcome_that_was_found() {
-    let plan = plan_with(&shipped_file("triangle"), &[("bidding.strategy", "classic")]);
-    for faults in
-        [with_faults(1, 0, false), with_faults(0, 1, false), with_faults(0, 1, true), with_false_alarms(1)]
-    {
+    let plan = plan_with(
+        &shipped_file("triangle"),
+        &[("bidding.strategy", "classic")],
+    );
+    for faults in [
+        with_faults(1, 0, false),
+        with_faults(0, 1, false),
+        with_faults(0, 1, true),
+        with_false_alarms(1),
+    ] {
         let has_fault = |checked: &Checked| {
-            let mut steps = checked.schedules.iter().flat_map(|schedule| &schedule.steps);
+            let mut steps = checked
+                .schedules
+                .iter()
+                .flat_map(|schedule| &schedule.steps);
             steps.any(|step| step.kind.is_fault())
         };
         // Random schedules find a counterexample with a fault sooner than the search for the shortest one.
-        let drawn =
-            (0..40).map(|seed| check(&plan, &Settings { states: 1, schedules: 20, seed, ..faults.clone() }));
+        let drawn = (0..40).map(|seed| {
+            check(
+                &plan,
+                &Settings {
+                    states: 1,
+                    schedules: 20,
+                    seed,
+                    ..faults.clone()
+                },
+            )
+        });
         let mut checked = drawn.filter(|checked| has_fault(checked));
-        let checked = checked.next().expect("some counterexample has a fault in it");
+        let checked = checked
+            .next()
+            .expect("some counterexample has a fault in it");
         for (schedule, end) in checked.schedules.iter().zip(&checked.outcomes) {
             let text = schedule.write(&plan.instance.container, "found by a test");
             let read = Replay::read(&text, &plan).unwrap_or_else(|error| panic!("{error}\n{text}"));
             assert_eq!((&read.steps, read.resilient), (&schedule.steps, true));
             let outcome = replay(&plan, &read).expect("the schedule fits");
-            let parts = outcome.request().components.iter().map(|part| part.nodes).sum::<usize>();
+            let parts = outcome
+                .request()
+                .components
+                .iter()
+                .map(|part| part.nodes)
+                .sum::<usize>();
             assert_eq!(parts, end.left().count(), "crashed nodes are not judged");
             let (_, view) = end.left().next().expect("a node is left");
             match checked.finding {
@@ -347,7 +565,11 @@ conditions:
         let plan = plan_of_text("five", &text);
         let started = std::time::Instant::now();
         let checked = check(&plan, &Settings::default());
-        println!("{topology}: {:?} in {:?}", checked.explored, started.elapsed());
+        println!(
+            "{topology}: {:?} in {:?}",
+            checked.explored,
+            started.elapsed()
+        );
         assert_eq!(checked.finding, Finding::Converges, "{topology}");
     }
 }

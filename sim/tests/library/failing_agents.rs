@@ -30,10 +30,15 @@ impl Strategy for Counting {
     }
 
     fn step<W: World<u64>>(&self, node: &mut Node, input: Input<u64>, _now: Nanos, world: &mut W) {
-        let heard = if let Input::Message { message, .. } = input { message } else { 0 };
+        let heard = if let Input::Message { message, .. } = input {
+            message
+        } else {
+            0
+        };
         node.highest = node.highest.max(heard);
         if node.highest < 5 {
-            (0..self.0.container.neighbours(node.id).len()).for_each(|to| world.send(to, node.highest + 1));
+            (0..self.0.container.neighbours(node.id).len())
+                .for_each(|to| world.send(to, node.highest + 1));
         }
     }
 
@@ -89,20 +94,31 @@ fn plan() -> Plan {
     let mut builder = ContainerBuilder::default();
     let nodes = ["A", "B"].map(|name| builder.node(name));
     builder.undirected(nodes[0], nodes[1]);
-    let mut plan = Plan::new("pair", Instance { container: builder.build(), ..Instance::default() });
+    let mut plan = Plan::new(
+        "pair",
+        Instance {
+            container: builder.build(),
+            ..Instance::default()
+        },
+    );
     plan.bidding.strategy = "counting".to_owned();
     plan
 }
 
 fn failure(run: std::io::Result<huddle_sim::outcome::Outcome>) -> AgentFailure {
-    run.expect_err("an agent fails").downcast().expect("the error says which agent fails")
+    run.expect_err("an agent fails")
+        .downcast()
+        .expect("the error says which agent fails")
 }
 
 #[test]
 fn a_run_ends_when_an_agent_fails_and_its_schedule_leads_there_again() {
     let (registry, plan) = (registry(), plan());
     let failed = failure(registry.run(&plan, 1, None, &Control::default()));
-    assert_eq!((&*failed.reason, &*failed.strategy), ("5 is too much", "counting"));
+    assert_eq!(
+        (&*failed.reason, &*failed.strategy),
+        ("5 is too much", "counting")
+    );
     let schedule = Replay::read(&failed.schedule.expect("the run is short"), &plan).unwrap();
     let again = failure(registry.replay(&plan, &schedule, None, &Control::default()));
     assert_eq!((again.node, again.reason), (failed.node, failed.reason));
@@ -120,10 +136,19 @@ fn a_live_run_ends_when_an_agent_fails() {
 fn a_check_finds_the_way_to_a_failure_in_the_graph_and_at_random() {
     let (registry, plan) = (registry(), plan());
     for states in [Settings::STATES, 1] {
-        let settings = Settings { states, ..Settings::default() };
-        let checked = registry.check(&plan, &settings, &Control::default()).unwrap();
-        assert_eq!((checked.finding, checked.story), (Finding::Fails, vec!["5 is too much".to_owned()]));
-        let replayed = failure(registry.replay(&plan, &checked.schedules[0], None, &Control::default()));
+        let settings = Settings {
+            states,
+            ..Settings::default()
+        };
+        let checked = registry
+            .check(&plan, &settings, &Control::default())
+            .unwrap();
+        assert_eq!(
+            (checked.finding, checked.story),
+            (Finding::Fails, vec!["5 is too much".to_owned()])
+        );
+        let replayed =
+            failure(registry.replay(&plan, &checked.schedules[0], None, &Control::default()));
         assert_eq!(replayed.reason, "5 is too much");
     }
 }

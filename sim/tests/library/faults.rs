@@ -9,7 +9,9 @@ use huddle_sim::Registry;
 use huddle_sim::model::{ContainerId, Credits, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::faults::{Detector, Fault, FaultEvent};
-use huddle_sim::plan::{Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, RuntimeKind, SECOND};
+use huddle_sim::plan::{
+    Auction, Distribution, Latency, MILLISECOND, Nanos, Plan, RuntimeKind, SECOND,
+};
 use huddle_sim::record::{PropertySummary, Summary};
 use huddle_sim::results::property::Properties;
 use huddle_sim::solver::exhaustive;
@@ -20,7 +22,9 @@ use crate::support::{from_environment, outcome_of_seed, plan_of_text, shipped_fi
 /// Runs a plan and checks all properties that the strategy promises.
 fn watched(plan: &Plan, seed: u64, replay: &str) -> Outcome {
     let registry = Registry::default();
-    let spec = registry.spec(&plan.bidding.strategy).expect("it is registered");
+    let spec = registry
+        .spec(&plan.bidding.strategy)
+        .expect("it is registered");
     let mut properties = Properties::new(plan, seed, spec).expect("a node is left");
     let outcome = outcome_of_seed(plan, seed, Some(&mut properties));
     for PropertySummary { name, ok, message } in properties.verdicts(&outcome) {
@@ -42,13 +46,21 @@ fn once_faults_stop_every_remaining_part_finds_its_best_stitching_and_falls_sile
         let outcome = watched(&plan, seed, &replay);
         assert_eq!(outcome.verdict, Verdict::Converged, "{replay}");
         // Dead nodes are parts of their own here.
-        let parts = left.container.components().iter().zip(exhaustive::best(&left).components);
+        let parts = left
+            .container
+            .components()
+            .iter()
+            .zip(exhaustive::best(&left).components);
         let best: Vec<(Stitching, Credits)> = parts
             .filter(|(nodes, _)| !dead.contains(&nodes[0]))
             .map(|(_, best)| (best.stitching, best.welfare))
             .collect();
-        let found: Vec<(Stitching, Credits)> =
-            outcome.request().components.iter().map(|part| (part.stitching.clone(), part.welfare)).collect();
+        let found: Vec<(Stitching, Credits)> = outcome
+            .request()
+            .components
+            .iter()
+            .map(|part| (part.stitching.clone(), part.welfare))
+            .collect();
         assert_eq!(found, best, "{replay}");
         judged += 1;
     }
@@ -80,8 +92,15 @@ fn the_live_runtime_finds_the_best_stitching_despite_losses_and_crashes() {
         plan.network.impairment.loss = 0.2;
         plan.network.impairment.duplication = 0.2;
         let interval = Some(20 * MILLISECOND);
-        plan.faults.detector = Detector { interval, lost_after: Some(150 * MILLISECOND) };
-        let crash = |at, node, lasts| FaultEvent { at, fault: Fault::Crash(node), lasts: Some(lasts) };
+        plan.faults.detector = Detector {
+            interval,
+            lost_after: Some(150 * MILLISECOND),
+        };
+        let crash = |at, node, lasts| FaultEvent {
+            at,
+            fault: Fault::Crash(node),
+            lasts: Some(lasts),
+        };
         let (first, second) = (ContainerId(0), ContainerId(3));
         plan.faults.events = vec![
             crash(20 * MILLISECOND, first, 400 * MILLISECOND),
@@ -106,8 +125,18 @@ fn a_run_without_faults_sends_no_acknowledgement_and_no_probe() {
     resilient.network.impairment.duplication = 1e-12;
     let acknowledged = outcome_of_seed(&resilient, 1, None);
     assert_eq!(acknowledged.stitching(), smooth.stitching());
-    assert!(smooth.notices.iter().all(|notice| !notice.contains("acknowledged")), "{:?}", smooth.notices);
-    assert!(acknowledged.messages > smooth.messages, "no acknowledgement was sent");
+    assert!(
+        smooth
+            .notices
+            .iter()
+            .all(|notice| !notice.contains("acknowledged")),
+        "{:?}",
+        smooth.notices
+    );
+    assert!(
+        acknowledged.messages > smooth.messages,
+        "no acknowledgement was sent"
+    );
 }
 
 #[test]
@@ -124,16 +153,31 @@ events: [{at: 1s, crash: A, lasts: 3s}]
     let plan = crate::support::plan_of_text("away", text);
     let outcome = outcome_of_seed(&plan, 1, None);
     let at = |time: Nanos| {
-        outcome.request().course.samples.iter().rfind(|sample| sample.at <= time).expect("it was sampled")
+        outcome
+            .request()
+            .course
+            .samples
+            .iter()
+            .rfind(|sample| sample.at <= time)
+            .expect("it was sampled")
     };
-    let holder = |time| at(time).holders[0].map(|node| plan.instance.container.name(node).to_owned());
+    let holder =
+        |time| at(time).holders[0].map(|node| plan.instance.container.name(node).to_owned());
     assert_eq!(
         ["A", "B", "A"].map(str::to_owned).map(Some),
         [SECOND / 2, 3 * SECOND, Nanos::MAX].map(holder)
     );
-    assert_eq!([SECOND / 2, 3 * SECOND, Nanos::MAX].map(|time| at(time).agreement), [1.0; 3]);
+    assert_eq!(
+        [SECOND / 2, 3 * SECOND, Nanos::MAX].map(|time| at(time).agreement),
+        [1.0; 3]
+    );
     assert!(
-        outcome.request().course.samples.iter().any(|sample| sample.at > SECOND && sample.agreement < 1.0)
+        outcome
+            .request()
+            .course
+            .samples
+            .iter()
+            .any(|sample| sample.at > SECOND && sample.agreement < 1.0)
     );
 }
 
@@ -148,8 +192,9 @@ capacity: 1
 conditions: [{gte: {node: a, attribute: cpu, value: 1}}, {gte: {node: b, attribute: cpu, value: 1}}, {gte: {node: c, attribute: cpu, value: 1}}]
 network: {latency: 1ms, processing: 5ms, loss: LOSS}
 ";
-    let messages =
-        |loss| outcome_of_seed(&plan_of_text("slow", &text.replace("LOSS", loss)), 0, None).messages;
+    let messages = |loss| {
+        outcome_of_seed(&plan_of_text("slow", &text.replace("LOSS", loss)), 0, None).messages
+    };
     let [plain, acknowledged] = ["0", "0.000000001"].map(messages);
     assert!(acknowledged < 4 * plain, "{plain} and {acknowledged}");
 }
@@ -175,21 +220,46 @@ network: {{latency: 5ms}}
 #[test]
 fn a_run_is_judged_by_the_nodes_that_are_there_at_its_time_limit() {
     let judged = |event: &str, limit: &str| {
-        let text = format!("events: [{event}]\nrun: {{until: {{time: {limit}}}}}\nexpect: {{optimal: true}}");
+        let text = format!(
+            "events: [{event}]\nrun: {{until: {{time: {limit}}}}}\nexpect: {{optimal: true}}"
+        );
         let (_, summary) = on_a_path(&text);
-        (summary.request().stitching["x"].clone(), summary.request().valid, summary.expectations[0].ok)
+        (
+            summary.request().stitching["x"].clone(),
+            summary.request().valid,
+            summary.expectations[0].ok,
+        )
     };
-    assert_eq!(judged("{at: 100s, crash: A}", "10s"), ("A".to_owned(), true, true));
-    assert_eq!(judged("{at: 100s, join: A}", "10s"), ("B".to_owned(), true, true));
-    assert_eq!(judged("{at: 1s, crash: A}", "1010ms"), ("A".to_owned(), false, false));
+    assert_eq!(
+        judged("{at: 100s, crash: A}", "10s"),
+        ("A".to_owned(), true, true)
+    );
+    assert_eq!(
+        judged("{at: 100s, join: A}", "10s"),
+        ("B".to_owned(), true, true)
+    );
+    assert_eq!(
+        judged("{at: 1s, crash: A}", "1010ms"),
+        ("A".to_owned(), false, false)
+    );
 }
 
 #[test]
 fn the_course_before_a_change_is_that_of_the_problem_of_its_time() {
     let (outcome, summary) = on_a_path("events: [{at: 1s, attributes: {node: A, values: {c: 0}}}]");
     let samples = &outcome.request().course.samples;
-    let before = samples.iter().rfind(|sample| sample.at < SECOND).expect("there are samples");
-    assert_eq!((before.welfare.to_f64(), before.agreement, summary.request().welfare), (9.0, 1.0, 5.0));
+    let before = samples
+        .iter()
+        .rfind(|sample| sample.at < SECOND)
+        .expect("there are samples");
+    assert_eq!(
+        (
+            before.welfare.to_f64(),
+            before.agreement,
+            summary.request().welfare
+        ),
+        (9.0, 1.0, 5.0)
+    );
     assert_eq!(summary.disturbances[0].to_string(), "the problem changes");
 }
 
@@ -198,7 +268,14 @@ fn a_learned_way_avoids_links_and_nodes_that_are_down() {
     let way = |event: &str| {
         let text = std::fs::read_to_string(shipped_file("way-to-the-goal")).expect("it is shipped");
         let plan = plan_of_text("way", &format!("{text}\nevents: [{{at: 1s, {event}}}]"));
-        summed_up(&plan, &outcome_of_seed(&plan, 0, None)).request().stitching.get("5").cloned()
+        summed_up(&plan, &outcome_of_seed(&plan, 0, None))
+            .request()
+            .stitching
+            .get("5")
+            .cloned()
     };
-    assert_eq!([way("link_down: ['1', '5']"), way("crash: '5'")], [Some("4".to_owned()), None]);
+    assert_eq!(
+        [way("link_down: ['1', '5']"), way("crash: '5'")],
+        [Some("4".to_owned()), None]
+    );
 }

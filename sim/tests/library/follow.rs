@@ -25,7 +25,13 @@ fn plan(nodes: usize) -> Plan {
          a}}\nconditions: [gt: {{node: x, attribute: rank, value: 0, enforce: soft}}, diff: {{nodes: [x, \
          y]}}]\nnetwork: {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{until: {{time: 20s}}}}\n"
     );
-    load_text(&text, "ring.yaml".as_ref(), &Overrides::default(), &Registry::default().specs()).unwrap()
+    load_text(
+        &text,
+        "ring.yaml".as_ref(),
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )
+    .unwrap()
 }
 
 fn run(plan: &Plan, control: &Control) -> Outcome {
@@ -34,7 +40,14 @@ fn run(plan: &Plan, control: &Control) -> Outcome {
 
 /// The parts of an outcome that two equal runs share.
 fn described(outcome: &Outcome) -> String {
-    let Outcome { verdict, partial, messages, bytes, ended_at, .. } = outcome;
+    let Outcome {
+        verdict,
+        partial,
+        messages,
+        bytes,
+        ended_at,
+        ..
+    } = outcome;
     let course: Vec<_> = outcome
         .request()
         .course
@@ -42,7 +55,10 @@ fn described(outcome: &Outcome) -> String {
         .iter()
         .map(|sample| (sample.at, sample.views, &sample.holders))
         .collect();
-    format!("{verdict} {partial} {messages} {bytes} {ended_at} {:?} {course:?}", outcome.stitching())
+    format!(
+        "{verdict} {partial} {messages} {bytes} {ended_at} {:?} {course:?}",
+        outcome.stitching()
+    )
 }
 
 /// A follower that sends the time of each sight, and whether the run is held there.
@@ -72,12 +88,19 @@ impl Followed {
         thread::spawn(move || {
             let _ = end.send(run(&plan, &handle));
         });
-        Self { follower, told, control, ended }
+        Self {
+            follower,
+            told,
+            control,
+            ended,
+        }
     }
 
     /// The time of the next sight, and whether the run is held there.
     fn sight(&self) -> (Nanos, bool) {
-        self.told.recv_timeout(HANGS_AFTER).expect("the run is shown")
+        self.told
+            .recv_timeout(HANGS_AFTER)
+            .expect("the run is shown")
     }
 
     /// The time at which the run is held next.
@@ -130,7 +153,13 @@ fn stepping_a_run_does_not_change_its_outcome() {
 #[test]
 fn every_step_ends_at_the_next_sample() {
     let (held, outcome) = stepped(&plan(40), 12);
-    let sampled: Vec<Nanos> = outcome.request().course.samples.iter().map(|sample| sample.at).collect();
+    let sampled: Vec<Nanos> = outcome
+        .request()
+        .course
+        .samples
+        .iter()
+        .map(|sample| sample.at)
+        .collect();
     assert_eq!(held[0], 0);
     assert_eq!(held[1..], sampled[..12]);
 }
@@ -149,7 +178,14 @@ fn a_held_run_can_be_cancelled() {
 fn a_run_at_a_very_slow_pace_waits_until_the_pace_is_removed() {
     let plan = plan(40);
     let alone = run(&plan, &Control::default());
-    let first = alone.request().course.samples.iter().map(|sample| sample.at).find(|at| *at > 0).unwrap();
+    let first = alone
+        .request()
+        .course
+        .samples
+        .iter()
+        .map(|sample| sample.at)
+        .find(|at| *at > 0)
+        .unwrap();
     let followed = Followed::begin(&plan);
     assert_eq!(followed.sight(), (0, true));
     // A microsecond of simulated time takes a quarter of an hour.
@@ -170,8 +206,13 @@ fn a_run_at_a_very_slow_pace_waits_until_the_pace_is_removed() {
 fn a_request_that_waits_for_its_pace_pauses_where_it_is() {
     let text = "version: 1\nname: wait\ncontainer: {nodes: {A: {type: a}, B: {}, C: {}}, edges: [[A, B], [B, C]]}\n\
         request: {nodes: {x: {type: t}}}\nmapping: {t: a}\nnetwork: {latency: 1h}\nrun: {until: {time: 9h}}\n";
-    let plan =
-        load_text(text, "wait.yaml".as_ref(), &Overrides::default(), &Registry::default().specs()).unwrap();
+    let plan = load_text(
+        text,
+        "wait.yaml".as_ref(),
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )
+    .unwrap();
     let followed = Followed::begin(&plan);
     assert_eq!(followed.held(), 0);
     followed.follower.set_pace(Some(SECOND));
@@ -179,7 +220,10 @@ fn a_request_that_waits_for_its_pace_pauses_where_it_is() {
     thread::sleep(Duration::from_millis(300));
     followed.follower.pause();
     let held = followed.held();
-    assert!(held < SECOND, "held at {held}, when the messages have arrived");
+    assert!(
+        held < SECOND,
+        "held at {held}, when the messages have arrived"
+    );
     followed.follower.set_pace(None);
     followed.follower.resume();
     assert!(!followed.outcome().partial);
@@ -204,9 +248,13 @@ fn a_run_of_jobs_that_waits_for_its_pace_shows_all_that_has_happened_and_pauses_
             "version: 1\nname: wait\ncontainer: {{nodes: {{A: {{cpu: 9}}}}}}\nresources: {{cpu: {{}}}}\nworkload: {{jobs: {{web: {{demand: \
              {{cpu: 1}}, lifetime: 1h}}}}, arrivals: {{interval: 1ms}}, until: {{jobs: 3}}}}\nbidding: {{strategy: {strategy}}}\n"
         );
-        let plan =
-            load_text(&text, "wait.yaml".as_ref(), &Overrides::default(), &Registry::default().specs())
-                .unwrap();
+        let plan = load_text(
+            &text,
+            "wait.yaml".as_ref(),
+            &Overrides::default(),
+            &Registry::default().specs(),
+        )
+        .unwrap();
         let (tell, told) = channel();
         let see = move |seen: JobsGlimpse, is_held| _ = tell.send((seen.at, seen.running, is_held));
         let follower = Arc::new(Follower::of_jobs(false, see));
@@ -217,7 +265,10 @@ fn a_run_of_jobs_that_waits_for_its_pace_shows_all_that_has_happened_and_pauses_
         assert!(sights.any(|(_, running, _)| running == 3), "{strategy}");
         follower.pause();
         let (at, jobs, _) = sights.find(|(.., is_held)| *is_held).unwrap();
-        assert!(at < SECOND && jobs == 3, "{strategy} is held at {at} with {jobs} jobs");
+        assert!(
+            at < SECOND && jobs == 3,
+            "{strategy} is held at {at} with {jobs} jobs"
+        );
         follower.resume();
         thread::sleep(Duration::from_millis(200));
         follower.pause();

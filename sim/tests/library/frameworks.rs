@@ -32,18 +32,35 @@ fn container(dice: &mut Dice, nodes: usize) -> Container {
 }
 
 fn cpu() -> Vec<Resource> {
-    vec![Resource { name: "cpu".into(), in_units: false }]
+    vec![Resource {
+        name: "cpu".into(),
+        in_units: false,
+    }]
 }
 
 /// A framework whose jobs need 1 to 4 hosts of one core.
-fn framework(name: &str, entry: ContainerId, jobs: u64, controller: Arc<dyn Controller>) -> Framework {
+fn framework(
+    name: &str,
+    entry: ContainerId,
+    jobs: u64,
+    controller: Arc<dyn Controller>,
+) -> Framework {
     let kinds = (1..=4).map(|size| Kind::single(&format!("{size} cpu"), [size * WHOLE]));
     let workload = Workload {
         resources: cpu(),
         kinds: kinds.collect(),
-        arrivals: Some(Distribution::Exponential { mean: 20 * SECOND, least: 0 }),
-        lifetime: Some(Distribution::Exponential { mean: 60 * SECOND, least: SECOND }),
-        until: Until { jobs: Some(jobs), ..Until::default() },
+        arrivals: Some(Distribution::Exponential {
+            mean: 20 * SECOND,
+            least: 0,
+        }),
+        lifetime: Some(Distribution::Exponential {
+            mean: 60 * SECOND,
+            least: SECOND,
+        }),
+        until: Until {
+            jobs: Some(jobs),
+            ..Until::default()
+        },
         ..Workload::default()
     };
     Framework {
@@ -58,18 +75,38 @@ fn framework(name: &str, entry: ContainerId, jobs: u64, controller: Arc<dyn Cont
 }
 
 fn plan(container: Container, frameworks: Vec<Framework>, strategy: &str) -> Plan {
-    let hosts = frameworks.iter().map(|framework| Kind::single(&framework.name, [WHOLE]));
+    let hosts = frameworks
+        .iter()
+        .map(|framework| Kind::single(&framework.name, [WHOLE]));
     let workload = Workload {
         resources: cpu(),
         kinds: hosts.collect(),
-        until: Until { jobs: Some(0), ..Until::default() },
+        until: Until {
+            jobs: Some(0),
+            ..Until::default()
+        },
         ..Workload::default()
     };
-    let mut plan = Plan::new("small", Instance { container, ..Instance::default() });
-    plan.work = Work::Jobs(Jobs { workload: workload.into(), frameworks: frameworks.into(), mobility: None });
-    plan.bidding = Bidding { strategy: strategy.to_owned(), ..Bidding::default() };
+    let mut plan = Plan::new(
+        "small",
+        Instance {
+            container,
+            ..Instance::default()
+        },
+    );
+    plan.work = Work::Jobs(Jobs {
+        workload: workload.into(),
+        frameworks: frameworks.into(),
+        mobility: None,
+    });
+    plan.bidding = Bidding {
+        strategy: strategy.to_owned(),
+        ..Bidding::default()
+    };
     if strategy == "contract_net" {
-        plan.bidding.parameters.insert("reach".to_owned(), Value::text("all"));
+        plan.bidding
+            .parameters
+            .insert("reach".to_owned(), Value::text("all"));
     }
     plan.run.until.time = Nanos::MAX;
     plan
@@ -82,13 +119,23 @@ fn random_plan(dice: &mut Dice, strategy: &str) -> Plan {
         Arc::new(Greedy),
         Arc::new(Fixed(1 + dice.below(6) as u32)),
         Arc::new(Proportional { gain: 0.5 }),
-        Arc::new(Backlog { maximum: 1 + dice.below(12) as u32 }),
-        Arc::new(Pid { gains: [1.0, 0.5, 0.0], ..Pid::default() }),
+        Arc::new(Backlog {
+            maximum: 1 + dice.below(12) as u32,
+        }),
+        Arc::new(Pid {
+            gains: [1.0, 0.5, 0.0],
+            ..Pid::default()
+        }),
     ];
     let frameworks = (0..1 + dice.below(3)).map(|number| {
         let controller = controllers[dice.below(5)].clone();
         let entry = ContainerId::at(dice.below(nodes));
-        let mut framework = framework(&format!("f{number}"), entry, 1 + dice.below(30) as u64, controller);
+        let mut framework = framework(
+            &format!("f{number}"),
+            entry,
+            1 + dice.below(30) as u64,
+            controller,
+        );
         framework.startup = Distribution::Constant(dice.below(20) as u64 * SECOND);
         framework
     });
@@ -98,16 +145,31 @@ fn random_plan(dice: &mut Dice, strategy: &str) -> Plan {
 
 /// Runs a plan, and checks what must hold for every run.
 fn run(plan: &Plan, seed: u64) -> JobsOutcome {
-    let outcome = Registry::default().run(plan, seed, None, &Control::default()).expect("it can be run");
+    let outcome = Registry::default()
+        .run(plan, seed, None, &Control::default())
+        .expect("it can be run");
     let summary = summarise(plan, seed, &outcome, Measured::default());
     for property in summary.properties {
         let strategy = &plan.bidding.strategy;
-        assert!(property.ok, "{strategy}, seed {seed}: {}: {}", property.name, property.message);
+        assert!(
+            property.ok,
+            "{strategy}, seed {seed}: {}: {}",
+            property.name, property.message
+        );
     }
     for node in plan.instance.container.nodes() {
-        let has = plan.instance.container.attribute(node, "cpu").and_then(Value::number).unwrap_or(0.0);
+        let has = plan
+            .instance
+            .container
+            .attribute(node, "cpu")
+            .and_then(Value::number)
+            .unwrap_or(0.0);
         let free = outcome.jobs().rooms[node.index()].amount(0) as f64 / WHOLE as f64;
-        assert_eq!(free, has, "{}, seed {seed}: node {node:?} misses a host", plan.bidding.strategy);
+        assert_eq!(
+            free, has,
+            "{}, seed {seed}: node {node:?} misses a host",
+            plan.bidding.strategy
+        );
     }
     outcome.into_jobs()
 }
@@ -124,7 +186,11 @@ fn every_job_finishes_or_is_too_large_and_every_host_is_given_back() {
                         JobState::Finished => job.needs <= most,
                         state => state == JobState::TooLarge,
                     };
-                    assert!(is_right, "{strategy}, seed {seed}: {} has {job:?}", framework.name);
+                    assert!(
+                        is_right,
+                        "{strategy}, seed {seed}: {} has {job:?}",
+                        framework.name
+                    );
                 }
             }
         }
@@ -151,13 +217,31 @@ bidding: {{strategy: {strategy}}}
             let plan = plan_of_text("small", &text);
             let summary = crate::support::run(&plan);
             assert!(summary.keeps_properties(), "{strategy}, {rest}");
-            let jobs = crate::support::outcome(&plan, None).into_jobs().frameworks.remove(0).jobs;
-            (summary.verdict == "completed", Vec::from_iter(jobs.iter().map(|job| job.state)))
+            let jobs = crate::support::outcome(&plan, None)
+                .into_jobs()
+                .frameworks
+                .remove(0)
+                .jobs;
+            (
+                summary.verdict == "completed",
+                Vec::from_iter(jobs.iter().map(|job| job.state)),
+            )
         };
         assert_eq!(ends(11, ""), (true, vec![TooLarge; 3]), "{strategy}");
-        assert_eq!(ends(1, "events: [{at: 50s, crash: A}]"), (true, vec![Finished, EntryDown, EntryDown]));
-        assert_eq!(ends(1, "events: [{at: 0s, crash: A}]"), (true, vec![EntryDown; 3]), "{strategy}");
-        assert_eq!(ends(1, "run: {until: {time: 60s}}"), (false, vec![Finished]), "{strategy}");
+        assert_eq!(
+            ends(1, "events: [{at: 50s, crash: A}]"),
+            (true, vec![Finished, EntryDown, EntryDown])
+        );
+        assert_eq!(
+            ends(1, "events: [{at: 0s, crash: A}]"),
+            (true, vec![EntryDown; 3]),
+            "{strategy}"
+        );
+        assert_eq!(
+            ends(1, "run: {until: {time: 60s}}"),
+            (false, vec![Finished]),
+            "{strategy}"
+        );
     }
 }
 
@@ -166,12 +250,19 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
     let (mut lost, mut interrupted) = (0, 0);
     for strategy in ["central", "contract_net"] {
         for seed in 0..80 {
-            let mut dice = Dice { seed, thrown: 1 << 20 };
+            let mut dice = Dice {
+                seed,
+                thrown: 1 << 20,
+            };
             let mut plan = random_plan(&mut dice, strategy);
             let nodes = plan.instance.container.len();
             for _ in 0..1 + dice.below(4) {
                 let node = ContainerId::at(dice.below(nodes));
-                let fault = if dice.below(3) == 0 { Fault::Pause(node) } else { Fault::Crash(node) };
+                let fault = if dice.below(3) == 0 {
+                    Fault::Pause(node)
+                } else {
+                    Fault::Crash(node)
+                };
                 let at = dice.below(600) as u64 * SECOND;
                 plan.faults.events.push(FaultEvent {
                     at,
@@ -184,19 +275,35 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
             if strategy == "contract_net" && seed % 8 == 0 {
                 let shared = Threads::run(2, |process| {
                     let control = Control::default().among(Arc::new(process));
-                    Registry::default().run(&plan, seed, None, &control).expect("nobody is lost").into_jobs()
+                    Registry::default()
+                        .run(&plan, seed, None, &control)
+                        .expect("nobody is lost")
+                        .into_jobs()
                 });
                 for found in shared {
-                    assert_eq!(format!("{found:?}"), format!("{outcome:?}"), "two processes, seed {seed}");
+                    assert_eq!(
+                        format!("{found:?}"),
+                        format!("{outcome:?}"),
+                        "two processes, seed {seed}"
+                    );
                 }
             }
             for FrameworkOutcome { jobs, stints, .. } in &outcome.frameworks {
-                for (number, job) in jobs.iter().enumerate().filter(|(_, job)| job.ended.is_some()) {
-                    let last = stints.iter().rfind(|stint| stint.job as usize == number).expect("it ran");
+                for (number, job) in jobs
+                    .iter()
+                    .enumerate()
+                    .filter(|(_, job)| job.ended.is_some())
+                {
+                    let last = stints
+                        .iter()
+                        .rfind(|stint| stint.job as usize == number)
+                        .expect("it ran");
                     // A host that was lost during the job, as the cluster saw it.
                     let is_cut = |stay: &&Stay| {
                         let crashes = |event: &FaultEvent| {
-                            let (Fault::Pause(node) | Fault::Crash(node)) = event.fault else { return false };
+                            let (Fault::Pause(node) | Fault::Crash(node)) = event.fault else {
+                                return false;
+                            };
                             (node, event.at) == (stay.places[0].node, stay.ended)
                         };
                         last.hosts.contains(&stay.job)
@@ -205,17 +312,28 @@ fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
                             && plan.faults.events.iter().any(crashes)
                     };
                     let cut = outcome.interrupted.iter().find(is_cut);
-                    assert!(cut.is_none(), "{strategy}, seed {seed}: {job:?} finishes although {cut:?}");
+                    assert!(
+                        cut.is_none(),
+                        "{strategy}, seed {seed}: {job:?} finishes although {cut:?}"
+                    );
                 }
-                lost += jobs.iter().filter(|job| job.state == JobState::Lost).count();
-                interrupted += stints.len() - jobs.iter().filter(|job| job.started.is_some()).count();
-                let waits =
-                    jobs.iter().find(|job| matches!(job.state, JobState::Waiting | JobState::Running));
+                lost += jobs
+                    .iter()
+                    .filter(|job| job.state == JobState::Lost)
+                    .count();
+                interrupted +=
+                    stints.len() - jobs.iter().filter(|job| job.started.is_some()).count();
+                let waits = jobs
+                    .iter()
+                    .find(|job| matches!(job.state, JobState::Waiting | JobState::Running));
                 assert_eq!(waits, None, "{strategy}, seed {seed}");
             }
         }
     }
-    assert!(lost > 20 && interrupted > lost, "{lost} jobs lost their entry, {interrupted} a host");
+    assert!(
+        lost > 20 && interrupted > lost,
+        "{lost} jobs lost their entry, {interrupted} a host"
+    );
 }
 
 #[test]
@@ -236,20 +354,38 @@ bidding: {{strategy: {strategy}}}
 events: [{{at: 1s, {event}}}]
 run: {{until: {{time: 5min}}}}"
             );
-            let mut outcome = crate::support::outcome(&plan_of_text("small", &text), None).into_jobs();
+            let mut outcome =
+                crate::support::outcome(&plan_of_text("small", &text), None).into_jobs();
             Vec::from_iter(
-                outcome.frameworks.remove(0).jobs.iter().filter_map(|job| Some(job.ended? / SECOND)),
+                outcome
+                    .frameworks
+                    .remove(0)
+                    .jobs
+                    .iter()
+                    .filter_map(|job| Some(job.ended? / SECOND)),
             )
         };
         assert_eq!(ends("0s", "crash: B"), [0; 0], "{strategy}");
         let later = ends("0s", "crash: B, lasts: 29s");
         assert!(later.len() == 3 && later[0] >= 33, "{strategy}: {later:?}");
         if strategy == "contract_net" {
-            assert_eq!(ends("0s", "link_down: [A, B]"), [3], "only the job that was there before the cut");
-            let blips = "link_down: [A, B], lasts: 2100ms}, {at: 5950ms, link_down: [A, B], lasts: 100ms";
-            assert_eq!(ends("0s", blips), [3, 6, 9], "the link works for most of the second job");
+            assert_eq!(
+                ends("0s", "link_down: [A, B]"),
+                [3],
+                "only the job that was there before the cut"
+            );
+            let blips =
+                "link_down: [A, B], lasts: 2100ms}, {at: 5950ms, link_down: [A, B], lasts: 100ms";
+            assert_eq!(
+                ends("0s", blips),
+                [3, 6, 9],
+                "the link works for most of the second job"
+            );
             let later = ends("1200ms", "crash: B, lasts: 100ms");
-            assert!(later.len() == 3 && later[0] > 4, "the host was destroyed while it started: {later:?}");
+            assert!(
+                later.len() == 3 && later[0] > 4,
+                "the host was destroyed while it started: {later:?}"
+            );
         }
     }
 }
@@ -272,25 +408,49 @@ frameworks:
     host: {cpu: 1}
     control: {pid: {target: 3}}";
     let outcome = run(&plan_of_text("bursts", text), 0);
-    let FrameworkOutcome { jobs, course, ratio, .. } = &outcome.frameworks[0];
+    let FrameworkOutcome {
+        jobs,
+        course,
+        ratio,
+        ..
+    } = &outcome.frameworks[0];
     assert!(course.len() < jobs.len());
-    let drawn: f64 = course.windows(2).map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].means[1]).sum();
+    let drawn: f64 = course
+        .windows(2)
+        .map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].means[1])
+        .sum();
     let work: Nanos = jobs.iter().filter_map(|job| job.job.runs).sum();
-    assert!((drawn / work as f64 - 1.0).abs() < 1e-9, "{drawn} and {work}");
+    assert!(
+        (drawn / work as f64 - 1.0).abs() < 1e-9,
+        "{drawn} and {work}"
+    );
     let changes = jobs.iter().flat_map(|job| {
-        [(job.job.arrives, 1, 0), (job.started.unwrap(), -1, 1), (job.ended.unwrap(), 0, -1)]
+        [
+            (job.job.arrives, 1, 0),
+            (job.started.unwrap(), -1, 1),
+            (job.ended.unwrap(), 0, -1),
+        ]
     });
     let mut changes: Vec<(Nanos, i32, i32)> = changes.collect();
     changes.sort_unstable();
     let (mut waiting, mut running, mut sum, mut time) = (0, 0, 0.0, 0.0);
     for pair in changes.windows(2) {
         (waiting, running) = (waiting + pair[0].1, running + pair[0].2);
-        let passed = pair[1].0.saturating_sub(pair[0].0.max(outcome.ended_at / 4 * 3)) as f64;
+        let passed = pair[1]
+            .0
+            .saturating_sub(pair[0].0.max(outcome.ended_at / 4 * 3)) as f64;
         if waiting > 0 {
-            (sum, time) = (sum + passed * f64::from(running) / f64::from(waiting), time + passed);
+            (sum, time) = (
+                sum + passed * f64::from(running) / f64::from(waiting),
+                time + passed,
+            );
         }
     }
-    assert!((ratio.late.unwrap() - sum / time).abs() < 1e-9, "{ratio:?} and {}", sum / time);
+    assert!(
+        (ratio.late.unwrap() - sum / time).abs() < 1e-9,
+        "{ratio:?} and {}",
+        sum / time
+    );
 }
 
 /// When jobs start that are served in order on so many hosts: the shortest program that can say so.
@@ -315,22 +475,32 @@ fn in_order(jobs: &[(Nanos, Nanos, u32)], hosts: u32) -> Vec<Nanos> {
 #[test]
 fn jobs_of_a_greedy_framework_start_as_on_a_cluster_of_their_own() {
     for seed in 0..100 {
-        let mut dice = Dice { seed, thrown: 2 << 20 };
+        let mut dice = Dice {
+            seed,
+            thrown: 2 << 20,
+        };
         let container = container(&mut dice, 6);
         let greedy = framework("greedy", ContainerId(0), 200, Arc::new(Greedy));
-        let cores = container.nodes().filter_map(|node| container.attribute(node, "cpu")?.number());
+        let cores = container
+            .nodes()
+            .filter_map(|node| container.attribute(node, "cpu")?.number());
         let hosts: f64 = cores.sum();
         for (strategy, late) in [("central", 0), ("contract_net", SECOND)] {
             let plan = plan(container.clone(), vec![greedy.clone()], strategy);
             let jobs = &run(&plan, seed).frameworks[0].jobs;
-            let described: Vec<_> =
-                jobs.iter().map(|job| (job.job.arrives, job.job.runs.expect("it ends"), job.needs)).collect();
+            let described: Vec<_> = jobs
+                .iter()
+                .map(|job| (job.job.arrives, job.job.runs.expect("it ends"), job.needs))
+                .collect();
             for (job, start) in jobs.iter().zip(in_order(&described, hosts as u32)) {
                 let started = job.started.expect("it ran");
                 if strategy == "central" {
                     assert_eq!(started, start, "seed {seed}");
                 } else {
-                    assert!(started.abs_diff(start) <= late, "seed {seed}: {started} and {start}");
+                    assert!(
+                        started.abs_diff(start) <= late,
+                        "seed {seed}: {started} and {start}"
+                    );
                 }
             }
         }
@@ -339,8 +509,8 @@ fn jobs_of_a_greedy_framework_start_as_on_a_cluster_of_their_own() {
 
 #[test]
 fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_controller() {
-    let log =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data/workloads/KTH-SP2-1996-2.1-cln.swf.gz");
+    let log = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../../shared/data/workloads/KTH-SP2-1996-2.1-cln.swf.gz");
     if !log.exists() {
         eprintln!("skipped: {} is not there", log.display());
         return;
@@ -353,15 +523,22 @@ fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_con
         let plan = plan_of_text("frameworks", &text);
         let outcome = run(&plan, 0);
         let jobs = &outcome.frameworks[0].jobs;
-        assert!(jobs.len() == 1_162 && jobs.iter().all(|job| job.state == JobState::Finished), "{control}");
+        assert!(
+            jobs.len() == 1_162 && jobs.iter().all(|job| job.state == JobState::Finished),
+            "{control}"
+        );
         let starts: Vec<Nanos> = jobs.iter().filter_map(|job| job.started).collect();
         if control == "greedy" {
-            let described: Vec<_> =
-                jobs.iter().map(|job| (job.job.arrives, job.job.runs.expect("it ends"), job.needs)).collect();
+            let described: Vec<_> = jobs
+                .iter()
+                .map(|job| (job.job.arrives, job.job.runs.expect("it ends"), job.needs))
+                .collect();
             assert_eq!(starts, in_order(&described, 100));
         }
-        let waits =
-            jobs.iter().zip(starts).map(|(job, start)| (start - job.job.arrives) as f64 / SECOND as f64);
+        let waits = jobs
+            .iter()
+            .zip(starts)
+            .map(|(job, start)| (start - job.job.arrives) as f64 / SECOND as f64);
         waits.sum::<f64>() / 1_162.0
     };
     let greedy = mean_wait("greedy");
@@ -384,10 +561,10 @@ resources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\n{lines}"
 
 #[test]
 fn a_run_that_is_cut_short_lasts_until_its_limit() {
-    let workload =
-        "{jobs: {j: {demand: {cpu: 1}, lifetime: 10h}}, arrivals: {interval: 1min}, until: {jobs: 3}}";
-    let framework =
-        format!("frameworks: {{a: {{workload: {workload}, host: {{cpu: 1}}, control: {{fixed: 2}}}}}}");
+    let workload = "{jobs: {j: {demand: {cpu: 1}, lifetime: 10h}}, arrivals: {interval: 1min}, until: {jobs: 3}}";
+    let framework = format!(
+        "frameworks: {{a: {{workload: {workload}, host: {{cpu: 1}}, control: {{fixed: 2}}}}}}"
+    );
     for work in [format!("workload: {workload}"), framework] {
         for outcome in under_both_strategies(&format!("{work}\nrun: {{until: {{time: 5h}}}}")) {
             assert_eq!(outcome.ended_at, 5 * 3_600 * SECOND, "{work}");
@@ -401,8 +578,20 @@ fn the_hosts_of_a_framework_that_has_crashed_do_not_wait() {
   workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 150s}}, arrivals: {interval: 200s}, until: {jobs: 10}}}}
 events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
     for outcome in under_both_strategies(lines) {
-        assert!(outcome.jobs.iter().all(|host| host.state != JobState::Waiting), "{:?}", outcome.jobs);
-        assert!(outcome.course.iter().all(|load| load.at < 200 * SECOND || load.waiting == 0));
+        assert!(
+            outcome
+                .jobs
+                .iter()
+                .all(|host| host.state != JobState::Waiting),
+            "{:?}",
+            outcome.jobs
+        );
+        assert!(
+            outcome
+                .course
+                .iter()
+                .all(|load| load.at < 200 * SECOND || load.waiting == 0)
+        );
     }
 }
 
@@ -416,9 +605,13 @@ frameworks:
     control: greedy
 bidding: {strategy: contract_net}
 run: {runtime: live, until: {time: 200ms}}";
-    let outcome = Registry::default().run(&plan_of_text("limit", text), 0, None, &Control::default());
+    let outcome =
+        Registry::default().run(&plan_of_text("limit", text), 0, None, &Control::default());
     let jobs = &outcome.expect("the plan can be run").into_jobs().frameworks[0].jobs;
-    assert!(!jobs.is_empty() && jobs.iter().all(|job| job.state != JobState::EntryDown), "{jobs:?}");
+    assert!(
+        !jobs.is_empty() && jobs.iter().all(|job| job.state != JobState::EntryDown),
+        "{jobs:?}"
+    );
 }
 
 /// A framework whose jobs need so many hosts of one core, and run for 100 s.
@@ -435,7 +628,10 @@ fn a_framework_waits_for_a_node_that_returns_after_more_than_a_day() {
     let text = format!(
         "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\n{lines}"
     );
-    assert_eq!(run(&plan_of_text("small", &text), 0).frameworks[0].jobs[0].state, JobState::Finished);
+    assert_eq!(
+        run(&plan_of_text("small", &text), 0).frameworks[0].jobs[0].state,
+        JobState::Finished
+    );
 }
 
 #[test]
@@ -443,15 +639,21 @@ fn jobs_that_lose_their_hosts_together_start_again_in_their_order() {
     let lines = framework_of(2, 1, ", control: {fixed: 3}")
         + "events: [{at: 10s, drain: [n-0, n-1, n-2], lasts: 10s}, {at: 15s, crash: [n-1, n-2]}]";
     for outcome in under_both_strategies(&lines) {
-        let ends = Vec::from_iter(outcome.frameworks[0].jobs.iter().filter_map(|job| job.ended));
+        let ends = Vec::from_iter(
+            outcome.frameworks[0]
+                .jobs
+                .iter()
+                .filter_map(|job| job.ended),
+        );
         assert!(ends.len() == 2 && ends.is_sorted(), "{ends:?}");
     }
 }
 
 #[test]
 fn a_job_is_finished_if_a_host_crashes_in_the_moment_of_its_end() {
-    let [central, _] =
-        under_both_strategies(&(framework_of(1, 3, "") + "events: [{at: 100s, crash: n-1, lasts: 10s}]"));
+    let [central, _] = under_both_strategies(
+        &(framework_of(1, 3, "") + "events: [{at: 100s, crash: n-1, lasts: 10s}]"),
+    );
     assert_eq!(central.frameworks[0].jobs[0].ended, Some(100 * SECOND));
 }
 
@@ -473,9 +675,14 @@ events: [{{at: 50ms, partition: a}}]
 run: {{until: {{time: {limit}}}}}
 "
         ));
-        let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
+        let outcome = Registry::default()
+            .run(&plan, 0, None, &Control::default())
+            .expect("it can be run");
         let properties = summarise(&plan, 0, &outcome, Measured::default()).properties;
-        properties.iter().find(|property| property.name == "nothing_leaks").map(|property| property.ok)
+        properties
+            .iter()
+            .find(|property| property.name == "nothing_leaks")
+            .map(|property| property.ok)
     };
     assert_eq!(["2s", "10s", "2min"].map(judged), [None, None, Some(true)]);
 }

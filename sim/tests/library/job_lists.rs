@@ -30,26 +30,46 @@ run: {{until: {{time: 36000d}}}}
 "
     );
     let file = folder.path().join("list.yaml");
-    load_text(&text, &file, &Overrides::default(), &Registry::default().specs())
-        .map_err(|findings| findings.to_string())
+    load_text(
+        &text,
+        &file,
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )
+    .map_err(|findings| findings.to_string())
 }
 
 /// Runs a plan, in which all that must hold does hold.
 fn run(plan: &Plan) -> JobsOutcome {
-    let outcome = Registry::default().run(plan, 1, None, &Control::default()).expect("it can be run");
+    let outcome = Registry::default()
+        .run(plan, 1, None, &Control::default())
+        .expect("it can be run");
     // No run here reaches a limit.
     assert_eq!(outcome.verdict, Verdict::Completed);
     let summary = summarise(plan, 1, &outcome, Measured::default());
-    let broken: Vec<_> = summary.properties.into_iter().filter(|property| !property.ok).collect();
+    let broken: Vec<_> = summary
+        .properties
+        .into_iter()
+        .filter(|property| !property.ok)
+        .collect();
     assert!(broken.is_empty(), "{broken:?}");
     outcome.into_jobs()
 }
 
 /// Runs a whole scenario, given as text.
 fn run_text(text: &str) -> JobsOutcome {
-    let resources = if text.contains("gpu") { "{gpu: {units: true}}" } else { "{cpu: {}}" };
+    let resources = if text.contains("gpu") {
+        "{gpu: {units: true}}"
+    } else {
+        "{cpu: {}}"
+    };
     let text = format!("version: 1\nname: queue\nresources: {resources}\n{text}");
-    let plan = load_text(&text, "queue.yaml".as_ref(), &Overrides::default(), &Registry::default().specs());
+    let plan = load_text(
+        &text,
+        "queue.yaml".as_ref(),
+        &Overrides::default(),
+        &Registry::default().specs(),
+    );
     run(&plan.unwrap_or_else(|findings| panic!("{findings}")))
 }
 
@@ -66,10 +86,16 @@ JobID|JobName|Submit|Start|End|Timelimit|AllocCPUS|NNodes|ReqMem|State
 44|d|2024-03-01T00:00:00|2024-03-01T00:00:09|2024-03-01T00:00:09|05:00|0|9|0|CANCELLED by 7
 ";
     let columns = "{demand: {cpu: AllocCPUS / NNodes}, parts: NNodes, arrival: Submit, lifetime: End - Start, estimate: Timelimit}";
-    let plan =
-        plan_of(FOUR, &format!("{{file: jobs.txt, columns: {columns}}}"), ("jobs.txt", table)).unwrap();
+    let plan = plan_of(
+        FOUR,
+        &format!("{{file: jobs.txt, columns: {columns}}}"),
+        ("jobs.txt", table),
+    )
+    .unwrap();
     let workload = plan.workload().unwrap();
-    let Source::Listed(jobs) = &workload.source else { panic!("it is a list") };
+    let Source::Listed(jobs) = &workload.source else {
+        panic!("it is a list")
+    };
     let found: Vec<_> = jobs
         .iter()
         .map(|job| {
@@ -84,9 +110,19 @@ JobID|JobName|Submit|Start|End|Timelimit|AllocCPUS|NNodes|ReqMem|State
             )
         })
         .collect();
-    assert_eq!(found, [(0, Some(3_600), Some(93_600), 2, 8), (86_410, Some(0), Some(300), 1, 1)]);
+    assert_eq!(
+        found,
+        [
+            (0, Some(3_600), Some(93_600), 2, 8),
+            (86_410, Some(0), Some(300), 1, 1)
+        ]
+    );
     for left_out in [": 1 (`42`)", "take no time are left out: 1 (`44`)"] {
-        assert!(plan.notices.iter().any(|notice| notice.contains(left_out)), "{:?}", plan.notices);
+        assert!(
+            plan.notices.iter().any(|notice| notice.contains(left_out)),
+            "{:?}",
+            plan.notices
+        );
     }
 }
 
@@ -108,7 +144,9 @@ fn cells_without_a_number_and_times_beyond_all_bounds_are_findings_with_their_li
     let table = "start,end,cores\n1e9,1000000010,1\n1e30,1e30,1\n";
     let findings = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap_err();
     assert!(
-        findings.contains("line 3 of the table: the job arrives more than 100 years after that of line 2"),
+        findings.contains(
+            "line 3 of the table: the job arrives more than 100 years after that of line 2"
+        ),
         "{findings}"
     );
 }
@@ -119,12 +157,32 @@ fn jobs_of_a_log_whose_run_time_is_unknown_are_counted_and_named() {
         format!("{job} {job} 0 {ran} 1 -1 -1 1 80 -1 {status} 1 1 1 1 1 -1 -1\n")
     };
     // The job 5 was interrupted: it has a line for the whole, and one for each part.
-    let log =
-        [line(1, 20, 1), line(2, -1, 1), line(4, 0, 5), line(5, 9, 1), line(5, 4, 2), line(5, 5, 3)].concat();
+    let log = [
+        line(1, 20, 1),
+        line(2, -1, 1),
+        line(4, 0, 5),
+        line(5, 9, 1),
+        line(5, 4, 2),
+        line(5, 5, 3),
+    ]
+    .concat();
     let plan = plan_of(FOUR, "{file: jobs.swf}", ("jobs.swf", &log)).unwrap();
-    assert!(plan.notices.iter().any(|notice| notice.contains(": 1 (`2`)")), "{:?}", plan.notices);
+    assert!(
+        plan.notices
+            .iter()
+            .any(|notice| notice.contains(": 1 (`2`)")),
+        "{:?}",
+        plan.notices
+    );
     let outcome = run(&plan);
-    assert_eq!(outcome.jobs.iter().filter(|job| job.state == JobState::Finished).count(), 3);
+    assert_eq!(
+        outcome
+            .jobs
+            .iter()
+            .filter(|job| job.state == JobState::Finished)
+            .count(),
+        3
+    );
 }
 
 #[test]
@@ -135,16 +193,38 @@ fn no_line_of_a_log_is_dropped_or_changed_without_a_word() {
     };
     for (line, reason) in [
         ("2 -1 0 5 1 -1 -1 1 9 -1 1", "of unknown submit time"),
-        ("2 1 0 0 -1 -1 -1 4 9 -1 5", "that were cancelled before they ran"),
-        ("2 1 0 5 1 -1 -1 1 9 -1 3", "that only have lines for their pieces"),
-        ("2 1 0 5 70000 -1 -1 1 9 -1 1", "on more than 65,535 processors"),
+        (
+            "2 1 0 0 -1 -1 -1 4 9 -1 5",
+            "that were cancelled before they ran",
+        ),
+        (
+            "2 1 0 5 1 -1 -1 1 9 -1 3",
+            "that only have lines for their pieces",
+        ),
+        (
+            "2 1 0 5 70000 -1 -1 1 9 -1 1",
+            "on more than 65,535 processors",
+        ),
     ] {
         let plan = read(line).unwrap();
-        assert_eq!(plan.notices, [format!("workload.file: jobs {reason} are left out: 1 (`2`)")]);
+        assert_eq!(
+            plan.notices,
+            [format!(
+                "workload.file: jobs {reason} are left out: 1 (`2`)"
+            )]
+        );
         assert_eq!(run(&plan).jobs.len(), 1);
     }
-    for line in ["2 1 0 nan 1", "2 1 0 inf 1", "2 1 0 4294967295 1", "2 1 0 5 2.7"] {
-        assert!(read(line).expect_err("it is refused").contains("line 3 "), "{line}");
+    for line in [
+        "2 1 0 nan 1",
+        "2 1 0 inf 1",
+        "2 1 0 4294967295 1",
+        "2 1 0 5 2.7",
+    ] {
+        assert!(
+            read(line).expect_err("it is refused").contains("line 3 "),
+            "{line}"
+        );
     }
 }
 
@@ -160,7 +240,11 @@ workload:
   jobs: {{low: {{demand: {{cpu: 1}}, lifetime: 100s}}, high: {{demand: {{cpu: 1}}, lifetime: 50s, priority: 5}}}}"
         );
         let summary = crate::support::run(&crate::support::plan_of_text("one", &text));
-        let found = summary.jobs().disturbed.as_ref().map(|it| (it.interrupted, it.preempted, it.resumed));
+        let found = summary
+            .jobs()
+            .disturbed
+            .as_ref()
+            .map(|it| (it.interrupted, it.preempted, it.resumed));
         assert_eq!(found, Some((1, 1, 1)), "{strategy}");
     }
 }
@@ -171,8 +255,11 @@ fn a_job_that_is_displaced_in_the_moment_of_a_crash_is_preempted() {
 workload: {order: listed, when_full: wait, jobs: {high: {demand: {cpu: 1}, priority: 5}, low: {demand: {cpu: 1}}}}
 events: [{at: 10s, crash: A}]";
     let summary = crate::support::run(&crate::support::plan_of_text("two", text));
-    let found =
-        summary.jobs().disturbed.as_ref().map(|it| (it.interrupted, it.preempted, it.events[0].interrupted));
+    let found = summary
+        .jobs()
+        .disturbed
+        .as_ref()
+        .map(|it| (it.interrupted, it.preempted, it.events[0].interrupted));
     assert_eq!(found, Some((2, 1, 1)));
 }
 
@@ -185,7 +272,10 @@ workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 9}}, arrivals: {
 network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
         );
         let summary = crate::support::run(&crate::support::plan_of_text("two", &text));
-        summary.notices.iter().any(|notice| notice.contains("limit of 3 messages"))
+        summary
+            .notices
+            .iter()
+            .any(|notice| notice.contains("limit of 3 messages"))
     };
     assert_eq!(["1min", "500ms"].map(names_it), [true, false]);
 }
@@ -197,13 +287,22 @@ fn a_run_that_ends_in_the_middle_of_faults_counts_its_jobs_and_breaks_no_propert
 resources: {cpu: {}}\nevents: [{at: 20s, partition: [n-1], lasts: 500s}, {at: 30s, crash: n-2}]
 workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs: 40}, when_full: wait}";
     for strategy in ["contract_net", "central", "{central: {at: n-0}}"] {
-        let mut plan = support::plan_of_text("cut", &format!("{text}\nbidding: {{strategy: {strategy}}}"));
+        let mut plan =
+            support::plan_of_text("cut", &format!("{text}\nbidding: {{strategy: {strategy}}}"));
         for seconds in [10, 25, 45, 70, 450] {
             plan.run.until.time = seconds * SECOND;
             let outcome = support::outcome(&plan, None);
-            let broken = support::summed_up(&plan, &outcome).properties.into_iter().find(|it| !it.ok);
+            let broken = support::summed_up(&plan, &outcome)
+                .properties
+                .into_iter()
+                .find(|it| !it.ok);
             assert!(broken.is_none(), "{strategy}, {seconds} s: {broken:?}");
-            let waiting = outcome.jobs().jobs.iter().filter(|job| job.state == JobState::Waiting).count();
+            let waiting = outcome
+                .jobs()
+                .jobs
+                .iter()
+                .filter(|job| job.state == JobState::Waiting)
+                .count();
             let last = outcome.jobs().course.last().expect("there is a course");
             assert_eq!(last.waiting, waiting as u64, "{strategy}, {seconds} s");
         }
@@ -215,7 +314,13 @@ fn latencies_and_pauses_of_years_do_not_overflow() {
     let text = "version: 1\nname: years\ncontainer: {pools: {n: {count: 3, cpu: 8}}, generate: {topology: ring}}
 resources: {cpu: {}}\nevents: [{at: 1s, crash: n-2}]\nnetwork: {latency: 876000h}\nbidding: {strategy: contract_net}
 workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 876000h}, until: {jobs: 40}}\nrun: {until: {time: 1h}}";
-    assert_eq!(support::run(&support::plan_of_text("years", text)).jobs().counts.arrived, 1);
+    assert_eq!(
+        support::run(&support::plan_of_text("years", text))
+            .jobs()
+            .counts
+            .arrived,
+        1
+    );
 }
 
 #[test]
@@ -226,23 +331,41 @@ fn a_time_limit_hides_no_refusal_and_no_outage() {
 workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 20}}, arrivals: {{interval: 1s}}, when_full: wait}}
 bidding: {{strategy: contract_net}}\nevents: [{{at: 9500ms, crash: B, lasts: 200s}}]\nrun: {{until: {{time: {time}}}}}"
         );
-        crate::support::run(&crate::support::plan_of_text("two", &text)).jobs().clone()
+        crate::support::run(&crate::support::plan_of_text("two", &text))
+            .jobs()
+            .clone()
     };
     let [cut, whole] = ["100s", "1h"].map(until);
-    assert!(whole.refused.entry_down > 0 && cut.refused == whole.refused, "{cut:?}");
+    assert!(
+        whole.refused.entry_down > 0 && cut.refused == whole.refused,
+        "{cut:?}"
+    );
     assert!(cut.disturbed.unwrap().longest_outage_ms > Some(85_000.0));
 }
 
 #[test]
 fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
     // Bursts of many changes, and long pauses between them: few of the rows that are kept fall into a pause.
-    let line = |job: u64| format!("{job} {} 0 {} 1\n", job / 50 * 1_000 + job % 50, 40 + job % 7);
+    let line = |job: u64| {
+        format!(
+            "{job} {} 0 {} 1\n",
+            job / 50 * 1_000 + job % 50,
+            40 + job % 7
+        )
+    };
     let log: String = (0..5_000).map(line).collect();
-    let outcome = run(&plan_of(FOUR, "{file: jobs.swf, when_full: wait}", ("jobs.swf", &log)).unwrap());
+    let outcome = run(&plan_of(
+        FOUR,
+        "{file: jobs.swf, when_full: wait}",
+        ("jobs.swf", &log),
+    )
+    .unwrap());
     assert!(outcome.course.len() < outcome.jobs.len());
     let work: u64 = outcome.jobs.iter().filter_map(|job| job.job.runs).sum();
-    let steps =
-        outcome.course.windows(2).map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].mean_allocated[0]);
+    let steps = outcome
+        .course
+        .windows(2)
+        .map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].mean_allocated[0]);
     let ratio = steps.sum::<f64>() / (work as f64 * WHOLE as f64);
     assert!((ratio - 1.0).abs() < 1e-6, "{ratio}");
 }
@@ -255,11 +378,16 @@ fn easy(jobs: &[(u64, u64, u64, u64)], processors: u64) -> Vec<u64> {
     for now in 0.. {
         running.retain(|job| starts[*job] + jobs[*job].2 > now);
         // Those that end at this second have made room, and then those that come are looked at one after the other.
-        for arrival in [None].into_iter().chain((0..jobs.len()).filter(|job| jobs[*job].0 == now).map(Some)) {
+        for arrival in [None]
+            .into_iter()
+            .chain((0..jobs.len()).filter(|job| jobs[*job].0 == now).map(Some))
+        {
             queue.extend(arrival);
             loop {
                 let free = processors - running.iter().map(|job| jobs[*job].1).sum::<u64>();
-                let Some(first) = queue.first().copied() else { break };
+                let Some(first) = queue.first().copied() else {
+                    break;
+                };
                 let expected = |job: &usize| (starts[*job] + jobs[*job].3).max(now);
                 let free_at = |time: u64| {
                     free + running
@@ -268,15 +396,21 @@ fn easy(jobs: &[(u64, u64, u64, u64)], processors: u64) -> Vec<u64> {
                         .map(|job| jobs[*job].1)
                         .sum::<u64>()
                 };
-                let reserved =
-                    running.iter().map(expected).filter(|time| free_at(*time) >= jobs[first].1).min();
+                let reserved = running
+                    .iter()
+                    .map(expected)
+                    .filter(|time| free_at(*time) >= jobs[first].1)
+                    .min();
                 let may_start = |job: &usize| {
                     let (_, size, _, estimate) = jobs[*job];
-                    let delays_nobody = reserved
-                        .is_some_and(|time| now + estimate <= time || size + jobs[first].1 <= free_at(time));
+                    let delays_nobody = reserved.is_some_and(|time| {
+                        now + estimate <= time || size + jobs[first].1 <= free_at(time)
+                    });
                     size <= free && (*job == first || delays_nobody)
                 };
-                let Some(next) = queue.iter().position(may_start) else { break };
+                let Some(next) = queue.iter().position(may_start) else {
+                    break;
+                };
                 let job = queue.remove(next);
                 starts[job] = now;
                 if jobs[job].2 > 0 {
@@ -342,7 +476,14 @@ workload:
 events: [{at: 1s, crash: large, lasts: 4s}, {at: 40s, leave: large}]
 ",
     );
-    assert!(outcome.jobs.iter().all(|job| job.state == JobState::Finished), "{:?}", outcome.jobs);
+    assert!(
+        outcome
+            .jobs
+            .iter()
+            .all(|job| job.state == JobState::Finished),
+        "{:?}",
+        outcome.jobs
+    );
 }
 
 #[test]
@@ -351,7 +492,10 @@ fn parts_share_units_in_whatever_order_they_are_listed() {
     let shares = [0.45, 0.45, 0.3, 0.3, 0.25, 0.25];
     for turn in 0..shares.len() {
         let part = |number: usize| {
-            format!("p{number}: {{demand: {{gpu: {}}}}}", shares[(number + turn) % shares.len()])
+            format!(
+                "p{number}: {{demand: {{gpu: {}}}}}",
+                shares[(number + turn) % shares.len()]
+            )
         };
         let parts: Vec<String> = (0..shares.len()).map(part).collect();
         let outcome = run_text(&format!(
@@ -391,7 +535,9 @@ events: [{at: 1s, attributes: {node: B, values: {zone: a}}}]
 
 #[test]
 fn jobs_are_spread_over_the_nodes_that_their_entry_can_know() {
-    for (seed, (edges, reach)) in (0..40).zip([("[A, B], [B, C]", 1), ("[A, B]", 9)].into_iter().cycle()) {
+    for (seed, (edges, reach)) in
+        (0..40).zip([("[A, B], [B, C]", 1), ("[A, B]", 9)].into_iter().cycle())
+    {
         run_text(&format!(
             "container: {{nodes: {{A: {{cpu: 4}}, B: {{cpu: 4}}, C: {{cpu: 4}}}}, edges: [{edges}]}}
 workload:
@@ -420,7 +566,13 @@ run: {{until: {{time: 20h}}}}
 "
         ));
         let jobs = &outcome.frameworks[0].jobs;
-        assert_eq!(jobs.iter().filter(|job| job.state == JobState::Finished).count(), 20, "{strategy}");
+        assert_eq!(
+            jobs.iter()
+                .filter(|job| job.state == JobState::Finished)
+                .count(),
+            20,
+            "{strategy}"
+        );
     }
 }
 
@@ -432,18 +584,31 @@ fn a_framework_gets_the_hosts_of_a_node_that_grows_or_of_a_job_that_takes_days()
              arrivals: {{interval: 1h}}, until: {{jobs: {jobs}}}}}}}"
         )
     };
-    let behind =
-        format!("frameworks: {{{}, {}}}", framework("long", 2, "50h", 1), framework("short", 1, "1s", 2));
+    let behind = format!(
+        "frameworks: {{{}, {}}}",
+        framework("long", 2, "50h", 1),
+        framework("short", 1, "1s", 2)
+    );
     let grows = "events: [{at: 1s, attributes: {node: n-1, values: {cpu: 9}}}]";
-    let grows = format!("frameworks: {{{}}}\n{grows}", framework("large", 3, "1s", 2));
-    for (rest, strategy) in
-        ["central", "contract_net"].into_iter().flat_map(|it| [(&behind, it), (&grows, it)])
+    let grows = format!(
+        "frameworks: {{{}}}\n{grows}",
+        framework("large", 3, "1s", 2)
+    );
+    for (rest, strategy) in ["central", "contract_net"]
+        .into_iter()
+        .flat_map(|it| [(&behind, it), (&grows, it)])
     {
         let outcome = run_text(&format!(
             "container: {{pools: {{n: {{count: 2, cpu: 1}}}}, generate: {{topology: complete}}}}\n{rest}\nbidding: {{strategy: {strategy}}}"
         ));
-        let mut jobs = outcome.frameworks.iter().flat_map(|framework| &framework.jobs);
-        assert!(jobs.all(|job| job.state == JobState::Finished), "{strategy}: {rest}");
+        let mut jobs = outcome
+            .frameworks
+            .iter()
+            .flat_map(|framework| &framework.jobs);
+        assert!(
+            jobs.all(|job| job.state == JobState::Finished),
+            "{strategy}: {rest}"
+        );
     }
 }
 
@@ -455,7 +620,13 @@ fn a_job_that_was_evicted_runs_again_when_the_other_one_has_ended() {
 workload: {{order: listed, arrivals: {{interval: 1s}}, lifetime: 60s, jobs: {{low: {{demand: {{cpu: 1}}}}, high: {{demand: {{cpu: 1}}, priority: 1}}}}}}
 bidding: {{strategy: {strategy}}}"
         ));
-        assert!(outcome.jobs.iter().all(|job| job.state == JobState::Finished), "{strategy}");
+        assert!(
+            outcome
+                .jobs
+                .iter()
+                .all(|job| job.state == JobState::Finished),
+            "{strategy}"
+        );
     }
 }
 
@@ -494,26 +665,52 @@ fn tables_of_other_tools_are_read_or_get_a_word_on_what_may_be_wrong() {
     let columns = "{demand: {cpu: cores / nodes}, parts: nodes, arrival: nodes, lifetime: time}";
     let said = |rows: &str| {
         let separator = if rows.contains('|') { "|" } else { ";" };
-        let table = format!("{}\n{rows}\n", ["cores", "nodes", "\"time\""].join(separator));
-        let found = plan_of(FOUR, &format!("{{file: jobs.txt, columns: {columns}}}"), ("jobs.txt", &table));
+        let table = format!(
+            "{}\n{rows}\n",
+            ["cores", "nodes", "\"time\""].join(separator)
+        );
+        let found = plan_of(
+            FOUR,
+            &format!("{{file: jobs.txt, columns: {columns}}}"),
+            ("jobs.txt", &table),
+        );
         found.map(|plan| plan.notices.join("\n"))
     };
     assert_eq!(said("\"2\"|1|1.200").as_deref(), Ok(""));
     assert_eq!(said("2;1;1.25").as_deref(), Ok(""));
     assert!(said("2;1;1.200").is_ok_and(|notices| notices.contains("separates thousands")));
     for row in ["0|0|Unknown", "0|0|00:00:00", "None|1|"] {
-        assert!(said(&format!("2|1|5\n{row}")).is_ok_and(|notices| notices.contains("left out")), "{row}");
+        assert!(
+            said(&format!("2|1|5\n{row}")).is_ok_and(|notices| notices.contains("left out")),
+            "{row}"
+        );
     }
-    for (row, advice) in [("2;1;2,5", "decimal point"), ("16G|1|5", "/ 1048576"), ("2|1|-2400", "in UTC")] {
-        assert!(said(row).is_err_and(|error| error.contains(advice)), "{row}");
+    for (row, advice) in [
+        ("2;1;2,5", "decimal point"),
+        ("16G|1|5", "/ 1048576"),
+        ("2|1|-2400", "in UTC"),
+    ] {
+        assert!(
+            said(row).is_err_and(|error| error.contains(advice)),
+            "{row}"
+        );
     }
 }
 
 #[test]
 fn a_table_whose_jobs_are_all_left_out_is_refused() {
-    let workload = "{file: jobs.txt, columns: {demand: {cpu: cores}, arrival: start, lifetime: end - start}}";
-    let found = plan_of(FOUR, workload, ("jobs.txt", "start|end|cores\n0|Unknown|1\n"));
-    assert!(found.expect_err("no job is left").contains("the table has no jobs"));
+    let workload =
+        "{file: jobs.txt, columns: {demand: {cpu: cores}, arrival: start, lifetime: end - start}}";
+    let found = plan_of(
+        FOUR,
+        workload,
+        ("jobs.txt", "start|end|cores\n0|Unknown|1\n"),
+    );
+    assert!(
+        found
+            .expect_err("no job is left")
+            .contains("the table has no jobs")
+    );
 }
 
 proptest! {
@@ -537,20 +734,55 @@ proptest! {
 
 #[test]
 fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
-    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, parts: n}}";
+    let workload =
+        "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, parts: n}}";
     let read = |table| plan_of(FOUR, workload, ("jobs.csv", table));
-    assert_eq!(run(&read("JobID,n\n1.batch,1\n1,1\n2.pbs,1\n3.0,1\n").unwrap()).jobs.len(), 3);
-    assert_eq!(run(&read("jobid,n\n1,1\n1.batch,1\n").unwrap()).jobs.len(), 1);
-    assert_eq!(run(&read("n,a,b\r\n1,\"two\r\n\"\"lines\"\"\",5\" disk\r\n1,,\r\n").unwrap()).jobs.len(), 2);
+    assert_eq!(
+        run(&read("JobID,n\n1.batch,1\n1,1\n2.pbs,1\n3.0,1\n").unwrap())
+            .jobs
+            .len(),
+        3
+    );
+    assert_eq!(
+        run(&read("jobid,n\n1,1\n1.batch,1\n").unwrap()).jobs.len(),
+        1
+    );
+    assert_eq!(
+        run(&read("n,a,b\r\n1,\"two\r\n\"\"lines\"\"\",5\" disk\r\n1,,\r\n").unwrap())
+            .jobs
+            .len(),
+        2
+    );
     for (table, mistake) in [
-        ("n,name\n1,\"a\n1,b\n1,c\n", "line 2 of the table: a quote is not closed"),
-        ("n,name\n1,\"a\n1,\"b\"\n1,c\n", "line 2 of the table: a quote is not closed"),
-        ("n,name\n1,\"a\n1,5\" disk\n1,c\n", "line 2 of the table: a quote is not closed"),
-        ("n,\"name\n1,a\n1,\"b\"\n1,c\n", "the heading of the table: a quote is not closed"),
-        ("name,n\na,1\nb,2,3\n", "line 3 of the table: the row has 3 cells"),
-        ("n,JobName\n1,a\n7,2,b\n", "line 3 of the table: the row has 3 cells"),
+        (
+            "n,name\n1,\"a\n1,b\n1,c\n",
+            "line 2 of the table: a quote is not closed",
+        ),
+        (
+            "n,name\n1,\"a\n1,\"b\"\n1,c\n",
+            "line 2 of the table: a quote is not closed",
+        ),
+        (
+            "n,name\n1,\"a\n1,5\" disk\n1,c\n",
+            "line 2 of the table: a quote is not closed",
+        ),
+        (
+            "n,\"name\n1,a\n1,\"b\"\n1,c\n",
+            "the heading of the table: a quote is not closed",
+        ),
+        (
+            "name,n\na,1\nb,2,3\n",
+            "line 3 of the table: the row has 3 cells",
+        ),
+        (
+            "n,JobName\n1,a\n7,2,b\n",
+            "line 3 of the table: the row has 3 cells",
+        ),
         ("n,name\n1,a\n2", "line 3 of the table: the row has 1 cell,"),
-        ("name,n\r\na,1\r\n\r\nb,2.5\r\n", "line 4 of the table: the job has 2.5 tasks"),
+        (
+            "name,n\r\na,1\r\n\r\nb,2.5\r\n",
+            "line 4 of the table: the job has 2.5 tasks",
+        ),
     ] {
         let found = read(table).expect_err("the table is refused");
         assert!(found.contains(mistake), "{found}");
@@ -561,18 +793,31 @@ fn no_row_of_a_table_is_dropped_or_cut_without_a_word() {
 fn weights_in_a_table_have_the_bounds_of_those_in_a_scenario() {
     let workload = "{file: jobs.csv, until: {jobs: 3}, columns: {demand: {cpu: n}, weight: w}}";
     for weight in ["-5", "1e308"] {
-        let found = plan_of(FOUR, workload, ("jobs.csv", &format!("\nn;w\n1;1\n2;{weight}\n")));
-        assert!(found.expect_err("it is refused").contains("line 4 of the table: the weight is"));
+        let found = plan_of(
+            FOUR,
+            workload,
+            ("jobs.csv", &format!("\nn;w\n1;1\n2;{weight}\n")),
+        );
+        assert!(
+            found
+                .expect_err("it is refused")
+                .contains("line 4 of the table: the weight is")
+        );
     }
 }
 
 #[test]
 fn a_cell_fits_an_attribute_that_is_written_like_it() {
     let nodes = "{nodes: {a: {cpu: 9, m: '007'}, b: {cpu: 9, m: true}, c: {cpu: 9, m: 1.5}}}";
-    let workload =
-        "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {m: model}}}";
-    let jobs = run(&plan_of(nodes, workload, ("jobs.csv", "model\n007\nTrue\n1.50\n")).unwrap()).jobs;
-    assert_eq!(jobs.iter().map(|job| job.places[0].node.index()).collect::<Vec<_>>(), [0, 1, 2]);
+    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {m: model}}}";
+    let jobs =
+        run(&plan_of(nodes, workload, ("jobs.csv", "model\n007\nTrue\n1.50\n")).unwrap()).jobs;
+    assert_eq!(
+        jobs.iter()
+            .map(|job| job.places[0].node.index())
+            .collect::<Vec<_>>(),
+        [0, 1, 2]
+    );
 }
 
 #[test]
@@ -581,30 +826,61 @@ fn times_of_a_log_count_from_its_earliest_job() {
     let plan = read("1 110 0 5 1\n2 10 0 5 1\n4 20 0 -1 1\n3 60 0 5 1\n").unwrap();
     assert_eq!(plan.workload().unwrap().ids.join(" "), "2 3 1");
     let jobs = run(&plan).jobs;
-    assert_eq!(jobs.iter().map(|job| job.job.arrives / SECOND).collect::<Vec<_>>(), [0, 50, 100]);
-    assert!(read("1 0 0 5 1\n2 1e30 0 5 1\n").expect_err("it is refused").contains("line 2 of the log"));
+    assert_eq!(
+        jobs.iter()
+            .map(|job| job.job.arrives / SECOND)
+            .collect::<Vec<_>>(),
+        [0, 50, 100]
+    );
+    assert!(
+        read("1 0 0 5 1\n2 1e30 0 5 1\n")
+            .expect_err("it is refused")
+            .contains("line 2 of the log")
+    );
 }
 
 #[test]
 fn dates_without_a_time_and_whole_days_are_read_as_pandas_writes_them() {
-    let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start, lifetime: took}}";
+    let workload =
+        "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start, lifetime: took}}";
     let read = |table| plan_of(FOUR, workload, ("jobs.csv", table));
     let plan = read("start,took\n2024-02-28,1 days\n2024-03-01,10 days\n").unwrap();
     let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
-    let times: Vec<_> = jobs.iter().map(|job| [job.arrives, job.runs.unwrap()]).collect();
-    assert_eq!(times, [[0, 1], [2, 10]].map(|days| days.map(|days| days * 86_400 * SECOND)));
-    for table in ["start,took\n1-2-3,1\n", "start,took\n2023-02-29,1\n", "start,took\n0,some days\n"] {
-        assert!(read(table).expect_err("it is refused").contains("expected a number"), "{table}");
+    let times: Vec<_> = jobs
+        .iter()
+        .map(|job| [job.arrives, job.runs.unwrap()])
+        .collect();
+    assert_eq!(
+        times,
+        [[0, 1], [2, 10]].map(|days| days.map(|days| days * 86_400 * SECOND))
+    );
+    for table in [
+        "start,took\n1-2-3,1\n",
+        "start,took\n2023-02-29,1\n",
+        "start,took\n0,some days\n",
+    ] {
+        assert!(
+            read(table)
+                .expect_err("it is refused")
+                .contains("expected a number"),
+            "{table}"
+        );
     }
 }
 
 #[test]
 fn two_columns_of_one_name_are_refused_only_if_the_name_is_used() {
     let read = |table| {
-        plan_of(FOUR, "{file: jobs.csv, columns: {demand: {cpu: cpu}, arrival: '0'}}", ("jobs.csv", table))
+        plan_of(
+            FOUR,
+            "{file: jobs.csv, columns: {demand: {cpu: cpu}, arrival: '0'}}",
+            ("jobs.csv", table),
+        )
     };
     assert!(
-        read("cpu,cpu\n1,2\n").expect_err("it is refused").contains("the table has 2 columns named `cpu`")
+        read("cpu,cpu\n1,2\n")
+            .expect_err("it is refused")
+            .contains("the table has 2 columns named `cpu`")
     );
     read("cpu,note,note\n1,a,b\n").unwrap();
 }
@@ -620,7 +896,10 @@ fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
         );
         let plan = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap();
         let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
-        let times: Vec<_> = jobs.iter().map(|job| (job.arrives, job.runs.unwrap())).collect();
+        let times: Vec<_> = jobs
+            .iter()
+            .map(|job| (job.arrives, job.runs.unwrap()))
+            .collect();
         assert_eq!(
             times,
             [(0, 1_000), (100, 200), (3_000, 86_400_000)]
@@ -631,16 +910,32 @@ fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
 
 #[test]
 fn all_parts_of_a_large_job_get_fitting_nodes_of_their_own_or_it_is_refused() {
-    let nodes = "{pools: {old: {count: 200, cpu: 4, model: old}, new: {count: 200, cpu: 8, model: new}}}";
-    let columns = "{demand: {cpu: '1'}, parts: nodes, apart: true, where: {model: model}, arrival: at}";
+    let nodes =
+        "{pools: {old: {count: 200, cpu: 4, model: old}, new: {count: 200, cpu: 8, model: new}}}";
+    let columns =
+        "{demand: {cpu: '1'}, parts: nodes, apart: true, where: {model: model}, arrival: at}";
     let table = "at,nodes,model\n0,201,new\n1,200,new\n";
-    let plan =
-        plan_of(nodes, &format!("{{file: jobs.csv, columns: {columns}}}"), ("jobs.csv", table)).unwrap();
+    let plan = plan_of(
+        nodes,
+        &format!("{{file: jobs.csv, columns: {columns}}}"),
+        ("jobs.csv", table),
+    )
+    .unwrap();
     let outcome = support::outcome(&plan, None).into_jobs();
     let container = &plan.instance.container;
-    let taken: BTreeSet<_> = outcome.jobs[1].places.iter().map(|place| container.name(place.node)).collect();
-    assert!(taken.len() == 200 && taken.iter().all(|name| name.starts_with("new")), "{taken:?}");
-    assert_eq!((outcome.jobs[0].state, outcome.searches_cut_short), (JobState::TooLarge, 0));
+    let taken: BTreeSet<_> = outcome.jobs[1]
+        .places
+        .iter()
+        .map(|place| container.name(place.node))
+        .collect();
+    assert!(
+        taken.len() == 200 && taken.iter().all(|name| name.starts_with("new")),
+        "{taken:?}"
+    );
+    assert_eq!(
+        (outcome.jobs[0].state, outcome.searches_cut_short),
+        (JobState::TooLarge, 0)
+    );
 }
 
 #[test]
@@ -666,9 +961,14 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
 
 /// How long the one job of a table runs, in seconds, if `formula` says so and its column `base` or `t` has this cell.
 fn seconds_of(formula: &str, cell: &str) -> Result<u64, String> {
-    let workload =
-        format!("{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: '{formula}'}}}}");
-    let plan = plan_of(FOUR, &workload, ("jobs.csv", &format!("t;base\n{cell};{cell}\n")))?;
+    let workload = format!(
+        "{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: '{formula}'}}}}"
+    );
+    let plan = plan_of(
+        FOUR,
+        &workload,
+        ("jobs.csv", &format!("t;base\n{cell};{cell}\n")),
+    )?;
     Ok(run(&plan).jobs[0].job.runs.expect("it has a lifetime") / SECOND)
 }
 
@@ -678,7 +978,10 @@ fn a_default_replaces_missing_cells_but_not_those_that_cannot_be_read() {
         assert_eq!(seconds_of("or(t, 7)", cell), Ok(7), "{cell}");
     }
     for cell in ["1,5", "gpu:2", "4000Mn"] {
-        assert!(seconds_of("or(t, 7)", cell).is_err_and(|error| error.contains(cell)), "{cell}");
+        assert!(
+            seconds_of("or(t, 7)", cell).is_err_and(|error| error.contains(cell)),
+            "{cell}"
+        );
     }
 }
 
@@ -701,43 +1004,82 @@ fn times_of_postgresql_and_python_are_read_and_years_of_two_digits_are_not() {
     assert_eq!(seconds, [Ok(86_400), Ok(93_600), Ok(181_800)]);
     assert!(seconds_of("t", "1 day -02:30:00").is_err());
     assert_eq!(seconds_of("t", "1970-01-01 03:00:00+02"), Ok(3_600));
-    assert!(seconds_of("t - {base}", "30-04-24 23:59:00").is_err_and(|error| error.contains("a valid date")));
+    assert!(
+        seconds_of("t - {base}", "30-04-24 23:59:00")
+            .is_err_and(|error| error.contains("a valid date"))
+    );
 }
 
 #[test]
 fn the_rules_of_slurm_get_a_notice_in_other_tables() {
     let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: start}}";
-    let notices = |table: &str| plan_of(FOUR, workload, ("jobs.csv", table)).unwrap().notices.concat();
+    let notices = |table: &str| {
+        plan_of(FOUR, workload, ("jobs.csv", table))
+            .unwrap()
+            .notices
+            .concat()
+    };
     let table = "JobID,start\n1,08:30\n1.1,08:40\n";
     assert!(notices(table).contains("`08:30` is read as minutes and seconds"));
     assert!(notices(table).contains("would call steps are left out: 1 (`1.1`)"));
     assert_eq!(notices(&table.replace(',', "|")), "");
     assert_eq!(notices("start,note\n08:30:00,1:2\n"), "");
-    assert!(notices("start,note\n1,a\n,\n").contains("without any value are left out: 1 (`line 3`)"));
+    assert!(
+        notices("start,note\n1,a\n,\n").contains("without any value are left out: 1 (`line 3`)")
+    );
 }
 
 #[test]
 fn a_date_that_is_far_too_early_is_named_once() {
     let workload = "{file: jobs.csv, columns: {demand: {cpu: '1'}, arrival: at}}";
-    let found =
-        plan_of(FOUR, workload, ("jobs.csv", "at\n2024-05-01\n0001-01-01\n2024-05-02\n")).unwrap_err();
-    assert_eq!(found.matches("more than 100 years after that of line 3").count(), 1, "{found}");
+    let found = plan_of(
+        FOUR,
+        workload,
+        ("jobs.csv", "at\n2024-05-01\n0001-01-01\n2024-05-02\n"),
+    )
+    .unwrap_err();
+    assert_eq!(
+        found
+            .matches("more than 100 years after that of line 3")
+            .count(),
+        1,
+        "{found}"
+    );
 }
 
 #[test]
 fn equal_parts_of_a_whole_node_fit_on_it() {
     let workload = "{file: jobs.csv, arrivals: {interval: 9s}, lifetime: 1s, columns: {demand: {cpu: 64 / n}, parts: n}}";
-    let plan = plan_of("{nodes: {a: {cpu: 64}}}", workload, ("jobs.csv", "n\n3\n6\n7\n11\n")).unwrap();
-    assert!(run(&plan).jobs.iter().all(|job| job.state == JobState::Finished));
+    let plan = plan_of(
+        "{nodes: {a: {cpu: 64}}}",
+        workload,
+        ("jobs.csv", "n\n3\n6\n7\n11\n"),
+    )
+    .unwrap();
+    assert!(
+        run(&plan)
+            .jobs
+            .iter()
+            .all(|job| job.state == JobState::Finished)
+    );
 }
 
 #[test]
 fn kinds_have_different_names_if_one_value_stands_in_different_columns() {
-    let workload =
-        "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {a: a, b: b}}}";
-    let plan =
-        plan_of("{nodes: {n: {cpu: 9, a: x, b: x}}}", workload, ("jobs.csv", "a,b\nx,\n,x\n")).unwrap();
-    let names: Vec<&str> = plan.workload().unwrap().kinds.iter().map(|kind| &*kind.name).collect();
+    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {a: a, b: b}}}";
+    let plan = plan_of(
+        "{nodes: {n: {cpu: 9, a: x, b: x}}}",
+        workload,
+        ("jobs.csv", "a,b\nx,\n,x\n"),
+    )
+    .unwrap();
+    let names: Vec<&str> = plan
+        .workload()
+        .unwrap()
+        .kinds
+        .iter()
+        .map(|kind| &*kind.name)
+        .collect();
     assert_eq!(names, ["1 cpu, a x", "1 cpu, b x"]);
 }
 
@@ -751,8 +1093,9 @@ fn listed(nodes: &str, jobs: &str, rest: &str) -> JobsOutcome {
 #[test]
 fn a_run_lasts_until_the_last_node_returns_under_every_strategy() {
     for strategy in ["central", "contract_net", "{central: {at: A}}"] {
-        let rest =
-            format!("\nevents: [{{at: 50s, crash: B, lasts: 950s}}]\nbidding: {{strategy: {strategy}}}");
+        let rest = format!(
+            "\nevents: [{{at: 50s, crash: B, lasts: 950s}}]\nbidding: {{strategy: {strategy}}}"
+        );
         let outcome = listed(
             "{A: {cpu: 1}, B: {cpu: 0}}",
             "{a: {demand: {cpu: 1}, lifetime: 100s, running: [A]}}",
@@ -766,8 +1109,11 @@ fn a_run_lasts_until_the_last_node_returns_under_every_strategy() {
 fn backfilling_does_not_delay_a_job_that_will_preempt() {
     let jobs = "{low: {demand: {cpu: 2}, lifetime: 1000s}, short: {demand: {cpu: 1}, lifetime: 10s, priority: 1}, \
         first: {demand: {cpu: 4}, lifetime: 10s, priority: 1}, later: {demand: {cpu: 1}, lifetime: 900s, priority: 1}}";
-    let outcome =
-        listed("{A: {cpu: 4}, B: {cpu: 0}}", jobs, "when_full: backfill\n  arrivals: {interval: 1s}");
+    let outcome = listed(
+        "{A: {cpu: 4}, B: {cpu: 0}}",
+        jobs,
+        "when_full: backfill\n  arrivals: {interval: 1s}",
+    );
     assert_eq!(outcome.jobs[2].started, Some(11 * SECOND));
 }
 
@@ -777,7 +1123,11 @@ fn a_job_of_several_tasks_waits_for_a_label_if_that_gives_it_enough_room() {
     let rest = "when_full: wait\nevents: [{at: 10s, attributes: {node: A, values: {disk: ssd}}}]";
     let nodes = "{A: {cpu: 4, disk: hdd}, B: {cpu: 1, disk: ssd}}";
     assert_eq!(listed(nodes, jobs, rest).jobs[0].started, Some(10 * SECOND));
-    assert!(listed(nodes, &jobs.replace("replicas: 2", "replicas: 3"), rest).jobs[0].state.is_refused());
+    assert!(
+        listed(nodes, &jobs.replace("replicas: 2", "replicas: 3"), rest).jobs[0]
+            .state
+            .is_refused()
+    );
 }
 
 #[test]
@@ -792,13 +1142,16 @@ fn a_new_job_does_not_take_room_from_a_waiting_one_of_a_higher_priority() {
 #[test]
 fn a_drain_at_the_end_of_a_job_interrupts_neither_this_one_nor_the_next() {
     for strategy in ["central", "{central: {at: B}}"] {
-        let jobs =
-            "{a: {demand: {cpu: 1}, lifetime: 10s, running: [A]}, b: {demand: {cpu: 1}, lifetime: 10s}}";
+        let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s, running: [A]}, b: {demand: {cpu: 1}, lifetime: 10s}}";
         let rest = format!(
             "when_full: wait\nevents: [{{at: 10s, drain: A, lasts: 1h}}]\nbidding: {{strategy: {strategy}}}"
         );
         let outcome = listed("{A: {cpu: 1}, B: {cpu: 0}}", jobs, &rest);
-        assert!(outcome.interrupted.is_empty(), "{strategy}: {:?}", outcome.interrupted);
+        assert!(
+            outcome.interrupted.is_empty(),
+            "{strategy}: {:?}",
+            outcome.interrupted
+        );
         assert_eq!(
             (outcome.jobs[0].started, outcome.jobs[0].ended),
             (Some(0), Some(10 * SECOND)),
@@ -811,14 +1164,29 @@ fn a_drain_at_the_end_of_a_job_interrupts_neither_this_one_nor_the_next() {
 fn a_job_does_not_run_on_a_node_that_crashes_when_its_drain_ends() {
     let rest = "when_full: wait\n  arrivals: {interval: 4s}\nbidding: {strategy: {central: {at: A}}}\n\
         events: [{at: 3s, drain: A, lasts: 5s}, {at: 8s, crash: A}]";
-    let outcome = listed("{A: {cpu: 2}, B: {cpu: 1}}", "{w: {demand: {cpu: 2}, replicas: 2}}", rest);
-    assert!(outcome.jobs.iter().all(|job| job.state != JobState::Running), "{:?}", outcome.jobs);
+    let outcome = listed(
+        "{A: {cpu: 2}, B: {cpu: 1}}",
+        "{w: {demand: {cpu: 2}, replicas: 2}}",
+        rest,
+    );
+    assert!(
+        outcome
+            .jobs
+            .iter()
+            .all(|job| job.state != JobState::Running),
+        "{:?}",
+        outcome.jobs
+    );
 }
 
 #[test]
 fn random_crashes_do_not_start_a_node_before_it_joins() {
     let rest = "when_full: wait\nevents: [{at: 60s, join: B}, {rate: 1, until: 50s, crash: any, lasts: 1s}]";
-    let outcome = listed("{A: {cpu: 0}, B: {cpu: 1}}", "{w: {demand: {cpu: 1}}}", rest);
+    let outcome = listed(
+        "{A: {cpu: 0}, B: {cpu: 1}}",
+        "{w: {demand: {cpu: 1}}}",
+        rest,
+    );
     assert!(
         outcome.jobs[0].started == Some(60 * SECOND) && outcome.interrupted.is_empty(),
         "{:?}",
@@ -830,9 +1198,16 @@ fn random_crashes_do_not_start_a_node_before_it_joins() {
 fn a_size_in_a_column_of_times_gets_a_notice() {
     let workload =
         "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, lifetime: runs}}";
-    let notices =
-        |runs| plan_of(FOUR, workload, ("jobs.csv", &format!("runs\n{runs}\n"))).unwrap().notices.concat();
-    assert!(notices("30M").contains("`30M` in a time is read as a size") && notices("00:30:00").is_empty());
+    let notices = |runs| {
+        plan_of(FOUR, workload, ("jobs.csv", &format!("runs\n{runs}\n")))
+            .unwrap()
+            .notices
+            .concat()
+    };
+    assert!(
+        notices("30M").contains("`30M` in a time is read as a size")
+            && notices("00:30:00").is_empty()
+    );
 }
 
 #[test]

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use huddle_sim::Registry;
 use huddle_sim::model::{
-    Composition, CompositionCondition, Condition, Container, ContainerBuilder, ContainerId, Enforce,
-    Expression, Instance, RequestId, Value,
+    Composition, CompositionCondition, Condition, Container, ContainerBuilder, ContainerId,
+    Enforce, Expression, Instance, RequestId, Value,
 };
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::faults::{Churn, ChurnKind, Fault, FaultEvent};
@@ -42,21 +42,40 @@ fn container(dice: &mut Dice, nodes: usize) -> Container {
 
 fn plan(container: Container, kinds: Vec<Kind>, jobs: u64, strategy: &str, reach: i64) -> Plan {
     let workload = Workload {
-        resources: vec![Resource { name: "cpu".into(), in_units: false }],
+        resources: vec![Resource {
+            name: "cpu".into(),
+            in_units: false,
+        }],
         kinds,
         source: Source::Kinds,
         // Every job is gone before the next one arrives.
         arrivals: Some(Distribution::Constant(100 * SECOND)),
         lifetime: Some(Distribution::Constant(SECOND)),
-        until: Until { jobs: Some(jobs), ..Until::default() },
-        rule: Rule::Formula(Box::new(Expression::parse("rank").expect("it is a formula"))),
+        until: Until {
+            jobs: Some(jobs),
+            ..Until::default()
+        },
+        rule: Rule::Formula(Box::new(
+            Expression::parse("rank").expect("it is a formula"),
+        )),
         ..Workload::default()
     };
-    let mut plan = Plan::new("small", Instance { container, ..Instance::default() });
+    let mut plan = Plan::new(
+        "small",
+        Instance {
+            container,
+            ..Instance::default()
+        },
+    );
     plan.work = workload.into();
-    plan.bidding = Bidding { strategy: strategy.to_owned(), ..Bidding::default() };
+    plan.bidding = Bidding {
+        strategy: strategy.to_owned(),
+        ..Bidding::default()
+    };
     if strategy == "contract_net" {
-        plan.bidding.parameters.insert("reach".to_owned(), Value::Integer(reach));
+        plan.bidding
+            .parameters
+            .insert("reach".to_owned(), Value::Integer(reach));
     }
     plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 30 * MILLISECOND));
     plan.run.until.time = u64::MAX;
@@ -64,11 +83,16 @@ fn plan(container: Container, kinds: Vec<Kind>, jobs: u64, strategy: &str, reach
 }
 
 fn run(plan: &Plan, seed: u64) -> Outcome {
-    Registry::default().run(plan, seed, None, &Control::default()).expect("the plan can be run")
+    Registry::default()
+        .run(plan, seed, None, &Control::default())
+        .expect("the plan can be run")
 }
 
 fn rank(container: &Container, node: ContainerId) -> i64 {
-    container.attribute(node, "rank").and_then(Value::number).expect("every node has a rank") as i64
+    container
+        .attribute(node, "rank")
+        .and_then(Value::number)
+        .expect("every node has a rank") as i64
 }
 
 /// The nodes up to so many hops from the entry.
@@ -85,7 +109,10 @@ fn within(container: &Container, entry: ContainerId, reach: usize) -> Vec<Contai
             }
         }
     }
-    container.nodes().filter(|node| hops[node.index()].is_some()).collect()
+    container
+        .nodes()
+        .filter(|node| hops[node.index()].is_some())
+        .collect()
 }
 
 #[test]
@@ -95,14 +122,26 @@ fn every_node_in_reach_is_asked_and_no_other_however_messages_overtake_each_othe
         let nodes = 2 + dice.below(40);
         let reach = 1 + dice.below(5);
         let container = container(&mut dice, nodes);
-        let plan = plan(container, vec![Kind::single("job", [WHOLE])], 12, "contract_net", reach as i64);
+        let plan = plan(
+            container,
+            vec![Kind::single("job", [WHOLE])],
+            12,
+            "contract_net",
+            reach as i64,
+        );
         let container = &plan.instance.container;
         let outcome = run(&plan, seed);
         assert_eq!(outcome.jobs().auctions.len(), JobsOutcome::AUCTIONS);
         for Auction { job, messages } in &outcome.jobs().auctions {
             let entry = outcome.jobs().jobs[*job as usize].job.entry;
-            assert!(messages.iter().all(|said| said.heard > Some(said.sent)), "nothing is lost");
-            let asked = messages.iter().filter(|said| said.step == AuctionStep::Announce).map(|said| said.to);
+            assert!(
+                messages.iter().all(|said| said.heard > Some(said.sent)),
+                "nothing is lost"
+            );
+            let asked = messages
+                .iter()
+                .filter(|said| said.step == AuctionStep::Announce)
+                .map(|said| said.to);
             let asked: BTreeSet<ContainerId> = asked.chain([entry]).collect();
             assert_eq!(
                 Vec::from_iter(asked),
@@ -111,34 +150,62 @@ fn every_node_in_reach_is_asked_and_no_other_however_messages_overtake_each_othe
             );
         }
         for JobRecord { job, places, .. } in outcome.into_jobs().jobs {
-            let has_core = |node: &ContainerId| container.attribute(*node, "cpu") != Some(&Value::Integer(0));
-            let in_reach = within(container, job.entry, reach).into_iter().filter(has_core);
+            let has_core =
+                |node: &ContainerId| container.attribute(*node, "cpu") != Some(&Value::Integer(0));
+            let in_reach = within(container, job.entry, reach)
+                .into_iter()
+                .filter(has_core);
             let best = in_reach.map(|node| rank(container, node)).max();
             let found = places.first().map(|place| rank(container, place.node));
-            assert_eq!(found, best, "seed {seed}, entry {:?}, reach {reach}", job.entry);
+            assert_eq!(
+                found, best,
+                "seed {seed}, entry {:?}, reach {reach}",
+                job.entry
+            );
         }
     }
 }
 
 #[test]
 fn nodes_that_forget_auctions_early_do_the_same_as_nodes_that_remember_them() {
-    let latencies = [Distribution::Constant(MILLISECOND), Distribution::Uniform(1, 30 * MILLISECOND)];
+    let latencies = [
+        Distribution::Constant(MILLISECOND),
+        Distribution::Uniform(1, 30 * MILLISECOND),
+    ];
     for seed in 0..100 {
         let mut dice = Dice { seed, thrown: 0 };
         let (nodes, reach) = (2 + dice.below(30), 1 + dice.below(5) as i64);
         let job = Kind::single("job", [WHOLE]);
-        let mut early = plan(container(&mut dice, nodes), vec![job], 40, "contract_net", reach);
+        let mut early = plan(
+            container(&mut dice, nodes),
+            vec![job],
+            40,
+            "contract_net",
+            reach,
+        );
         let workload = early.workload().expect("it has jobs");
         // Auctions overlap, so nodes have many occasions to forget.
         let arrivals = Some(Distribution::Uniform(0, 10 * MILLISECOND));
-        early.work = Workload { arrivals, ..Workload::clone(workload) }.into();
+        early.work = Workload {
+            arrivals,
+            ..Workload::clone(workload)
+        }
+        .into();
         early.network.latency = Latency::Drawn(latencies[dice.below(2)]);
         // Nodes cannot know that this limit delays nothing.
         let mut late = early.clone();
         late.network.impairment.bandwidth = Some(u64::MAX);
         let [early, late] = [early, late].map(|plan| run(&plan, seed));
-        assert_eq!((early.messages, early.bytes), (late.messages, late.bytes), "seed {seed}");
-        assert_eq!(format!("{:?}", early.jobs().jobs), format!("{:?}", late.jobs().jobs), "seed {seed}");
+        assert_eq!(
+            (early.messages, early.bytes),
+            (late.messages, late.bytes),
+            "seed {seed}"
+        );
+        assert_eq!(
+            format!("{:?}", early.jobs().jobs),
+            format!("{:?}", late.jobs().jobs),
+            "seed {seed}"
+        );
     }
 }
 
@@ -147,7 +214,9 @@ fn kind(dice: &mut Dice) -> Kind {
     let parts = 1 + dice.below(4);
     let mut kind = Kind::single("job", []);
     kind.request.nodes = vec![kind.request.nodes[0].clone(); parts];
-    kind.demands = (0..parts).map(|_| [dice.below(3) as u64 * WHOLE].into_iter().collect()).collect();
+    kind.demands = (0..parts)
+        .map(|_| [dice.below(3) as u64 * WHOLE].into_iter().collect())
+        .collect();
     for _ in 0..dice.below(3) {
         let (one, other) = (dice.below(parts), dice.below(parts));
         if one == other {
@@ -162,11 +231,12 @@ fn kind(dice: &mut Dice) -> Kind {
         ];
         let composition = composition[dice.below(4)].clone();
         let nodes = vec![RequestId::at(one), RequestId::at(other)];
-        kind.conditions.push(Condition::Composition(CompositionCondition {
-            nodes,
-            composition,
-            enforce: Enforce::Hard,
-        }));
+        kind.conditions
+            .push(Condition::Composition(CompositionCondition {
+                nodes,
+                composition,
+                enforce: Enforce::Hard,
+            }));
     }
     kind
 }
@@ -176,15 +246,23 @@ fn most_credits(container: &Container, kind: &Kind) -> Option<i64> {
     let (nodes, parts) = (container.len(), kind.demands.len());
     let fits = |chosen: &[ContainerId]| {
         let has_room = container.nodes().all(|node| {
-            let wanted = chosen.iter().zip(&kind.demands).filter(|(on, _)| **on == node);
+            let wanted = chosen
+                .iter()
+                .zip(&kind.demands)
+                .filter(|(on, _)| **on == node);
             let wanted: u64 = wanted.map(|(_, demand)| demand[0]).sum();
-            let has = container.attribute(node, "cpu").and_then(Value::number).unwrap_or(0.0);
+            let has = container
+                .attribute(node, "cpu")
+                .and_then(Value::number)
+                .unwrap_or(0.0);
             wanted as f64 <= has * WHOLE as f64
         });
         let zone = |part: RequestId| container.attribute(chosen[part.index()], "zone");
         has_room
             && kind.conditions.iter().all(|condition| {
-                let Condition::Composition(CompositionCondition { nodes, composition, .. }) = condition
+                let Condition::Composition(CompositionCondition {
+                    nodes, composition, ..
+                }) = condition
                 else {
                     return true;
                 };
@@ -207,14 +285,19 @@ fn most_credits(container: &Container, kind: &Kind) -> Option<i64> {
         chosen.collect::<Vec<_>>()
     });
     let valid = combinations.filter(|chosen| fits(chosen));
-    valid.map(|chosen| chosen.iter().map(|node| rank(container, *node)).sum()).max()
+    valid
+        .map(|chosen| chosen.iter().map(|node| rank(container, *node)).sum())
+        .max()
 }
 
 #[test]
 fn jobs_of_several_parts_get_the_best_nodes_that_meet_all_conditions_or_none() {
     let mut placed = 0;
     for seed in 0..1_500 {
-        let mut dice = Dice { seed, thrown: 1 << 20 };
+        let mut dice = Dice {
+            seed,
+            thrown: 1 << 20,
+        };
         let nodes = 1 + dice.below(6);
         let (container, kind) = (container(&mut dice, nodes), kind(&mut dice));
         let best = most_credits(&container, &kind);
@@ -222,7 +305,10 @@ fn jobs_of_several_parts_get_the_best_nodes_that_meet_all_conditions_or_none() {
             let plan = plan(container.clone(), vec![kind.clone()], 1, strategy, 6);
             let outcome = run(&plan, seed);
             let places = &outcome.jobs().jobs[0].places;
-            let found: i64 = places.iter().map(|place| rank(&container, place.node)).sum();
+            let found: i64 = places
+                .iter()
+                .map(|place| rank(&container, place.node))
+                .sum();
             let found = (!places.is_empty()).then_some(found);
             assert_eq!(found, best, "seed {seed} under {strategy}: {kind:#?}");
             placed += usize::from(found.is_some());
@@ -235,17 +321,27 @@ fn jobs_of_several_parts_get_the_best_nodes_that_meet_all_conditions_or_none() {
 fn jobs_that_want_the_same_room_at_once_never_get_more_than_there_is_and_leave_nothing_behind() {
     let (mut refused, mut finished) = (0, 0);
     for seed in 0..200 {
-        let mut dice = Dice { seed, thrown: 2 << 20 };
+        let mut dice = Dice {
+            seed,
+            thrown: 2 << 20,
+        };
         let nodes = 3 + dice.below(15);
         let container = container(&mut dice, nodes);
         let kinds = (0..3).map(|_| kind(&mut dice)).collect();
         let mut plan = plan(container, kinds, 60, "contract_net", 3);
         let workload = plan.workload_mut();
-        workload.arrivals = Some(Distribution::Exponential { mean: 5 * MILLISECOND, least: 0 });
+        workload.arrivals = Some(Distribution::Exponential {
+            mean: 5 * MILLISECOND,
+            least: 0,
+        });
         workload.lifetime = Some(Distribution::Uniform(0, 200 * MILLISECOND));
         let outcome = run(&plan, seed);
         let summary = summarise(&plan, seed, &outcome, Measured::default());
-        let broken: Vec<_> = summary.properties.iter().filter(|property| !property.ok).collect();
+        let broken: Vec<_> = summary
+            .properties
+            .iter()
+            .filter(|property| !property.ok)
+            .collect();
         assert!(broken.is_empty(), "seed {seed}: {broken:?}");
         assert_eq!(
             summary.jobs().counts.finished + summary.jobs().counts.refused,
@@ -255,7 +351,10 @@ fn jobs_that_want_the_same_room_at_once_never_get_more_than_there_is_and_leave_n
         refused += summary.jobs().awards.refused;
         finished += summary.jobs().counts.finished;
     }
-    assert!(refused > 100 && finished > 1_000, "jobs met {refused} times, and {finished} ran");
+    assert!(
+        refused > 100 && finished > 1_000,
+        "jobs met {refused} times, and {finished} ran"
+    );
 }
 
 /// A plan in which jobs with several parts want the same room, on a network that loses messages.
@@ -265,7 +364,10 @@ fn disturbed(dice: &mut Dice, loss: f64) -> Plan {
     let kinds = (0..3).map(|_| kind(dice)).collect();
     let mut plan = plan(container, kinds, 60, "contract_net", 3);
     let workload = plan.workload_mut();
-    workload.arrivals = Some(Distribution::Exponential { mean: SECOND, least: 0 });
+    workload.arrivals = Some(Distribution::Exponential {
+        mean: SECOND,
+        least: 0,
+    });
     workload.lifetime = Some(Distribution::Uniform(0, 60 * SECOND));
     plan.network.impairment.loss = loss;
     plan.network.impairment.duplication = loss / 2.0;
@@ -276,8 +378,13 @@ fn disturbed(dice: &mut Dice, loss: f64) -> Plan {
 fn broken(plan: &Plan, seed: u64) -> (JobsOutcome, Vec<String>) {
     let outcome = run(plan, seed);
     let summary = summarise(plan, seed, &outcome, Measured::default());
-    let broken = summary.properties.into_iter().filter(|property| !property.ok);
-    let mut broken: Vec<String> = broken.map(|it| format!("{}: {}", it.name, it.message)).collect();
+    let broken = summary
+        .properties
+        .into_iter()
+        .filter(|property| !property.ok);
+    let mut broken: Vec<String> = broken
+        .map(|it| format!("{}: {}", it.name, it.message))
+        .collect();
     let outcome = outcome.into_jobs();
     let ended = outcome
         .jobs
@@ -291,14 +398,20 @@ fn broken(plan: &Plan, seed: u64) -> (JobsOutcome, Vec<String>) {
 
 /// How many random schedules to try: `HUDDLE_SCHEDULES`, or a few.
 fn schedules() -> u64 {
-    std::env::var("HUDDLE_SCHEDULES").ok().and_then(|number| number.parse().ok()).unwrap_or(100)
+    std::env::var("HUDDLE_SCHEDULES")
+        .ok()
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(100)
 }
 
 #[test]
 fn crashes_and_lost_messages_break_no_promise() {
     let (mut interrupted, mut finished) = (0, 0);
     for seed in 0..schedules() {
-        let mut dice = Dice { seed, thrown: 3 << 20 };
+        let mut dice = Dice {
+            seed,
+            thrown: 3 << 20,
+        };
         let mut plan = disturbed(&mut dice, 0.1);
         let nodes = plan.instance.container.len() as f64;
         // From 1 % to 30 % of the nodes crash per minute.
@@ -307,22 +420,34 @@ fn crashes_and_lost_messages_break_no_promise() {
             per_second: nodes * share / 60.0,
             from: 0,
             until: 90 * SECOND,
-            kind: ChurnKind::Crash { memory: dice.below(4) == 0 },
+            kind: ChurnKind::Crash {
+                memory: dice.below(4) == 0,
+            },
             lasts: Some(Distribution::Uniform(0, 60 * SECOND)),
             nodes: Vec::new(),
         });
         let (outcome, broken) = broken(&plan, seed);
         assert!(broken.is_empty(), "seed {seed}: {broken:#?}");
         interrupted += outcome.interrupted.len();
-        finished += outcome.jobs.iter().filter(|record| record.state == JobState::Finished).count() as u64;
+        finished += outcome
+            .jobs
+            .iter()
+            .filter(|record| record.state == JobState::Finished)
+            .count() as u64;
     }
-    assert!(interrupted as u64 > schedules() / 2 && finished > 20 * schedules(), "{interrupted}, {finished}");
+    assert!(
+        interrupted as u64 > schedules() / 2 && finished > 20 * schedules(),
+        "{interrupted}, {finished}"
+    );
 }
 
 #[test]
 fn partitions_and_smaller_nodes_leave_nothing_behind() {
     for seed in 0..schedules() {
-        let mut dice = Dice { seed, thrown: 4 << 20 };
+        let mut dice = Dice {
+            seed,
+            thrown: 4 << 20,
+        };
         let mut plan = disturbed(&mut dice, 0.05);
         let churn = |per_second, kind| Churn {
             per_second,
@@ -333,8 +458,16 @@ fn partitions_and_smaller_nodes_leave_nothing_behind() {
             nodes: Vec::new(),
         };
         let values = (0..5).map(Value::Integer).collect();
-        plan.faults.churn.push(churn(0.02, ChurnKind::Partition { hops: 1 }));
-        plan.faults.churn.push(churn(0.05, ChurnKind::Attribute { name: "cpu".to_owned(), values }));
+        plan.faults
+            .churn
+            .push(churn(0.02, ChurnKind::Partition { hops: 1 }));
+        plan.faults.churn.push(churn(
+            0.05,
+            ChurnKind::Attribute {
+                name: "cpu".to_owned(),
+                values,
+            },
+        ));
         let (_, broken) = broken(&plan, seed);
         assert!(broken.is_empty(), "seed {seed}: {broken:#?}");
     }
@@ -350,18 +483,35 @@ fn zones_that_fail_one_after_the_other_move_only_the_jobs_that_ran_there() {
         builder.attribute(node, "rank", number);
     }
     for (number, step) in (0..30).flat_map(|number| [1, 2, 4].map(|step| (number, step))) {
-        builder.undirected(ContainerId::at(number), ContainerId::at((number + step) % 30));
+        builder.undirected(
+            ContainerId::at(number),
+            ContainerId::at((number + step) % 30),
+        );
     }
-    let mut plan = disturbed(&mut Dice { seed: 0, thrown: 5 << 20 }, 0.0);
+    let mut plan = disturbed(
+        &mut Dice {
+            seed: 0,
+            thrown: 5 << 20,
+        },
+        0.0,
+    );
     Arc::make_mut(&mut plan.instance).container = builder.build();
     let workload = plan.workload_mut();
     workload.kinds = vec![Kind::single("job", [WHOLE])];
     workload.lifetime = None;
-    let zone = |zone| (0..30).filter(move |number| number % 3 == zone).map(ContainerId::at);
+    let zone = |zone| {
+        (0..30)
+            .filter(move |number| number % 3 == zone)
+            .map(ContainerId::at)
+    };
     // Each zone is back half a minute before the next one fails.
     for turn in 0..3 {
         let at = (100 + 60 * turn as u64) * SECOND;
-        let crash = |node| FaultEvent { at, fault: Fault::Crash(node), lasts: Some(30 * SECOND) };
+        let crash = |node| FaultEvent {
+            at,
+            fault: Fault::Crash(node),
+            lasts: Some(30 * SECOND),
+        };
         plan.faults.events.extend(zone(turn).map(crash));
     }
     let (outcome, broken) = broken(&plan, 0);
@@ -369,15 +519,25 @@ fn zones_that_fail_one_after_the_other_move_only_the_jobs_that_ran_there() {
     assert!(outcome.interrupted.len() > 10);
     for stay in &outcome.interrupted {
         let turn = (stay.ended / SECOND - 100) / 60;
-        let ran_there = stay.places.iter().any(|place| place.node.index() % 3 == turn as usize);
-        assert!(ran_there, "job {} moved although zone {turn} did not run it", stay.job);
+        let ran_there = stay
+            .places
+            .iter()
+            .any(|place| place.node.index() % 3 == turn as usize);
+        assert!(
+            ran_there,
+            "job {} moved although zone {turn} did not run it",
+            stay.job
+        );
     }
 }
 
 #[test]
 fn actors_in_real_time_keep_the_promises_too() {
     for seed in 0..3 {
-        let mut dice = Dice { seed, thrown: 6 << 20 };
+        let mut dice = Dice {
+            seed,
+            thrown: 6 << 20,
+        };
         let mut plan = disturbed(&mut dice, 0.0);
         let workload = plan.workload_mut();
         workload.arrivals = Some(Distribution::Constant(5 * MILLISECOND));
@@ -388,6 +548,11 @@ fn actors_in_real_time_keep_the_promises_too() {
         let (outcome, broken) = broken(&plan, seed);
         assert!(broken.is_empty(), "seed {seed}: {broken:#?}");
         assert_eq!(outcome.jobs.len(), 60);
-        assert!(outcome.jobs.iter().any(|record| record.state == JobState::Finished));
+        assert!(
+            outcome
+                .jobs
+                .iter()
+                .any(|record| record.state == JobState::Finished)
+        );
     }
 }

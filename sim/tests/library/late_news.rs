@@ -14,7 +14,11 @@ use crate::support::plan_of_text;
 #[track_caller]
 fn assert_count(text: &str, seeds: u64, state: fn(&JobCounts) -> u64, expected: u64) {
     for seed in 0..seeds {
-        assert_eq!(state(&run(text, seed).0.jobs().counts), expected, "seed {seed}");
+        assert_eq!(
+            state(&run(text, seed).0.jobs().counts),
+            expected,
+            "seed {seed}"
+        );
     }
 }
 
@@ -97,7 +101,8 @@ run: {until: {time: 100h, messages: 8000}}
 /// The links are so slow that some jobs lose their permits on the way, which `stays_put` does not excuse.
 #[test]
 fn repeated_questions_for_permits_do_not_keep_the_answers_from_arriving() {
-    let text = "container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 3}}}
+    let text =
+        "container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 3}}}
 resources: {cpu: {}}
 workload:
   jobs: {db: {demand: {cpu: 2}, replicas: 2, together: true, at_most_once: true, lifetime: 60s}}
@@ -112,7 +117,13 @@ run: {until: {time: 100h, messages: 100000}}
     for seed in 0..3 {
         let (summary, _) = run_unchecked(text, seed);
         assert_eq!(summary.jobs().counts.finished, 20, "seed {seed}");
-        assert!(summary.properties.iter().all(|it| it.ok || it.name == "stays_put"), "seed {seed}");
+        assert!(
+            summary
+                .properties
+                .iter()
+                .all(|it| it.ok || it.name == "stays_put"),
+            "seed {seed}"
+        );
     }
 }
 
@@ -123,7 +134,11 @@ fn only_a_run_that_stops_with_long_queues_says_that_its_network_is_overloaded() 
             "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 100}}, until: {{jobs: 1000}}}}
 network: {{bandwidth: {bandwidth}}}\nrun: {{until: {{time: 5s}}}}\n"
         );
-        run(&text, 1).0.notices.iter().any(|notice| notice.contains("overloaded"))
+        run(&text, 1)
+            .0
+            .notices
+            .iter()
+            .any(|notice| notice.contains("overloaded"))
     };
     assert!(is_overloaded("300B/s") && !is_overloaded("1MB/s"));
 }
@@ -160,8 +175,18 @@ events:
   - {at: 200s, crash: n0, lasts: 100s}
 ";
     let (_, outcome) = run(text, 0);
-    assert!(outcome.jobs.iter().any(|record| record.state == JobState::Waiting));
-    assert!(outcome.jobs.iter().all(|record| record.started.is_none_or(|at| at < 2_000_000_000)));
+    assert!(
+        outcome
+            .jobs
+            .iter()
+            .any(|record| record.state == JobState::Waiting)
+    );
+    assert!(
+        outcome
+            .jobs
+            .iter()
+            .all(|record| record.started.is_none_or(|at| at < 2_000_000_000))
+    );
 }
 
 #[test]
@@ -293,18 +318,36 @@ workload:
   when_full: wait
 bidding: {strategy: {contract_net: {reach: 1}}}
 ";
-    let interrupted: usize = (0..10).map(|seed| run(text, seed).1.interrupted.len()).sum();
+    let interrupted: usize = (0..10)
+        .map(|seed| run(text, seed).1.interrupted.len())
+        .sum();
     assert!(interrupted > 0);
 }
 
 #[test]
 fn jobs_that_are_not_spread_as_they_should_are_noticed() {
     let plan = |skew| {
-        plan_of_text("outages", &format!("version: 1\nname: outages\n{}", SPREAD.replace("skew: 1", skew)))
+        plan_of_text(
+            "outages",
+            &format!(
+                "version: 1\nname: outages\n{}",
+                SPREAD.replace("skew: 1", skew)
+            ),
+        )
     };
     let uneven = Registry::default().run(&plan("skew: 3"), 1, None, &Control::default());
-    let summary = summarise(&plan("skew: 1"), 1, &uneven.expect("the plan can be run"), Measured::default());
-    let broken: Vec<_> = summary.properties.iter().filter(|it| !it.ok).map(|it| &it.name).collect();
+    let summary = summarise(
+        &plan("skew: 1"),
+        1,
+        &uneven.expect("the plan can be run"),
+        Measured::default(),
+    );
+    let broken: Vec<_> = summary
+        .properties
+        .iter()
+        .filter(|it| !it.ok)
+        .map(|it| &it.name)
+        .collect();
     assert_eq!(broken, ["fits_others"]);
 }
 
@@ -321,7 +364,11 @@ run: {until: {time: 39s}}
 ";
     for text in [text, &text.replace("false", "true")] {
         let (summary, outcome) = run(text, 0);
-        assert_eq!((summary.jobs().counts.finished, outcome.interrupted.len()), (1, 0), "{text}");
+        assert_eq!(
+            (summary.jobs().counts.finished, outcome.interrupted.len()),
+            (1, 0),
+            "{text}"
+        );
     }
 }
 
@@ -336,7 +383,10 @@ bidding: {strategy: {contract_net: {reach: all}}}
         run(&text.replace("COUNT", &nodes.to_string()), 0).0.notices
     };
     assert_eq!(notices(65), [""; 0]);
-    assert_eq!(notices(67), ["Even `reach: all` ends after 32 hops, so job 0 was not announced to 2 nodes."]);
+    assert_eq!(
+        notices(67),
+        ["Even `reach: all` ends after 32 hops, so job 0 was not announced to 2 nodes."]
+    );
 }
 
 #[test]
@@ -394,7 +444,10 @@ credits: spread
 workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [far], where: [{spread: {attribute: zone, skew: 1}}]}}}
 bidding: {strategy: {contract_net: {reach: 1}}}
 ";
-    let placed: u64 = (0..10).map(|seed| run(text, seed).0.jobs().counts.running).max().unwrap_or(0);
+    let placed: u64 = (0..10)
+        .map(|seed| run(text, seed).0.jobs().counts.running)
+        .max()
+        .unwrap_or(0);
     assert_eq!(placed, 3);
 }
 
@@ -428,16 +481,27 @@ events: [{at: 60s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 10, takes: 10s}}
 
 #[test]
 fn a_run_says_if_jobs_are_refused_because_others_were_faster() {
-    let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}}}
+    let text =
+        "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}}}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 30}}
 bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
 ";
     let (summary, _) = run(text, 0);
-    let said = format!("{} refused jobs still had bids", summary.jobs().counts.refused);
-    assert!(summary.notices[0].starts_with(&said), "{:?}", summary.notices);
+    let said = format!(
+        "{} refused jobs still had bids",
+        summary.jobs().counts.refused
+    );
+    assert!(
+        summary.notices[0].starts_with(&said),
+        "{:?}",
+        summary.notices
+    );
     let (summary, _) = run(&text.replace("attempts: 1", "attempts: 100"), 0);
-    assert_eq!((summary.jobs().counts.refused, summary.notices.len()), (0, 0));
+    assert_eq!(
+        (summary.jobs().counts.refused, summary.notices.len()),
+        (0, 0)
+    );
 }
 
 #[test]
@@ -466,7 +530,12 @@ network: {latency: 20ms, loss: LOSS}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
         let (summary, _) = run(&text.replace("LOSS", loss), 0);
-        summary.jobs().disturbed.as_ref().and_then(|it| it.median_outage_ms).expect("jobs lose their nodes")
+        summary
+            .jobs()
+            .disturbed
+            .as_ref()
+            .and_then(|it| it.median_outage_ms)
+            .expect("jobs lose their nodes")
     };
     let [without, with] = ["0", "0.0001"].map(outage);
     assert!(with < 1.3 * without, "{without} and {with}");
@@ -481,7 +550,9 @@ events: [{at: 300s, link_down: [n0, n1], lasts: 1ms}]
 network: {latency: 10ms, loss: 0.2}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
-    let stops: usize = (0..10).map(|seed| run(text, seed).1.interrupted.len()).sum();
+    let stops: usize = (0..10)
+        .map(|seed| run(text, seed).1.interrupted.len())
+        .sum();
     assert_eq!(stops, 0);
 }
 
@@ -497,8 +568,16 @@ bidding: {strategy: {contract_net: {reach: all}}}
 #[test]
 fn an_award_gets_over_many_links_that_lose_messages_within_a_lease() {
     for seed in 0..10 {
-        let waited = run(FAR, seed).0.jobs().time_to_place_ms.as_ref().map(|it| it.p99);
-        assert!(waited.is_some_and(|ms| ms < 10_000.0), "seed {seed}: {waited:?}");
+        let waited = run(FAR, seed)
+            .0
+            .jobs()
+            .time_to_place_ms
+            .as_ref()
+            .map(|it| it.p99);
+        assert!(
+            waited.is_some_and(|ms| ms < 10_000.0),
+            "seed {seed}: {waited:?}"
+        );
     }
 }
 
@@ -508,7 +587,11 @@ fn a_job_finds_its_voters_over_many_links_that_lose_messages() {
         + "events: [{at: 90s, link_down: [n-0, n-1], lasts: 1ms}]";
     for seed in 0..5 {
         let (summary, outcome) = run(&text, seed);
-        assert_eq!((summary.jobs().counts.finished, outcome.interrupted.len()), (1, 0), "seed {seed}");
+        assert_eq!(
+            (summary.jobs().counts.finished, outcome.interrupted.len()),
+            (1, 0),
+            "seed {seed}"
+        );
     }
 }
 
@@ -554,7 +637,8 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_job_whose_entry_is_down_never_waits() {
-    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 100}}}
+    let text =
+        "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 100}}}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 30}}
 events: [{at: 1500ms, crash: n0, lasts: 20s}]
@@ -562,15 +646,27 @@ bidding: {strategy: STRATEGY}
 ";
     for strategy in ["contract_net", "{central: {at: n1}}"] {
         let (summary, outcome) = run(&text.replace("STRATEGY", strategy), 0);
-        assert!(summary.jobs().counts.refused > 3 && summary.jobs().unplaced.is_empty(), "{strategy}");
-        let load = outcome.course.iter().rfind(|load| load.arrived == 25).expect("jobs arrive one by one");
-        assert_eq!(load.running + load.waiting + summary.jobs().counts.refused, 25, "{strategy}");
+        assert!(
+            summary.jobs().counts.refused > 3 && summary.jobs().unplaced.is_empty(),
+            "{strategy}"
+        );
+        let load = outcome
+            .course
+            .iter()
+            .rfind(|load| load.arrived == 25)
+            .expect("jobs arrive one by one");
+        assert_eq!(
+            load.running + load.waiting + summary.jobs().counts.refused,
+            25,
+            "{strategy}"
+        );
     }
 }
 
 #[test]
 fn a_job_that_ran_from_the_start_is_not_lost_only_because_the_run_ends_early() {
-    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 2}}}
+    let text =
+        "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 2}}}
 resources: {cpu: {}}
 workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [n0, n1, n2]}}}
 events: [{at: 0s, crash: n0}]
@@ -590,7 +686,11 @@ network: {latency: 10ms}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
     let (_, outcome) = run(text, 0);
-    let last = outcome.jobs.iter().map(|job| job.started.expect("there is room for all")).max();
+    let last = outcome
+        .jobs
+        .iter()
+        .map(|job| job.started.expect("there is room for all"))
+        .max();
     assert!(last < Some(10_000_000_000), "{last:?}");
 }
 
@@ -602,7 +702,10 @@ workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 60s}}, arrivals: {interval: 
 bidding: {strategy: contract_net}
 ";
     let (_, outcome) = run(text, 0);
-    assert_eq!(outcome.refusal(3).unwrap().to_string(), "0 of 3 nodes: 3 with too little cpu");
+    assert_eq!(
+        outcome.refusal(3).unwrap().to_string(),
+        "0 of 3 nodes: 3 with too little cpu"
+    );
 }
 
 #[test]
@@ -617,12 +720,20 @@ run: {until: {time: 1000s}}
 ";
     let (summary, outcome) = run_unchecked(text, 2);
     assert_eq!(summary.verdict, "completed");
-    assert_eq!(outcome.reservations.iter().filter(|it| it.to.is_none()).count(), 1);
+    assert_eq!(
+        outcome
+            .reservations
+            .iter()
+            .filter(|it| it.to.is_none())
+            .count(),
+        1
+    );
 }
 
 #[test]
 fn a_neighbour_that_only_seemed_lost_is_found_again_before_nodes_stop_watching() {
-    let text = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: [[A, B], [B, C]]}
+    let text =
+        "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: [[A, B], [B, C]]}
 resources: {cpu: {}}
 credits: spread
 workload: {jobs: {a: {demand: {cpu: 1}}}, until: {jobs: 3}, when_full: wait}
@@ -682,7 +793,13 @@ run: {until: {time: 5s}}
 
 #[test]
 fn a_job_may_be_lost_with_an_entry_that_restarts_in_the_first_moment() {
-    let workload = "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 2}}";
+    let workload =
+        "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 2}}";
     let events = "events: [{at: 0s, crash: [A, B, C], lasts: 0s}]";
-    assert_count(&format!("{TRIANGLE}{workload}\n{events}\n"), 3, |jobs| jobs.running, 1);
+    assert_count(
+        &format!("{TRIANGLE}{workload}\n{events}\n"),
+        3,
+        |jobs| jobs.running,
+        1,
+    );
 }

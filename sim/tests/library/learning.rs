@@ -19,7 +19,10 @@ struct Bids(BTreeMap<(u32, u32), i64>);
 
 impl Observer for Bids {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        if let EventKind::Bid { request, credits, .. } = event.kind {
+        if let EventKind::Bid {
+            request, credits, ..
+        } = event.kind
+        {
             self.0.insert((event.node.0, request.0), credits.micros());
         }
         Ok(())
@@ -29,7 +32,8 @@ impl Observer for Bids {
 #[test]
 fn rows_that_are_learned_by_gossip_end_at_the_fixed_point_whatever_the_order_of_messages() {
     let path = Path::new("../scenarios/way-to-the-goal.yaml");
-    let plan = load(path, &Overrides::default(), &Registry::default().specs()).expect("it is valid");
+    let plan =
+        load(path, &Overrides::default(), &Registry::default().specs()).expect("it is valid");
     let expected = [
         ((0, 4), 800_000),
         ((1, 3), 640_000),
@@ -46,11 +50,24 @@ fn rows_that_are_learned_by_gossip_end_at_the_fixed_point_whatever_the_order_of_
         let mut bids = Bids::default();
         let outcome = Registry::default().run(&plan, seed, Some(&mut bids), &Control::default());
         assert_eq!(bids.0, BTreeMap::from(expected), "seed {seed}");
-        let name =
-            |(step, node)| (plan.instance.request.name(step).to_owned(), plan.instance.container.name(node));
-        let way: Vec<(String, &str)> = outcome.expect("it runs").stitching().stitches().map(name).collect();
+        let name = |(step, node)| {
+            (
+                plan.instance.request.name(step).to_owned(),
+                plan.instance.container.name(node),
+            )
+        };
+        let way: Vec<(String, &str)> = outcome
+            .expect("it runs")
+            .stitching()
+            .stitches()
+            .map(name)
+            .collect();
         let [one, three, five] = ["1", "3", "5"].map(str::to_owned);
-        assert_eq!(way, [(one, "3"), (three, "2"), (five, "1")], "seed {seed}: the way is 2, 3, 1, 5");
+        assert_eq!(
+            way,
+            [(one, "3"), (three, "2"), (five, "1")],
+            "seed {seed}: the way is 2, 3, 1, 5"
+        );
     }
 }
 
@@ -68,19 +85,37 @@ workload:
 ";
 
 fn one_slot(jobs: u32) -> Plan {
-    let overrides =
-        Overrides { set: vec![("workload.until.jobs".to_owned(), jobs.to_string())], ..Overrides::default() };
-    load_text(ONE_SLOT, "one-slot.yaml".as_ref(), &overrides, &Registry::default().specs())
-        .expect("it is valid")
+    let overrides = Overrides {
+        set: vec![("workload.until.jobs".to_owned(), jobs.to_string())],
+        ..Overrides::default()
+    };
+    load_text(
+        ONE_SLOT,
+        "one-slot.yaml".as_ref(),
+        &overrides,
+        &Registry::default().specs(),
+    )
+    .expect("it is valid")
 }
 
 /// What is earned in a second.
 fn rate(plan: &Plan, rule: Rule) -> f64 {
     let workload = plan.workload().expect("it has jobs");
     let mut plan = plan.clone();
-    plan.work = Workload { rule, ..Workload::clone(workload) }.into();
-    let outcome = Registry::default().run(&plan, 3, None, &Control::default()).expect("it runs").into_jobs();
-    let worth: f64 = outcome.jobs.iter().map(|job| workload.kinds[job.job.kind as usize].worth).sum();
+    plan.work = Workload {
+        rule,
+        ..Workload::clone(workload)
+    }
+    .into();
+    let outcome = Registry::default()
+        .run(&plan, 3, None, &Control::default())
+        .expect("it runs")
+        .into_jobs();
+    let worth: f64 = outcome
+        .jobs
+        .iter()
+        .map(|job| workload.kinds[job.job.kind as usize].worth)
+        .sum();
     outcome.earned(workload) * worth / outcome.jobs.len() as f64
 }
 
@@ -92,25 +127,35 @@ fn a_node_that_has_learned_refuses_small_jobs_and_earns_1_a_tick_where_taking_al
     // Learning begins with a node that takes everything.
     let plan = one_slot(1_000);
     let workload = plan.workload().expect("it has jobs");
-    let base = Learned { price: Some(0.1), ..Learned::untrained(workload) };
+    let base = Learned {
+        price: Some(0.1),
+        ..Learned::untrained(workload)
+    };
     assert!((rate(&plan, Rule::Learned(Arc::new(base.clone()))) - 5.0 / 6.0).abs() < 0.05);
     let training = Training::new(&plan, base, 1);
     let mut learner = Evolution::new(training.settings(), 10, 1);
     for round in 0..20 {
         let reward = |settings: &Vec<f64>| {
             let rule = Rule::Learned(Arc::new(training.table(settings)));
-            training.episode(rule, round, &Control::default()).expect("it runs")
+            training
+                .episode(rule, round, &Control::default())
+                .expect("it runs")
         };
         let rewards: Vec<f64> = learner.tries().iter().map(reward).collect();
         learner.learn(&rewards);
     }
-    let learned = rate(&one_slot(30_000), Rule::Learned(Arc::new(training.table(learner.settings()))));
+    let learned = rate(
+        &one_slot(30_000),
+        Rule::Learned(Arc::new(training.table(learner.settings()))),
+    );
     assert!((learned - 1.0).abs() < 0.01, "{learned}");
 }
 
 #[test]
 fn q_routing_finds_the_shorter_way_around_a_long_ring() {
-    let steps: String = (0..30).map(|node| format!("n{node}: {{type: room}}, ")).collect();
+    let steps: String = (0..30)
+        .map(|node| format!("n{node}: {{type: room}}, "))
+        .collect();
     // With this discount, a reward is worth less than a millionth of a credit after seven steps.
     let text = format!(
         "version: 1
@@ -127,13 +172,15 @@ bidding: {{strategy: {{q_routing: {{start: n15, goal: n27, discount: 0.1}}}}}}
 
 #[test]
 fn each_replica_counts_for_the_share_of_its_kind() {
-    let plan = crate::support::plan_of_text("one-slot", &ONE_SLOT.replace("worth: 1,", "replicas: 3,"));
+    let plan =
+        crate::support::plan_of_text("one-slot", &ONE_SLOT.replace("worth: 1,", "replicas: 3,"));
     assert_eq!(plan.workload().expect("it has jobs").shares(), [0.75, 0.25]);
 }
 
 #[test]
 fn a_job_preempts_no_other_on_a_node_that_would_refuse_it_when_empty() {
-    let text = "version: 1\nname: price\ncontainer: {nodes: {A: {slots: 1}}}\nresources: {slots: {}}
+    let text =
+        "version: 1\nname: price\ncontainer: {nodes: {A: {slots: 1}}}\nresources: {slots: {}}
 workload:
   jobs: {large: {worth: 40, demand: {slots: 1}}, small: {worth: 1, priority: 1, demand: {slots: 1}}}
   order: listed
@@ -141,16 +188,33 @@ workload:
     let mut plan = crate::support::plan_of_text("price", text);
     let workload = plan.workload().expect("it has jobs");
     let rule = Rule::Learned(Arc::new(Learned::untrained(workload)));
-    plan.work = Workload { rule, ..Workload::clone(workload) }.into();
-    assert!(crate::support::outcome(&plan, None).into_jobs().interrupted.is_empty());
+    plan.work = Workload {
+        rule,
+        ..Workload::clone(workload)
+    }
+    .into();
+    assert!(
+        crate::support::outcome(&plan, None)
+            .into_jobs()
+            .interrupted
+            .is_empty()
+    );
 }
 
 #[test]
 fn the_reward_is_a_share_of_what_nodes_have_after_they_grew() {
-    let text = ONE_SLOT.replace("worth: 4", "worth: 1").replace("30000", "100")
+    let text = ONE_SLOT
+        .replace("worth: 4", "worth: 1")
+        .replace("30000", "100")
         + "events: [{at: 0s, attributes: {node: A, values: {slots: 6}}}]";
     let plan = crate::support::plan_of_text("one-slot", &text);
-    let training = Training::new(&plan, Learned::untrained(plan.workload().expect("it has jobs")), 0);
-    let reward = training.episode(Rule::BestFit, 0, &Control::default()).expect("it runs");
+    let training = Training::new(
+        &plan,
+        Learned::untrained(plan.workload().expect("it has jobs")),
+        0,
+    );
+    let reward = training
+        .episode(Rule::BestFit, 0, &Control::default())
+        .expect("it runs");
     assert!((0.45..=0.5).contains(&reward), "{reward}");
 }

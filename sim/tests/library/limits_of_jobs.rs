@@ -16,9 +16,15 @@ fn cut(rest: &str, strategy: &str, until: &str) -> Outcome {
 container: {{nodes: {{a: {{cpu: 4, zone: a, x: 0, y: 0}}, b: {{cpu: 4, zone: b, x: 500, y: 0}}}}, edges: [[a, b]]}}\n{rest}"
     );
     let plan = plan_of_text("cut", &text);
-    let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
+    let outcome = Registry::default()
+        .run(&plan, 0, None, &Control::default())
+        .expect("it can be run");
     let summary = summarise(&plan, 0, &outcome, Measured::default());
-    assert!(summary.keeps_properties(), "{strategy}, {until}: {:?}", summary.properties);
+    assert!(
+        summary.keeps_properties(),
+        "{strategy}, {until}: {:?}",
+        summary.properties
+    );
     outcome
 }
 
@@ -36,7 +42,12 @@ fn jobs_that_a_limit_of_messages_has_stopped_do_not_last_as_long_as_the_ways_of_
     let rest = "entities: {car: {way: [[0s, 0, 0], [600s, 10, 0]]}}\nclusters: {leaders: all}
 workload: {order: listed, jobs: {web: {demand: {cpu: 1}, lifetime: 100s}}}\nevents: [{at: 5s, partition: [a], lasts: 40s}]";
     assert!(cut(rest, "contract_net", "messages: 20").jobs().ended_at < 100 * SECOND);
-    assert_eq!(cut(rest, "contract_net", "messages: 100000").jobs().ended_at, 600 * SECOND);
+    assert_eq!(
+        cut(rest, "contract_net", "messages: 100000")
+            .jobs()
+            .ended_at,
+        600 * SECOND
+    );
 }
 
 #[test]
@@ -47,8 +58,13 @@ workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, u
 frameworks: {f: {host: {cpu: 1}, idle: 1s, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, arrivals: {rate: 1}, until: {jobs: 1}}}}";
     for rest in [for_dead_nodes, late_crash] {
         for strategy in ["central", "contract_net"] {
-            let verdicts = ["time: 30s", "time: 1h"].map(|until| cut(rest, strategy, until).verdict);
-            assert_eq!(verdicts, [Verdict::Exhausted, Verdict::Completed], "{strategy}: {rest}");
+            let verdicts =
+                ["time: 30s", "time: 1h"].map(|until| cut(rest, strategy, until).verdict);
+            assert_eq!(
+                verdicts,
+                [Verdict::Exhausted, Verdict::Completed],
+                "{strategy}: {rest}"
+            );
         }
     }
 }

@@ -15,8 +15,8 @@ use huddle_sim::event::{Event, EventKind, Observer};
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
 use huddle_sim::outcome::{Outcome, Verdict};
 use huddle_sim::plan::{
-    Auction, Bidding, Distribution, Expectations, Latency, MILLISECOND, Network, Plan, RunSettings, SECOND,
-    Start,
+    Auction, Bidding, Distribution, Expectations, Latency, MILLISECOND, Network, Plan, RunSettings,
+    SECOND, Start,
 };
 
 use self::rally::Rally;
@@ -32,7 +32,10 @@ fn plan(instance: Instance) -> Plan {
         instance: Arc::new(instance),
         work: Default::default(),
         variant: String::new(),
-        bidding: Bidding { gossip_interval: MILLISECOND, ..Bidding::default() },
+        bidding: Bidding {
+            gossip_interval: MILLISECOND,
+            ..Bidding::default()
+        },
         solvers: Default::default(),
         network: Network::default(),
         faults: Default::default(),
@@ -45,13 +48,24 @@ fn plan(instance: Instance) -> Plan {
 /// Nodes in a row, without request nodes.
 fn path(nodes: usize) -> Instance {
     let mut builder = ContainerBuilder::default();
-    let ids: Vec<ContainerId> = (0..nodes).map(|node| builder.node(format!("n{node}"))).collect();
-    ids.windows(2).for_each(|pair| builder.undirected(pair[0], pair[1]));
-    Instance { container: builder.build(), ..Instance::default() }
+    let ids: Vec<ContainerId> = (0..nodes)
+        .map(|node| builder.node(format!("n{node}")))
+        .collect();
+    ids.windows(2)
+        .for_each(|pair| builder.undirected(pair[0], pair[1]));
+    Instance {
+        container: builder.build(),
+        ..Instance::default()
+    }
 }
 
 fn stitchings(outcome: &Outcome) -> Vec<Stitching> {
-    outcome.request().components.iter().map(|part| part.stitching.clone()).collect()
+    outcome
+        .request()
+        .components
+        .iter()
+        .map(|part| part.stitching.clone())
+        .collect()
 }
 
 fn live(plan: &Plan, observer: Option<&mut dyn Observer>) -> io::Result<Outcome> {
@@ -70,7 +84,13 @@ bidding: {strategy: contract_net}\nevents: [{at: 50ms, crash: a}]\nrun: {runtime
 }
 
 fn rally(strategy: Rally, plan: &Plan, observer: Option<&mut dyn Observer>) -> io::Result<Outcome> {
-    run(AnyStrategy::new(strategy), plan, 1, observer, &Control::default())
+    run(
+        AnyStrategy::new(strategy),
+        plan,
+        1,
+        observer,
+        &Control::default(),
+    )
 }
 
 /// Checks that live and virtual runs of a plan end with the same stitching in every part.
@@ -81,13 +101,20 @@ fn assert_agrees(plan: &Plan, what: &str) {
     assert_eq!(lived.verdict, Verdict::Converged, "{what}");
     assert_eq!(simulated.verdict, Verdict::Converged, "{what}");
     assert_eq!(stitchings(&lived), stitchings(&simulated), "{what}");
-    assert_eq!(lived.request().headline, simulated.request().headline, "{what}");
+    assert_eq!(
+        lived.request().headline,
+        simulated.request().headline,
+        "{what}"
+    );
 }
 
 #[test]
 fn english_auctions_have_the_same_result_live_and_virtual() {
     for seed in 0..40 {
-        assert_agrees(&plan(instances::random(seed, &Mix::everything())), &format!("seed {seed}"));
+        assert_agrees(
+            &plan(instances::random(seed, &Mix::everything())),
+            &format!("seed {seed}"),
+        );
     }
 }
 
@@ -95,7 +122,10 @@ fn english_auctions_have_the_same_result_live_and_virtual() {
 fn dutch_auctions_have_the_same_result_live_and_virtual() {
     for seed in 100..115 {
         let mut plan = plan(instances::random(seed, &Mix::everything()));
-        plan.bidding.auction = Auction::Dutch { duration: 10 * MILLISECOND, start: None };
+        plan.bidding.auction = Auction::Dutch {
+            duration: 10 * MILLISECOND,
+            start: None,
+        };
         assert_agrees(&plan, &format!("seed {seed}"));
     }
 }
@@ -103,7 +133,13 @@ fn dutch_auctions_have_the_same_result_live_and_virtual() {
 #[test]
 fn runs_that_start_at_one_node_have_the_same_result_live_and_virtual() {
     for seed in 200..215 {
-        let mut plan = plan(instances::random(seed, &Mix { disconnected: 0.7, ..Mix::everything() }));
+        let mut plan = plan(instances::random(
+            seed,
+            &Mix {
+                disconnected: 0.7,
+                ..Mix::everything()
+            },
+        ));
         plan.bidding.start = Start::Nodes(vec![ContainerId(seed as u32 % 6)]);
         assert_agrees(&plan, &format!("seed {seed}"));
     }
@@ -142,7 +178,10 @@ impl Observer for Watcher {
 fn assert_consistent(events: &[Event]) -> u64 {
     let mut in_flight: BTreeMap<(ContainerId, ContainerId), Vec<u32>> = BTreeMap::new();
     let mut sent = 0;
-    assert!(events.windows(2).all(|pair| pair[0].at <= pair[1].at), "events are not in time order");
+    assert!(
+        events.windows(2).all(|pair| pair[0].at <= pair[1].at),
+        "events are not in time order"
+    );
     for event in events {
         match event.kind {
             EventKind::Sent { to, bytes } => {
@@ -157,7 +196,10 @@ fn assert_consistent(events: &[Event]) -> u64 {
             _ => {}
         }
     }
-    assert!(in_flight.values().all(Vec::is_empty), "a message sent was never delivered");
+    assert!(
+        in_flight.values().all(Vec::is_empty),
+        "a message sent was never delivered"
+    );
     sent
 }
 
@@ -165,17 +207,39 @@ fn assert_consistent(events: &[Event]) -> u64 {
 fn every_message_is_recorded_when_sent_and_when_delivered() {
     for seed in 0..10 {
         let mut watcher = Watcher::default();
-        let outcome = live(&plan(instances::random(seed, &Mix::everything())), Some(&mut watcher)).unwrap();
+        let outcome = live(
+            &plan(instances::random(seed, &Mix::everything())),
+            Some(&mut watcher),
+        )
+        .unwrap();
         assert_eq!(assert_consistent(&watcher.events), outcome.messages);
-        let started = watcher.events.iter().filter(|event| event.kind == EventKind::Started).count();
-        assert_eq!(started, outcome.request().components.iter().map(|part| part.nodes).sum::<usize>());
+        let started = watcher
+            .events
+            .iter()
+            .filter(|event| event.kind == EventKind::Started)
+            .count();
+        assert_eq!(
+            started,
+            outcome
+                .request()
+                .components
+                .iter()
+                .map(|part| part.nodes)
+                .sum::<usize>()
+        );
     }
 }
 
 #[test]
 fn a_slow_observer_misses_no_event() {
-    let strategy = Rally { passes: 100, ..Rally::endless() };
-    let mut watcher = Watcher { pause: Duration::from_micros(1), ..Watcher::default() };
+    let strategy = Rally {
+        passes: 100,
+        ..Rally::endless()
+    };
+    let mut watcher = Watcher {
+        pause: Duration::from_micros(1),
+        ..Watcher::default()
+    };
     let mut plan = plan(path(100));
     plan.run.until.time = 3_600 * SECOND;
     let outcome = rally(strategy, &plan, Some(&mut watcher)).unwrap();
@@ -185,7 +249,10 @@ fn a_slow_observer_misses_no_event() {
 
 #[test]
 fn a_failing_observer_ends_the_run_with_its_error() {
-    let mut watcher = Watcher { fails_at: Some(1000), ..Watcher::default() };
+    let mut watcher = Watcher {
+        fails_at: Some(1000),
+        ..Watcher::default()
+    };
     let error = rally(Rally::endless(), &plan(path(10)), Some(&mut watcher)).unwrap_err();
     assert_eq!(error.to_string(), "the disk is full");
     assert_eq!(watcher.events.len(), 1000);
@@ -212,7 +279,11 @@ fn a_run_that_never_falls_silent_ends_at_its_time_limit() {
     assert_eq!(outcome.verdict, Verdict::Exhausted);
     assert!(!outcome.partial);
     assert_eq!(outcome.request().quiescent_at, None);
-    assert!(outcome.ended_at >= 20 * MILLISECOND, "ended at {}", outcome.ended_at);
+    assert!(
+        outcome.ended_at >= 20 * MILLISECOND,
+        "ended at {}",
+        outcome.ended_at
+    );
 }
 
 #[test]
@@ -220,7 +291,10 @@ fn a_run_that_never_falls_silent_ends_at_its_message_limit() {
     let mut plan = plan(path(6));
     plan.run.until.messages = 1000;
     let outcome = rally(Rally::endless(), &plan, None).unwrap();
-    assert_eq!((outcome.verdict, outcome.partial), (Verdict::Exhausted, false));
+    assert_eq!(
+        (outcome.verdict, outcome.partial),
+        (Verdict::Exhausted, false)
+    );
     assert!(outcome.messages >= 1000);
 }
 
@@ -235,27 +309,56 @@ fn a_cancelled_run_returns_a_partial_outcome() {
     let begun = Instant::now();
     let mut watcher = Watcher::default();
     let observer: Option<&mut dyn Observer> = Some(&mut watcher);
-    let outcome = run(AnyStrategy::new(Rally::endless()), &plan(path(6)), 1, observer, &control).unwrap();
+    let outcome = run(
+        AnyStrategy::new(Rally::endless()),
+        &plan(path(6)),
+        1,
+        observer,
+        &control,
+    )
+    .unwrap();
     canceller.join().unwrap();
-    assert_eq!((outcome.verdict, outcome.partial), (Verdict::Exhausted, true));
-    let sent = watcher.events.iter().filter(|event| matches!(event.kind, EventKind::Sent { .. }));
+    assert_eq!(
+        (outcome.verdict, outcome.partial),
+        (Verdict::Exhausted, true)
+    );
+    let sent = watcher
+        .events
+        .iter()
+        .filter(|event| matches!(event.kind, EventKind::Sent { .. }));
     assert_eq!(sent.count() as u64, outcome.messages);
     assert!(begun.elapsed() < Duration::from_secs(60));
 }
 
 #[test]
 fn a_panic_of_an_agent_ends_the_run_with_an_error_that_names_the_node() {
-    let strategy = Rally { clumsy: Some(ContainerId(3)), ..Rally::endless() };
-    let error = rally(strategy, &plan(path(6)), None).unwrap_err().to_string();
-    assert!(error.starts_with("the agent of node n3 panicked: "), "{error}");
+    let strategy = Rally {
+        clumsy: Some(ContainerId(3)),
+        ..Rally::endless()
+    };
+    let error = rally(strategy, &plan(path(6)), None)
+        .unwrap_err()
+        .to_string();
+    assert!(
+        error.starts_with("the agent of node n3 panicked: "),
+        "{error}"
+    );
     assert!(error.contains("dropped the ball"), "{error}");
 }
 
 #[test]
 fn a_panic_while_creating_agents_ends_the_run_with_an_error() {
-    let strategy = Rally { missing: Some(ContainerId(2)), ..Rally::endless() };
-    let error = rally(strategy, &plan(path(6)), None).unwrap_err().to_string();
-    assert!(error.starts_with("the agent of node n2 panicked: "), "{error}");
+    let strategy = Rally {
+        missing: Some(ContainerId(2)),
+        ..Rally::endless()
+    };
+    let error = rally(strategy, &plan(path(6)), None)
+        .unwrap_err()
+        .to_string();
+    assert!(
+        error.starts_with("the agent of node n2 panicked: "),
+        "{error}"
+    );
 }
 
 #[test]
@@ -263,13 +366,19 @@ fn runs_with_one_node_or_none_end_at_once() {
     let single = live(&plan(path(1)), None).unwrap();
     assert_eq!((single.verdict, single.messages), (Verdict::Converged, 0));
     let empty = live(&plan(path(0)), None).unwrap();
-    assert_eq!((empty.verdict, empty.request().components.len()), (Verdict::Converged, 0));
+    assert_eq!(
+        (empty.verdict, empty.request().components.len()),
+        (Verdict::Converged, 0)
+    );
 }
 
 #[test]
 fn parallel_runs_do_not_affect_each_other_even_inside_tokio() {
     let inside = || {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .unwrap();
         runtime.block_on(async {
             for seed in 0..5 {
                 live(&plan(instances::random(seed, &Mix::small())), None).unwrap();
@@ -278,7 +387,10 @@ fn parallel_runs_do_not_affect_each_other_even_inside_tokio() {
     };
     let outside = || {
         for seed in 0..5 {
-            assert_agrees(&plan(instances::random(seed, &Mix::small())), &format!("seed {seed}"));
+            assert_agrees(
+                &plan(instances::random(seed, &Mix::small())),
+                &format!("seed {seed}"),
+            );
         }
     };
     std::thread::scope(|scope| {
@@ -291,28 +403,45 @@ fn parallel_runs_do_not_affect_each_other_even_inside_tokio() {
 
 #[test]
 fn latency_delays_messages_only_if_it_is_injected() {
-    let strategy = Rally { passes: 3, ..Rally::endless() };
+    let strategy = Rally {
+        passes: 3,
+        ..Rally::endless()
+    };
     let mut plan = plan(path(2));
     // If latency were injected, the run would end at its time limit instead of falling silent.
     plan.network.latency = Latency::Drawn(Distribution::Constant(60 * SECOND));
-    let undelayed = rally(strategy, &plan, None).unwrap().request().quiescent_at.unwrap();
+    let undelayed = rally(strategy, &plan, None)
+        .unwrap()
+        .request()
+        .quiescent_at
+        .unwrap();
     assert!(undelayed < 60 * SECOND, "{undelayed}");
     plan.network.latency = Latency::Drawn(Distribution::Constant(10 * MILLISECOND));
     plan.network.injected = true;
-    let delayed = rally(strategy, &plan, None).unwrap().request().quiescent_at.unwrap();
+    let delayed = rally(strategy, &plan, None)
+        .unwrap()
+        .request()
+        .quiescent_at
+        .unwrap();
     assert!(delayed >= 40 * MILLISECOND, "{delayed}");
 }
 
 #[test]
 fn a_node_processes_one_message_at_a_time() {
-    let strategy = Rally { passes: 0, ..Rally::endless() };
+    let strategy = Rally {
+        passes: 0,
+        ..Rally::endless()
+    };
     let mut builder = ContainerBuilder::default();
     let centre = builder.node("centre");
     for leaf in 0..5 {
         let leaf = builder.node(format!("leaf{leaf}"));
         builder.undirected(centre, leaf);
     }
-    let mut plan = plan(Instance { container: builder.build(), ..Instance::default() });
+    let mut plan = plan(Instance {
+        container: builder.build(),
+        ..Instance::default()
+    });
     let constant = Distribution::Constant;
     let latency = Latency::Drawn(constant(MILLISECOND));
     plan.network = Network {
@@ -323,11 +452,15 @@ fn a_node_processes_one_message_at_a_time() {
     };
     let mut watcher = Watcher::default();
     rally(strategy, &plan, Some(&mut watcher)).unwrap();
-    let at_centre = watcher
-        .events
-        .iter()
-        .filter(|event| event.node == ContainerId(0) && matches!(event.kind, EventKind::Delivered { .. }));
+    let at_centre = watcher.events.iter().filter(|event| {
+        event.node == ContainerId(0) && matches!(event.kind, EventKind::Delivered { .. })
+    });
     let times: Vec<u64> = at_centre.map(|event| event.at).collect();
     assert_eq!(times.len(), 5);
-    assert!(times.windows(2).all(|pair| pair[1] - pair[0] >= 10 * MILLISECOND), "{times:?}");
+    assert!(
+        times
+            .windows(2)
+            .all(|pair| pair[1] - pair[0] >= 10 * MILLISECOND),
+        "{times:?}"
+    );
 }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use huddle_sim::Registry;
 use huddle_sim::mobility::{
-    Clusters, Entity, HandOff, Leaders, Mobility, MobilityOutcome, Obedience, Point, Preference, Signal,
-    WayPoint,
+    Clusters, Entity, HandOff, Leaders, Mobility, MobilityOutcome, Obedience, Point, Preference,
+    Signal, WayPoint,
 };
 use huddle_sim::model::{Container, ContainerBuilder, ContainerId, Instance};
 use huddle_sim::plan::faults::{Fault, FaultEvent};
@@ -46,12 +46,27 @@ fn point(x: f64, y: f64) -> Point {
 }
 
 fn rule(signal: Signal, hysteresis: f64) -> Obedience {
-    Obedience { signal, range: f64::INFINITY, relay: None, hysteresis, time_to_trigger: 0, rest: 0 }
+    Obedience {
+        signal,
+        range: f64::INFINITY,
+        relay: None,
+        hysteresis,
+        time_to_trigger: 0,
+        rest: 0,
+    }
 }
 
 fn entity(way: &[(f64, Point)]) -> Entity {
-    let way = way.iter().map(|(seconds, place)| WayPoint { at: (seconds * 1e9) as Nanos, place: *place });
-    Entity { name: "car".into(), kind: "car".into(), way: way.collect(), longest_leg: Nanos::MAX }
+    let way = way.iter().map(|(seconds, place)| WayPoint {
+        at: (seconds * 1e9) as Nanos,
+        place: *place,
+    });
+    Entity {
+        name: "car".into(),
+        kind: "car".into(),
+        way: way.collect(),
+        longest_leg: Nanos::MAX,
+    }
 }
 
 /// A plan in which these entities move among nodes at these places.
@@ -62,12 +77,27 @@ fn plan(
     leaders: Leaders,
     obedience: Obedience,
 ) -> Plan {
-    let instance = Instance { container, request: Mobility::role(), ..Instance::default() };
+    let instance = Instance {
+        container,
+        request: Mobility::role(),
+        ..Instance::default()
+    };
     let mut plan = Plan::new("moves", instance);
     let places = places.iter().copied().map(Some).collect();
-    let mobility = Mobility { entities, places, leaders, obedience, jobs_follow: false, is_cut: false };
+    let mobility = Mobility {
+        entities,
+        places,
+        leaders,
+        obedience,
+        jobs_follow: false,
+        is_cut: false,
+    };
     let workload = Workload::default().into();
-    plan.work = Work::Jobs(Jobs { workload, frameworks: Arc::default(), mobility: Some(mobility.into()) });
+    plan.work = Work::Jobs(Jobs {
+        workload,
+        frameworks: Arc::default(),
+        mobility: Some(mobility.into()),
+    });
     plan.bidding.strategy = "central".to_owned();
     plan.run.until.time = Nanos::MAX;
     plan
@@ -96,8 +126,9 @@ fn all(container: &Container) -> Leaders {
 }
 
 fn run(plan: &Plan, seed: u64) -> MobilityOutcome {
-    let outcome =
-        Registry::default().run(plan, seed, None, &Control::default()).expect("the plan can be run");
+    let outcome = Registry::default()
+        .run(plan, seed, None, &Control::default())
+        .expect("the plan can be run");
     outcome.into_jobs().mobility.expect("the plan has entities")
 }
 
@@ -107,24 +138,37 @@ fn hand_offs(plan: &Plan) -> Vec<HandOff> {
 
 fn of_text(text: &str) -> Plan {
     let specs = Registry::default().specs();
-    load_text(text, Path::new("test.yaml"), &Overrides::default(), &specs).expect("the scenario is valid")
+    load_text(text, Path::new("test.yaml"), &Overrides::default(), &specs)
+        .expect("the scenario is valid")
 }
 
 #[test]
 fn the_straight_drive_is_handed_off_at_280_58_metres_or_300_43_in_free_space() {
     for (exponent, metres) in [("3.76", 280.58), ("2", 300.43)] {
         let plan = of_text(&STRAIGHT_DRIVE.replace("3.76", exponent));
-        let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
+        let outcome = Registry::default()
+            .run(&plan, 0, None, &Control::default())
+            .expect("it can be run");
         let summary = summarise(&plan, 0, &outcome, Measured::default());
         let text = serde_json::to_value(&summary).expect("it is JSON");
-        let [hand_off] = text["hand_offs"].as_array().expect("it is a list").as_slice() else {
+        let [hand_off] = text["hand_offs"]
+            .as_array()
+            .expect("it is a list")
+            .as_slice()
+        else {
             panic!("{:?}", text["hand_offs"])
         };
-        assert_eq!([&hand_off["entity"], &hand_off["from"], &hand_off["to"]], ["car", "west", "east"]);
+        assert_eq!(
+            [&hand_off["entity"], &hand_off["from"], &hand_off["to"]],
+            ["car", "west", "east"]
+        );
         let x = hand_off["x"].as_f64().expect("it is a number");
         assert!((x - metres).abs() < 0.01, "{x}");
         let at_ms = hand_off["at_ms"].as_f64().expect("it is a number");
-        assert!((at_ms / 16_667.0 * 500.0 - x).abs() < 1e-6 && hand_off["y"] == 0.0, "{hand_off}");
+        assert!(
+            (at_ms / 16_667.0 * 500.0 - x).abs() < 1e-6 && hand_off["y"] == 0.0,
+            "{hand_off}"
+        );
     }
 }
 
@@ -133,19 +177,33 @@ fn hand_offs_between_two_masts_come_where_the_formula_says() {
     for number in 0..500 {
         let between = |which: u64, low: f64, high: f64| low + random(number, which) * (high - low);
         let (distance, speed) = (between(0, 100.0, 5_000.0), between(1, 1.0, 60.0));
-        let (exponent, hysteresis, trigger) =
-            (between(2, 2.0, 5.0), between(3, 0.0, 6.0), between(4, 0.0, 1.0));
+        let (exponent, hysteresis, trigger) = (
+            between(2, 2.0, 5.0),
+            between(3, 0.0, 6.0),
+            between(4, 0.0, 1.0),
+        );
         let ratio = 10_f64.powf(hysteresis / (10.0 * exponent));
         let expected = distance * ratio / (1.0 + ratio) + speed * trigger;
-        let car = entity(&[(0.0, point(0.0, 0.0)), (distance / speed, point(distance, 0.0))]);
+        let car = entity(&[
+            (0.0, point(0.0, 0.0)),
+            (distance / speed, point(distance, 0.0)),
+        ]);
         let mut rule = rule(Signal::PathLoss(exponent), hysteresis);
         rule.time_to_trigger = (trigger * 1e9) as Nanos;
         let container = nodes(2);
         let leaders = all(&container);
-        let found =
-            hand_offs(&plan(container, &[point(0.0, 0.0), point(distance, 0.0)], vec![car], leaders, rule));
+        let found = hand_offs(&plan(
+            container,
+            &[point(0.0, 0.0), point(distance, 0.0)],
+            vec![car],
+            leaders,
+            rule,
+        ));
         if expected < distance {
-            assert!((found[0].place.x - expected).abs() < 1e-4, "{number}: {found:?}, expected {expected}");
+            assert!(
+                (found[0].place.x - expected).abs() < 1e-4,
+                "{number}: {found:?}, expected {expected}"
+            );
         } else {
             assert!(found.is_empty(), "{number}: {found:?}");
         }
@@ -168,11 +226,20 @@ fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
     let metres: f64 = lines.iter().map(Entity::metres).sum();
     let container = nodes(SITES);
     let leaders = all(&container);
-    let found =
-        hand_offs(&plan(container, &places, lines, leaders, rule(Signal::Distance, 0.0))).len() as f64;
+    let found = hand_offs(&plan(
+        container,
+        &places,
+        lines,
+        leaders,
+        rule(Signal::Distance, 0.0),
+    ))
+    .len() as f64;
     let expected = 4.0 * (SITES as f64).sqrt() / side / std::f64::consts::PI * metres;
     // About 16,000 borders; the deviation of their number is below 1 %.
-    assert!((found / expected - 1.0).abs() < 0.02, "{found} borders, expected {expected}");
+    assert!(
+        (found / expected - 1.0).abs() < 0.02,
+        "{found} borders, expected {expected}"
+    );
 }
 
 /// Looks at every entity 1,000 times per second, by the rule as it is written in the standard.
@@ -181,28 +248,48 @@ fn hand_offs_are_those_that_small_steps_find() {
     const STEP: f64 = 0.001;
     let (mut compared, mut lost) = (0, 0);
     for number in 0..120 {
-        let between = |which: u64, low: f64, high: f64| low + random(1_000 + number, which) * (high - low);
-        let places: Vec<Point> =
-            (0..9).map(|site| point(between(site, 0.0, 1e3), between(site + 10, 0.0, 1e3))).collect();
+        let between =
+            |which: u64, low: f64, high: f64| low + random(1_000 + number, which) * (high - low);
+        let places: Vec<Point> = (0..9)
+            .map(|site| point(between(site, 0.0, 1e3), between(site + 10, 0.0, 1e3)))
+            .collect();
         let stops: Vec<(f64, Point)> = (0..5)
             .map(|stop| {
                 let place = point(between(stop + 20, 0.0, 1e3), between(stop + 30, 0.0, 1e3));
                 (stop as f64 * between(50, 5.0, 20.0), place)
             })
             .collect();
-        let signal = if number % 2 == 0 { Signal::Distance } else { Signal::PathLoss(3.0) };
+        let signal = if number % 2 == 0 {
+            Signal::Distance
+        } else {
+            Signal::PathLoss(3.0)
+        };
         let rule = Obedience {
             signal,
-            range: if number % 3 == 0 { 350.0 } else { f64::INFINITY },
+            range: if number % 3 == 0 {
+                350.0
+            } else {
+                f64::INFINITY
+            },
             relay: None,
-            hysteresis: if number % 2 == 0 { 60.0 * (number % 4) as f64 } else { 3.0 },
+            hysteresis: if number % 2 == 0 {
+                60.0 * (number % 4) as f64
+            } else {
+                3.0
+            },
             time_to_trigger: (number % 5) * 300 * MILLISECOND,
             rest: (number % 7 / 3) * SECOND,
         };
         // Three clusters of three nodes.
         let container = linked(9, (3..9).map(|node| (node, node % 3)));
         let leaders = Leaders::Given((0..3).map(ContainerId).collect());
-        let plan = plan(container, &places, vec![entity(&stops)], leaders, rule.clone());
+        let plan = plan(
+            container,
+            &places,
+            vec![entity(&stops)],
+            leaders,
+            rule.clone(),
+        );
         let terms = run(&plan, 0).terms.remove(0);
 
         let car = entity(&stops);
@@ -221,7 +308,10 @@ fn hand_offs_are_those_that_small_steps_find() {
             let place = car.place((now * 1e9) as Nanos);
             let best: [Option<f64>; 3] = std::array::from_fn(|cluster| {
                 let members = (0..3).map(|row| place.distance(places[cluster + 3 * row]));
-                members.filter(|distance| *distance <= rule.range).map(loss).min_by(f64::total_cmp)
+                members
+                    .filter(|distance| *distance <= rule.range)
+                    .map(loss)
+                    .min_by(f64::total_cmp)
             });
             let is_heard = leader.is_some_and(|leader: usize| best[leader].is_some());
             if !is_heard {
@@ -244,8 +334,8 @@ fn hand_offs_are_those_that_small_steps_find() {
                     .is_some_and(|loss| loss + rule.hysteresis < best[own].expect("it is heard"));
                 better_since[cluster] = is_better.then(|| better_since[cluster].unwrap_or(now));
                 let trigger = rule.time_to_trigger as f64 / 1e9;
-                let is_ready =
-                    better_since[cluster].is_some_and(|since| since + trigger <= now && rests <= now);
+                let is_ready = better_since[cluster]
+                    .is_some_and(|since| since + trigger <= now && rests <= now);
                 if is_ready && next.is_none_or(|other: usize| best[cluster] < best[other]) {
                     next = Some(cluster);
                 }
@@ -259,13 +349,22 @@ fn hand_offs_are_those_that_small_steps_find() {
         let mut expected: Vec<(f64, Option<usize>)> = Vec::new();
         for (position, term) in terms.iter().enumerate() {
             expected.push((term.from as f64 / 1e9, Some(term.leader.index())));
-            let next = terms.get(position + 1).map_or((end * 1e9) as Nanos, |next| next.from);
+            let next = terms
+                .get(position + 1)
+                .map_or((end * 1e9) as Nanos, |next| next.from);
             if term.to < next {
                 expected.push((term.to as f64 / 1e9, None));
             }
         }
-        lost += expected.iter().filter(|(_, leader)| leader.is_none()).count();
-        assert_eq!(found.len(), expected.len(), "{number}: {found:?}, not {expected:?}");
+        lost += expected
+            .iter()
+            .filter(|(_, leader)| leader.is_none())
+            .count();
+        assert_eq!(
+            found.len(),
+            expected.len(),
+            "{number}: {found:?}, not {expected:?}"
+        );
         for (one, other) in found.iter().zip(&expected) {
             assert!(
                 (one.0 - other.0).abs() < 3.0 * STEP && one.1 == other.1,
@@ -274,7 +373,10 @@ fn hand_offs_are_those_that_small_steps_find() {
             compared += 1;
         }
     }
-    assert!(compared > 400 && lost > 12, "{compared} compared, {lost} lost");
+    assert!(
+        compared > 400 && lost > 12,
+        "{compared} compared, {lost} lost"
+    );
 }
 
 #[test]
@@ -282,32 +384,53 @@ fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a
     let (mut relayed, mut alone) = (0, 0);
     for seed in 0..40 {
         let between = |which: u64, high: f64| random(2_000 + seed, which) * high;
-        let places: Vec<Point> =
-            (0..3).map(|site| point(between(site, 2e3), between(site + 10, 2e3))).collect();
+        let places: Vec<Point> = (0..3)
+            .map(|site| point(between(site, 2e3), between(site + 10, 2e3)))
+            .collect();
         let entities: Vec<Entity> = (0..6)
             .map(|car| {
-                let stop =
-                    |stop: u64| point(between(100 * car + stop, 2e3), between(100 * car + stop + 50, 2e3));
-                entity(&[(between(car, 5.0), stop(20)), (30.0 + car as f64, stop(21)), (60.0, stop(22))])
+                let stop = |stop: u64| {
+                    point(
+                        between(100 * car + stop, 2e3),
+                        between(100 * car + stop + 50, 2e3),
+                    )
+                };
+                entity(&[
+                    (between(car, 5.0), stop(20)),
+                    (30.0 + car as f64, stop(21)),
+                    (60.0, stop(22)),
+                ])
             })
             .collect();
         let mut rule = rule(Signal::Distance, 0.0);
         (rule.range, rule.relay) = (400.0, Some(300.0));
         let container = nodes(3);
         let leaders = all(&container);
-        let terms = run(&plan(container, &places, entities.clone(), leaders, rule), 0).terms;
+        let terms = run(
+            &plan(container, &places, entities.clone(), leaders, rule),
+            0,
+        )
+        .terms;
         for step in 0..6_000_u64 {
             let at = step * 10 * MILLISECOND + 1;
             let hears = |car: &Entity, margin: f64| {
-                places.iter().any(|site| car.place(at).distance(*site) < 400.0 + margin)
+                places
+                    .iter()
+                    .any(|site| car.place(at).distance(*site) < 400.0 + margin)
             };
-            for (car, terms) in entities.iter().zip(&terms).filter(|(car, _)| car.is_there(at)) {
+            for (car, terms) in entities
+                .iter()
+                .zip(&terms)
+                .filter(|(car, _)| car.is_there(at))
+            {
                 let has_leader = terms.iter().any(|term| term.from <= at && at < term.to);
                 // Right at a border, rounding decides.
                 let [surely, perhaps] = [-0.1, 0.1].map(|margin| {
-                    let others = entities.iter().filter(|other| *other != car && other.is_there(at));
-                    let mut near =
-                        others.filter(|other| car.place(at).distance(other.place(at)) < 300.0 + margin);
+                    let others = entities
+                        .iter()
+                        .filter(|other| *other != car && other.is_there(at));
+                    let mut near = others
+                        .filter(|other| car.place(at).distance(other.place(at)) < 300.0 + margin);
                     hears(car, margin) || near.any(|other| hears(other, margin))
                 });
                 assert!(has_leader || !surely, "seed {seed}: no leader at {at}");
@@ -317,7 +440,10 @@ fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a
             }
         }
     }
-    assert!(relayed > 10_000 && alone > 10_000, "{relayed} relayed, {alone} alone");
+    assert!(
+        relayed > 10_000 && alone > 10_000,
+        "{relayed} relayed, {alone} alone"
+    );
 }
 
 /// Who leads whom when all is quiet, by the definition: see `huddle_agent::election`.
@@ -343,22 +469,41 @@ fn by_definition(container: &Container, hops: usize) -> Vec<Option<ContainerId>>
         }
     }
     let nearest = |node: ContainerId| leaders.iter().min_by_key(|(_, reach)| reach[node.index()]);
-    container.nodes().map(|node| nearest(node).map(|(leader, _)| *leader)).collect()
+    container
+        .nodes()
+        .map(|node| nearest(node).map(|(leader, _)| *leader))
+        .collect()
 }
 
 fn graph(seed: u64, count: usize) -> Container {
     let below = |number: usize, end: usize| (random(seed, number as u64) * end as f64) as usize;
     let tree = (1..count).map(|number| (number, below(number, number)));
-    let others =
-        (0..count / 3).map(|extra| (below(1_000 + 2 * extra, count), below(1_001 + 2 * extra, count)));
-    linked(count, tree.chain(others.filter(|(one, other)| one != other)))
+    let others = (0..count / 3).map(|extra| {
+        (
+            below(1_000 + 2 * extra, count),
+            below(1_001 + 2 * extra, count),
+        )
+    });
+    linked(
+        count,
+        tree.chain(others.filter(|(one, other)| one != other)),
+    )
 }
 
 fn elected(container: Container, hops: u8) -> Plan {
     let places = vec![point(0.0, 0.0); container.len()];
     let car = entity(&[(0.0, point(1.0, 0.0)), (60.0, point(2.0, 0.0))]);
-    let leaders = Leaders::Elected(Preference { hops, attribute: None });
-    let mut plan = plan(container, &places, vec![car], leaders, rule(Signal::Distance, 0.0));
+    let leaders = Leaders::Elected(Preference {
+        hops,
+        attribute: None,
+    });
+    let mut plan = plan(
+        container,
+        &places,
+        vec![car],
+        leaders,
+        rule(Signal::Distance, 0.0),
+    );
     plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 5 * MILLISECOND));
     plan.faults.detector.interval = Some(100 * MILLISECOND);
     plan.faults.detector.lost_after = Some(500 * MILLISECOND);
@@ -375,7 +520,10 @@ fn the_nodes_elect_the_leaders_that_the_definition_names() {
         let [Clusters { leader_of, .. }] = outcome.clusters.as_slice() else {
             panic!("{seed}: nothing fails")
         };
-        assert_eq!(**leader_of, *expected, "seed {seed}, {count} nodes, {hops} hops");
+        assert_eq!(
+            **leader_of, *expected,
+            "seed {seed}, {count} nodes, {hops} hops"
+        );
     }
 }
 
@@ -395,10 +543,21 @@ fn two_time_outs_after_a_partition_heals_each_cluster_has_one_leader() {
             .collect();
         let healed = 10 * SECOND + (random(seed, 7) * 1e9) as Nanos;
         let at = 5 * SECOND;
-        plan.faults.events = vec![FaultEvent { at, fault: Fault::Partition(cut), lasts: Some(healed - at) }];
+        plan.faults.events = vec![FaultEvent {
+            at,
+            fault: Fault::Partition(cut),
+            lasts: Some(healed - at),
+        }];
         let outcome = run(&plan, seed);
-        let after = outcome.clusters.iter().rfind(|clusters| clusters.from <= healed + SECOND);
-        assert_eq!(*after.expect("there are clusters").leader_of, *expected, "seed {seed}");
+        let after = outcome
+            .clusters
+            .iter()
+            .rfind(|clusters| clusters.from <= healed + SECOND);
+        assert_eq!(
+            *after.expect("there are clusters").leader_of,
+            *expected,
+            "seed {seed}"
+        );
         if seed % 2 == 0 {
             assert!(outcome.under_two_leaders <= SECOND, "seed {seed}");
             assert!(
@@ -416,21 +575,36 @@ fn a_dead_leader_is_obeyed_for_400_to_500_ms() {
         // A path: n0 leads all.
         let mut plan = elected(path(3), 2);
         if seed % 2 == 0 {
-            let Work::Jobs(jobs) = &mut plan.work else { panic!("there are entities") };
+            let Work::Jobs(jobs) = &mut plan.work else {
+                panic!("there are entities")
+            };
             let mobility = Arc::make_mut(jobs.mobility.as_mut().expect("there are entities"));
             mobility.leaders = Leaders::Given(vec![ContainerId(0), ContainerId(2)]);
         }
         let at = 20 * SECOND + (random(seed, 0) * 1e9) as Nanos;
-        plan.faults.events = vec![FaultEvent { at, fault: Fault::Crash(ContainerId(0)), lasts: None }];
+        plan.faults.events = vec![FaultEvent {
+            at,
+            fault: Fault::Crash(ContainerId(0)),
+            lasts: None,
+        }];
         let outcome = run(&plan, seed);
         let terms = &outcome.terms[0];
         assert_eq!(terms[0].leader, ContainerId(0), "seed {seed}");
-        assert!(terms.len() == 2 && terms[0].to == terms[1].from, "seed {seed}: {terms:?}");
+        assert!(
+            terms.len() == 2 && terms[0].to == terms[1].from,
+            "seed {seed}: {terms:?}"
+        );
         times.push(outcome.under_dead_leader as f64 / 1e6);
     }
-    assert!(times.iter().all(|time| (400.0..=500.0).contains(time)), "{times:?}");
-    let (least, most) =
-        times.iter().fold((f64::MAX, 0.0_f64), |(least, most), time| (least.min(*time), most.max(*time)));
+    assert!(
+        times.iter().all(|time| (400.0..=500.0).contains(time)),
+        "{times:?}"
+    );
+    let (least, most) = times
+        .iter()
+        .fold((f64::MAX, 0.0_f64), |(least, most), time| {
+            (least.min(*time), most.max(*time))
+        });
     assert!(least < 410.0 && most > 490.0, "from {least} to {most}");
 }
 
@@ -439,18 +613,45 @@ fn every_interleaving_of_a_small_election_ends_alike_also_with_losses_and_crashe
     let cases = [
         (path(4), 1, FaultBudget::default()),
         (path(4), 2, FaultBudget::default()),
-        (path(3), 1, FaultBudget { losses: 1, ..FaultBudget::default() }),
-        (path(3), 1, FaultBudget { crashes: 1, ..FaultBudget::default() }),
+        (
+            path(3),
+            1,
+            FaultBudget {
+                losses: 1,
+                ..FaultBudget::default()
+            },
+        ),
+        (
+            path(3),
+            1,
+            FaultBudget {
+                crashes: 1,
+                ..FaultBudget::default()
+            },
+        ),
     ];
     for (container, hops, faults) in cases {
         let expected = by_definition(&container, hops.into());
-        let settings = Settings { faults, ..Settings::default() };
+        let settings = Settings {
+            faults,
+            ..Settings::default()
+        };
         let checked = Registry::default()
             .check(&elected(container, hops), &settings, &Control::default())
             .expect("it can be explored");
-        assert_eq!(checked.finding, Finding::Converges, "{hops} hops, {faults:?}: {:?}", checked.notices);
-        let whole = checked.outcomes.iter().find(|end| end.gone().next().is_none()).expect("none crashes");
-        let leaders: Vec<Option<ContainerId>> = whole.left().map(|(_, view)| view.entries()[0]).collect();
+        assert_eq!(
+            checked.finding,
+            Finding::Converges,
+            "{hops} hops, {faults:?}: {:?}",
+            checked.notices
+        );
+        let whole = checked
+            .outcomes
+            .iter()
+            .find(|end| end.gone().next().is_none())
+            .expect("none crashes");
+        let leaders: Vec<Option<ContainerId>> =
+            whole.left().map(|(_, view)| view.entries()[0]).collect();
         assert_eq!(leaders, expected, "{hops} hops, {faults:?}");
     }
 }
@@ -481,25 +682,47 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
     };
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/library/mobility/taxis.py");
     let sites = data.join("sites/cell_towers_san_francisco.csv");
-    let Ok(output) = Command::new("python3").arg(script).arg(&sites).args(&cabs).output() else {
+    let Ok(output) = Command::new("python3")
+        .arg(script)
+        .arg(&sites)
+        .args(&cabs)
+        .output()
+    else {
         println!("skipped: there is no python3");
         return;
     };
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let expected: serde_json::Value = serde_json::from_slice(&output.stdout).expect("it prints JSON");
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    let expected: serde_json::Value =
+        serde_json::from_slice(&output.stdout).expect("it prints JSON");
 
     let mut trace = "time,entity,latitude,longitude\n".to_owned();
     for (number, cab) in cabs.iter().enumerate() {
-        for line in std::fs::read_to_string(cab).expect("it can be read").lines() {
+        for line in std::fs::read_to_string(cab)
+            .expect("it can be read")
+            .lines()
+        {
             let cells: Vec<&str> = line.split_whitespace().collect();
             writeln!(trace, "{},{number},{},{}", cells[3], cells[0], cells[1]).expect("it is text");
         }
     }
     std::fs::write(folder.path().join("cabs.csv"), trace).expect("there is room");
     let mut nodes = String::new();
-    for (number, site) in expected["sites"].as_array().expect("it is a list").iter().enumerate() {
-        writeln!(nodes, "    s{number}: {{latitude: {}, longitude: {}}}", site[0], site[1])
-            .expect("it is text");
+    for (number, site) in expected["sites"]
+        .as_array()
+        .expect("it is a list")
+        .iter()
+        .enumerate()
+    {
+        writeln!(
+            nodes,
+            "    s{number}: {{latitude: {}, longitude: {}}}",
+            site[0], site[1]
+        )
+        .expect("it is text");
     }
     for (hysteresis, figures) in expected["found"].as_object().expect("it is a mapping") {
         let scenario = format!(
@@ -509,14 +732,26 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
         );
         let file = folder.path().join("taxis.yaml");
         std::fs::write(&file, scenario).expect("there is room");
-        let plan = load(&file, &Overrides::default(), &Registry::default().specs()).expect("it is valid");
-        let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
+        let plan =
+            load(&file, &Overrides::default(), &Registry::default().specs()).expect("it is valid");
+        let outcome = Registry::default()
+            .run(&plan, 0, None, &Control::default())
+            .expect("it can be run");
         let summary = summarise(&plan, 0, &outcome, Measured::default());
         let summary = summary.jobs().mobility.as_ref().expect("there are taxis");
-        assert_eq!(summary.hand_offs.len() as u64, figures["hand_offs"].as_u64().expect("a number"));
+        assert_eq!(
+            summary.hand_offs.len() as u64,
+            figures["hand_offs"].as_u64().expect("a number")
+        );
         let close = |one: Option<f64>, other: &str| {
-            let (one, other) = (one.expect("a number"), figures[other].as_f64().expect("a number"));
-            assert!((one - other).abs() < 1e-9 * other.max(1.0), "{hysteresis} m: {one}, not {other}");
+            let (one, other) = (
+                one.expect("a number"),
+                figures[other].as_f64().expect("a number"),
+            );
+            assert!(
+                (one - other).abs() < 1e-9 * other.max(1.0),
+                "{hysteresis} m: {one}, not {other}"
+            );
         };
         close(summary.hand_offs_per_km, "per_km");
         close(summary.undone, "undone");
@@ -539,7 +774,12 @@ fn a_point_on_a_straight_way_changes_no_relay() {
             "{{a: {{way: [[0s, 50, 0], [100s, 50, 0]]}}, b: {{way: [[10s, 350, 0], [100s, 350, 0]]}}, \
              c: {{way: [[0s, 200, 0], {point}[100s, 200, 10]]}}}}"
         );
-        between_masts(&entities, "clusters: {leaders: [e, w], range: 100 m, relay: 200 m}").hand_offs.len()
+        between_masts(
+            &entities,
+            "clusters: {leaders: [e, w], range: 100 m, relay: 200 m}",
+        )
+        .hand_offs
+        .len()
     };
     assert_eq!(["", "[50s, 200, 5], "].map(hand_offs), [0, 0]);
 }
@@ -547,8 +787,18 @@ fn a_point_on_a_straight_way_changes_no_relay() {
 #[test]
 fn a_limit_while_an_entity_is_away_adds_nothing_to_its_way() {
     let way = [(0, 0.0), (60, 10.0), (700, 10_000.0)];
-    let way = way.map(|(at, x)| WayPoint { at: at * SECOND, place: Point { x, y: 0.0 } }).to_vec();
-    let mut car = Entity { name: "car".into(), kind: "car".into(), way, longest_leg: 600 * SECOND };
+    let way = way
+        .map(|(at, x)| WayPoint {
+            at: at * SECOND,
+            place: Point { x, y: 0.0 },
+        })
+        .to_vec();
+    let mut car = Entity {
+        name: "car".into(),
+        kind: "car".into(),
+        way,
+        longest_leg: 600 * SECOND,
+    };
     car.stop(600 * SECOND);
     assert_eq!(car.metres(), 10.0);
 }
@@ -563,7 +813,9 @@ clusters: {{leaders: all}}\nresources: {{cpu: {{}}}}
 workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 400}}}}",
         gone.collect::<String>()
     );
-    let jobs = crate::support::outcome(&crate::support::plan_of_text("few", &text), None).into_jobs().jobs;
+    let jobs = crate::support::outcome(&crate::support::plan_of_text("few", &text), None)
+        .into_jobs()
+        .jobs;
     let east = jobs.iter().filter(|record| record.job.entry.0 == 0).count();
     assert!((160..240).contains(&east), "{east} of 400");
 }
@@ -571,16 +823,23 @@ workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 1s}}, unt
 #[test]
 fn what_does_not_fit_is_reported_where_it_stands() {
     let folder = tempfile::tempdir().expect("there is room");
-    let write =
-        |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("there is room");
+    let write = |name: &str, text: &str| {
+        std::fs::write(folder.path().join(name), text).expect("there is room")
+    };
     write("short.csv", "time,entity,x\n1,a,2\n");
     write("wrong.csv", "time,entity,x,y\n1,a,2,3\n2,a,2,north\n");
     write("twice.csv", "time,entity,x,y,entity\n1,a,2,3,b\n");
     write("far.csv", "time,x,y\n1,2,3\n2,1e300,3\n");
     write("late.csv", "time,x,y\n1,2,3\n1e10,2,3\n");
     write("stray.csv", "time,x,y,entity\n1,2,3,\"a\n2,2,3,a\n");
-    write("empty.xml", "<fcd-export>\n<timestep time=\"0\"/>\n</fcd-export>");
-    write("cut.xml", "<fcd-export>\n<timestep time=\"0\">\n<vehicle id=\"a\" x=\"1\" ");
+    write(
+        "empty.xml",
+        "<fcd-export>\n<timestep time=\"0\"/>\n</fcd-export>",
+    );
+    write(
+        "cut.xml",
+        "<fcd-export>\n<timestep time=\"0\">\n<vehicle id=\"a\" x=\"1\" ",
+    );
     let trace = |file: &str| format!("{{trace: {{file: {file}}}}}");
     let cases = [
         (
@@ -595,11 +854,36 @@ fn what_does_not_fit_is_reported_where_it_stands() {
             "test.yaml:7:3",
             "the `latitude` of the node west is not from -90 to 90",
         ),
-        ("hysteresis: 3 dB", "hysteresis: 3 m", "test.yaml:11:15", "does not go with a path loss"),
-        ("hysteresis: 3 dB", "hysteresis: much", "test.yaml:11:15", "expected a length or a number of dB"),
-        ("16.667s, 500", "0s, 500", "test.yaml:7:39", "the times of a way must rise"),
-        ("16.667s, 500", "16.667, 500", "test.yaml:7:39", "expected a duration"),
-        ("leaders: [west, east]", "leaders: [west, est]", "test.yaml:9:19", "unknown container node `est`"),
+        (
+            "hysteresis: 3 dB",
+            "hysteresis: 3 m",
+            "test.yaml:11:15",
+            "does not go with a path loss",
+        ),
+        (
+            "hysteresis: 3 dB",
+            "hysteresis: much",
+            "test.yaml:11:15",
+            "expected a length or a number of dB",
+        ),
+        (
+            "16.667s, 500",
+            "0s, 500",
+            "test.yaml:7:39",
+            "the times of a way must rise",
+        ),
+        (
+            "16.667s, 500",
+            "16.667, 500",
+            "test.yaml:7:39",
+            "expected a duration",
+        ),
+        (
+            "leaders: [west, east]",
+            "leaders: [west, est]",
+            "test.yaml:9:19",
+            "unknown container node `est`",
+        ),
         (
             "x: 0, y: 0}, east: {type: mast, x: 500, y: 0}",
             "}, east: {}",
@@ -653,17 +937,27 @@ fn what_does_not_fit_is_reported_where_it_stands() {
         assert!(STRAIGHT_DRIVE.contains(right), "{right}");
         let file = folder.path().join("test.yaml");
         write("test.yaml", &STRAIGHT_DRIVE.replace(right, wrong));
-        let found =
-            load(&file, &Overrides::default(), &Registry::default().specs()).expect_err("it is wrong");
+        let found = load(&file, &Overrides::default(), &Registry::default().specs())
+            .expect_err("it is wrong");
         let text: Vec<String> = found
             .findings()
             .iter()
             .map(|finding| {
                 let place = finding.place.expect("it has a place");
-                format!("{}:{}:{} {}", finding.file.display(), place.line, place.column, finding.message)
+                format!(
+                    "{}:{}:{} {}",
+                    finding.file.display(),
+                    place.line,
+                    place.column,
+                    finding.message
+                )
             })
             .collect();
-        assert!(text.iter().any(|text| text.contains(place) && text.contains(message)), "{wrong}: {text:?}");
+        assert!(
+            text.iter()
+                .any(|text| text.contains(place) && text.contains(message)),
+            "{wrong}: {text:?}"
+        );
     }
 }
 
@@ -671,9 +965,9 @@ fn what_does_not_fit_is_reported_where_it_stands() {
 /// The texts are more fields of the trace and of the scenario.
 fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is room");
-    files
-        .iter()
-        .for_each(|(name, text)| std::fs::write(folder.path().join(name), text).expect("there is room"));
+    files.iter().for_each(|(name, text)| {
+        std::fs::write(folder.path().join(name), text).expect("there is room")
+    });
     let mut trace = format!("{{trace: {{file: {}, {own}}}}}", files[0].0);
     for (name, _) in files[1..].iter().filter(|(name, _)| name.ends_with(".xml")) {
         trace += &format!("\n  person: {{trace: {{file: {name}}}}}");
@@ -682,33 +976,57 @@ fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String
         .replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace)
         .replace("mast,", "mast, cpu: 1,")
         + more;
-    load_text(&text, &folder.path().join("a.yaml"), &Overrides::default(), &Registry::default().specs())
-        .map_err(|error| error.to_string())
+    load_text(
+        &text,
+        &folder.path().join("a.yaml"),
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )
+    .map_err(|error| error.to_string())
 }
 
 fn entities_in(file: &str, text: &str) -> Vec<Entity> {
-    traced(&[(file, text)], ["", ""]).unwrap().mobility().expect("there are entities").entities.clone()
+    traced(&[(file, text)], ["", ""])
+        .unwrap()
+        .mobility()
+        .expect("there are entities")
+        .entities
+        .clone()
 }
 
 #[test]
 fn sumos_export_gives_the_same_ways_as_a_table() {
-    let table = "time,entity,x,y\n12,b,7,8\n10,b,5,6\n11.5,c,1,2\n13,b,-1073741824.00,-1073741824.00\n";
+    let table =
+        "time,entity,x,y\n12,b,7,8\n10,b,5,6\n11.5,c,1,2\n13,b,-1073741824.00,-1073741824.00\n";
     let export = "<fcd-export><timestep time=\"10\"><vehicle id=\"b\" x=\"5\" y=\"6\" speed=\"1\"/></timestep>\
          <timestep time=\"11.5\"><person id=\"c\" x=\"1\" y=\"2\"/></timestep>\
          <timestep time=\"12\"><vehicle id=\"b\" x=\"7\" y=\"8\"/></timestep>\
          <timestep time=\"13\"><vehicle id=\"b\" x=\"-1073741824.00\" y=\"-1073741824.00\"/></timestep></fcd-export>";
     let entities = entities_in("a.csv", table);
     assert_eq!(entities, entities_in("a.xml", export));
-    let [b, c] = entities.as_slice() else { panic!("{entities:?}") };
+    let [b, c] = entities.as_slice() else {
+        panic!("{entities:?}")
+    };
     assert_eq!([&*b.name, &*c.name], ["car-b", "car-c"]);
     // At 13 s it has no position.
-    assert_eq!(b.way.last(), Some(&WayPoint { at: 2 * SECOND, place: point(7.0, 8.0) }));
+    assert_eq!(
+        b.way.last(),
+        Some(&WayPoint {
+            at: 2 * SECOND,
+            place: point(7.0, 8.0)
+        })
+    );
 }
 
 #[test]
 fn times_of_sumo_count_from_its_first_step_even_if_that_is_empty() {
-    let step = |time| format!("<timestep time='{time}'><vehicle id='b' x='{time}' y='0'/></timestep>");
-    let export = format!("<fcd-export><timestep time='0'/>{}{}</fcd-export>", step(5), step(6));
+    let step =
+        |time| format!("<timestep time='{time}'><vehicle id='b' x='{time}' y='0'/></timestep>");
+    let export = format!(
+        "<fcd-export><timestep time='0'/>{}{}</fcd-export>",
+        step(5),
+        step(6)
+    );
     assert_eq!(entities_in("a.xml", &export)[0].way[0].at, 5 * SECOND);
 }
 
@@ -718,19 +1036,36 @@ fn export(times: &[&str]) -> String {
         Some(time) => format!("<timestep time='{time}'/>"),
         None => format!("<timestep time='{time}'><vehicle id='b' x='1' y='0'/></timestep>"),
     };
-    format!("<?xml version='1.0'?><fcd-export>{}</fcd-export>", times.iter().map(step).collect::<String>())
+    format!(
+        "<?xml version='1.0'?><fcd-export>{}</fcd-export>",
+        times.iter().map(step).collect::<String>()
+    )
 }
 
 #[test]
 fn the_other_forms_of_sumos_export_give_the_same_ways() {
     let plain = entities_in("a.xml", &export(&["86399", "86400.5"]));
-    assert_eq!(entities_in("a.out", &export(&["23:59:59", "1:00:00:00.50"])), plain);
-    assert_eq!(entities_in("a.csv", "time;entity;x;y\n86399;b;1;0\n86400.5;b;1;0\n86401;;;\n"), plain);
+    assert_eq!(
+        entities_in("a.out", &export(&["23:59:59", "1:00:00:00.50"])),
+        plain
+    );
+    assert_eq!(
+        entities_in(
+            "a.csv",
+            "time;entity;x;y\n86399;b;1;0\n86400.5;b;1;0\n86401;;;\n"
+        ),
+        plain
+    );
 }
 
 #[test]
 fn a_vehicle_that_leaves_and_returns_gets_a_notice_unless_there_is_a_gap() {
-    let notices = |times, own| traced(&[("a.xml", &export(times))], [own, ""]).unwrap().notices.join("\n");
+    let notices = |times, own| {
+        traced(&[("a.xml", &export(times))], [own, ""])
+            .unwrap()
+            .notices
+            .join("\n")
+    };
     assert!(notices(&["0", "1", "-2", "3"], "").contains("`b` is missing in some steps"));
     assert_eq!(notices(&["0", "1", "-2", "3"], "gap: 1s"), "");
     assert_eq!(notices(&["-0", "1", "2", "-3"], ""), "");
@@ -738,9 +1073,18 @@ fn a_vehicle_that_leaves_and_returns_gets_a_notice_unless_there_is_a_gap() {
 
 #[test]
 fn two_files_of_sumo_keep_their_common_clock() {
-    let files = [("a.xml", &*export(&["10", "11"])), ("b.xml", &export(&["110", "111"]))];
+    let files = [
+        ("a.xml", &*export(&["10", "11"])),
+        ("b.xml", &export(&["110", "111"])),
+    ];
     let plan = traced(&files, ["", ""]).unwrap();
-    let starts: Vec<_> = plan.mobility().unwrap().entities.iter().map(|it| it.way[0].at).collect();
+    let starts: Vec<_> = plan
+        .mobility()
+        .unwrap()
+        .entities
+        .iter()
+        .map(|it| it.way[0].at)
+        .collect();
     assert_eq!(starts, [0, 100 * SECOND]);
 }
 
@@ -748,21 +1092,36 @@ const SAME_IDS: &str = "<fcd-export><timestep time='0'><vehicle id='0' x='0' y='
 
 #[test]
 fn a_vehicle_and_a_person_with_the_same_id_are_two_entities() {
-    let names: Vec<_> = entities_in("a.xml", SAME_IDS).iter().map(|it| it.name.to_string()).collect();
+    let names: Vec<_> = entities_in("a.xml", SAME_IDS)
+        .iter()
+        .map(|it| it.name.to_string())
+        .collect();
     assert_eq!(names, ["car-0", "car-person-0"]);
 }
 
 #[test]
 fn a_trace_that_would_be_misread_is_refused() {
     let in_degrees = format!("<!-- <fcd-output.geo value=\"true\"/> -->{SAME_IDS}");
-    let with_metadata = SAME_IDS.replacen('>', "><metadata><fcd-output.geo value=\"True\"/></metadata>", 1);
+    let with_metadata = SAME_IDS.replacen(
+        '>',
+        "><metadata><fcd-output.geo value=\"True\"/></metadata>",
+        1,
+    );
     let without_x = SAME_IDS.replace("x='0' ", "");
     for (file, own, message) in [
         (("a.xml", &*in_degrees), "", "the places are in degrees"),
         (("a.xml", &with_metadata), "", "the places are in degrees"),
         (("a.xml", &without_x), "", "<vehicle> has no `x`"),
-        (("a.xml", SAME_IDS), "columns: {entity: type}", "has no columns"),
-        (("a.csv", "time,entity,x,y\n0,a,0,0\n1,,0,0\n"), "", "a.csv:3:3"),
+        (
+            ("a.xml", SAME_IDS),
+            "columns: {entity: type}",
+            "has no columns",
+        ),
+        (
+            ("a.csv", "time,entity,x,y\n0,a,0,0\n1,,0,0\n"),
+            "",
+            "a.csv:3:3",
+        ),
     ] {
         let error = traced(&[file], [own, ""]).expect_err("it is refused");
         assert!(error.contains(message), "{error}");
@@ -773,7 +1132,10 @@ fn a_trace_that_would_be_misread_is_refused() {
 fn points_far_from_all_nodes_and_entities_that_are_never_there_get_a_notice() {
     let notices = |x: u32, own| {
         let table = format!("time,x,y\n0,0,0\n60,{x},0\n");
-        traced(&[("a.csv", &table)], [own, ""]).unwrap().notices.join("\n")
+        traced(&[("a.csv", &table)], [own, ""])
+            .unwrap()
+            .notices
+            .join("\n")
     };
     assert_eq!(notices(50_000, "gap: 60s"), "");
     assert!(notices(5_000_000, "").contains("1 point far from all nodes, up to 5,000 km"));
@@ -785,13 +1147,21 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
     let planned = |job: &str, limit: &str| {
         let trace = "time,x,y\n2024-05-01 08:00,0,0\n2024-05-01 09:00,500,0\n";
         let columns = "{demand: {cpu: '1'}, arrival: start}";
-        let more =
-            format!("resources: {{cpu: {{}}}}\nworkload: {{file: jobs.csv, columns: {columns}, {limit}}}");
-        traced(&[("a.csv", trace), ("jobs.csv", &format!("start\n{job}\n"))], ["", &more]).unwrap()
+        let more = format!(
+            "resources: {{cpu: {{}}}}\nworkload: {{file: jobs.csv, columns: {columns}, {limit}}}"
+        );
+        traced(
+            &[("a.csv", trace), ("jobs.csv", &format!("start\n{job}\n"))],
+            ["", &more],
+        )
+        .unwrap()
     };
     let starts = |job: &str| {
         let plan = planned(job, "");
-        let jobs = plan.workload().expect("there are jobs").jobs(&plan.instance.container, 0);
+        let jobs = plan
+            .workload()
+            .expect("there are jobs")
+            .jobs(&plan.instance.container, 0);
         [
             plan.mobility().expect("there are entities").entities[0].way[0].at / SECOND,
             jobs[0].arrives / SECOND,
@@ -800,17 +1170,30 @@ fn a_table_of_jobs_and_a_trace_keep_the_distance_of_their_dates() {
     assert_eq!(starts("2024-05-01 08:45"), [0, 2_700]);
     assert_eq!(starts("2024-05-01 07:59"), [60, 0]);
     assert_eq!(starts("2019-05-01 08:45"), [0, 0]);
-    let notices = planned("2024-05-01 08:45", "until: {time: 10min}").notices.join("\n");
-    assert!(notices.contains("over before the first job arrives"), "{notices}");
+    let notices = planned("2024-05-01 08:45", "until: {time: 10min}")
+        .notices
+        .join("\n");
+    assert!(
+        notices.contains("over before the first job arrives"),
+        "{notices}"
+    );
 }
 
 #[test]
 fn a_run_names_settings_and_nodes_that_entities_cannot_use() {
-    let notices = |from, to| of_text(&STRAIGHT_DRIVE.replace(from, to)).notices.join("\n");
+    let notices = |from, to| {
+        of_text(&STRAIGHT_DRIVE.replace(from, to))
+            .notices
+            .join("\n")
+    };
     assert!(
-        notices("x: 500, y: 0}", "x: 500}").contains("lack a number for one of `x` and `y`, such as east")
+        notices("x: 500, y: 0}", "x: 500}")
+            .contains("lack a number for one of `x` and `y`, such as east")
     );
-    assert!(notices("time_to_trigger: 256ms", "relay: 50 m").contains("changes nothing without `range`"));
+    assert!(
+        notices("time_to_trigger: 256ms", "relay: 50 m")
+            .contains("changes nothing without `range`")
+    );
 }
 
 #[test]
@@ -818,9 +1201,21 @@ fn another_seed_of_the_run_keeps_the_walks() {
     let text = "version: 1\nname: walk\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 900, y: 900}}}
 entities: {car: {walk: {speed: [5, 20], time: 10min}}}\nclusters: {leaders: all}";
     let [one, other] = [None, Some(7)].map(|seed| {
-        let overrides = Overrides { seed, ..Overrides::default() };
-        let plan = load_text(text, Path::new("walk.yaml"), &overrides, &Registry::default().specs());
-        plan.expect("it is valid").mobility().expect("there are entities").entities.clone()
+        let overrides = Overrides {
+            seed,
+            ..Overrides::default()
+        };
+        let plan = load_text(
+            text,
+            Path::new("walk.yaml"),
+            &overrides,
+            &Registry::default().specs(),
+        );
+        plan.expect("it is valid")
+            .mobility()
+            .expect("there are entities")
+            .entities
+            .clone()
     });
     assert_eq!(one, other);
 }
@@ -841,18 +1236,31 @@ fn the_first_election_is_over_before_entities_set_out() {
     let calm = run(&of_text(PARKED), 0).clusters;
     let early = format!("{PARKED}events: [{{at: 1ms, crash: n1, lasts: 1ms}}]");
     let short = format!("{PARKED}run: {{until: {{time: 1s}}}}");
-    for text in [early, short, PARKED.replace("40ms", "40ms, duplication: 0.000001")] {
+    for text in [
+        early,
+        short,
+        PARKED.replace("40ms", "40ms, duplication: 0.000001"),
+    ] {
         let plan = of_text(&text);
-        assert_eq!(run(&plan, 0).clusters[0].leader_of, calm[0].leader_of, "{text}");
+        assert_eq!(
+            run(&plan, 0).clusters[0].leader_of,
+            calm[0].leader_of,
+            "{text}"
+        );
         assert_eq!(hand_offs(&plan).len(), 0, "{text}");
     }
 }
 
 #[test]
 fn a_short_outage_of_a_follower_causes_no_hand_off() {
-    let parked = PARKED.replace("100}", "4}").replace("99, 0", "1.2, 0").replace("hops: 1", "hops: 2");
+    let parked = PARKED
+        .replace("100}", "4}")
+        .replace("99, 0", "1.2, 0")
+        .replace("hops: 1", "hops: 2");
     for at in [5_000, 5_020, 5_070] {
-        let plan = of_text(&format!("{parked}events: [{{at: {at}ms, crash: n1, lasts: 10ms}}]"));
+        let plan = of_text(&format!(
+            "{parked}events: [{{at: {at}ms, crash: n1, lasts: 10ms}}]"
+        ));
         assert_eq!(hand_offs(&plan).len(), 0, "at {at} ms");
     }
 }
@@ -874,8 +1282,16 @@ fn a_way_in_degrees_is_short_on_both_sides_of_the_earth() {
             &Overrides::default(),
             &Registry::default().specs(),
         );
-        let metres = plan.expect("it is valid").mobility().expect("there are entities").entities[0].metres();
-        assert!((metres - 222_390.0).abs() < 10.0, "{metres} m from {from}° to {to}°");
+        let metres = plan
+            .expect("it is valid")
+            .mobility()
+            .expect("there are entities")
+            .entities[0]
+            .metres();
+        assert!(
+            (metres - 222_390.0).abs() < 10.0,
+            "{metres} m from {from}° to {to}°"
+        );
     }
 }
 
@@ -890,7 +1306,10 @@ clusters: {hops: 2, prefer: memory}
 network: {latency: 1ms}
 events: [{at: 30s, crash: c, lasts: 1s}]",
     );
-    assert_eq!(Vec::from_iter(run(&plan, 0).terms[0].iter().map(|term| term.leader)), [ContainerId(1)]);
+    assert_eq!(
+        Vec::from_iter(run(&plan, 0).terms[0].iter().map(|term| term.leader)),
+        [ContainerId(1)]
+    );
 }
 
 #[test]
@@ -900,9 +1319,16 @@ fn an_entity_rests_after_a_change_also_if_it_had_lost_its_leader() {
     let changes = |rest: u64| {
         let container = nodes(3);
         let leaders = all(&container);
-        let rule = Obedience { range: 100.0, rest: rest * SECOND, ..rule(Signal::Distance, 60.0) };
+        let rule = Obedience {
+            range: 100.0,
+            rest: rest * SECOND,
+            ..rule(Signal::Distance, 60.0)
+        };
         let found = hand_offs(&plan(container, &places, vec![car.clone()], leaders, rule));
-        found.iter().map(|change| change.at / SECOND).collect::<Vec<_>>()
+        found
+            .iter()
+            .map(|change| change.at / SECOND)
+            .collect::<Vec<_>>()
     };
     // It loses the first node at 10 s. The last one is 60 m nearer than the second from 23 s on, and that one is lost at 26 s.
     assert_eq!(changes(0), [10, 23]);
@@ -915,11 +1341,23 @@ fn entities_that_cross_all_borders_within_a_nanosecond_arrive() {
     let places: Vec<Point> = (0..50).map(|site| point(f64::from(site), 0.0)).collect();
     for range in [f64::INFINITY, 3.0] {
         let (far, container) = (1e12, nodes(places.len()));
-        let car = entity(&[(0.0, point(-far, 0.0)), (1e-6, point(far, 0.0)), (1e4, point(-far, 1.0))]);
+        let car = entity(&[
+            (0.0, point(-far, 0.0)),
+            (1e-6, point(far, 0.0)),
+            (1e4, point(-far, 1.0)),
+        ]);
         let leaders = all(&container);
-        let rule = Obedience { range, ..rule(Signal::Distance, 0.0) };
-        let terms = run(&plan(container, &places, vec![car], leaders, rule), 0).terms.remove(0);
-        assert!(terms.windows(2).all(|pair| pair[0].to <= pair[1].from), "{terms:?}");
+        let rule = Obedience {
+            range,
+            ..rule(Signal::Distance, 0.0)
+        };
+        let terms = run(&plan(container, &places, vec![car], leaders, rule), 0)
+            .terms
+            .remove(0);
+        assert!(
+            terms.windows(2).all(|pair| pair[0].to <= pair[1].from),
+            "{terms:?}"
+        );
     }
 }
 
@@ -981,8 +1419,10 @@ fn a_node_that_is_up_only_between_two_beats_is_not_heard() {
 entities: {car: {way: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
 events: [{at: 10s, crash: b, lasts: 11s}, {at: 22s, crash: b}]\nnetwork: {detector: {interval: 5s, lost_after: 10s}}",
     );
-    let outcome = Registry::default().run(&plan, 0, None, &Control::default()).expect("it can be run");
-    let summary =
-        serde_json::to_value(summarise(&plan, 0, &outcome, Measured::default())).expect("it is JSON");
+    let outcome = Registry::default()
+        .run(&plan, 0, None, &Control::default())
+        .expect("it can be run");
+    let summary = serde_json::to_value(summarise(&plan, 0, &outcome, Measured::default()))
+        .expect("it is JSON");
     assert_eq!(summary["hand_offs"].as_array().map(Vec::len), Some(1));
 }

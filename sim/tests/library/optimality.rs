@@ -86,6 +86,9 @@ fn on_300_instances_of_up_to_2_000_nodes_every_miss_is_explained_by_the_outcome(
 fn one_case_apart() {
     if let Some(case) = Case::from_environment() {
         let proved = |judgement: &Judgement| println!("{}", judgement.to_line());
-        println!("{}", case.judge("coalition", exact_limit(), proved).to_line());
+        println!(
+            "{}",
+            case.judge("coalition", exact_limit(), proved).to_line()
+        );
     }
 }

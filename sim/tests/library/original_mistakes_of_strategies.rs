@@ -12,15 +12,26 @@ fn run(instance: &Instance, strategy: &str, start: Start) -> Outcome {
     let mut plan = Plan::new("case", instance.clone());
     plan.bidding.strategy = strategy.to_owned();
     plan.bidding.start = start;
-    plan.run.until = Limits { time: 60 * SECOND, messages: 20_000 };
+    plan.run.until = Limits {
+        time: 60 * SECOND,
+        messages: 20_000,
+    };
     outcome_of_seed(&plan, 1, None)
 }
 
 #[test]
 fn coalition_finds_the_correct_outcome_from_every_start_node() {
-    for Case { name, instance, expected } in cases() {
+    for Case {
+        name,
+        instance,
+        expected,
+    } in cases()
+    {
         let nodes: Vec<ContainerId> = instance.container.nodes().collect();
-        let starts = nodes.into_iter().map(|node| Start::Nodes(vec![node])).chain([Start::default()]);
+        let starts = nodes
+            .into_iter()
+            .map(|node| Start::Nodes(vec![node]))
+            .chain([Start::default()]);
         for start in starts {
             let outcome = run(&instance, "coalition", start.clone());
             assert_eq!(outcome.verdict, Verdict::Converged, "{name}, {start:?}");
@@ -34,8 +45,11 @@ fn classic_ends_in_every_case_and_respects_conditions_on_single_nodes() {
     for strategy in ["classic", "classic_sync"] {
         for Case { name, instance, .. } in cases() {
             let outcome = run(&instance, strategy, Start::default());
-            for (request, node) in
-                outcome.request().components.iter().flat_map(|part| part.stitching.stitches())
+            for (request, node) in outcome
+                .request()
+                .components
+                .iter()
+                .flat_map(|part| part.stitching.stitches())
             {
                 assert!(
                     instance.base_credits(node, request).is_ok(),
@@ -48,7 +62,11 @@ fn classic_ends_in_every_case_and_respects_conditions_on_single_nodes() {
 
 #[test]
 fn a_path_of_a_thousand_nodes_is_stitched_by_coalition_and_classic_sync() {
-    let Case { name, instance, expected } = long_path(1_000);
+    let Case {
+        name,
+        instance,
+        expected,
+    } = long_path(1_000);
     for strategy in ["coalition", "classic_sync"] {
         let outcome = run(&instance, strategy, Start::default());
         assert_eq!(outcome.verdict, Verdict::Converged, "{strategy}, {name}");

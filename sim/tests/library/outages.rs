@@ -20,7 +20,11 @@ bidding: {strategy: contract_net}
 /// Runs a scenario that must keep all properties.
 pub fn run(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let (summary, outcome) = run_unchecked(text, seed);
-    let broken: Vec<_> = summary.properties.iter().filter(|property| !property.ok).collect();
+    let broken: Vec<_> = summary
+        .properties
+        .iter()
+        .filter(|property| !property.ok)
+        .collect();
     assert!(broken.is_empty(), "seed {seed}: {broken:?}\n{text}");
     (summary, outcome)
 }
@@ -30,7 +34,10 @@ pub fn run_unchecked(text: &str, seed: u64) -> (Summary, JobsOutcome) {
     let plan = plan_of_text("outages", &format!("version: 1\nname: outages\n{text}"));
     let outcome = Registry::default().run(&plan, seed, None, &Control::default());
     let outcome = outcome.expect("the plan can be run");
-    (summarise(&plan, seed, &outcome, Measured::default()), outcome.into_jobs())
+    (
+        summarise(&plan, seed, &outcome, Measured::default()),
+        outcome.into_jobs(),
+    )
 }
 
 #[test]
@@ -80,9 +87,13 @@ fn after_a_long_cut_each_job_runs_once_and_where_it_ran_before() {
             ("completed", 3),
             "seed {seed}"
         );
-        let (_, whole) = run(&text.replace("partition: A, lasts: 150s", "drain: A, lasts: 0s"), seed);
-        let places =
-            |outcome: &JobsOutcome| -> Vec<_> { outcome.jobs.iter().map(|job| job.places[0].node).collect() };
+        let (_, whole) = run(
+            &text.replace("partition: A, lasts: 150s", "drain: A, lasts: 0s"),
+            seed,
+        );
+        let places = |outcome: &JobsOutcome| -> Vec<_> {
+            outcome.jobs.iter().map(|job| job.places[0].node).collect()
+        };
         if whole.interrupted.is_empty() {
             assert_eq!(places(&cut), places(&whole), "seed {seed}");
         }
@@ -91,7 +102,8 @@ fn after_a_long_cut_each_job_runs_once_and_where_it_ran_before() {
 
 #[test]
 fn jobs_with_an_end_start_again_and_run_as_long_as_they_should() {
-    let once = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}}, edges: [[A, B], [B, C]]}
+    let once =
+        "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}}, edges: [[A, B], [B, C]]}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 30s, where: [{diff: {}}]}}, until: {jobs: 3}}
 bidding: {strategy: contract_net}
@@ -105,8 +117,16 @@ events: [{at: 3s, crash: B}]\n";
         for seed in 0..6 {
             let (summary, outcome) = run(text, seed);
             // A job whose node crashes in the moment of its arrival was never accepted.
-            let refused = outcome.jobs.iter().filter(|job| job.state == JobState::EntryDown).count() as u64;
-            assert_eq!(summary.jobs().counts.finished + refused, finished, "seed {seed}\n{text}");
+            let refused = outcome
+                .jobs
+                .iter()
+                .filter(|job| job.state == JobState::EntryDown)
+                .count() as u64;
+            assert_eq!(
+                summary.jobs().counts.finished + refused,
+                finished,
+                "seed {seed}\n{text}"
+            );
         }
     }
 }
@@ -150,24 +170,49 @@ fn jobs_run_where_they_ran_before_once_zones_are_in_reach_again() {
             &shipped_file("zones-fail"),
             &[("events", events), ("expect", "{jobs: {running: 24}}")],
         );
-        let outcome = Registry::default().run(&plan, 1, None, &Control::default()).expect("it can be run");
+        let outcome = Registry::default()
+            .run(&plan, 1, None, &Control::default())
+            .expect("it can be run");
         let summary = summarise(&plan, 1, &outcome, Measured::default());
-        assert!(summary.meets_expectations() && summary.keeps_properties(), "{:?}", summary.properties);
-        outcome.into_jobs().jobs.into_iter().map(|job| job.places[0].node).collect::<Vec<_>>()
+        assert!(
+            summary.meets_expectations() && summary.keeps_properties(),
+            "{:?}",
+            summary.properties
+        );
+        outcome
+            .into_jobs()
+            .jobs
+            .into_iter()
+            .map(|job| job.places[0].node)
+            .collect::<Vec<_>>()
     };
-    assert_eq!(ends(cuts), ends("[{at: 300s, partition: {zone: a}, lasts: 1s}]"));
+    assert_eq!(
+        ends(cuts),
+        ends("[{at: 300s, partition: {zone: a}, lasts: 1s}]")
+    );
 }
 
 #[test]
 fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
     for (at_once, seed) in (7..12).flat_map(|at_once| (0..4).map(move |seed| (at_once, seed))) {
-        let events =
-            format!("[{{at: 10s, upgrade: {{nodes: {{zone: [a, b, c]}}, at_once: {at_once}, takes: 10s}}}}]");
+        let events = format!(
+            "[{{at: 10s, upgrade: {{nodes: {{zone: [a, b, c]}}, at_once: {at_once}, takes: 10s}}}}]"
+        );
         let plan = plan_with(&shipped_file("rolling-upgrade"), &[("events", &events)]);
-        let outcome = Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
+        let outcome = Registry::default()
+            .run(&plan, seed, None, &Control::default())
+            .expect("it can be run");
         let summary = summarise(&plan, seed, &outcome, Measured::default());
-        assert!(summary.keeps_properties(), "{at_once} at once, seed {seed}: {:?}", summary.properties);
-        assert_eq!(summary.jobs().counts.running, 24, "{at_once} at once, seed {seed}");
+        assert!(
+            summary.keeps_properties(),
+            "{at_once} at once, seed {seed}: {:?}",
+            summary.properties
+        );
+        assert_eq!(
+            summary.jobs().counts.running,
+            24,
+            "{at_once} at once, seed {seed}"
+        );
     }
 }
 
@@ -197,8 +242,13 @@ fn on_a_slow_network_a_job_may_be_lost_before_any_neighbour_has_heard_of_it() {
 network: {{latency: 1ms, reordering: {{share: 0.001, delay: 10s}}}}
 events: [{{at: 2s, crash: NODE, lasts: 10s}}]\nrun: {{until: {{time: 100h}}}}\n"
     );
-    let running = ["A", "B", "C"].map(|node| run(&text.replace("NODE", node), 0).0.jobs().counts.running);
-    assert_eq!(running.iter().sum::<u64>(), 2, "only the crash of its entry loses it");
+    let running =
+        ["A", "B", "C"].map(|node| run(&text.replace("NODE", node), 0).0.jobs().counts.running);
+    assert_eq!(
+        running.iter().sum::<u64>(),
+        2,
+        "only the crash of its entry loses it"
+    );
 }
 
 #[test]
@@ -221,7 +271,10 @@ workload: {jobs: {pair: {request: {nodes: {a: {demand: {cpu: 1}}, b: {demand: {c
 bidding: {strategy: contract_net}
 events: [{at: 20s, drain: B, lasts: 1s}]\n";
     let job = &run(text, 1).1.jobs[0];
-    assert!(job.state == JobState::Finished && job.ended > Some(51_000_000_000), "{job:?}");
+    assert!(
+        job.state == JobState::Finished && job.ended > Some(51_000_000_000),
+        "{job:?}"
+    );
 }
 
 #[test]
@@ -229,7 +282,10 @@ fn a_node_that_joins_at_time_0_is_there_from_the_start() {
     for strategy in ["contract_net", "central", "{central: {at: A}}"] {
         let triangle = TRIANGLE.replace("contract_net", strategy);
         let workload = "workload: {jobs: {db: {demand: {cpu: 1}}}, until: {jobs: 6}}";
-        let (summary, _) = run(&format!("{triangle}{workload}\nevents: [{{at: 0s, join: B}}]\n"), 0);
+        let (summary, _) = run(
+            &format!("{triangle}{workload}\nevents: [{{at: 0s, join: B}}]\n"),
+            0,
+        );
         assert_eq!(summary.jobs().counts.running, 6, "{strategy}");
     }
 }
@@ -272,8 +328,16 @@ fn beyond_a_cut_that_never_heals_a_job_runs_again_unless_it_may_run_at_most_once
 events: [{{at: 20s, partition: {node}}}]\n"
             );
             let (_, outcome) = run(&text, 1);
-            let has_room = outcome.reservations.iter().filter(|it| it.to.is_none()).count();
-            assert_eq!((outcome.jobs[0].state, has_room), (JobState::Running, copies), "{text}");
+            let has_room = outcome
+                .reservations
+                .iter()
+                .filter(|it| it.to.is_none())
+                .count();
+            assert_eq!(
+                (outcome.jobs[0].state, has_room),
+                (JobState::Running, copies),
+                "{text}"
+            );
         }
     }
 }
@@ -283,12 +347,20 @@ fn a_second_copy_that_is_left_after_a_cut_has_healed_is_noticed() {
     let plan = |lasts: &str| {
         let workload = "workload: {jobs: {db: {demand: {cpu: 1}}}, until: {jobs: 1}}";
         let events = format!("events: [{{at: 20s, partition: A{lasts}}}]");
-        plan_of_text("outages", &format!("version: 1\nname: outages\n{TRIANGLE}{workload}\n{events}\n"))
+        plan_of_text(
+            "outages",
+            &format!("version: 1\nname: outages\n{TRIANGLE}{workload}\n{events}\n"),
+        )
     };
     let still_cut = Registry::default().run(&plan(""), 1, None, &Control::default());
     let still_cut = still_cut.expect("the plan can be run");
     let summary = summarise(&plan(", lasts: 60s"), 1, &still_cut, Measured::default());
-    let broken: Vec<_> = summary.properties.iter().filter(|it| !it.ok).map(|it| &it.name).collect();
+    let broken: Vec<_> = summary
+        .properties
+        .iter()
+        .filter(|it| !it.ok)
+        .map(|it| &it.name)
+        .collect();
     assert_eq!(broken, ["nothing_leaks", "never_twice"]);
 }
 
@@ -347,11 +419,14 @@ events: [{{at: 0ms, crash: A, lasts: 50ms}}]\n",
         TRIANGLE
     );
     let refused = |runtime: &str| {
-        run(&format!("{text}run: {{runtime: {runtime}, until: {{time: 300ms}}}}\n"), 1)
-            .0
-            .jobs()
-            .counts
-            .refused
+        run(
+            &format!("{text}run: {{runtime: {runtime}, until: {{time: 300ms}}}}\n"),
+            1,
+        )
+        .0
+        .jobs()
+        .counts
+        .refused
     };
     assert!(refused("virtual") > 0 && refused("live") == refused("virtual"));
 }
@@ -360,12 +435,21 @@ events: [{{at: 0ms, crash: A, lasts: 50ms}}]\n",
 fn faults_in_the_moment_of_a_start_or_an_arrival_break_no_property() {
     for strategy in ["contract_net", "{central: {at: A}}"] {
         let triangle = TRIANGLE.replace("contract_net", strategy);
-        let running = "{jobs: {db: {demand: {cpu: 4}, running: [B]}}, until: {jobs: 3}, when_full: wait}";
-        run(&format!("{triangle}workload: {running}\nevents: [{{at: 0s, crash: B, lasts: 50ms}}]\n"), 1);
-        let arriving = "{jobs: {db: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 8}}";
+        let running =
+            "{jobs: {db: {demand: {cpu: 4}, running: [B]}}, until: {jobs: 3}, when_full: wait}";
+        run(
+            &format!(
+                "{triangle}workload: {running}\nevents: [{{at: 0s, crash: B, lasts: 50ms}}]\n"
+            ),
+            1,
+        );
+        let arriving =
+            "{jobs: {db: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 8}}";
         for seed in 0..5 {
             run(
-                &format!("{triangle}workload: {arriving}\nevents: [{{at: 2s, crash: [B, C], lasts: 3s}}]\n"),
+                &format!(
+                    "{triangle}workload: {arriving}\nevents: [{{at: 2s, crash: [B, C], lasts: 3s}}]\n"
+                ),
                 seed,
             );
         }
@@ -387,8 +471,12 @@ fn a_run_of_jobs_may_end_without_any_node() {
 fn random_scenario(seed: u64, strategy: &str) -> String {
     let mut dice = Dice { seed, thrown: 0 };
     let count = 4 + dice.below(5);
-    let nodes: Vec<_> = (0..count).map(|node| format!("n{node}: {{cpu: {}}}", 1 + dice.below(4))).collect();
-    let links = (1..count).chain(2..count).map(|node| format!("[n{}, n{node}]", dice.below(node)));
+    let nodes: Vec<_> = (0..count)
+        .map(|node| format!("n{node}: {{cpu: {}}}", 1 + dice.below(4)))
+        .collect();
+    let links = (1..count)
+        .chain(2..count)
+        .map(|node| format!("[n{}, n{node}]", dice.below(node)));
     let links = Vec::from_iter(BTreeSet::from_iter(links));
     let mut kind = || {
         let task = format!("demand: {{cpu: {}}}", 1 + dice.below(2));
@@ -410,7 +498,10 @@ fn random_scenario(seed: u64, strategy: &str) -> String {
     let (rate, jobs) = ([1.0, 0.2, 0.02][dice.below(3)], 1 + dice.below(12));
     let events = (0..=dice.below(3)).map(|_| {
         let fault = ["partition", "partition", "crash", "drain"][dice.below(4)];
-        let lasts = [String::new(), format!(", lasts: {}ms", 100 + dice.below(60_000))];
+        let lasts = [
+            String::new(),
+            format!(", lasts: {}ms", 100 + dice.below(60_000)),
+        ];
         format!(
             "{{at: {}ms, {fault}: n{}{}}}",
             1 + dice.below(40_000),
@@ -436,16 +527,28 @@ fn random_runs_end_and_keep_all_properties_also_if_faults_last_for_ever() {
     // In case 1736, a list of all jobs overtakes an earlier one on its way to a server.
     let first = from_environment("HUDDLE_FIRST_SCHEDULE", 0);
     for seed in (first..first + from_environment("HUDDLE_SCHEDULES", 100)).chain([1736]) {
-        for strategy in ["contract_net", "{central: {at: n0}}", "{central: {at: [n0, n1, n2]}}"] {
+        for strategy in [
+            "contract_net",
+            "{central: {at: n0}}",
+            "{central: {at: [n0, n1, n2]}}",
+        ] {
             let text = random_scenario(seed, strategy);
-            assert_eq!(run(&text, seed).0.verdict, "completed", "seed {seed}\n{text}");
+            assert_eq!(
+                run(&text, seed).0.verdict,
+                "completed",
+                "seed {seed}\n{text}"
+            );
         }
     }
 }
 
 /// How many jobs run at the end.
 fn running(text: &str) -> u64 {
-    run(&format!("resources: {{cpu: {{}}}}\n{text}"), 0).0.jobs().counts.running
+    run(&format!("resources: {{cpu: {{}}}}\n{text}"), 0)
+        .0
+        .jobs()
+        .counts
+        .running
 }
 
 #[test]
@@ -462,7 +565,11 @@ bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\nevents: [{{at: {at}, cr
 
 #[test]
 fn a_zone_that_is_drained_counts_for_a_spread_and_one_that_is_down_does_not() {
-    for strategy in ["central", "{contract_net: {reach: all}}", "{central: {at: n0}}"] {
+    for strategy in [
+        "central",
+        "{contract_net: {reach: all}}",
+        "{central: {at: n0}}",
+    ] {
         for (fault, expected) in [("crash", 12), ("leave", 12), ("drain", 2)] {
             let text = format!(
                 "container: {{generate: {{topology: complete, nodes: 6}}, attributes: {{cpu: {{constant: 9}}, zone: {{cycle: [a, b, c]}}}}}}
@@ -484,14 +591,18 @@ run: {{until: {{time: 10h}}}}"
 fn a_job_that_runs_from_the_start_survives_a_crash_at_time_0() {
     for rest in ["", ", lasts: 5s", ", lasts: 5s, memory: true"] {
         let workload = "workload: {jobs: {db: {demand: {cpu: 1}, running: [A]}}, order: listed}";
-        let (summary, _) = run(&format!("{TRIANGLE}{workload}\nevents: [{{at: 0s, crash: A{rest}}}]"), 0);
+        let (summary, _) = run(
+            &format!("{TRIANGLE}{workload}\nevents: [{{at: 0s, crash: A{rest}}}]"),
+            0,
+        );
         assert_eq!(summary.jobs().counts.running, 1, "{rest}");
     }
 }
 
 #[test]
 fn a_job_that_may_run_at_most_once_does_not_run_twice_after_a_node_has_left() {
-    let start = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 0}}, edges: [[A, C], [B, C]]}
+    let start =
+        "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 0}}, edges: [[A, C], [B, C]]}
 workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true, running: [B]}}, order: listed}";
     for (strategy, events) in [
         ("contract_net", "{at: 100ms, leave: C, lasts: 30s}"),
@@ -505,7 +616,9 @@ workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true, running: [B]}}, ord
         ),
     ] {
         assert_eq!(
-            running(&format!("{start}\nbidding: {{strategy: {strategy}}}\nevents: [{events}]")),
+            running(&format!(
+                "{start}\nbidding: {{strategy: {strategy}}}\nevents: [{events}]"
+            )),
             1,
             "{events}"
         );
@@ -518,7 +631,10 @@ fn a_job_that_may_run_at_most_once_survives_the_loss_of_an_entry_with_one_neighb
 workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true}}, order: listed}
 bidding: {strategy: contract_net}\nevents: [{at: 20s, crash: A}]";
     let (summary, outcome) = run(&format!("resources: {{cpu: {{}}}}\n{text}"), 0);
-    assert_eq!((outcome.jobs[0].job.entry.0, summary.jobs().counts.running), (0, 1));
+    assert_eq!(
+        (outcome.jobs[0].job.entry.0, summary.jobs().counts.running),
+        (0, 1)
+    );
 }
 
 #[test]
@@ -545,11 +661,21 @@ events: [{events}]
 bidding: {{strategy: contract_net}}
 "
         );
-        run(&text, 0).0.jobs().kbit_per_s.as_ref().expect("nodes say hello").per_node
+        run(&text, 0)
+            .0
+            .jobs()
+            .kbit_per_s
+            .as_ref()
+            .expect("nodes say hello")
+            .per_node
     };
     // The job never gets to its end, but its timer does.
-    let drain_at =
-        |at: &str| (0..6).map(|node| format!("{{at: {at}, drain: n{node}}}")).collect::<Vec<_>>().join(", ");
+    let drain_at = |at: &str| {
+        (0..6)
+            .map(|node| format!("{{at: {at}, drain: n{node}}}"))
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
     let ratio = per_node(&drain_at("1s")) / per_node(&drain_at("100s"));
     assert!((0.67..1.5).contains(&ratio), "{ratio}");
 }
@@ -564,7 +690,10 @@ bidding: {strategy: {central: {at: server}}}
 ";
     let (summary, _) = run(text, 0);
     let why = &summary.jobs().unplaced[0].why;
-    assert!(why.contains("out of reach") && !why.contains("down"), "{why}");
+    assert!(
+        why.contains("out of reach") && !why.contains("down"),
+        "{why}"
+    );
 }
 
 #[test]
@@ -584,18 +713,34 @@ fn a_node_that_has_lost_a_label_since_its_bid_does_not_take_the_job() {
 network: {latency: 50ms}
 events: [{at: 2s, attributes: {node: {disk: hdd}, values: {disk: ssd}}}]";
     let (_, outcome) = run(&text, 0);
-    let last = outcome.reservations.iter().map(|reservation| reservation.from).max();
-    assert!(last.is_some_and(|last| (1_500_000_000..=2_000_000_000).contains(&last)), "{last:?}");
+    let last = outcome
+        .reservations
+        .iter()
+        .map(|reservation| reservation.from)
+        .max();
+    assert!(
+        last.is_some_and(|last| (1_500_000_000..=2_000_000_000).contains(&last)),
+        "{last:?}"
+    );
 }
 
 #[test]
 fn a_node_that_is_given_up_by_mistake_shortly_before_the_end_still_stops_its_copies() {
-    let text = TRIANGLE.replace("contract_net", "{central: {at: A, not_ready_after: 12, evict_after: 1}}")
+    let text = TRIANGLE.replace(
+        "contract_net",
+        "{central: {at: A, not_ready_after: 12, evict_after: 1}}",
+    )
         + "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 30s}, until: {jobs: 4}}
 credits: spread
 network: {loss: 0.4}";
-    let doubled =
-        (0..20).filter(|seed| run(&text, *seed).0.jobs().disturbed.as_ref().is_some_and(|it| it.doubled > 0));
+    let doubled = (0..20).filter(|seed| {
+        run(&text, *seed)
+            .0
+            .jobs()
+            .disturbed
+            .as_ref()
+            .is_some_and(|it| it.doubled > 0)
+    });
     assert!(doubled.count() >= 5);
 }
 
@@ -607,8 +752,16 @@ fn a_job_that_may_run_at_most_once_leaves_a_drained_node_within_a_second() {
             "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A], at_most_once: true}}}}, order: listed}}
 events: [{{at: {at}, drain: A, lasts: 100s}}]\n"
         );
-        let disturbed = run(&text, 0).0.jobs().disturbed.clone().expect("a node was drained");
-        assert!(disturbed.resumed == 1 && disturbed.longest_outage_ms < Some(1_000.0), "{at}: {disturbed:?}");
+        let disturbed = run(&text, 0)
+            .0
+            .jobs()
+            .disturbed
+            .clone()
+            .expect("a node was drained");
+        assert!(
+            disturbed.resumed == 1 && disturbed.longest_outage_ms < Some(1_000.0),
+            "{at}: {disturbed:?}"
+        );
     }
 }
 
@@ -628,6 +781,15 @@ resources: {{cpu: {{}}}}\nbidding: {{strategy: contract_net}}\ncredits: spread
 workload: {{jobs: {{j: {{request: {{nodes: {{x: {{demand: {{cpu: {one}}}}}, y: {{demand: {{cpu: {other}}}}}}}}}}}}}, order: listed}}
 events: [{{at: 10s, attributes: {{node: C, values: {{cpu: 3}}}}}}, {{at: 20s, leave: A}}]\n"
         );
-        assert_eq!(run(&text, 0).0.jobs().disturbed.as_ref().map(|it| it.doubled), Some(1), "{one}, {other}");
+        assert_eq!(
+            run(&text, 0)
+                .0
+                .jobs()
+                .disturbed
+                .as_ref()
+                .map(|it| it.doubled),
+            Some(1),
+            "{one}, {other}"
+        );
     }
 }

@@ -13,12 +13,17 @@ use huddle_sim::runtime::Control;
 use huddle_sim::runtime::explore::{Finding, Settings};
 use huddle_sim::scenario::generate;
 
-use crate::support::{outcome_of_seed, plan_of_text, plan_with, shipped_file, summed_up, varied_latency};
+use crate::support::{
+    outcome_of_seed, plan_of_text, plan_with, shipped_file, summed_up, varied_latency,
+};
 
 fn overlaid(instance: &Instance, degree: u32, seed: u64) -> Instance {
     let container = instance.container.clone();
     let shortcuts = generate::shortcuts(&container, degree, seed);
-    Instance { container: container.with_shortcuts(shortcuts), ..instance.clone() }
+    Instance {
+        container: container.with_shortcuts(shortcuts),
+        ..instance.clone()
+    }
 }
 
 /// A plan in which every seed gives another message order.
@@ -44,7 +49,11 @@ fn strategies_with_one_outcome_find_the_same_outcome_with_and_without_shortcuts(
                 let over = overlaid(&instance, degree, seed);
                 used += over.container.shortcuts().count();
                 let outcome = run(&plan(over, strategy), seed);
-                assert_eq!(outcome.verdict, Verdict::Converged, "{strategy}, seed {seed}, degree {degree}");
+                assert_eq!(
+                    outcome.verdict,
+                    Verdict::Converged,
+                    "{strategy}, seed {seed}, degree {degree}"
+                );
                 let stitchings = |outcome: &Outcome| {
                     outcome
                         .request()
@@ -82,7 +91,9 @@ fn gossip_uses_exactly_the_edges_and_the_shortcuts() {
     let instance = overlaid(&instances::feasible(3, &Mix::small()), 1, 3);
     let container = &instance.container;
     let edges = container.edges().iter().filter(|edge| edge.from != edge.to);
-    let edges: BTreeSet<_> = edges.map(|edge| (edge.from.min(edge.to), edge.from.max(edge.to))).collect();
+    let edges: BTreeSet<_> = edges
+        .map(|edge| (edge.from.min(edge.to), edge.from.max(edge.to)))
+        .collect();
     let shortcuts: BTreeSet<_> = container.shortcuts().collect();
     assert!(!shortcuts.is_empty() && shortcuts.is_disjoint(&edges));
     let mut pairs = Pairs::default();
@@ -113,23 +124,35 @@ run: {{seed: 3}}
 
 #[test]
 fn shortcuts_make_agreement_many_times_faster_on_a_long_ring_and_a_large_grid() {
-    for (topology, links, times) in
-        [("topology: ring, nodes: 600", 600, 10.0), ("topology: grid, rows: 30, columns: 30", 1_740, 2.0)]
-    {
+    for (topology, links, times) in [
+        ("topology: ring, nodes: 600", 600, 10.0),
+        ("topology: grid, rows: 30, columns: 30", 1_740, 2.0),
+    ] {
         let plan = laid(topology, "");
         let bare = summed_up(&plan, &run(&plan, 3));
         assert_eq!((bare.edges, bare.shortcuts), (links, 0));
         let plan = laid(topology, ", overlay: {topology: random_regular, degree: 2}");
         let over = summed_up(&plan, &run(&plan, 3));
         assert_eq!(
-            (over.edges, &over.request().stitching, over.request().welfare),
+            (
+                over.edges,
+                &over.request().stitching,
+                over.request().welfare
+            ),
             (links, &bare.request().stitching, bare.request().welfare)
         );
-        assert!((over.shortcuts as i64 - over.nodes as i64).abs() < 10, "{} shortcuts", over.shortcuts);
+        assert!(
+            (over.shortcuts as i64 - over.nodes as i64).abs() < 10,
+            "{} shortcuts",
+            over.shortcuts
+        );
         let per_link = over.messages as f64 / (over.edges + over.shortcuts) as f64;
         assert!((over.request().messages_per_edge.unwrap() - per_link).abs() < 1e-9);
         let [bare, over] = [&bare, &over].map(|summary| summary.request().converged_at_ms.unwrap());
-        assert!(bare > times * over, "{topology}: {bare} ms without shortcuts, {over} ms with them");
+        assert!(
+            bare > times * over,
+            "{topology}: {bare} ms without shortcuts, {over} ms with them"
+        );
     }
 }
 
@@ -155,16 +178,29 @@ validate: {{max_incoming_edges: {{a: {{edges: 2, promote: true}}}}}}
     let over = plan_of("overlay: {topology: random_regular, degree: 4, seed: 1}");
     assert!(over.instance.container.shortcuts().count() >= 4);
     let [bare, over] = [&bare, &over].map(|plan| summed_up(plan, &run(plan, 1)));
-    assert_eq!(bare.request().stitching.clone()["x"], "A", "A has one incoming edge and room for one stitch");
     assert_eq!(
-        (over.request().stitching.clone(), over.request().validators.clone()),
-        (bare.request().stitching.clone(), bare.request().validators.clone())
+        bare.request().stitching.clone()["x"],
+        "A",
+        "A has one incoming edge and room for one stitch"
+    );
+    assert_eq!(
+        (
+            over.request().stitching.clone(),
+            over.request().validators.clone()
+        ),
+        (
+            bare.request().stitching.clone(),
+            bare.request().validators.clone()
+        )
     );
 }
 
 #[test]
 fn every_message_order_over_edges_and_shortcuts_is_proven_to_converge() {
-    let overlay = ("network.overlay", "{topology: random_regular, degree: 2, seed: 5}");
+    let overlay = (
+        "network.overlay",
+        "{topology: random_regular, degree: 2, seed: 5}",
+    );
     // On the path c1 - c2 - a1, a random cycle adds one shortcut, between the ends.
     let plan = plan_with(&shipped_file("first-node-cannot-bid"), &[overlay]);
     assert_eq!(plan.instance.container.shortcuts().count(), 1);
@@ -176,5 +212,8 @@ fn every_message_order_over_edges_and_shortcuts_is_proven_to_converge() {
     assert_eq!(checked.finding, Finding::Converges);
     assert!(checked.explored.whole);
     let bare = check(&plan_with(&shipped_file("first-node-cannot-bid"), &[]));
-    assert!(checked.explored.states > bare.explored.states, "shortcuts must allow more message orders");
+    assert!(
+        checked.explored.states > bare.explored.states,
+        "shortcuts must allow more message orders"
+    );
 }

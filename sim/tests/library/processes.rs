@@ -19,16 +19,26 @@ use crate::support::faulty::{Case, case};
 use crate::support::{from_environment, has_workload, plan_with, shipped, shipped_file, stem};
 
 /// For `ten-thousand`: still enough nodes for windows.
-const FEWER_NODES: [(&str, &str); 2] =
-    [("container.generate.nodes", "3000"), ("expect", "{verdict: converged}")];
+const FEWER_NODES: [(&str, &str); 2] = [
+    ("container.generate.nodes", "3000"),
+    ("expect", "{verdict: converged}"),
+];
 
 /// The outcome of a run in words, and its events if it is observed.
-fn run(plan: &Plan, seed: u64, control: &Control, is_observed: bool) -> io::Result<(String, Vec<Event>)> {
+fn run(
+    plan: &Plan,
+    seed: u64,
+    control: &Control,
+    is_observed: bool,
+) -> io::Result<(String, Vec<Event>)> {
     let mut events = Vec::new();
     let observer = is_observed.then_some(&mut events as &mut dyn Observer);
     let registry = Registry::default();
     // How many nodes share what they hold depends on who simulates them.
-    let outcome = Outcome { bytes_per_node: 0.0, ..registry.run(plan, seed, observer, control)? };
+    let outcome = Outcome {
+        bytes_per_node: 0.0,
+        ..registry.run(plan, seed, observer, control)?
+    };
     Ok((format!("{outcome:?}"), events))
 }
 
@@ -42,11 +52,23 @@ fn compare(plan: &Plan, seed: u64, name: &str) {
     for count in 1..=3 {
         let all = Threads::run(count, |process| {
             let is_first = process.own() == 0;
-            run(plan, seed, &Control::default().among(Arc::new(process)), is_first).expect("nobody is lost")
+            run(
+                plan,
+                seed,
+                &Control::default().among(Arc::new(process)),
+                is_first,
+            )
+            .expect("nobody is lost")
         });
-        assert!(all[0].1 == alone.1, "{name}: {count} processes report other events");
+        assert!(
+            all[0].1 == alone.1,
+            "{name}: {count} processes report other events"
+        );
         for (process, (outcome, _)) in all.iter().enumerate() {
-            assert!(*outcome == alone.0, "{name}: process {process} of {count} has another outcome");
+            assert!(
+                *outcome == alone.0,
+                "{name}: process {process} of {count} has another outcome"
+            );
         }
     }
 }
@@ -55,7 +77,10 @@ fn compare(plan: &Plan, seed: u64, name: &str) {
 fn shipped_scenarios_end_alike_with_several_processes() {
     let part = std::env::var("HUDDLE_SCENARIO").unwrap_or_default();
     for path in shipped().iter().filter(|path| stem(path).contains(&part)) {
-        let fewer_jobs = [("workload.until", "{jobs: 100}"), ("expect", "{verdict: completed}")];
+        let fewer_jobs = [
+            ("workload.until", "{jobs: 100}"),
+            ("expect", "{verdict: completed}"),
+        ];
         let plan = match stem(path) {
             "ten-thousand" => plan_with(path, &FEWER_NODES),
             _ => plan_with(path, if has_workload(path) { &fewer_jobs } else { &[] }),
@@ -83,7 +108,10 @@ fn random_runs_with_faults_end_alike_with_several_processes() {
             compare(
                 &plan,
                 seed,
-                &format!("{} in case {seed}, up to {limit} messages", plan.bidding.strategy),
+                &format!(
+                    "{} in case {seed}, up to {limit} messages",
+                    plan.bidding.strategy
+                ),
             );
         }
     }
@@ -125,7 +153,10 @@ fn nodes_that_are_not_watched_count_with_several_processes_too() {
         ];
         let plan = plan_with(&shipped_file("ten-thousand"), &settings);
         let (outcome, _) = run(&plan, 1, &Control::default(), false).expect("the run is possible");
-        assert!(outcome.contains(verdict) && outcome.contains("watched: Some("), "{time}");
+        assert!(
+            outcome.contains(verdict) && outcome.contains("watched: Some("),
+            "{time}"
+        );
         compare(&plan, 1, time);
         compare_stopped(&plan, time);
     }
@@ -133,10 +164,17 @@ fn nodes_that_are_not_watched_count_with_several_processes_too() {
 
 #[test]
 fn near_the_limit_processes_need_fewer_exchanges_than_messages() {
-    let smaller = [("container.generate.nodes", "500"), ("expect", "{}"), ("run.until.messages", "3000")];
+    let smaller = [
+        ("container.generate.nodes", "500"),
+        ("expect", "{}"),
+        ("run.until.messages", "3000"),
+    ];
     let plan = plan_with(&shipped_file("ten-thousand"), &smaller);
     let ends = Threads::run(2, |process| {
-        let peers = Arc::new(Mortal { process, left: AtomicU64::new(300) });
+        let peers = Arc::new(Mortal {
+            process,
+            left: AtomicU64::new(300),
+        });
         run(&plan, 1, &Control::default().among(peers), true).expect("300 exchanges are enough")
     });
     assert!(ends[0].0.contains("delivered: 3000,"));
@@ -151,9 +189,15 @@ fn compare_stopped(plan: &Plan, name: &str) {
         Threads::run(2, |process| {
             let own = process.own();
             // The second process is lost first.
-            let peers = Arc::new(Mortal { process, left: AtomicU64::new(exchanges + 1 - own as u64) });
-            let checkpoints =
-                Checkpoints::open(&folder.path().join(own.to_string()), Duration::ZERO, &*peers)?;
+            let peers = Arc::new(Mortal {
+                process,
+                left: AtomicU64::new(exchanges + 1 - own as u64),
+            });
+            let checkpoints = Checkpoints::open(
+                &folder.path().join(own.to_string()),
+                Duration::ZERO,
+                &*peers,
+            )?;
             let control = Control::default().among(Arc::new(Saved { peers, checkpoints }));
             run(plan, 1, &control, own == 0)
         })
@@ -161,24 +205,38 @@ fn compare_stopped(plan: &Plan, name: &str) {
     let mut attempts = (2..).map(|number| attempt(number * number * 4));
     let (mut stops, mut ends) = (0, Vec::new());
     while ends.len() < 2 {
-        ends = attempts.next().into_iter().flatten().filter_map(Result::ok).collect();
+        ends = attempts
+            .next()
+            .into_iter()
+            .flatten()
+            .filter_map(Result::ok)
+            .collect();
         stops += 1;
     }
     assert!(stops > 2, "{name}: it was hardly ever stopped");
-    assert!(ends.iter().all(|(outcome, _)| *outcome == alone.0), "{name}: another outcome");
+    assert!(
+        ends.iter().all(|(outcome, _)| *outcome == alone.0),
+        "{name}: another outcome"
+    );
     assert!(ends[0].1 == alone.1, "{name}: other events");
 }
 
 #[test]
 fn a_run_that_is_stopped_again_and_again_ends_as_if_it_never_was() {
     for (name, plan) in [
-        ("a large run", plan_with(&shipped_file("ten-thousand"), &FEWER_NODES)),
+        (
+            "a large run",
+            plan_with(&shipped_file("ten-thousand"), &FEWER_NODES),
+        ),
         ("faults", case(7).plan),
         ("jobs", plan_with(&shipped_file("zones-fail"), &[])),
         ("frameworks", plan_with(&shipped_file("frameworks"), &[])),
         (
             "a controller with memory",
-            plan_with(&shipped_file("step-response"), &[("bidding", "{strategy: contract_net}")]),
+            plan_with(
+                &shipped_file("step-response"),
+                &[("bidding", "{strategy: contract_net}")],
+            ),
         ),
         ("a cycle", plan_with(&shipped_file("never-settles"), &[])),
     ] {
@@ -193,7 +251,10 @@ fn a_run_that_is_cancelled_when_a_checkpoint_is_due_can_be_resumed() {
     let attempt = |is_cancelled: bool| {
         let mut ends = Threads::run(1, |peers| {
             let checkpoints = Checkpoints::open(folder.path(), Duration::ZERO, &peers)?;
-            let control = Control::default().among(Arc::new(Saved { peers: Arc::new(peers), checkpoints }));
+            let control = Control::default().among(Arc::new(Saved {
+                peers: Arc::new(peers),
+                checkpoints,
+            }));
             if is_cancelled {
                 control.cancel();
             }

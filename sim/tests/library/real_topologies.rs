@@ -53,7 +53,9 @@ run: {{seed: {seed}}}
 
 #[test]
 fn every_part_of_every_real_network_converges_to_its_best_stitching() {
-    let Some(folder) = data("topologies") else { return };
+    let Some(folder) = data("topologies") else {
+        return;
+    };
     let files = files(&folder, "graphml");
     assert!(!files.is_empty());
     for (file, seed) in files.iter().flat_map(|file| [(file, 1), (file, 2)]) {
@@ -63,10 +65,18 @@ fn every_part_of_every_real_network_converges_to_its_best_stitching() {
         assert_eq!(outcome.verdict, Verdict::Converged, "{what}");
         assert_eq!(outcome.request().agreement, 1.0, "{what}");
         for (part, reached) in outcome.request().components.iter().enumerate() {
-            assert!(plan.instance.is_valid(&reached.stitching), "{what}, part {part}");
+            assert!(
+                plan.instance.is_valid(&reached.stitching),
+                "{what}, part {part}"
+            );
             let best = exhaustive::best_of_part(&plan.instance, part, MOST_CANDIDATES);
-            let best = best.unwrap_or_else(|| panic!("{what}, part {part}: too large for brute force"));
-            assert_eq!((&reached.stitching, reached.welfare), (&best.0, best.1), "{what}, part {part}");
+            let best =
+                best.unwrap_or_else(|| panic!("{what}, part {part}: too large for brute force"));
+            assert_eq!(
+                (&reached.stitching, reached.welfare),
+                (&best.0, best.1),
+                "{what}, part {part}"
+            );
         }
     }
 }
@@ -74,26 +84,35 @@ fn every_part_of_every_real_network_converges_to_its_best_stitching() {
 /// A scenario with the original's request, mapping and container.
 fn original(folder: &Path) -> String {
     let read = |name: &str| -> serde_json::Value {
-        let text = std::fs::read_to_string(folder.join(name)).expect("the original's file can be read");
+        let text =
+            std::fs::read_to_string(folder.join(name)).expect("the original's file can be read");
         serde_json::from_str(&text).expect("the original's file is JSON")
     };
     let (request, mapping) = (read("request.json"), read("stitch.json"));
     let mut text = String::from("version: 1\nname: original\nrequest:\n  nodes:\n");
     for node in request["nodes"].as_array().expect("nodes") {
-        writeln!(text, "    {}: {{type: {}}}", node["id"], node["type"]).expect("text can be added to");
+        writeln!(text, "    {}: {{type: {}}}", node["id"], node["type"])
+            .expect("text can be added to");
     }
     text += "  edges:\n";
     for link in request["links"].as_array().expect("links") {
-        writeln!(text, "    - [{}, {}]", link["source"], link["target"]).expect("text can be added to");
+        writeln!(text, "    - [{}, {}]", link["source"], link["target"])
+            .expect("text can be added to");
     }
     let container = folder.join("container.json");
-    write!(text, "mapping: {mapping}\ncontainer: {{file: {container:?}}}\n").expect("text can be added to");
+    write!(
+        text,
+        "mapping: {mapping}\ncontainer: {{file: {container:?}}}\n"
+    )
+    .expect("text can be added to");
     text
 }
 
 #[test]
 fn the_original_request_is_stitched_to_the_original_container() {
-    let Some(folder) = data("graph_stitcher") else { return };
+    let Some(folder) = data("graph_stitcher") else {
+        return;
+    };
     let summary = run(&plan_of_text("original", &original(&folder)));
     assert_eq!(summary.verdict, "converged");
     assert!(summary.request().complete && summary.request().valid);
@@ -104,7 +123,9 @@ fn the_original_request_is_stitched_to_the_original_container() {
 
 #[test]
 fn the_request_that_was_stitched_before_counts_as_ordinary_container_nodes() {
-    let Some(folder) = data("graph_stitcher") else { return };
+    let Some(folder) = data("graph_stitcher") else {
+        return;
+    };
     // The file contains a request that was stitched before: nodes 1 and 2, connected to A and C.
     let conditions =
         "conditions:\n  - gte: {node: l, attribute: rank, value: 7}\n  - diff: {nodes: [k, l]}\n";

@@ -7,7 +7,9 @@ use std::sync::Arc;
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::{Cbba, Classic, ClassicSync, Coalition};
 use huddle_sim::agent::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
-use huddle_sim::model::{Capacity, ContainerId, Credits, Instance, RequestId, Stitching, Value, WHOLE};
+use huddle_sim::model::{
+    Capacity, ContainerId, Credits, Instance, RequestId, Stitching, Value, WHOLE,
+};
 use huddle_sim::plan::{Limits as RunLimits, MILLISECOND, Nanos, Plan, SECOND};
 use huddle_sim::runtime::{Control, virtual_time};
 use huddle_sim::solver::{Limits, Status, exact};
@@ -16,12 +18,22 @@ use crate::support::{from_environment, varied_latency};
 
 /// Instances in which most nodes hold only one or two request nodes.
 fn scarce() -> Mix {
-    Mix { nodes: 2..=6, requests: 2..=4, compositions: 0..=3, capacity: 0.3, demands: 1.0, ..Mix::small() }
+    Mix {
+        nodes: 2..=6,
+        requests: 2..=4,
+        compositions: 0..=3,
+        capacity: 0.3,
+        demands: 1.0,
+        ..Mix::small()
+    }
 }
 
 /// What a node has of something, in millionths; `None` without the attribute.
 fn amount(instance: &Instance, node: ContainerId, attribute: &str) -> Option<u64> {
-    let number = instance.container.attribute(node, attribute).and_then(Value::number)?;
+    let number = instance
+        .container
+        .attribute(node, attribute)
+        .and_then(Value::number)?;
     Some((number * WHOLE as f64) as u64)
 }
 
@@ -35,10 +47,15 @@ fn suffices(instance: &Instance, node: ContainerId, requests: &[RequestId]) -> b
     let enough = |position: usize| {
         let resource = &instance.resources[position];
         let has = amount(instance, node, &resource.name).unwrap_or(0);
-        let wanted = requests.iter().map(|request| instance.request.nodes[request.index()].demand[position]);
+        let wanted = requests
+            .iter()
+            .map(|request| instance.request.nodes[request.index()].demand[position]);
         match resource.in_units {
             false => wanted.sum::<u64>() <= has,
-            true => can_hand_out(&mut vec![WHOLE; (has / WHOLE) as usize], &wanted.collect::<Vec<u64>>()),
+            true => can_hand_out(
+                &mut vec![WHOLE; (has / WHOLE) as usize],
+                &wanted.collect::<Vec<u64>>(),
+            ),
         }
     };
     slots.is_none_or(|slots| requests.len() as u64 * WHOLE <= slots)
@@ -47,11 +64,17 @@ fn suffices(instance: &Instance, node: ContainerId, requests: &[RequestId]) -> b
 
 /// Whether units with these rests can be handed out as wanted: a part of one, or several whole ones.
 fn can_hand_out(rests: &mut [u64], wanted: &[u64]) -> bool {
-    let Some((first, others)) = wanted.split_first() else { return true };
+    let Some((first, others)) = wanted.split_first() else {
+        return true;
+    };
     if *first == 0 {
         return can_hand_out(rests, others);
     }
-    let (now, later) = if *first > WHOLE { (WHOLE, first - WHOLE) } else { (*first, 0) };
+    let (now, later) = if *first > WHOLE {
+        (WHOLE, first - WHOLE)
+    } else {
+        (*first, 0)
+    };
     let left: Vec<u64> = [later].iter().chain(others).copied().collect();
     (0..rests.len()).any(|unit| {
         rests[unit] >= now && {
@@ -65,24 +88,49 @@ fn can_hand_out(rests: &mut [u64], wanted: &[u64]) -> bool {
 
 /// A node of a stitching that holds more than it has.
 fn overfull(instance: &Instance, stitching: &Stitching) -> Option<ContainerId> {
-    instance.container.nodes().find(|node| !suffices(instance, *node, &held(stitching, *node)))
+    instance
+        .container
+        .nodes()
+        .find(|node| !suffices(instance, *node, &held(stitching, *node)))
 }
 
 fn held(stitching: &Stitching, node: ContainerId) -> Vec<RequestId> {
-    stitching.stitches().filter(|(_, holder)| *holder == node).map(|(request, _)| request).collect()
+    stitching
+        .stitches()
+        .filter(|(_, holder)| *holder == node)
+        .map(|(request, _)| request)
+        .collect()
 }
 
 /// Calls `visit` with every stitching to nodes that could take the request nodes if all had enough of everything.
-fn for_all(instance: &Instance, nodes: &[ContainerId], visit: &mut impl FnMut(&Stitching, Credits)) {
-    let mut plentiful = Instance { resources: Vec::new(), capacity: None, ..instance.clone() };
-    plentiful.request.nodes.iter_mut().for_each(|request| request.demand.clear());
+fn for_all(
+    instance: &Instance,
+    nodes: &[ContainerId],
+    visit: &mut impl FnMut(&Stitching, Credits),
+) {
+    let mut plentiful = Instance {
+        resources: Vec::new(),
+        capacity: None,
+        ..instance.clone()
+    };
+    plentiful
+        .request
+        .nodes
+        .iter_mut()
+        .for_each(|request| request.demand.clear());
     let bids = |request: RequestId| {
-        let bid = |node: &ContainerId| Some((Some(*node), plentiful.base_credits(*node, request).ok()?));
-        nodes.iter().filter_map(bid).chain([(None, Credits::ZERO)]).collect()
+        let bid =
+            |node: &ContainerId| Some((Some(*node), plentiful.base_credits(*node, request).ok()?));
+        nodes
+            .iter()
+            .filter_map(bid)
+            .chain([(None, Credits::ZERO)])
+            .collect()
     };
     let bids: Vec<Vec<(Option<ContainerId>, Credits)>> = instance.request.ids().map(bids).collect();
     for number in 0..bids.iter().map(Vec::len).product::<usize>() {
-        let (mut rest, mut credits, mut stitching) = (number, Credits::ZERO, Stitching::empty(bids.len()));
+        let (mut rest, mut credits, mut stitching) =
+            (number, Credits::ZERO, Stitching::empty(bids.len()));
         for (request, bids) in bids.iter().enumerate() {
             let (node, bid) = bids[rest % bids.len()];
             rest /= bids.len();
@@ -99,13 +147,19 @@ fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for(
     for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
         let instance = instances::random(seed, &scarce());
         let solved = exact::solve(&instance, Limits::NONE);
-        for (part, nodes) in solved.components.iter().zip(instance.container.components()) {
+        for (part, nodes) in solved
+            .components
+            .iter()
+            .zip(instance.container.components())
+        {
             let (mut best, mut without_limits) = (None, None);
             for_all(&instance, nodes, &mut |stitching, credits| {
                 let mut conditions = instance.composition_conditions();
-                if conditions
-                    .any(|(_, condition)| condition.broken_by(stitching, &instance.container).is_some())
-                {
+                if conditions.any(|(_, condition)| {
+                    condition
+                        .broken_by(stitching, &instance.container)
+                        .is_some()
+                }) {
                     return;
                 }
                 let rank = Some((stitching.rank(credits), credits));
@@ -118,7 +172,11 @@ fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for(
                 }
             });
             assert_eq!(part.status, Status::Optimal { lowest: true }, "seed {seed}");
-            assert_eq!(Some((part.stitching.rank(part.welfare), part.welfare)), best, "seed {seed}");
+            assert_eq!(
+                Some((part.stitching.rank(part.welfare), part.welfare)),
+                best,
+                "seed {seed}"
+            );
             decisive += u64::from(best != without_limits);
         }
     }
@@ -128,7 +186,13 @@ fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for(
 #[test]
 fn a_stitching_is_invalid_if_a_node_holds_more_than_it_has() {
     for seed in 0..from_environment("HUDDLE_INSTANCES", 100) {
-        let instance = instances::random(seed, &Mix { compositions: 0..=0, ..scarce() });
+        let instance = instances::random(
+            seed,
+            &Mix {
+                compositions: 0..=0,
+                ..scarce()
+            },
+        );
         let all: Vec<ContainerId> = instance.container.nodes().collect();
         for_all(&instance, &all, &mut |stitching, _| {
             let violations = instance.violations(stitching);
@@ -166,11 +230,24 @@ impl<S: Speed> Strategy for Watched<S> {
         world: &mut W,
     ) {
         self.strategy.step(agent, input, now, world);
-        let view = self.strategy.decide(&self.strategy.snapshot(agent)).stitching;
+        let view = self
+            .strategy
+            .decide(&self.strategy.snapshot(agent))
+            .stitching;
         let own = held(&view, *node);
-        assert!(suffices(&self.instance, *node, &own), "at {now} ns, {node} holds {own:?}");
-        let overfull = if self.all { overfull(&self.instance, &view) } else { None };
-        assert_eq!(overfull, None, "at {now} ns, {node} believes that this node holds more than it has");
+        assert!(
+            suffices(&self.instance, *node, &own),
+            "at {now} ns, {node} holds {own:?}"
+        );
+        let overfull = if self.all {
+            overfull(&self.instance, &view)
+        } else {
+            None
+        };
+        assert_eq!(
+            overfull, None,
+            "at {now} ns, {node} believes that this node holds more than it has"
+        );
     }
 
     fn fingerprint(&self, agent: &Self::Agent) -> u64 {
@@ -200,7 +277,11 @@ impl<S: Speed> Speed for Watched<S> {}
 
 /// Runs a plan under watch, and returns how many request nodes are stitched at the end.
 fn watch<S: Speed>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
-    let watched = Watched { strategy, instance: Arc::clone(&plan.instance), all };
+    let watched = Watched {
+        strategy,
+        instance: Arc::clone(&plan.instance),
+        all,
+    };
     let control = Control::default();
     let outcome = virtual_time::run_event_by_event(&watched, plan, seed, None, &control, |_| {});
     outcome.expect("the run is possible").stitching().stitched()
@@ -211,16 +292,26 @@ fn at_no_moment_does_a_node_hold_more_than_it_has() {
     let mut stitched = [0; 4];
     for seed in 0..from_environment("HUDDLE_INSTANCES", 200) {
         println!("seed {seed}");
-        let mix = Mix { nodes: 6..=12, requests: 3..=5, ..scarce() };
+        let mix = Mix {
+            nodes: 6..=12,
+            requests: 3..=5,
+            ..scarce()
+        };
         let mut plan = Plan::new("random", instances::random(seed, &mix));
         plan.network.latency = varied_latency();
         plan.bidding.gossip_interval = seed % 2 * MILLISECOND;
-        plan.run.until = RunLimits { time: 10 * SECOND, messages: 5_000 };
+        plan.run.until = RunLimits {
+            time: 10 * SECOND,
+            messages: 5_000,
+        };
         let (instance, bidding) = (&plan.instance, &plan.bidding);
         stitched[0] += watch(Coalition::new(instance, bidding), &plan, seed, true);
         stitched[1] += watch(Cbba::new(instance, bidding), &plan, seed, false);
         stitched[2] += watch(Classic::new(instance, bidding), &plan, seed, false);
         stitched[3] += watch(ClassicSync::new(instance, bidding), &plan, seed, false);
     }
-    assert!(stitched.iter().all(|stitched| *stitched > 0), "{stitched:?}");
+    assert!(
+        stitched.iter().all(|stitched| *stitched > 0),
+        "{stitched:?}"
+    );
 }

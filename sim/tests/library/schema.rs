@@ -39,7 +39,12 @@ fn parsed(text: &str) -> Result<Value, String> {
 }
 
 fn load(document: &Value, beside: &Path) -> Result<Plan, Diagnostics> {
-    load_text(&document.to_string(), beside, &Overrides::default(), &Registry::default().specs())
+    load_text(
+        &document.to_string(),
+        beside,
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )
 }
 
 /// The scenarios to change: the shipped ones, with large containers made small and long walks short, and further ones
@@ -62,8 +67,11 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         "walks",
     ]
     .map(|name| workspace().join(format!("sim/tests/library/schema/{name}.yaml")));
-    let mut documents: Vec<(PathBuf, Value)> =
-        shipped().into_iter().chain(own.clone()).map(|path| (path.clone(), yaml(&path))).collect();
+    let mut documents: Vec<(PathBuf, Value)> = shipped()
+        .into_iter()
+        .chain(own.clone())
+        .map(|path| (path.clone(), yaml(&path)))
+        .collect();
     for (path, document) in &mut documents {
         if stem(path) == "ten-thousand" {
             document["container"]["generate"]["nodes"] = 30.into();
@@ -72,20 +80,33 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
         if let Some(time) = document.pointer_mut("/entities/taxi/walk/time") {
             *time = "40s".into();
         }
-        let pools = document.pointer_mut("/container/pools").and_then(Value::as_object_mut);
+        let pools = document
+            .pointer_mut("/container/pools")
+            .and_then(Value::as_object_mut);
         for pool in pools.into_iter().flat_map(|pools| pools.values_mut()) {
             pool["count"] = pool["count"].as_u64().unwrap_or(1).min(5).into();
         }
     }
     let [.., walks] = own;
-    for strategy in Registry::default().specs().into_iter().filter(|strategy| strategy.fits(false)) {
+    for strategy in Registry::default()
+        .specs()
+        .into_iter()
+        .filter(|strategy| strategy.fits(false))
+    {
         let mut document = yaml(&walks);
         let parameters = strategy.parameters.iter().map(|parameter| {
-            let value = parameter.default.as_ref().map_or("lisbon".to_owned(), ToString::to_string);
-            (parameter.name.to_owned(), serde_json::from_str(&value).unwrap_or(Value::String(value)))
+            let value = parameter
+                .default
+                .as_ref()
+                .map_or("lisbon".to_owned(), ToString::to_string);
+            (
+                parameter.name.to_owned(),
+                serde_json::from_str(&value).unwrap_or(Value::String(value)),
+            )
         });
         let parameters = Value::Object(parameters.collect());
-        document["bidding"]["strategy"] = Value::Object([(strategy.name, parameters)].into_iter().collect());
+        document["bidding"]["strategy"] =
+            Value::Object([(strategy.name, parameters)].into_iter().collect());
         documents.push((walks.clone(), document));
     }
     documents
@@ -95,19 +116,29 @@ fn scenarios() -> Vec<(PathBuf, Value)> {
 fn blocks(page: &Path) -> Vec<String> {
     let text = std::fs::read_to_string(page).expect("the page can be read");
     let parts = text.split("```yaml\n").skip(1);
-    parts.map(|part| part.split("```").next().unwrap_or_default().to_owned()).collect()
+    parts
+        .map(|part| part.split("```").next().unwrap_or_default().to_owned())
+        .collect()
 }
 
 #[test]
 fn both_schemas_conform_to_the_meta_schema() {
     for format in [&SCENARIO, &STUDY] {
-        assert_eq!(validates_against_the_meta_schema(&schema(format)), Ok(()), "{}", format.name);
+        assert_eq!(
+            validates_against_the_meta_schema(&schema(format)),
+            Ok(()),
+            "{}",
+            format.name
+        );
     }
 }
 
 #[test]
 fn all_shipped_files_are_valid() {
-    let (scenario, study) = (Validator::new(schema(&SCENARIO)), Validator::new(schema(&STUDY)));
+    let (scenario, study) = (
+        Validator::new(schema(&SCENARIO)),
+        Validator::new(schema(&STUDY)),
+    );
     let documents = scenarios();
     assert!(documents.len() > 25);
     for (path, document) in documents {
@@ -141,26 +172,46 @@ fn every_yaml_block_in_the_documentation_is_valid() {
     let study = Validator::new(schema(&STUDY));
     let (mut checked, mut scenarios) = (0, 0);
     let mut pages = vec![workspace().join("README.md")];
-    pages.extend(["docs", "docs/guide"].iter().flat_map(|folder| files(&workspace().join(folder), "md")));
+    pages.extend(
+        ["docs", "docs/guide"]
+            .iter()
+            .flat_map(|folder| files(&workspace().join(folder), "md")),
+    );
     for page in pages {
         // Objects of Kubernetes are none of ours.
-        for block in blocks(&page).into_iter().filter(|block| !block.starts_with("apiVersion")) {
+        for block in blocks(&page)
+            .into_iter()
+            .filter(|block| !block.starts_with("apiVersion"))
+        {
             // An indented block is the inside of the section `container`.
-            let text =
-                if block.starts_with("  ") { format!("container:\n  file: x\n{block}") } else { block };
+            let text = if block.starts_with("  ") {
+                format!("container:\n  file: x\n{block}")
+            } else {
+                block
+            };
             let document = parsed(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-            let is_whole = ["version", "container", "request"].iter().all(|key| document.get(key).is_some());
+            let is_whole = ["version", "container", "request"]
+                .iter()
+                .all(|key| document.get(key).is_some());
             let validator = match document.get("vary") {
                 Some(_) => &study,
                 None if is_whole => &whole,
                 None => &parts,
             };
-            assert_eq!(validator.check(&document), Ok(()), "{}:\n{text}", page.display());
+            assert_eq!(
+                validator.check(&document),
+                Ok(()),
+                "{}:\n{text}",
+                page.display()
+            );
             checked += 1;
             scenarios += usize::from(is_whole);
         }
     }
-    assert!(checked >= 20 && scenarios >= 2, "{checked} blocks, {scenarios} of them whole scenarios");
+    assert!(
+        checked >= 20 && scenarios >= 2,
+        "{checked} blocks, {scenarios} of them whole scenarios"
+    );
 }
 
 #[test]
@@ -179,8 +230,14 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     documents.sort_by_cached_key(|(_, document)| document.to_string().len());
     // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, one place of each kind is enough:
     // places are of one kind if they differ only in names and positions.
-    let (step, described) = (from_environment("HUDDLE_STEP", 5) as usize, described(&schema));
-    let keys: BTreeSet<&str> = described.iter().filter_map(|pointer| pointer.rsplit('/').next()).collect();
+    let (step, described) = (
+        from_environment("HUDDLE_STEP", 5) as usize,
+        described(&schema),
+    );
+    let keys: BTreeSet<&str> = described
+        .iter()
+        .filter_map(|pointer| pointer.rsplit('/').next())
+        .collect();
     let (mut chosen, mut kinds) = (Vec::new(), BTreeSet::new());
     for (path, document) in &documents {
         for place in places(document, String::new()) {
@@ -193,25 +250,39 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (tried, refused) = std::thread::scope(|scope| {
         let part = |first| {
-            let (schema, own) = (&schema, chosen.iter().enumerate().skip(first).step_by(threads));
+            let (schema, own) = (
+                &schema,
+                chosen.iter().enumerate().skip(first).step_by(threads),
+            );
             scope.spawn(move || {
                 let mutations = own.flat_map(|(number, (path, document, place))| {
-                    mutations(document, place, number, step).into_iter().zip(repeat(*path))
+                    mutations(document, place, number, step)
+                        .into_iter()
+                        .zip(repeat(*path))
                 });
                 judge(&Validator::new(schema.clone()), mutations)
             })
         };
         let parts: Vec<_> = (0..threads).map(part).collect();
-        let judged = parts
-            .into_iter()
-            .map(|part| part.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+        let judged = parts.into_iter().map(|part| {
+            part.join()
+                .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        });
         judged.fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1))
     });
     println!("{tried} mutations, of which the schema refuses {refused}");
-    assert!(tried > 2_000 && refused > tried / 2, "{tried} mutations, {refused} refused");
-    let missed: Vec<_> =
-        described.difference(&covered).filter(|key| !NOT_CHANGED.contains(&key.as_str())).collect();
-    assert!(missed.is_empty(), "no document has these keys, so they were never changed: {missed:?}");
+    assert!(
+        tried > 2_000 && refused > tried / 2,
+        "{tried} mutations, {refused} refused"
+    );
+    let missed: Vec<_> = described
+        .difference(&covered)
+        .filter(|key| !NOT_CHANGED.contains(&key.as_str()))
+        .collect();
+    assert!(
+        missed.is_empty(),
+        "no document has these keys, so they were never changed: {missed:?}"
+    );
 }
 
 /// Compares the schema and the reader on mutations of scenarios. Returns how many there are, and how many the schema refuses.
@@ -228,14 +299,24 @@ fn judge<'p>(
             continue;
         }
         let by_reader = load(&mutation.document, path);
-        let told = by_reader.as_ref().err().map(ToString::to_string).unwrap_or_default();
+        let told = by_reader
+            .as_ref()
+            .err()
+            .map(ToString::to_string)
+            .unwrap_or_default();
         refused += usize::from(by_schema.is_err());
         let (path, what) = (path.display(), &mutation.what);
         if let Err(reason) = &by_schema {
-            assert!(by_reader.is_err(), "{path}, {what}: refused only by the schema: {reason}");
+            assert!(
+                by_reader.is_err(),
+                "{path}, {what}: refused only by the schema: {reason}"
+            );
         } else {
             let lacking = KNOWN_TO_SCHEMA.iter().find(|part| told.contains(**part));
-            assert_eq!(lacking, None, "{path}, {what}: refused only by the reader: {told}");
+            assert_eq!(
+                lacking, None,
+                "{path}, {what}: refused only by the reader: {told}"
+            );
         }
     }
     (tried, refused)
@@ -302,14 +383,23 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
     let mut covered = BTreeSet::new();
     for document in [base, other] {
         covered.extend(met(&schema, &document));
-        for mutation in
-            places(&document, String::new()).iter().flat_map(|place| mutations(&document, place, 0, 1))
+        for mutation in places(&document, String::new())
+            .iter()
+            .flat_map(|place| mutations(&document, place, 0, 1))
         {
             std::fs::write(&file, mutation.document.to_string()).expect("the file can be written");
             let by_reader = read_study(&file);
-            let told = by_reader.as_ref().err().map(ToString::to_string).unwrap_or_default();
+            let told = by_reader
+                .as_ref()
+                .err()
+                .map(ToString::to_string)
+                .unwrap_or_default();
             if let Err(reason) = validator.check(&mutation.document) {
-                assert!(by_reader.is_err(), "{}: refused only by the schema: {reason}", mutation.what);
+                assert!(
+                    by_reader.is_err(),
+                    "{}: refused only by the schema: {reason}",
+                    mutation.what
+                );
             } else {
                 assert!(
                     !told.contains("unknown key"),
@@ -319,7 +409,10 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
             }
         }
     }
-    assert_eq!(described(&schema).difference(&covered).collect::<Vec<_>>(), Vec::<&String>::new());
+    assert_eq!(
+        described(&schema).difference(&covered).collect::<Vec<_>>(),
+        Vec::<&String>::new()
+    );
 }
 
 #[test]
@@ -328,9 +421,16 @@ fn every_default_and_every_example_is_valid_for_its_key() {
         let schema = schema(format);
         let (mut values, mut validator) = (0, Validator::new(schema.clone()));
         for (pointer, key) in visit::keys(&schema) {
-            let told = key.get("default").into_iter().chain(key["examples"].as_array().into_iter().flatten());
+            let told = key
+                .get("default")
+                .into_iter()
+                .chain(key["examples"].as_array().into_iter().flatten());
             for value in told {
-                assert_eq!(validator.check_at(&pointer, value), Ok(()), "{pointer}: {value}");
+                assert_eq!(
+                    validator.check_at(&pointer, value),
+                    Ok(()),
+                    "{pointer}: {value}"
+                );
                 values += 1;
             }
         }
@@ -360,7 +460,11 @@ fn writing_out_a_default_changes_nothing() {
         .filter(|(pointer, key)| key.get("default").is_some() && !visit::is_parameter(pointer))
         .map(|(pointer, _)| pointer)
         .collect();
-    assert_eq!(told.difference(&confirmed).collect::<Vec<_>>(), Vec::<&String>::new(), "never written out");
+    assert_eq!(
+        told.difference(&confirmed).collect::<Vec<_>>(),
+        Vec::<&String>::new(),
+        "never written out"
+    );
 }
 
 /// Everything that decides how a plan runs. Whether a latency is given at all matters only to the live runtime.

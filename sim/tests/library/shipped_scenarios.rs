@@ -12,16 +12,21 @@ use huddle_sim::runtime::Control;
 use huddle_sim::solver::exhaustive;
 
 use crate::support::{
-    EventHash, has_entities, has_frameworks, has_workload, outcome, plan_of_text, plan_with, run, shipped,
-    shipped_file, stem, stitches, summed_up, with_a_request,
+    EventHash, has_entities, has_frameworks, has_workload, outcome, plan_of_text, plan_with, run,
+    shipped, shipped_file, stem, stitches, summed_up, with_a_request,
 };
 
 /// The most stitchings that brute force tries for one part.
 const MOST_CANDIDATES: u64 = 4_000_000;
 
 fn unmet(summary: &Summary) -> Vec<String> {
-    let unmet = summary.expectations.iter().filter(|expectation| !expectation.ok);
-    unmet.map(|e| format!("{}: expected {}, found {}", e.name, e.expected, e.found)).collect()
+    let unmet = summary
+        .expectations
+        .iter()
+        .filter(|expectation| !expectation.ok);
+    unmet
+        .map(|e| format!("{}: expected {}, found {}", e.name, e.expected, e.found))
+        .collect()
 }
 
 #[test]
@@ -30,27 +35,45 @@ fn every_shipped_scenario_meets_its_expectations() {
     for path in with_a_request() {
         let plan = plan_with(&path, &[]);
         let summary = run(&plan);
-        assert!(!summary.expectations.is_empty(), "{} expects nothing", path.display());
-        failures.extend(unmet(&summary).into_iter().map(|unmet| format!("{}: {unmet}", stem(&path))));
+        assert!(
+            !summary.expectations.is_empty(),
+            "{} expects nothing",
+            path.display()
+        );
+        failures.extend(
+            unmet(&summary)
+                .into_iter()
+                .map(|unmet| format!("{}: {unmet}", stem(&path))),
+        );
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
-fn every_shipped_scenario_without_a_request_meets_its_expectations_and_equal_seeds_give_equal_runs() {
+fn every_shipped_scenario_without_a_request_meets_its_expectations_and_equal_seeds_give_equal_runs()
+{
     let (mut workloads, mut moving, mut frameworks) = (0, 0, 0);
-    let has_one = |path: &&PathBuf| has_workload(path) || has_entities(path) || has_frameworks(path);
+    let has_one =
+        |path: &&PathBuf| has_workload(path) || has_entities(path) || has_frameworks(path);
     for path in shipped().iter().filter(has_one) {
-        let fewer = [("workload.until", "{jobs: 300}"), ("expect", "{verdict: completed}")];
+        let fewer = [
+            ("workload.until", "{jobs: 300}"),
+            ("expect", "{verdict: completed}"),
+        ];
         let plan = plan_with(path, if has_workload(path) { &fewer } else { &[] });
         let seed = plan.run.seed;
         let [first, second] = std::array::from_fn(|_| {
-            let outcome =
-                Registry::default().run(&plan, seed, None, &Control::default()).expect("it can be run");
+            let outcome = Registry::default()
+                .run(&plan, seed, None, &Control::default())
+                .expect("it can be run");
             summarise(&plan, seed, &outcome, Measured::default())
         });
         assert_eq!(first, second, "{}", path.display());
-        assert!(first.meets_expectations() && first.keeps_properties(), "{}", path.display());
+        assert!(
+            first.meets_expectations() && first.keeps_properties(),
+            "{}",
+            path.display()
+        );
         workloads += usize::from(has_workload(path));
         moving += usize::from(has_entities(path));
         frameworks += usize::from(has_frameworks(path));
@@ -67,9 +90,18 @@ fn at_least_twelve_scenarios_are_shipped_each_with_the_name_of_its_file_and_an_e
         assert!(!plan.description.is_empty(), "{}", path.display());
         let text = std::fs::read_to_string(&path).expect("the file can be read");
         for part in ["# Shows: ", "\n# Look at: ", "\n# Try: "] {
-            assert!(text.contains(part), "{} lacks `{}`", path.display(), part.trim());
+            assert!(
+                text.contains(part),
+                "{} lacks `{}`",
+                path.display(),
+                part.trim()
+            );
         }
-        assert!(plan.expect.verdict.is_some(), "{} expects no verdict", path.display());
+        assert!(
+            plan.expect.verdict.is_some(),
+            "{} expects no verdict",
+            path.display()
+        );
     }
 }
 
@@ -84,14 +116,22 @@ fn the_same_seed_gives_the_same_events_and_the_same_summary_with_or_without_an_o
             (events.value(), summed_up(&plan, &outcome))
         });
         assert_eq!(first, second, "{}", path.display());
-        assert_eq!(first.1, run(&plan), "{}, with and without an observer", path.display());
+        assert_eq!(
+            first.1,
+            run(&plan),
+            "{}, with and without an observer",
+            path.display()
+        );
     }
 }
 
 /// A scenario, with a smaller container for `ten-thousand`.
 fn smaller(path: &Path) -> Plan {
     if stem(path) == "ten-thousand" {
-        return plan_with(path, &[("container.generate.nodes", "300"), ("expect", "{}")]);
+        return plan_with(
+            path,
+            &[("container.generate.nodes", "300"), ("expect", "{}")],
+        );
     }
     plan_with(path, &[])
 }
@@ -115,22 +155,35 @@ fn coalition_stitches_what_brute_force_finds_best() {
             }
         }
     }
-    assert!(compared >= 15, "only {compared} parts were small enough to compare");
+    assert!(
+        compared >= 15,
+        "only {compared} parts were small enough to compare"
+    );
 }
 
 #[test]
 fn two_groups_has_the_same_outcome_from_every_start_node() {
     for start in ["A", "B", "I", "J", "X", "Y"] {
-        let summary = run(&plan_with(&shipped_file("two-groups"), &[("bidding.start", start)]));
+        let summary = run(&plan_with(
+            &shipped_file("two-groups"),
+            &[("bidding.start", start)],
+        ));
         assert_eq!(unmet(&summary), Vec::<String>::new(), "started at {start}");
-        assert_eq!(stitches(&summary), [("1", "Y"), ("2", "X")], "started at {start}");
+        assert_eq!(
+            stitches(&summary),
+            [("1", "Y"), ("2", "X")],
+            "started at {start}"
+        );
     }
 }
 
 #[test]
 fn a_path_is_stitched_from_every_start_node_whether_it_can_bid_or_not() {
     for start in ["c1", "c2", "a1"] {
-        let summary = run(&plan_with(&shipped_file("first-node-cannot-bid"), &[("bidding.start", start)]));
+        let summary = run(&plan_with(
+            &shipped_file("first-node-cannot-bid"),
+            &[("bidding.start", start)],
+        ));
         assert_eq!(stitches(&summary), [("x", "a1")], "started at {start}");
     }
 }
@@ -141,7 +194,10 @@ fn the_dutch_auction_has_the_same_outcome_as_the_english_one_with_fewer_messages
     let dutch = run(&plan_with(&path, &[]));
     let english = run(&plan_with(&path, &[("bidding.auction", "english")]));
     assert_eq!(dutch.request().stitching, english.request().stitching);
-    assert!(dutch.messages * 2 < english.messages, "the comment in the scenario promises it");
+    assert!(
+        dutch.messages * 2 < english.messages,
+        "the comment in the scenario promises it"
+    );
     assert!(
         dutch.request().quiescent_at_ms > english.request().quiescent_at_ms,
         "the English auction is over sooner"
@@ -149,7 +205,8 @@ fn the_dutch_auction_has_the_same_outcome_as_the_english_one_with_fewer_messages
 }
 
 #[test]
-fn without_shortcuts_the_ring_takes_more_than_ten_times_as_long_to_the_same_outcome_with_fewer_messages() {
+fn without_shortcuts_the_ring_takes_more_than_ten_times_as_long_to_the_same_outcome_with_fewer_messages()
+ {
     let path = shipped_file("shortcuts");
     let over = run(&plan_with(&path, &[]));
     let bare = run(&plan_with(&path, &[("network.overlay.degree", "0")]));
@@ -157,7 +214,9 @@ fn without_shortcuts_the_ring_takes_more_than_ten_times_as_long_to_the_same_outc
         (&over.request().stitching, over.request().welfare),
         (&bare.request().stitching, bare.request().welfare)
     );
-    assert!(bare.request().converged_at_ms > over.request().converged_at_ms.map(|time| 10.0 * time));
+    assert!(
+        bare.request().converged_at_ms > over.request().converged_at_ms.map(|time| 10.0 * time)
+    );
     assert!(bare.messages < over.messages && bare.shortcuts == 0);
 }
 
@@ -165,24 +224,51 @@ fn without_shortcuts_the_ring_takes_more_than_ten_times_as_long_to_the_same_outc
 fn an_oscillating_run_records_all_reassignments_of_one_period() {
     let plan = plan_with(&shipped_file("never-settles"), &[]);
     let outcome = outcome(&plan, None);
-    let cycle = outcome.request().cycle.as_ref().expect("one period was recorded");
+    let cycle = outcome
+        .request()
+        .cycle
+        .as_ref()
+        .expect("one period was recorded");
     assert!(cycle.period > 0 && !cycle.changes.is_empty());
     for request in plan.instance.request.ids() {
-        let changes: Vec<_> = cycle.changes.iter().filter(|change| change.request == request).collect();
+        let changes: Vec<_> = cycle
+            .changes
+            .iter()
+            .filter(|change| change.request == request)
+            .collect();
         for pair in changes.windows(2) {
-            assert_eq!(pair[0].to, pair[1].from, "each change starts from the node of the last one");
+            assert_eq!(
+                pair[0].to, pair[1].from,
+                "each change starts from the node of the last one"
+            );
         }
-        assert_eq!(changes[0].from, changes[changes.len() - 1].to, "the period ends where it began");
+        assert_eq!(
+            changes[0].from,
+            changes[changes.len() - 1].to,
+            "the period ends where it began"
+        );
     }
     // Compare with the samples: in the last two periods, holders must be the same one period apart.
     let samples = &outcome.request().course.samples;
-    assert_eq!(outcome.request().course.interval, 0, "every change was sampled");
+    assert_eq!(
+        outcome.request().course.interval,
+        0,
+        "every change was sampled"
+    );
     let holders_at = |at| &samples[samples.partition_point(|sample| sample.at <= at) - 1].holders;
     let end = outcome.ended_at - 1;
     let mut compared = 0;
-    for sample in samples.iter().filter(|sample| sample.at + cycle.period > end && sample.at < end) {
+    for sample in samples
+        .iter()
+        .filter(|sample| sample.at + cycle.period > end && sample.at < end)
+    {
         if sample.at >= cycle.period {
-            assert_eq!(holders_at(sample.at), holders_at(sample.at - cycle.period), "at {}", sample.at);
+            assert_eq!(
+                holders_at(sample.at),
+                holders_at(sample.at - cycle.period),
+                "at {}",
+                sample.at
+            );
             compared += 1;
         }
     }
@@ -192,7 +278,13 @@ fn an_oscillating_run_records_all_reassignments_of_one_period() {
 #[test]
 fn runs_that_do_not_oscillate_have_no_cycle() {
     for scenario in ["two-groups", "settles-by-coalition"] {
-        assert_eq!(run(&plan_with(&shipped_file(scenario), &[])).request().cycle, None, "{scenario}");
+        assert_eq!(
+            run(&plan_with(&shipped_file(scenario), &[]))
+                .request()
+                .cycle,
+            None,
+            "{scenario}"
+        );
     }
 }
 
@@ -206,11 +298,16 @@ fn ten_thousand_expects_the_stitching_that_a_plain_scan_finds() {
     let [front, back, files, spare, backup] =
         ["front", "back", "files", "spare", "backup"].map(|request| ranked(&plan, request));
     let group = |bid: &Ranked| plan.instance.container.attribute(bid.1.0, "group");
-    let grouped =
-        best_pair(&front, &files, |left, right| group(left).is_some() && group(left) == group(right));
+    let grouped = best_pair(&front, &files, |left, right| {
+        group(left).is_some() && group(left) == group(right)
+    });
     let apart = best_pair(&back, &spare, |left, right| left.1 != right.1);
     let best = [grouped[0], apart[0], grouped[1], apart[1], backup[0].1.0];
-    let expected = plan.expect.stitching.as_ref().expect("the scenario expects a stitching");
+    let expected = plan
+        .expect
+        .stitching
+        .as_ref()
+        .expect("the scenario expects a stitching");
     let expected: Vec<Option<ContainerId>> = expected[0].values().copied().collect();
     assert_eq!(expected, best.map(Some));
 }
@@ -218,7 +315,10 @@ fn ten_thousand_expects_the_stitching_that_a_plain_scan_finds() {
 /// All bids on a request node, the best first.
 fn ranked(plan: &Plan, request: &str) -> Vec<Ranked> {
     let instance = &plan.instance;
-    let request = instance.request.ids().find(|id| instance.request.name(*id) == request);
+    let request = instance
+        .request
+        .ids()
+        .find(|id| instance.request.name(*id) == request);
     let request = request.expect("the scenario has that request node");
     let bid = |node| Some((instance.base_credits(node, request).ok()?, Reverse(node)));
     let mut bids: Vec<Ranked> = instance.container.nodes().filter_map(bid).collect();
@@ -227,8 +327,14 @@ fn ranked(plan: &Plan, request: &str) -> Vec<Ranked> {
 }
 
 /// The two bids with the highest sum that fit together. Both lists are sorted, so the first match for a left bid is its best.
-fn best_pair(left: &[Ranked], right: &[Ranked], fit: impl Fn(&Ranked, &Ranked) -> bool) -> [ContainerId; 2] {
-    let pairs = left.iter().filter_map(|left| Some((left, right.iter().find(|right| fit(left, right))?)));
+fn best_pair(
+    left: &[Ranked],
+    right: &[Ranked],
+    fit: impl Fn(&Ranked, &Ranked) -> bool,
+) -> [ContainerId; 2] {
+    let pairs = left
+        .iter()
+        .filter_map(|left| Some((left, right.iter().find(|right| fit(left, right))?)));
     let best = pairs.max_by_key(|(left, right)| (left.0 + right.0, left.1, right.1));
     let (left, right) = best.expect("some two fit together");
     [left.1.0, right.1.0]
@@ -261,7 +367,10 @@ fn coalition_finds_the_same_outcome_on_the_live_and_the_virtual_runtime() {
         assert_eq!(outcome(&live), outcome(&simulated), "{}", path.display());
         compared += 1;
     }
-    assert!(compared >= 15, "only {compared} scenarios were small enough");
+    assert!(
+        compared >= 15,
+        "only {compared} scenarios were small enough"
+    );
 }
 
 /// A change that a scenario's comment suggests, as text to replace, and the outcome that it promises.
@@ -353,10 +462,24 @@ const PROMISES: &[Promise] = &[
 
 #[test]
 fn the_changes_that_comments_suggest_have_the_promised_outcome() {
-    for Promise { scenario, change: (from, to), stitching, welfare } in PROMISES {
+    for Promise {
+        scenario,
+        change: (from, to),
+        stitching,
+        welfare,
+    } in PROMISES
+    {
         let summary = run(&edited(scenario, from, to));
-        assert_eq!(&stitches(&summary), stitching, "{scenario} with `{to}` for `{from}`");
-        assert_eq!(summary.request().welfare, *welfare, "{scenario} with `{to}` for `{from}`");
+        assert_eq!(
+            &stitches(&summary),
+            stitching,
+            "{scenario} with `{to}` for `{from}`"
+        );
+        assert_eq!(
+            summary.request().welfare,
+            *welfare,
+            "{scenario} with `{to}` for `{from}`"
+        );
     }
 }
 
@@ -365,15 +488,31 @@ fn closing_the_ring_avoids_the_satellite_link() {
     let link = "    - {from: C, to: D, delay: 2ms}\n";
     let closed = format!("{link}    - {{from: A, to: D, delay: 20ms}}\n");
     // From D to A takes 20 ms, and from A to B another 3 ms.
-    assert_eq!(run(&edited("slow-link", link, &closed)).request().converged_at_ms, Some(23.0));
+    assert_eq!(
+        run(&edited("slow-link", link, &closed))
+            .request()
+            .converged_at_ms,
+        Some(23.0)
+    );
 }
 
 #[test]
 fn validators_that_are_not_promoted_only_report_on_the_stitching() {
-    let summary = run(&edited("incoming-edges", "edges: 3, promote: true", "edges: 3, promote: false"));
-    assert!(summary.request().valid, "a validator that only reports must not make the stitching invalid");
+    let summary = run(&edited(
+        "incoming-edges",
+        "edges: 3, promote: true",
+        "edges: 3, promote: false",
+    ));
     assert!(
-        summary.request().validators.iter().any(|validator| !validator.ok && validator.message.contains('5'))
+        summary.request().valid,
+        "a validator that only reports must not make the stitching invalid"
+    );
+    assert!(
+        summary
+            .request()
+            .validators
+            .iter()
+            .any(|validator| !validator.ok && validator.message.contains('5'))
     );
 }
 
@@ -381,7 +520,9 @@ fn validators_that_are_not_promoted_only_report_on_the_stitching() {
 fn without_its_anchor_the_pattern_matches_another_node() {
     // The name `core-edge-4` contains `edge-`. The nodes listed before it would win the tie, so they are moved to other zones.
     let text = read(&shipped_file("zones-by-pattern"));
-    let text = text.replace("\"^edge-\"", "\"edge-\"").replace("zone: eu-2", "zone: us-1");
+    let text = text
+        .replace("\"^edge-\"", "\"edge-\"")
+        .replace("zone: eu-2", "zone: us-1");
     let text = text.replace("zone: eu-1, disk: 120", "zone: us-1, disk: 120");
     let summary = run(&plan_of_text("zones-by-pattern", &text));
     assert_eq!(summary.request().stitching["cut"], "core-edge-4");

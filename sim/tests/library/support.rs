@@ -22,7 +22,10 @@ use huddle_sim::scenario::{self, Overrides};
 
 /// The folder of the workspace.
 pub fn workspace() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the library lies in the workspace").to_owned()
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .parent()
+        .expect("the library lies in the workspace")
+        .to_owned()
 }
 
 /// Random numbers of one instance.
@@ -35,20 +38,27 @@ impl Dice {
     /// A random whole number from 0 to below the bound.
     pub fn below(&mut self, bound: usize) -> usize {
         self.thrown += 1;
-        below(bound as u64, draw(self.seed, Purpose::Sampling, self.thrown, 0)) as usize
+        below(
+            bound as u64,
+            draw(self.seed, Purpose::Sampling, self.thrown, 0),
+        ) as usize
     }
 }
 
 /// A whole number from the environment, or its default.
 pub fn from_environment(name: &str, default: u64) -> u64 {
-    std::env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default)
+    std::env::var(name)
+        .ok()
+        .and_then(|text| text.parse().ok())
+        .unwrap_or(default)
 }
 
 /// The files with an extension in a folder, in alphabetical order.
 pub fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).expect("the folder exists");
-    let mut files: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("the folder can be read").path()).collect();
+    let mut files: Vec<PathBuf> = entries
+        .map(|entry| entry.expect("the folder can be read").path())
+        .collect();
     files.retain(|path| path.extension().is_some_and(|end| end == extension));
     files.sort();
     files
@@ -66,34 +76,49 @@ pub fn shipped_file(name: &str) -> PathBuf {
 
 /// The file's name without folder and extension.
 pub fn stem(path: &Path) -> &str {
-    path.file_stem().and_then(|stem| stem.to_str()).expect("scenario files have plain names")
+    path.file_stem()
+        .and_then(|stem| stem.to_str())
+        .expect("scenario files have plain names")
 }
 
 /// Whether a scenario has jobs in place of a request.
 pub fn has_workload(path: &Path) -> bool {
-    std::fs::read_to_string(path).expect("the file can be read").contains("\nworkload:")
+    std::fs::read_to_string(path)
+        .expect("the file can be read")
+        .contains("\nworkload:")
 }
 
 /// Whether something moves in a scenario.
 pub fn has_entities(path: &Path) -> bool {
-    std::fs::read_to_string(path).expect("the file can be read").contains("\nentities:")
+    std::fs::read_to_string(path)
+        .expect("the file can be read")
+        .contains("\nentities:")
 }
 
 /// Whether a scenario has frameworks.
 pub fn has_frameworks(path: &Path) -> bool {
-    std::fs::read_to_string(path).expect("the file can be read").contains("\nframeworks:")
+    std::fs::read_to_string(path)
+        .expect("the file can be read")
+        .contains("\nframeworks:")
 }
 
 /// The shipped scenarios that have a request.
 pub fn with_a_request() -> impl Iterator<Item = PathBuf> {
-    let has_one = |path: &PathBuf| !has_workload(path) && !has_entities(path) && !has_frameworks(path);
+    let has_one =
+        |path: &PathBuf| !has_workload(path) && !has_entities(path) && !has_frameworks(path);
     shipped().into_iter().filter(has_one)
 }
 
 /// The plan of a scenario file, with `--set` edits.
 pub fn plan_with(path: &Path, set: &[(&str, &str)]) -> Plan {
-    let set = set.iter().map(|(path, value)| ((*path).to_owned(), (*value).to_owned())).collect();
-    let overrides = Overrides { set, ..Overrides::default() };
+    let set = set
+        .iter()
+        .map(|(path, value)| ((*path).to_owned(), (*value).to_owned()))
+        .collect();
+    let overrides = Overrides {
+        set,
+        ..Overrides::default()
+    };
     scenario::load(path, &overrides, &Registry::default().specs())
         .unwrap_or_else(|findings| panic!("{}: {findings}", path.display()))
 }
@@ -101,8 +126,13 @@ pub fn plan_with(path: &Path, set: &[(&str, &str)]) -> Plan {
 /// The plan of a scenario text. Its relative paths start at the folder of shipped scenarios.
 pub fn plan_of_text(name: &str, text: &str) -> Plan {
     let file = shipped_file(name);
-    scenario::load_text(text, &file, &Overrides::default(), &Registry::default().specs())
-        .unwrap_or_else(|findings| panic!("{name}, edited: {findings}"))
+    scenario::load_text(
+        text,
+        &file,
+        &Overrides::default(),
+        &Registry::default().specs(),
+    )
+    .unwrap_or_else(|findings| panic!("{name}, edited: {findings}"))
 }
 
 /// Runs a plan with its own seed.
@@ -117,7 +147,9 @@ pub fn outcome(plan: &Plan, observer: Option<&mut dyn Observer>) -> Outcome {
 
 /// Runs a plan with another seed under an observer.
 pub fn outcome_of_seed(plan: &Plan, seed: u64, observer: Option<&mut dyn Observer>) -> Outcome {
-    Registry::default().run(plan, seed, observer, &Control::default()).expect("the run is possible")
+    Registry::default()
+        .run(plan, seed, observer, &Control::default())
+        .expect("the run is possible")
 }
 
 /// Latencies that vary so much that every seed gives another message order.
@@ -126,7 +158,10 @@ pub fn varied_latency() -> Latency {
 }
 
 /// A new container with copies of some nodes and their attributes, in the same order and without edges.
-pub fn copy_nodes(container: &Container, is_kept: impl Fn(&ContainerId) -> bool) -> ContainerBuilder {
+pub fn copy_nodes(
+    container: &Container,
+    is_kept: impl Fn(&ContainerId) -> bool,
+) -> ContainerBuilder {
     let mut builder = ContainerBuilder::default();
     for node in container.nodes().filter(is_kept) {
         let copy = builder.node(container.name(node));
@@ -146,10 +181,19 @@ pub fn without(
     cut: &BTreeSet<(ContainerId, ContainerId)>,
 ) -> Container {
     let mut smaller = copy_nodes(container, |node| !gone.contains(node));
-    let left: Vec<ContainerId> = container.nodes().filter(|node| !gone.contains(node)).collect();
+    let left: Vec<ContainerId> = container
+        .nodes()
+        .filter(|node| !gone.contains(node))
+        .collect();
     let position = |node: ContainerId| left.binary_search(&node).ok().map(ContainerId::at);
-    let edges = container.edges().iter().map(|edge| (edge.from.min(edge.to), edge.from.max(edge.to)));
-    for pair in edges.chain(container.shortcuts()).filter(|pair| !cut.contains(pair)) {
+    let edges = container
+        .edges()
+        .iter()
+        .map(|edge| (edge.from.min(edge.to), edge.from.max(edge.to)));
+    for pair in edges
+        .chain(container.shortcuts())
+        .filter(|pair| !cut.contains(pair))
+    {
         if let (Some(from), Some(to)) = (position(pair.0), position(pair.1)) {
             smaller.undirected(from, to);
         }
@@ -164,7 +208,12 @@ pub fn summed_up(plan: &Plan, outcome: &Outcome) -> Summary {
 
 /// The stitching of a summary as pairs of names.
 pub fn stitches(summary: &Summary) -> Vec<(&str, &str)> {
-    summary.request().stitching.iter().map(|(request, node)| (request.as_str(), node.as_str())).collect()
+    summary
+        .request()
+        .stitching
+        .iter()
+        .map(|(request, node)| (request.as_str(), node.as_str()))
+        .collect()
 }
 
 /// Hashes all events in their order.

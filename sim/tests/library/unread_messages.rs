@@ -51,8 +51,10 @@ struct SlowRuntime<'a> {
 impl SlowRuntime<'_> {
     fn step(&mut self, node: usize, input: Input<Message>) {
         let mut effects = Effects::default();
-        self.strategy.step(&mut self.agents[node], input, 0, &mut effects);
-        self.pending.extend(effects.timers.into_iter().map(|timer| (node, Some(timer))));
+        self.strategy
+            .step(&mut self.agents[node], input, 0, &mut effects);
+        self.pending
+            .extend(effects.timers.into_iter().map(|timer| (node, Some(timer))));
         for (neighbour, message) in effects.sent {
             self.post(ContainerId(node as u32), neighbour, message);
         }
@@ -61,11 +63,19 @@ impl SlowRuntime<'_> {
     fn post(&mut self, from: ContainerId, neighbour: usize, message: Message) {
         let container = &self.strategy.problem().instance().container;
         let target = container.neighbours(from)[neighbour];
-        let back = container.neighbours(target).iter().position(|node| *node == from).unwrap();
+        let back = container
+            .neighbours(target)
+            .iter()
+            .position(|node| *node == from)
+            .unwrap();
         // What matters at rest is the last message on each link.
-        let supersedes = |later: &Message, earlier: &Message| later.stamp.number > earlier.stamp.number;
+        let supersedes =
+            |later: &Message, earlier: &Message| later.stamp.number > earlier.stamp.number;
         let unread = &mut self.unread[target.index()];
-        match unread.iter_mut().find(|(sender, earlier)| *sender == back && supersedes(&message, earlier)) {
+        match unread
+            .iter_mut()
+            .find(|(sender, earlier)| *sender == back && supersedes(&message, earlier))
+        {
             Some(place) => {
                 place.1 = message;
                 self.superseded += 1;
@@ -77,19 +87,22 @@ impl SlowRuntime<'_> {
     /// Runs until nothing is pending, in random order. The higher `reluctance`, the later messages are read.
     fn run(&mut self, draw: &mut ChaCha8Rng, reluctance: u32) {
         loop {
-            let full: Vec<usize> =
-                (0..self.unread.len()).filter(|node| !self.unread[*node].is_empty()).collect();
+            let full: Vec<usize> = (0..self.unread.len())
+                .filter(|node| !self.unread[*node].is_empty())
+                .collect();
             if self.pending.is_empty() && full.is_empty() {
                 return;
             }
-            let reads =
-                !full.is_empty() && (self.pending.is_empty() || draw.random_range(0..=reluctance) == 0);
+            let reads = !full.is_empty()
+                && (self.pending.is_empty() || draw.random_range(0..=reluctance) == 0);
             if reads {
                 let node = full[draw.random_range(0..full.len())];
                 let (neighbour, message) = self.unread[node].pop_front().unwrap();
                 self.step(node, Input::Message { neighbour, message });
             } else {
-                let (node, timer) = self.pending.swap_remove(draw.random_range(0..self.pending.len()));
+                let (node, timer) = self
+                    .pending
+                    .swap_remove(draw.random_range(0..self.pending.len()));
                 self.step(node, timer.map_or(Input::Start, Input::Timer));
             }
         }
@@ -99,9 +112,15 @@ impl SlowRuntime<'_> {
 /// Runs an instance with one message order, checks it, and returns the number of superseded messages.
 fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
     let instance = Arc::new(instances::random(seed, mix));
-    let mut bidding = Bidding { gossip_interval: [0, MILLISECOND][order as usize % 2], ..Bidding::default() };
+    let mut bidding = Bidding {
+        gossip_interval: [0, MILLISECOND][order as usize % 2],
+        ..Bidding::default()
+    };
     if order % 3 == 1 {
-        bidding.auction = Auction::Dutch { duration: 50 * MILLISECOND, start: None };
+        bidding.auction = Auction::Dutch {
+            duration: 50 * MILLISECOND,
+            start: None,
+        };
     }
     if order % 5 == 2 {
         bidding.start = Start::Nodes(Vec::new());
@@ -109,22 +128,36 @@ fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
     let strategy = Coalition::new(&instance, &bidding);
     let container = &instance.container;
     let starts: Vec<usize> = match bidding.start {
-        Start::Nodes(_) => container.components().iter().map(|part| part[0].index()).collect(),
+        Start::Nodes(_) => container
+            .components()
+            .iter()
+            .map(|part| part[0].index())
+            .collect(),
         _ => (0..container.len()).collect(),
     };
     let mut runtime = SlowRuntime {
         strategy: &strategy,
-        agents: container.nodes().map(|node| strategy.agent(node, 0)).collect(),
+        agents: container
+            .nodes()
+            .map(|node| strategy.agent(node, 0))
+            .collect(),
         unread: vec![VecDeque::new(); container.len()],
         pending: starts.into_iter().map(|node| (node, None)).collect(),
         superseded: 0,
     };
-    runtime.run(&mut ChaCha8Rng::seed_from_u64(seed ^ (order << 32)), [1, 8, 64][order as usize % 3]);
+    runtime.run(
+        &mut ChaCha8Rng::seed_from_u64(seed ^ (order << 32)),
+        [1, 8, 64][order as usize % 3],
+    );
     for (part, nodes) in container.components().iter().enumerate() {
         let wanted = strategy.retained_of_part(part);
         for node in nodes {
             let held = runtime.agents[node.index()].retained();
-            assert_eq!(held.ids(), wanted.ids(), "seed {seed}, order {order}: node {node} at rest");
+            assert_eq!(
+                held.ids(),
+                wanted.ids(),
+                "seed {seed}, order {order}: node {node} at rest"
+            );
         }
     }
     runtime.superseded
@@ -135,8 +168,13 @@ fn superseded_messages_do_not_change_the_set_that_nodes_hold_at_rest() {
     let mut superseded = 0;
     for seed in 0..400 {
         for mix in [Mix::small(), Mix::coupled(), Mix::everything()] {
-            superseded += (0..6).map(|order| check(9_000_000 + seed, &mix, order)).sum::<u64>();
+            superseded += (0..6)
+                .map(|order| check(9_000_000 + seed, &mix, order))
+                .sum::<u64>();
         }
     }
-    assert!(superseded > 10_000, "only {superseded} messages were superseded");
+    assert!(
+        superseded > 10_000,
+        "only {superseded} messages were superseded"
+    );
 }

@@ -8,8 +8,8 @@ use huddle_sim::Registry;
 use huddle_sim::agent::contract_net::{AskAll, ContractNet};
 use huddle_sim::event::{Event, Observer};
 use huddle_sim::model::{
-    Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Expression, Instance,
-    RequestId, Value,
+    Composition, CompositionCondition, Condition, Container, ContainerId, Enforce, Expression,
+    Instance, RequestId, Value,
 };
 use huddle_sim::outcome::Outcome;
 use huddle_sim::plan::{Auction, Distribution, Latency, Limits, MILLISECOND, Plan, Start};
@@ -21,7 +21,12 @@ use proptest::prelude::*;
 
 /// A problem with too many nodes to sample after every change.
 fn mix(nodes: u32) -> Mix {
-    Mix { nodes: nodes..=nodes, edge_density: 1.0 / f64::from(nodes), disconnected: 0.3, ..Mix::coupled() }
+    Mix {
+        nodes: nodes..=nodes,
+        edge_density: 1.0 / f64::from(nodes),
+        disconnected: 0.3,
+        ..Mix::coupled()
+    }
 }
 
 /// Three request nodes on a Barabási–Albert graph: two on different nodes, and two in the same group.
@@ -35,13 +40,26 @@ fn large(nodes: u32) -> Instance {
     ] {
         lay(&mut builder, attribute, &overlay, 1).expect("the overlays are well formed");
     }
-    let small = instances::random(3, &Mix { requests: 3..=3, types: 2..=2, ..Mix::small() });
+    let small = instances::random(
+        3,
+        &Mix {
+            requests: 3..=3,
+            types: 2..=2,
+            ..Mix::small()
+        },
+    );
     let composed = |composition, nodes: [u32; 2]| {
         let nodes = nodes.map(RequestId).to_vec();
-        Condition::Composition(CompositionCondition { nodes, composition, enforce: Enforce::Hard })
+        Condition::Composition(CompositionCondition {
+            nodes,
+            composition,
+            enforce: Enforce::Hard,
+        })
     };
-    let conditions =
-        vec![composed(Composition::Diff, [0, 1]), composed(Composition::Share("group".to_owned()), [1, 2])];
+    let conditions = vec![
+        composed(Composition::Diff, [0, 1]),
+        composed(Composition::Share("group".to_owned()), [1, 2]),
+    ];
     let credits = Some(Expression::parse("base + rank").expect("it is well formed"));
     Instance {
         container: builder.build(),
@@ -55,9 +73,16 @@ fn large(nodes: u32) -> Instance {
 fn latencies() -> impl proptest::strategy::Strategy<Value = Latency> {
     let least = 20_000_u64..3 * MILLISECOND;
     prop_oneof![
-        least.clone().prop_map(|least| Latency::Drawn(Distribution::Constant(least))),
-        least.clone().prop_map(|least| Latency::Drawn(Distribution::Uniform(least, 9 * least))),
-        least.prop_map(|least| Latency::Drawn(Distribution::Exponential { mean: 2 * MILLISECOND, least })),
+        least
+            .clone()
+            .prop_map(|least| Latency::Drawn(Distribution::Constant(least))),
+        least
+            .clone()
+            .prop_map(|least| Latency::Drawn(Distribution::Uniform(least, 9 * least))),
+        least.prop_map(|least| Latency::Drawn(Distribution::Exponential {
+            mean: 2 * MILLISECOND,
+            least
+        })),
     ]
 }
 
@@ -114,15 +139,30 @@ struct Collector {
 impl Collector {
     /// Collects the events of about this many nodes.
     fn of(container: &Container, nodes: usize) -> Self {
-        let every = container.len().checked_div(nodes).unwrap_or(usize::MAX).max(1);
-        let wanted = container.nodes().map(|node| node.index() % every == every - 1).collect();
-        Self { wanted: if every > 1 { wanted } else { Vec::new() }, events: Vec::new() }
+        let every = container
+            .len()
+            .checked_div(nodes)
+            .unwrap_or(usize::MAX)
+            .max(1);
+        let wanted = container
+            .nodes()
+            .map(|node| node.index() % every == every - 1)
+            .collect();
+        Self {
+            wanted: if every > 1 { wanted } else { Vec::new() },
+            events: Vec::new(),
+        }
     }
 }
 
 impl Observer for Collector {
     fn observe(&mut self, event: &Event) -> std::io::Result<()> {
-        if self.wants(event.node) || event.kind.other_end().is_some_and(|other| self.wants(other)) {
+        if self.wants(event.node)
+            || event
+                .kind
+                .other_end()
+                .is_some_and(|other| self.wants(other))
+        {
             self.events.push(*event);
         }
         Ok(())
@@ -149,16 +189,41 @@ fn both(registry: &Registry, plan: &Plan, seed: u64, manner: &Manner) -> [(Strin
     let run = |plan: &Plan, control: Control, observed: usize| {
         let mut collector = Collector::of(&plan.instance.container, observed);
         let observer = (observed > 0).then_some(&mut collector as &mut dyn Observer);
-        let outcome = registry.run(plan, seed, observer, &control).expect("the observer takes all");
-        (format!("{:?}", Outcome { bytes_per_node: 0.0, ..outcome }), collector.events)
+        let outcome = registry
+            .run(plan, seed, observer, &control)
+            .expect("the observer takes all");
+        (
+            format!(
+                "{:?}",
+                Outcome {
+                    bytes_per_node: 0.0,
+                    ..outcome
+                }
+            ),
+            collector.events,
+        )
     };
     let in_windows = Threads::run(manner.processes, |peers| {
         let observed = if peers.own() == 0 { manner.observed } else { 0 };
-        run(&plan, Control::default().among(Arc::new(peers)).in_windows(Some(manner.windows)), observed)
+        run(
+            &plan,
+            Control::default()
+                .among(Arc::new(peers))
+                .in_windows(Some(manner.windows)),
+            observed,
+        )
     });
-    assert!(in_windows.iter().all(|(outcome, _)| *outcome == in_windows[0].0), "processes disagree");
+    assert!(
+        in_windows
+            .iter()
+            .all(|(outcome, _)| *outcome == in_windows[0].0),
+        "processes disagree"
+    );
     let one_by_one = run(alone, Control::default().in_windows(None), manner.observed);
-    [one_by_one, in_windows.into_iter().next().expect("there is a process")]
+    [
+        one_by_one,
+        in_windows.into_iter().next().expect("there is a process"),
+    ]
 }
 
 proptest! {
@@ -213,7 +278,17 @@ fn threads_and_processes_do_not_change_a_run_with_too_many_nodes_to_watch() {
     assert_eq!(obstacle(&plan), None);
     let divided = |threads, processes| {
         let windows = Windows::of(&plan);
-        both(&Registry::default(), &plan, 1, &Manner { windows, threads, processes, observed: 100 })
+        both(
+            &Registry::default(),
+            &plan,
+            1,
+            &Manner {
+                windows,
+                threads,
+                processes,
+                observed: 100,
+            },
+        )
     };
     let [one_by_one, alone] = divided(1, 1);
     assert!(one_by_one == alone && alone == divided(3, 1)[1] && alone == divided(1, 3)[1]);

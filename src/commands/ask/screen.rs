@@ -13,7 +13,8 @@ const MOST_NOTICES: usize = 5;
 
 /// The answer as one line of JSON.
 pub fn json_line(answer: &Answer, changes: Option<&[String]>, notices: &[String]) -> String {
-    let mut json = serde_json::to_value(answer).expect("an answer has text keys and plain values only");
+    let mut json =
+        serde_json::to_value(answer).expect("an answer has text keys and plain values only");
     json["notices"] = notices.into();
     if let Some(changes) = changes {
         json["changes"] = changes.into();
@@ -36,46 +37,124 @@ pub fn whole(answer: &Answer, changes: Option<&[String]>, notices: &[String]) ->
     if let [first, _, ..] = &answer.cases[..] {
         let head = chain([String::new()], first.numbers.keys().cloned()).collect();
         let row = |case: &Case| {
-            chain([printable(&case.about)], case.numbers.values().copied().map(count)).collect()
+            chain(
+                [printable(&case.about)],
+                case.numbers.values().copied().map(count),
+            )
+            .collect()
         };
-        text += &format!("\n{}", aligned(&Vec::from_iter(chain([head], answer.cases.iter().map(row))), 1));
+        text += &format!(
+            "\n{}",
+            aligned(
+                &Vec::from_iter(chain([head], answer.cases.iter().map(row))),
+                1
+            )
+        );
     }
     for case in answer.cases.iter().filter(|case| !case.groups.is_empty()) {
-        let about = only_if(answer.cases.len() > 1, format!("  {}\n", styled_name(STRONG, &case.about)));
-        let groups = case.groups.iter().map(|found| group(found, &answer.counted, most_names));
-        let rest = |more| format!("  and {} more: --page and --format json have all\n", count(more));
+        let about = only_if(
+            answer.cases.len() > 1,
+            format!("  {}\n", styled_name(STRONG, &case.about)),
+        );
+        let groups = case
+            .groups
+            .iter()
+            .map(|found| group(found, &answer.counted, most_names));
+        let rest = |more| {
+            format!(
+                "  and {} more: --page and --format json have all\n",
+                count(more)
+            )
+        };
         text += &format!("\n{about}{}", at_most(most_groups, groups, rest).concat());
     }
     if let Some(changes) = changes {
-        let head = if changes.is_empty() { "Nothing has changed" } else { "Changed" };
+        let head = if changes.is_empty() {
+            "Nothing has changed"
+        } else {
+            "Changed"
+        };
         text += &format!("\n  {}\n", styled(STRONG, head));
-        text.extend(changes.iter().map(|change| format!("  {}\n", printable(change))));
+        text.extend(
+            changes
+                .iter()
+                .map(|change| format!("  {}\n", printable(change))),
+        );
     }
-    let rest = |more| format!("{} more: --page and --format json have all.", counted(more, "notice"));
+    let rest = |more| {
+        format!(
+            "{} more: --page and --format json have all.",
+            counted(more, "notice")
+        )
+    };
     let notices = at_most(MOST_NOTICES, notices.iter().cloned(), rest);
-    let sure = sure(answer, &notices).into_iter().flat_map(|line| wrapped(&printable(&line)));
-    text + "\n" + &sure.map(|line| format!("  {}\n", styled(FAINT, line))).collect::<String>()
+    let sure = sure(answer, &notices)
+        .into_iter()
+        .flat_map(|line| wrapped(&printable(&line)));
+    text + "\n"
+        + &sure
+            .map(|line| format!("  {}\n", styled(FAINT, line)))
+            .collect::<String>()
 }
 
 fn group(group: &Group, counted: &str, most_names: usize) -> String {
-    let Group { of, count: number, total, why, nearest, names } = group;
-    let shown = at_most(most_names, names.iter().cloned(), |more| format!("and {} more", count(more)));
-    let nearest = only_if(!nearest.is_empty(), format!("nearest: {}", printable(&nearest.join("; "))));
-    let details = [printable(why), nearest, only_if(!names.is_empty(), styled_name(FAINT, &shown.join(" ")))];
-    let details = details.iter().filter(|detail| !detail.is_empty()).flat_map(|detail| wrapped(detail));
-    let head = format!("  {}: {} of {} {counted}\n", styled_name(STRONG, of), count(*number), count(*total));
+    let Group {
+        of,
+        count: number,
+        total,
+        why,
+        nearest,
+        names,
+    } = group;
+    let shown = at_most(most_names, names.iter().cloned(), |more| {
+        format!("and {} more", count(more))
+    });
+    let nearest = only_if(
+        !nearest.is_empty(),
+        format!("nearest: {}", printable(&nearest.join("; "))),
+    );
+    let details = [
+        printable(why),
+        nearest,
+        only_if(!names.is_empty(), styled_name(FAINT, &shown.join(" "))),
+    ];
+    let details = details
+        .iter()
+        .filter(|detail| !detail.is_empty())
+        .flat_map(|detail| wrapped(detail));
+    let head = format!(
+        "  {}: {} of {} {counted}\n",
+        styled_name(STRONG, of),
+        count(*number),
+        count(*total)
+    );
     details.fold(head, |text, line| text + "    " + &line + "\n")
 }
 
 /// How sure the answer is, and what could change it.
-pub fn sure(Answer { question, orders, alike, missing, .. }: &Answer, notices: &[String]) -> Vec<String> {
+pub fn sure(
+    Answer {
+        question,
+        orders,
+        alike,
+        missing,
+        ..
+    }: &Answer,
+    notices: &[String],
+) -> Vec<String> {
     let mut lines = vec![match orders {
         1 => "The order in which pods are placed does not change this.".to_owned(),
-        _ if orders == alike => format!("Pods were placed in {orders} orders, and all end like this."),
+        _ if orders == alike => {
+            format!("Pods were placed in {orders} orders, and all end like this.")
+        }
         _ => {
             let end = if *alike == 1 { "ends" } else { "end" };
             // Only an interrupted search gives an answer that some order speaks against.
-            let others = if question.starts_with("shrink") { "worse" } else { "better" };
+            let others = if question.starts_with("shrink") {
+                "worse"
+            } else {
+                "better"
+            };
             format!(
                 "Pods were placed in {orders} orders, and {alike} of them {end} like this. Others end {others}."
             )
@@ -83,7 +162,9 @@ pub fn sure(Answer { question, orders, alike, missing, .. }: &Answer, notices: &
     }];
     if !missing.is_empty() {
         let kinds = list(missing);
-        lines.push(format!("There is no {kinds} here: if the cluster has any, add them to `kubectl get`."));
+        lines.push(format!(
+            "There is no {kinds} here: if the cluster has any, add them to `kubectl get`."
+        ));
     }
     [&lines, notices].concat()
 }

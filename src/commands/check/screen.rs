@@ -43,18 +43,33 @@ pub struct Screen<'a> {
 impl Screen<'_> {
     /// The result as one line of JSON.
     pub fn json_line(&self) -> String {
-        let Screen { plan, checked, settings, seconds, saved, .. } = self;
+        let Screen {
+            plan,
+            checked,
+            settings,
+            seconds,
+            saved,
+            ..
+        } = self;
         let explored = checked.explored;
-        let schedules = checked.schedules.iter().zip(*saved).map(|(schedule, file)| {
-            json!({
-                "file": file.display().to_string(),
-                "deliveries": schedule.deliveries(),
-                "steps": schedule.story,
-                "rounds": schedule.rounds,
-            })
-        });
+        let schedules = checked
+            .schedules
+            .iter()
+            .zip(*saved)
+            .map(|(schedule, file)| {
+                json!({
+                    "file": file.display().to_string(),
+                    "deliveries": schedule.deliveries(),
+                    "steps": schedule.story,
+                    "rounds": schedule.rounds,
+                })
+            });
         let schedules: Vec<Json> = schedules.collect();
-        let outcomes: Vec<Json> = checked.outcomes.iter().map(|end| self.outcome_json(end)).collect();
+        let outcomes: Vec<Json> = checked
+            .outcomes
+            .iter()
+            .map(|end| self.outcome_json(end))
+            .collect();
         let line = json!({
             "scenario": plan.name,
             "strategy": strategy(plan),
@@ -92,12 +107,20 @@ impl Screen<'_> {
 
     /// The seed that has drawn the jobs and their entries; for a request, that of the run.
     fn seed(&self) -> u64 {
-        self.plan.workload().and_then(|workload| workload.seed).unwrap_or(self.settings.seed)
+        self.plan
+            .workload()
+            .and_then(|workload| workload.seed)
+            .unwrap_or(self.settings.seed)
     }
 
     /// The time without random schedules; above 0.
     fn seconds_exploring(&self) -> f64 {
-        (self.seconds - self.checked.searched.map_or(0.0, |searched| searched.took.as_secs_f64())).max(1e-9)
+        (self.seconds
+            - self
+                .checked
+                .searched
+                .map_or(0.0, |searched| searched.took.as_secs_f64()))
+        .max(1e-9)
     }
 
     fn notices(&self) -> impl Iterator<Item = &String> {
@@ -133,15 +156,24 @@ impl Screen<'_> {
     }
 
     fn explored(&self) -> String {
-        let Explored { states, expanded, transitions, whole, .. } = self.checked.explored;
+        let Explored {
+            states,
+            expanded,
+            transitions,
+            whole,
+            ..
+        } = self.checked.explored;
         let rate = (expanded as f64 / self.seconds_exploring()) as u64;
-        let [states, expanded, transitions, rate] = [states, expanded, transitions, rate].map(count);
+        let [states, expanded, transitions, rate] =
+            [states, expanded, transitions, rate].map(count);
         let states = match whole {
             true => format!("{states} states (all of them)"),
             false => format!("{expanded} of the {states} states found so far, then stopped"),
         };
-        let size =
-            self.bytes_per_state.map(|size| format!(", {} per state", bytes(size))).unwrap_or_default();
+        let size = self
+            .bytes_per_state
+            .map(|size| format!(", {} per state", bytes(size)))
+            .unwrap_or_default();
         format!(
             "{states}, {transitions} transitions in {} s, {rate} states/s{size}",
             decimal(self.seconds_exploring(), 2)
@@ -149,7 +181,12 @@ impl Screen<'_> {
     }
 
     fn covered(&self) -> String {
-        let FaultBudget { losses, crashes, restarts, false_alarms } = self.settings.faults;
+        let FaultBudget {
+            losses,
+            crashes,
+            restarts,
+            false_alarms,
+        } = self.settings.faults;
         let has_jobs = self.plan.workload().is_some() && self.plan.mobility().is_none();
         let jobs = format!(
             "the jobs and entries of seed {}, all arriving at the start; messages in any order",
@@ -164,7 +201,11 @@ impl Screen<'_> {
         };
         let lost = match has_jobs {
             true => at_most(losses, ["message", "messages"], " lost or very late"),
-            false => at_most(losses, ["loss", "losses"], " of messages or acknowledgements"),
+            false => at_most(
+                losses,
+                ["loss", "losses"],
+                " of messages or acknowledgements",
+            ),
         };
         let after_crash = match (restarts, crashes) {
             (false, _) if has_jobs => " without restart; faults only in the first half of a lease",
@@ -176,7 +217,11 @@ impl Screen<'_> {
             (true, _) => ", each followed by a restart without memory",
         };
         let crashed = at_most(crashes, ["crash", "crashes"], after_crash);
-        let alarms = at_most(false_alarms, ["false alarm", "false alarms"], " about living neighbours");
+        let alarms = at_most(
+            false_alarms,
+            ["false alarm", "false alarms"],
+            " about living neighbours",
+        );
         format!("{order}{lost}{crashed}{alarms}")
     }
 
@@ -185,9 +230,15 @@ impl Screen<'_> {
         let container = &self.plan.instance.container;
         let mut views: IndexMap<String, Vec<&str>> = IndexMap::new();
         for (node, view) in end.left() {
-            let stitches: Vec<String> =
-                self.stitches(view).map(|(wanted, at)| format!("{wanted} → {at}")).collect();
-            let view = if stitches.is_empty() { "nothing stitched".to_owned() } else { stitches.join(", ") };
+            let stitches: Vec<String> = self
+                .stitches(view)
+                .map(|(wanted, at)| format!("{wanted} → {at}"))
+                .collect();
+            let view = if stitches.is_empty() {
+                "nothing stitched".to_owned()
+            } else {
+                stitches.join(", ")
+            };
             views.entry(view).or_default().push(container.name(node));
         }
         let texts = views.iter().map(|(view, nodes)| match views.len() {
@@ -195,9 +246,16 @@ impl Screen<'_> {
             _ => format!("{view} (view of {})", nodes.join(", ")),
         });
         let gone: Vec<&str> = end.gone().map(|node| container.name(node)).collect();
-        let without = if gone.is_empty() { String::new() } else { format!("without {}: ", gone.join(", ")) };
-        let texts =
-            if views.is_empty() { "no node is left".to_owned() } else { Vec::from_iter(texts).join("; ") };
+        let without = if gone.is_empty() {
+            String::new()
+        } else {
+            format!("without {}: ", gone.join(", "))
+        };
+        let texts = if views.is_empty() {
+            "no node is left".to_owned()
+        } else {
+            Vec::from_iter(texts).join("; ")
+        };
         without + &texts
     }
 
@@ -205,9 +263,16 @@ impl Screen<'_> {
     fn violations(&self, end: &End) -> Vec<String> {
         let views = end.left().filter(|_| self.plan.mobility().is_none());
         let all = views.flat_map(|(_, view)| violations(&self.plan.instance, view));
-        all.map(|it| format!("{} on {}: {}", it.condition, it.nodes.join(", "), it.message))
-            .unique()
-            .collect()
+        all.map(|it| {
+            format!(
+                "{} on {}: {}",
+                it.condition,
+                it.nodes.join(", "),
+                it.message
+            )
+        })
+        .unique()
+        .collect()
     }
 
     fn outcome_json(&self, end: &End) -> Json {
@@ -220,24 +285,48 @@ impl Screen<'_> {
     /// The names of request nodes, each with that of its container node.
     fn stitches<'s>(&'s self, view: &'s Stitching) -> impl Iterator<Item = (&'s str, &'s str)> {
         let (request, container) = (&self.plan.instance.request, &self.plan.instance.container);
-        view.stitches().map(|(wanted, node)| (request.name(wanted), container.name(node)))
+        view.stitches()
+            .map(|(wanted, node)| (request.name(wanted), container.name(node)))
     }
 }
 
 impl fmt::Display for Screen<'_> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = styled(STRONG, printable(&self.plan.name));
-        writeln!(formatter, "{name} under {}: {}", strategy(self.plan), self.verdict())?;
+        writeln!(
+            formatter,
+            "{name} under {}: {}",
+            strategy(self.plan),
+            self.verdict()
+        )?;
         let mut row = |label: &str, text: &str| {
-            writeln!(formatter, "  {}{}", styled(FAINT, format!("{label:<10}")), printable(text))
+            writeln!(
+                formatter,
+                "  {}{}",
+                styled(FAINT, format!("{label:<10}")),
+                printable(text)
+            )
         };
         if self.checked.explored.states > 0 {
             row("explored", &self.explored())?;
         }
-        if let Some(Searched { seed, schedules, unfinished, .. }) = self.checked.searched {
-            let unfinished = (unfinished > 0).then(|| format!("; {} of them did not end", count(unfinished)));
-            let (schedules, unfinished) = (counted(schedules, "schedule"), unfinished.unwrap_or_default());
-            row("searched", &format!("{schedules} from seed {seed}{unfinished}: a search, not a proof"))?;
+        if let Some(Searched {
+            seed,
+            schedules,
+            unfinished,
+            ..
+        }) = self.checked.searched
+        {
+            let unfinished =
+                (unfinished > 0).then(|| format!("; {} of them did not end", count(unfinished)));
+            let (schedules, unfinished) = (
+                counted(schedules, "schedule"),
+                unfinished.unwrap_or_default(),
+            );
+            row(
+                "searched",
+                &format!("{schedules} from seed {seed}{unfinished}: a search, not a proof"),
+            )?;
         }
         row("covers", &self.covered())?;
         for end in &self.checked.outcomes {
@@ -250,7 +339,10 @@ impl fmt::Display for Screen<'_> {
             row("notice", notice)?;
         }
         if self.checked.budget_exhausted {
-            row("notice", "a decision exhausted its budget, so it may not be the best")?;
+            row(
+                "notice",
+                "a decision exhausted its budget, so it may not be the best",
+            )?;
         }
         for (position, line) in self.checked.story.iter().enumerate() {
             match self.checked.finding {
@@ -263,15 +355,26 @@ impl fmt::Display for Screen<'_> {
             row("schedule", &format!("{steps}, in {}", file.display()))?;
             let (scenario, file) = (shell::path(self.file), shell::path(file));
             if self.plan.mobility().is_none() {
-                row("replay", &format!("huddle run {scenario}{} --schedule {file}", self.options))?;
+                row(
+                    "replay",
+                    &format!("huddle run {scenario}{} --schedule {file}", self.options),
+                )?;
             }
             for (position, line) in schedule.story.iter().take(STEPS_MAX).enumerate() {
                 let round = schedule.rounds.iter().position(|start| *start == position);
-                let mark = round.map_or(String::new(), |round| format!(" [round {} begins]", round + 1));
+                let mark = round.map_or(String::new(), |round| {
+                    format!(" [round {} begins]", round + 1)
+                });
                 row("", &format!("{}.{mark} {line}", position + 1))?;
             }
             if schedule.story.len() > STEPS_MAX {
-                row("", &format!("... and {} more in the file", schedule.story.len() - STEPS_MAX))?;
+                row(
+                    "",
+                    &format!(
+                        "... and {} more in the file",
+                        schedule.story.len() - STEPS_MAX
+                    ),
+                )?;
             }
         }
         Ok(())
@@ -280,7 +383,11 @@ impl fmt::Display for Screen<'_> {
 
 /// The name of what was checked: of entities and clusters, the election of leaders.
 pub fn strategy(plan: &Plan) -> &str {
-    if plan.mobility().is_some() { "election" } else { &plan.bidding.strategy }
+    if plan.mobility().is_some() {
+        "election"
+    } else {
+        &plan.bidding.strategy
+    }
 }
 
 /// A limit of faults, as a further clause; empty if there are none.

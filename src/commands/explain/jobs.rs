@@ -43,33 +43,70 @@ pub fn explain(
     arguments: &Arguments,
     console: &mut Console,
 ) -> Result<Exit, Failure> {
-    let Arguments { run, requests: names, alternatives, limit, .. } = arguments;
+    let Arguments {
+        run,
+        requests: names,
+        alternatives,
+        limit,
+        ..
+    } = arguments;
     let Some(workload) = &plan.workload().map(Workload::with_counts) else {
-        bail!("{} has no workload; run the scenario first, then name the folder of the run", run.display());
+        bail!(
+            "{} has no workload; run the scenario first, then name the folder of the run",
+            run.display()
+        );
     };
-    let of_requests = [("--alternatives", alternatives.is_some()), ("--limit", limit.is_some())];
-    refuse_given(true, &of_requests, "other stitchings are searched for requests, and this run has jobs")?;
-    ensure!(!workload.kinds.is_empty(), "this run has no jobs, so there is nothing to explain");
+    let of_requests = [
+        ("--alternatives", alternatives.is_some()),
+        ("--limit", limit.is_some()),
+    ];
+    refuse_given(
+        true,
+        &of_requests,
+        "other stitchings are searched for requests, and this run has jobs",
+    )?;
+    ensure!(
+        !workload.kinds.is_empty(),
+        "this run has no jobs, so there is nothing to explain"
+    );
     let outcome = registry().run(plan, plan.run.seed, None, &Control::default())?;
     ensure!(
         recorded.is_none_or(|recorded| repeats(recorded, plan, &outcome)),
         "jobs are explained by running them again, but this run now ends differently: a file that its scenario names has changed, \
          or huddle has; run the scenario again"
     );
-    let (jobs, schedule) = (&outcome.jobs().jobs, FaultTimeline::new(plan, plan.run.seed)?);
+    let (jobs, schedule) = (
+        &outcome.jobs().jobs,
+        FaultTimeline::new(plan, plan.run.seed)?,
+    );
     let (noun, has_hosts) = (noun(plan), !plan.frameworks().is_empty());
-    let none = if has_hosts { "no framework asked for a host" } else { "this run has no jobs" };
+    let none = if has_hosts {
+        "no framework asked for a host"
+    } else {
+        "this run has no jobs"
+    };
     ensure!(!jobs.is_empty(), "{none}, so there is nothing to explain");
-    let (last, group) = (count(jobs.len() as u64 - 1), if has_hosts { "framework" } else { "kind" });
-    let numbers =
-        format!("their numbers from 0 to {last}{}", only_if(has_hosts, " as in jobs.csv".to_owned()));
-    ensure!(!names.is_empty(), "name the {noun}s to explain, by {numbers}");
+    let (last, group) = (
+        count(jobs.len() as u64 - 1),
+        if has_hosts { "framework" } else { "kind" },
+    );
+    let numbers = format!(
+        "their numbers from 0 to {last}{}",
+        only_if(has_hosts, " as in jobs.csv".to_owned())
+    );
+    ensure!(
+        !names.is_empty(),
+        "name the {noun}s to explain, by {numbers}"
+    );
     let kind = |record: &JobRecord| &workload.kinds[record.job.kind as usize];
     let mut wanted = Vec::new();
     for name in names {
         let mut found = match name.parse::<usize>() {
             Ok(job) if job < jobs.len() => vec![job],
-            _ => jobs.iter().positions(|record| *kind(record).name == **name).collect(),
+            _ => jobs
+                .iter()
+                .positions(|record| *kind(record).name == **name)
+                .collect(),
         };
         ensure!(
             !found.is_empty(),
@@ -89,7 +126,9 @@ pub fn explain(
     for job in wanted {
         let moment = Moment::before(job, outcome.jobs(), plan, workload, &schedule);
         let scorer = || Scorer::new(workload, moment.problem, plan.run.seed);
-        let scorer = scorers.entry(Arc::as_ptr(moment.problem)).or_insert_with(scorer);
+        let scorer = scorers
+            .entry(Arc::as_ptr(moment.problem))
+            .or_insert_with(scorer);
         console.result(&match kind(&jobs[job]).demands.len() {
             1 => moment.explain(scorer, arguments.rivals, arguments.format),
             _ => moment.explain_tasks(scorer, outcome.jobs().refusal(job), arguments.format),
@@ -100,7 +139,11 @@ pub fn explain(
 
 /// What the run places on nodes.
 fn noun(plan: &Plan) -> &'static str {
-    if plan.frameworks().is_empty() { "job" } else { "host" }
+    if plan.frameworks().is_empty() {
+        "job"
+    } else {
+        "host"
+    }
 }
 
 /// The container just before a job started, or, if it never did, when it was refused or interrupted, or else at the end of the run.
@@ -140,9 +183,16 @@ impl<'a> Moment<'a> {
         let (record, mut tasks) = (&outcome.jobs[job], Vec::new());
         // After a cut, a job may go on with its first copy. The end of the second one then is no part of its story.
         let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
-        let left = outcome.interrupted.iter().rfind(|stay| stay.job as usize == job && is_earlier(stay));
+        let left = outcome
+            .interrupted
+            .iter()
+            .rfind(|stay| stay.job as usize == job && is_earlier(stay));
         let still_waits = record.state == JobState::Waiting;
-        let last = if still_waits { outcome.ended_at.max(record.job.arrives) } else { record.job.arrives };
+        let last = if still_waits {
+            outcome.ended_at.max(record.job.arrives)
+        } else {
+            record.job.arrives
+        };
         let moment = record
             .started
             .or(record.ended)
@@ -150,8 +200,14 @@ impl<'a> Moment<'a> {
             .unwrap_or(last);
         let problem = schedule.problem(moment);
         let container = &problem.container;
-        let mut rooms = container.nodes().map(|node| workload.room(container, node)).collect_vec();
-        let down = container.nodes().filter(|node| schedule.is_down(*node, moment)).collect();
+        let mut rooms = container
+            .nodes()
+            .map(|node| workload.room(container, node))
+            .collect_vec();
+        let down = container
+            .nodes()
+            .filter(|node| schedule.is_down(*node, moment))
+            .collect();
         // Within a moment, turns tell which job came first. One that did not start has no turn: it comes after the jobs that arrived before
         // it, or after all if it was interrupted or still waits.
         let was_running = |other: &Stay| match record.started {
@@ -160,12 +216,17 @@ impl<'a> Moment<'a> {
                     && (other.ended, other.turns.end) > (moment, record.turns.start)
             }
             None => {
-                let position = if left.is_some() || still_waits { usize::MAX } else { job };
+                let position = if left.is_some() || still_waits {
+                    usize::MAX
+                } else {
+                    job
+                };
                 // A framework that gives up returns its other hosts in the same moment.
                 let is_own = !plan.frameworks().is_empty()
                     && outcome.jobs[other.job as usize].job.kind == record.job.kind;
-                let takes_its_room =
-                    |it: &JobRecord| it.started == Some(moment) && it.turns.start == other.turns.end;
+                let takes_its_room = |it: &JobRecord| {
+                    it.started == Some(moment) && it.turns.start == other.turns.end
+                };
                 let leaves_later =
                     || other.is_preempted && outcome.jobs.iter().skip(position).any(takes_its_room);
                 (other.started, other.job as usize) < (moment, position)
@@ -173,35 +234,66 @@ impl<'a> Moment<'a> {
             }
         };
         let mut counted = HashSet::from([job as u32]);
-        for other in outcome.stays().filter(|other| other.job as usize != job && was_running(other)) {
+        for other in outcome
+            .stays()
+            .filter(|other| other.job as usize != job && was_running(other))
+        {
             counted.insert(other.job);
             let kind = outcome.jobs[other.job as usize].job.kind;
-            for (place, demand) in other.places.iter().zip(&workload.kinds[kind as usize].demands) {
+            for (place, demand) in other
+                .places
+                .iter()
+                .zip(&workload.kinds[kind as usize].demands)
+            {
                 rooms[place.node.index()].keep([(demand, &place.held)].into_iter());
                 tasks.push((kind, place.node));
             }
         }
         // A job that has lost one node keeps its room on the others until they notice.
-        let open =
-            outcome.reservations.iter().filter(|it| it.from < moment && it.to.is_none_or(|to| to > moment));
+        let open = outcome
+            .reservations
+            .iter()
+            .filter(|it| it.from < moment && it.to.is_none_or(|to| to > moment));
         for other in open.filter(|it| !counted.contains(&it.job)) {
-            let demands = &workload.kinds[outcome.jobs[other.job as usize].job.kind as usize].demands;
-            rooms[other.node.index()]
-                .keep(other.tasks.iter().map(|(task, held)| (&demands[usize::from(*task)], held)));
+            let demands =
+                &workload.kinds[outcome.jobs[other.job as usize].job.kind as usize].demands;
+            rooms[other.node.index()].keep(
+                other
+                    .tasks
+                    .iter()
+                    .map(|(task, held)| (&demands[usize::from(*task)], held)),
+            );
         }
         let made_room = |stay: &&Stay| {
             stay.is_preempted
                 && stay.turns.end == record.turns.start
-                && record.places.first().is_some_and(|place| place.node == stay.places[0].node)
+                && record
+                    .places
+                    .first()
+                    .is_some_and(|place| place.node == stay.places[0].node)
         };
-        let victims = outcome.interrupted.iter().filter(made_room).map(|stay| stay.job).collect();
+        let victims = outcome
+            .interrupted
+            .iter()
+            .filter(made_room)
+            .map(|stay| stay.job)
+            .collect();
         let kind = &workload.kinds[record.job.kind as usize];
-        let copy = outcome.jobs[..job].iter().filter(|other| other.job.kind == record.job.kind).count();
-        let is_named = record.places.first().is_some_and(|place| kind.running.get(copy) == Some(&place.node));
+        let copy = outcome.jobs[..job]
+            .iter()
+            .filter(|other| other.job.kind == record.job.kind)
+            .count();
+        let is_named = record
+            .places
+            .first()
+            .is_some_and(|place| kind.running.get(copy) == Some(&place.node));
         let is_settled = is_named && left.is_none() && record.started == Some(0);
         let Job { entry, arrives, .. } = record.job;
         let restarts = |it: &NodeStep| {
-            it.node == entry && it.step == Step::Up { memory: false } && arrives < it.at && it.at <= moment
+            it.node == entry
+                && it.step == Step::Up { memory: false }
+                && arrives < it.at
+                && it.at <= moment
         };
         let is_orphan = !plan.frameworks().is_empty()
             && record.state == JobState::Lost
@@ -226,7 +318,12 @@ impl<'a> Moment<'a> {
     /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry, or
     /// if there are faults.
     fn reached(&self) -> Option<HashSet<ContainerId>> {
-        let Self { plan, workload, record, .. } = self;
+        let Self {
+            plan,
+            workload,
+            record,
+            ..
+        } = self;
         let has_group = workload.groups()[record.job.kind as usize].is_some();
         let is_plain = !has_group && self.left.is_none() && !plan.needs_resilience();
         if plan.bidding.strategy != ContractNet::spec().name || !is_plain {
@@ -234,27 +331,44 @@ impl<'a> Moment<'a> {
         }
         let reach = ContractNet::reach(&plan.bidding.parameters).into();
         let all = plan.instance.container.by_hops(record.job.entry, |_| true);
-        Some(all.take_while(|(_, hops)| *hops <= reach).map(|(node, _)| node).collect())
+        Some(
+            all.take_while(|(_, hops)| *hops <= reach)
+                .map(|(node, _)| node)
+                .collect(),
+        )
     }
 
     /// What became of the job, in one line.
     fn head(&self) -> String {
-        let (Self { job, record, left, .. }, container) = (self, &self.problem.container);
-        let (name, state) = (&self.workload.kinds[record.job.kind as usize].name, record.state.name());
+        let (
+            Self {
+                job, record, left, ..
+            },
+            container,
+        ) = (self, &self.problem.container);
+        let (name, state) = (
+            &self.workload.kinds[record.job.kind as usize].name,
+            record.state.name(),
+        );
         let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
         let at = seconds(record.job.arrives);
         let on = match &record.places[..] {
             [only] => format!(" on {}", container.name(only.node)),
             _ => String::new(),
         };
-        let waited = record
-            .started
-            .map(|started| started.saturating_sub(left.map_or(record.job.arrives, |stay| stay.ended)));
+        let waited = record.started.map(|started| {
+            started.saturating_sub(left.map_or(record.job.arrives, |stay| stay.ended))
+        });
         let waited = waited.filter(|waited| *waited >= SECOND);
-        let waited =
-            waited.map_or(String::new(), |it| format!(" and waited {}", milliseconds(it as f64 / 1e6)));
+        let waited = waited.map_or(String::new(), |it| {
+            format!(" and waited {}", milliseconds(it as f64 / 1e6))
+        });
         let left = left.map_or(String::new(), |stay| {
-            let what = if stay.is_preempted { "was evicted from" } else { "lost" };
+            let what = if stay.is_preempted {
+                "was evicted from"
+            } else {
+                "lost"
+            };
             let node = stay.places.iter().map(|place| place.node).all_equal_value();
             format!(
                 ", {what} {} after {} s",
@@ -262,7 +376,11 @@ impl<'a> Moment<'a> {
                 seconds(stay.ended)
             )
         });
-        let id = self.plan.job_ids().get(*job).map_or(String::new(), |id| format!("id {id}, "));
+        let id = self
+            .plan
+            .job_ids()
+            .get(*job)
+            .map_or(String::new(), |id| format!("id {id}, "));
         printable(&format!(
             "{} {job} ({id}{name}) arrived after {at} s{left}{waited}: {state}{on}",
             noun(self.plan)
@@ -271,73 +389,148 @@ impl<'a> Moment<'a> {
 
     /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
     fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
-        let (Self { job, record, down, rooms, .. }, container) = (self, &self.problem.container);
+        let (
+            Self {
+                job,
+                record,
+                down,
+                rooms,
+                ..
+            },
+            container,
+        ) = (self, &self.problem.container);
         let number = record.job.kind as usize;
-        let (kind, why) = (&self.workload.kinds[number], refusal.map(Refusal::to_string));
-        let tasks = kind.request.nodes.iter().zip(&kind.demands).enumerate().map(|(task, (own, demand))| {
-            let has_room = |node: &ContainerId| {
-                !down.contains(node)
-                    && scorer.may_run(number, task, *node)
-                    && rooms[node.index()].fits(demand)
-            };
-            let node = record.places.get(task).map(|place| container.name(place.node));
-            (&*own.name, node, container.nodes().filter(has_room).count() as u64)
-        });
+        let (kind, why) = (
+            &self.workload.kinds[number],
+            refusal.map(Refusal::to_string),
+        );
+        let tasks = kind
+            .request
+            .nodes
+            .iter()
+            .zip(&kind.demands)
+            .enumerate()
+            .map(|(task, (own, demand))| {
+                let has_room = |node: &ContainerId| {
+                    !down.contains(node)
+                        && scorer.may_run(number, task, *node)
+                        && rooms[node.index()].fits(demand)
+                };
+                let node = record
+                    .places
+                    .get(task)
+                    .map(|place| container.name(place.node));
+                (
+                    &*own.name,
+                    node,
+                    container.nodes().filter(has_room).count() as u64,
+                )
+            });
         if format == Format::Json {
-            let tasks = tasks
-                .map(|(task, node, nodes)| json!({"task": task, "node": node, "nodes_with_room": nodes}));
+            let tasks = tasks.map(
+                |(task, node, nodes)| json!({"task": task, "node": node, "nodes_with_room": nodes}),
+            );
             let (tasks, state) = (tasks.collect_vec(), record.state.name());
             return json_line(
                 &json!({"job": job, "kind": &*kind.name, "state": state, "tasks": tasks, "why": why}),
             );
         }
         let mut table = vec![heads(&["task", "node", "nodes with room for it alone"])];
-        table.extend(
-            tasks.take(MOST_TASKS).map(|(task, node, nodes)| {
-                vec![printable(task), printable(node.unwrap_or("–")), count(nodes)]
-            }),
-        );
+        table.extend(tasks.take(MOST_TASKS).map(|(task, node, nodes)| {
+            vec![
+                printable(task),
+                printable(node.unwrap_or("–")),
+                count(nodes),
+            ]
+        }));
         let why = why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why)));
         let more = match kind.demands.len().saturating_sub(MOST_TASKS) {
             0 => String::new(),
-            more => format!("  and {} more; `--format json` lists all\n", count(more as u64)),
+            more => format!(
+                "  and {} more; `--format json` lists all\n",
+                count(more as u64)
+            ),
         };
-        format!("{}\n{}{more}{}", self.head(), aligned(&table, 2), why.unwrap_or_default())
+        format!(
+            "{}\n{}{more}{}",
+            self.head(),
+            aligned(&table, 2),
+            why.unwrap_or_default()
+        )
     }
 
     /// The best bids, and the nodes that a condition on other jobs ruled out.
     fn explain(&self, scorer: &Scorer, rivals: usize, format: Format) -> String {
-        let Self { plan, workload, job, record, victims, problem, down, rooms, tasks, .. } = self;
-        let (kind, kinds, container) = (record.job.kind as usize, &workload.kinds, &problem.container);
+        let Self {
+            plan,
+            workload,
+            job,
+            record,
+            victims,
+            problem,
+            down,
+            rooms,
+            tasks,
+            ..
+        } = self;
+        let (kind, kinds, container) = (
+            record.job.kind as usize,
+            &workload.kinds,
+            &problem.container,
+        );
         let is_up = |node: ContainerId| !down.contains(&node);
         let tally = scorer.affinities().tally(kind, tasks);
         let view = scorer.affinities().view(kind, &tally, is_up);
-        let nodes = container.nodes().filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
+        let nodes = container
+            .nodes()
+            .filter(|node| is_up(*node) && scorer.may_run(kind, 0, *node));
         // In auctions, the number of a host also says whose it is. Random credits depend on it.
-        let is_host = !plan.frameworks().is_empty() && plan.bidding.strategy == ContractNet::spec().name;
-        let number = if is_host { job * plan.frameworks().len() + kind } else { *job };
+        let is_host =
+            !plan.frameworks().is_empty() && plan.bidding.strategy == ContractNet::spec().name;
+        let number = if is_host {
+            job * plan.frameworks().len() + kind
+        } else {
+            *job
+        };
         let (bids, silent): (Vec<_>, Vec<_>) = nodes.partition_map(|node| {
             let credits = scorer.bid(number, kind, &[0], node, &rooms[node.index()]);
             credits.map_or(Either::Right(node), |credits| Either::Left((credits, node)))
         });
-        let unwilling =
-            silent.iter().filter(|node| rooms[node.index()].fits(&kinds[kind].demands[0])).count();
-        let (mut bids, ruled_out): (Vec<_>, Vec<_>) = bids.into_iter().partition_map(|(credits, node)| {
-            match view.closed_by(node).and_then(|relation| kinds[kind].relations.get(relation)) {
-                Some(relation) => Either::Right((container.name(node), relation.composition.key())),
-                None => Either::Left((node, credits)),
-            }
-        });
+        let unwilling = silent
+            .iter()
+            .filter(|node| rooms[node.index()].fits(&kinds[kind].demands[0]))
+            .count();
+        let (mut bids, ruled_out): (Vec<_>, Vec<_>) =
+            bids.into_iter().partition_map(|(credits, node)| {
+                match view
+                    .closed_by(node)
+                    .and_then(|relation| kinds[kind].relations.get(relation))
+                {
+                    Some(relation) => {
+                        Either::Right((container.name(node), relation.composition.key()))
+                    }
+                    None => Either::Left((node, credits)),
+                }
+            });
         let (with_room, reached) = (bids.len(), self.reached());
-        bids.retain(|(node, _)| reached.as_ref().is_none_or(|reached| reached.contains(node)));
+        bids.retain(|(node, _)| {
+            reached
+                .as_ref()
+                .is_none_or(|reached| reached.contains(node))
+        });
         let out_of_reach = with_room - bids.len();
         bids.retain(|_| !self.is_orphan);
         if !scorer.affinities().is_plain(kind) {
-            scorer.affinities().add_wishes(kind, &view, is_up, &mut bids);
+            scorer
+                .affinities()
+                .add_wishes(kind, &view, is_up, &mut bids);
         }
         bids.sort_by_key(|(node, credits)| (Reverse(*credits), *node));
         let best = bids.iter().take(rivals).map(|&(node, credits)| {
-            let losses = scorer.losses(kind, node, &rooms[node.index()]).into_iter().take(LOSSES);
+            let losses = scorer
+                .losses(kind, node, &rooms[node.index()])
+                .into_iter()
+                .take(LOSSES);
             (
                 container.name(node),
                 credits.to_f64(),
@@ -345,18 +538,28 @@ impl<'a> Moment<'a> {
             )
         });
         let (name, state) = (&*kinds[kind].name, record.state.name());
-        let node = record.places.first().map(|place| container.name(place.node));
+        let node = record
+            .places
+            .first()
+            .map(|place| container.name(place.node));
         let why = if self.is_orphan {
             Some("its framework went down, so nobody looked for another node".to_owned())
         } else if node.is_none() && with_room + unwilling == 0 {
-            let nodes = Nodes { container, before: &plan.instance.container, rooms, is_up: &is_up };
+            let nodes = Nodes {
+                container,
+                before: &plan.instance.container,
+                rooms,
+                is_up: &is_up,
+            };
             Some(Refusal::new(workload, scorer, kind, &nodes, &tally).to_string())
         } else {
             None
         };
         if format == Format::Json {
             let bids = best.map(|(node, credits, losses)| {
-                let losses = losses.map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind})).collect_vec();
+                let losses = losses
+                    .map(|(jobs, kind)| json!({"jobs": jobs, "kind": kind}))
+                    .collect_vec();
                 json!({"node": node, "credits": credits, "no_room_for": losses})
             });
             let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
@@ -366,15 +569,30 @@ impl<'a> Moment<'a> {
             }));
         }
         let head = self.head();
-        let named = ruled_out.iter().map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
+        let named = ruled_out
+            .iter()
+            .map(|(node, condition)| format!("{} (`{condition}`)", printable(node)));
         let named = at_most(rivals, named, |_| "...".to_owned()).join(", ");
-        let ruled_out =
-            only_if(!ruled_out.is_empty(), format!("  ruled out by where other jobs run: {named}\n"));
-        let far = format!("  with room, but out of reach: {}\n", counted(out_of_reach as u64, "node"));
-        let gone = format!("  down at that time: {}\n", counted(down.len() as u64, "node"));
-        let kept =
-            format!("  with room, but `credits` gives no bid: {}\n", counted(unwilling as u64, "node"));
-        let named = at_most(rivals, victims.iter().map(u32::to_string), |_| "...".to_owned()).join(", ");
+        let ruled_out = only_if(
+            !ruled_out.is_empty(),
+            format!("  ruled out by where other jobs run: {named}\n"),
+        );
+        let far = format!(
+            "  with room, but out of reach: {}\n",
+            counted(out_of_reach as u64, "node")
+        );
+        let gone = format!(
+            "  down at that time: {}\n",
+            counted(down.len() as u64, "node")
+        );
+        let kept = format!(
+            "  with room, but `credits` gives no bid: {}\n",
+            counted(unwilling as u64, "node")
+        );
+        let named = at_most(rivals, victims.iter().map(u32::to_string), |_| {
+            "...".to_owned()
+        })
+        .join(", ");
         let jobs = if victims.len() == 1 { "job" } else { "jobs" };
         let took = format!("  It preempted {jobs} {named}, whose room counts as free here.\n");
         let ruled_out = ruled_out
@@ -383,22 +601,36 @@ impl<'a> Moment<'a> {
             + &only_if(unwilling > 0, kept)
             + &only_if(!victims.is_empty(), took);
         if self.is_settled {
-            return format!("{head}\n  it ran there from the start (`running`), so no node had to bid\n");
+            return format!(
+                "{head}\n  it ran there from the start (`running`), so no node had to bid\n"
+            );
         }
-        let when = if self.still_waits { " at the end of the run" } else { "" };
+        let when = if self.still_waits {
+            " at the end of the run"
+        } else {
+            ""
+        };
         if bids.is_empty() && node.is_some() {
             return format!(
                 "{head}\n  at its start, no node would have bid any more; it was placed a little earlier\n{ruled_out}"
             );
         }
         if bids.is_empty() {
-            let why = why.map(|why| format!(": {}", printable(&why))).unwrap_or_default();
+            let why = why
+                .map(|why| format!(": {}", printable(&why)))
+                .unwrap_or_default();
             return format!("{head}\n  no node bid{when}{why}\n{ruled_out}");
         }
         let mut table = vec![heads(&["node", "bid", "then it has no room any more for"])];
         table.extend(best.map(|(node, credits, losses)| {
-            let losses = losses.map(|(jobs, kind)| format!("{jobs} × {}", printable(kind))).join("; ");
-            let losses = if losses.is_empty() { "no job less".to_owned() } else { losses };
+            let losses = losses
+                .map(|(jobs, kind)| format!("{jobs} × {}", printable(kind)))
+                .join("; ");
+            let losses = if losses.is_empty() {
+                "no job less".to_owned()
+            } else {
+                losses
+            };
             vec![printable(node), format!("{credits:.6}"), losses]
         }));
         if !matches!(workload.rule, Rule::Learned(_)) {
@@ -407,9 +639,17 @@ impl<'a> Moment<'a> {
         let nodes = counted(bids.len() as u64, "node");
         let is_known = reached.is_some()
             || plan.bidding.strategy != ContractNet::spec().name && !plan.needs_resilience();
-        let verb = if node.is_some() && is_known && victims.is_empty() { "bid" } else { "had room" };
-        let own =
-            bids.iter().find(|(node, _)| record.places.first().is_some_and(|place| place.node == *node));
+        let verb = if node.is_some() && is_known && victims.is_empty() {
+            "bid"
+        } else {
+            "had room"
+        };
+        let own = bids.iter().find(|(node, _)| {
+            record
+                .places
+                .first()
+                .is_some_and(|place| place.node == *node)
+        });
         let is_outbid = node.is_some() && own.is_none_or(|(_, credits)| *credits < bids[0].1);
         let why = match (node, workload.when_full) {
             (Some(_), _) if !is_outbid => "",
@@ -432,6 +672,9 @@ impl<'a> Moment<'a> {
             }
             (None, _) => "",
         };
-        format!("{head}\n  {nodes} {verb}{when}; the best:\n{}{ruled_out}{why}", aligned(&table, 1))
+        format!(
+            "{head}\n  {nodes} {verb}{when}; the best:\n{}{ruled_out}{why}",
+            aligned(&table, 1)
+        )
     }
 }

@@ -19,22 +19,44 @@ const VIOLATIONS_MAX: usize = 8;
 
 /// What was run, whether its stitching is valid, and what the recording lacks.
 pub fn heading(summary: &Summary, has_bids: bool) -> String {
-    let Summary { seed, strategy, verdict, nodes, .. } = summary;
-    let valid = if summary.request().valid { "valid".to_owned() } else { styled(WRONG, "not valid") };
+    let Summary {
+        seed,
+        strategy,
+        verdict,
+        nodes,
+        ..
+    } = summary;
+    let valid = if summary.request().valid {
+        "valid".to_owned()
+    } else {
+        styled(WRONG, "not valid")
+    };
     let name = styled_name(STRONG, &summary.scenario);
-    let mut lines = vec![format!("{name}, seed {seed}, {strategy}: {verdict}, {valid}")];
+    let mut lines = vec![format!(
+        "{name}, seed {seed}, {strategy}: {verdict}, {valid}"
+    )];
     let violations = summary.request().violations.iter().map(|violation| {
         let (rule, over) = (&violation.condition, violation.nodes.join(", "));
-        printable(&format!("The stitching violates `{rule}` over {over}: {}.", violation.message))
+        printable(&format!(
+            "The stitching violates `{rule}` over {over}: {}.",
+            violation.message
+        ))
     });
-    lines.extend(at_most(VIOLATIONS_MAX, violations, |more| format!("It violates {} more.", count(more))));
+    lines.extend(at_most(VIOLATIONS_MAX, violations, |more| {
+        format!("It violates {} more.", count(more))
+    }));
     if verdict != "converged" {
-        lines.push("The run did not converge; this explains the view of most nodes at its end.".to_owned());
+        lines.push(
+            "The run did not converge; this explains the view of most nodes at its end.".to_owned(),
+        );
     }
     if !has_bids {
         lines.push("Bids were not recorded (use --record events).".to_owned());
     } else if let Some(recorded) = &summary.event_nodes {
-        lines.push(format!("Bids were recorded for {} of {nodes} nodes.", recorded.len()));
+        lines.push(format!(
+            "Bids were recorded for {} of {nodes} nodes.",
+            recorded.len()
+        ));
     }
     lines.join("\n") + "\n"
 }
@@ -42,25 +64,51 @@ pub fn heading(summary: &Summary, has_bids: bool) -> String {
 /// The whole explanation of one request node.
 pub fn whole(explanation: &Explanation) -> String {
     let mut lines = vec![holder(explanation)];
-    lines.extend(explanation.violations.iter().take(VIOLATIONS_MAX).map(|violation| {
-        let over = printable(&violation.nodes.join(", "));
-        format!("this violates {} over {over}", styled_name(WRONG, &violation.condition))
-    }));
-    let (bidders, nodes) =
-        (count(explanation.bidders as u64), counted(explanation.nodes as u64, "container node"));
+    lines.extend(
+        explanation
+            .violations
+            .iter()
+            .take(VIOLATIONS_MAX)
+            .map(|violation| {
+                let over = printable(&violation.nodes.join(", "));
+                format!(
+                    "this violates {} over {over}",
+                    styled_name(WRONG, &violation.condition)
+                )
+            }),
+    );
+    let (bidders, nodes) = (
+        count(explanation.bidders as u64),
+        counted(explanation.nodes as u64, "container node"),
+    );
     let ruled_out = explanation.ruled_out.iter().map(ruled_out).join("; ");
     let ruled_out = only_if(!ruled_out.is_empty(), format!("; ruled out: {ruled_out}"));
     lines.push(format!("{bidders} of {nodes} could hold it{ruled_out}"));
     lines.extend(explanation.hands.as_deref().map(reassignments));
     lines.extend(explanation.shortfall.as_ref().map(conflict));
-    format!("\n{}\n{}", lines.join("\n  "), only_if(!explanation.rivals.is_empty(), rivals(explanation)))
+    format!(
+        "\n{}\n{}",
+        lines.join("\n  "),
+        only_if(!explanation.rivals.is_empty(), rivals(explanation))
+    )
 }
 
-fn holder(Explanation { request, holder, .. }: &Explanation) -> String {
+fn holder(
+    Explanation {
+        request, holder, ..
+    }: &Explanation,
+) -> String {
     let request = styled_name(STRONG, request);
-    let Some(holder) = holder else { return format!("{request} is {}", styled(REMARKABLE, "unstitched")) };
-    let last = only_if(!holder.bids.is_empty(), ", bid ") + &bids(&holder.bids, holder.boost.as_deref());
-    let unit = if holder.credits == 1.0 { "credit" } else { "credits" };
+    let Some(holder) = holder else {
+        return format!("{request} is {}", styled(REMARKABLE, "unstitched"));
+    };
+    let last =
+        only_if(!holder.bids.is_empty(), ", bid ") + &bids(&holder.bids, holder.boost.as_deref());
+    let unit = if holder.credits == 1.0 {
+        "credit"
+    } else {
+        "credits"
+    };
     format!(
         "{request} is held by {}: {} {unit}{last}",
         styled_name(GOOD, &holder.node),
@@ -69,22 +117,46 @@ fn holder(Explanation { request, holder, .. }: &Explanation) -> String {
 }
 
 /// `7 wrong type (not a) [C, D, ...]`.
-fn ruled_out(RuledOut { reason, nodes, names }: &RuledOut) -> String {
+fn ruled_out(
+    RuledOut {
+        reason,
+        nodes,
+        names,
+    }: &RuledOut,
+) -> String {
     let more = only_if(*nodes > names.len(), ", ...");
     let names = only_if(!names.is_empty(), format!(" [{}{more}]", names.join(", ")));
-    format!("{} {}{}", count(*nodes as u64), printable(reason), styled_name(FAINT, &names))
+    format!(
+        "{} {}{}",
+        count(*nodes as u64),
+        printable(reason),
+        styled_name(FAINT, &names)
+    )
 }
 
 fn reassignments(all: &[Reassignment]) -> String {
     if all.is_empty() {
         return "in the view of most nodes, no node ever held it".to_owned();
     }
-    let holders = all.iter().take(REASSIGNMENTS_MAX).map(|Reassignment { to, at_ms, .. }| {
-        format!("{} at {}", printable(to.as_deref().unwrap_or("no node")), milliseconds(*at_ms))
-    });
+    let holders = all
+        .iter()
+        .take(REASSIGNMENTS_MAX)
+        .map(|Reassignment { to, at_ms, .. }| {
+            format!(
+                "{} at {}",
+                printable(to.as_deref().unwrap_or("no node")),
+                milliseconds(*at_ms)
+            )
+        });
     let more = all.len().saturating_sub(REASSIGNMENTS_MAX) as u64;
-    let more = only_if(more > 0, format!(", and {} more", counted(more, "reassignment")));
-    format!("held, according to most nodes that named a holder, by {}{more}", holders.format(", then "))
+    let more = only_if(
+        more > 0,
+        format!(", and {} more", counted(more, "reassignment")),
+    );
+    format!(
+        "held, according to most nodes that named a holder, by {}{more}",
+        holders.format(", then ")
+    )
 }
 
 fn conflict(shortfall: &Shortfall) -> String {
@@ -93,9 +165,14 @@ fn conflict(shortfall: &Shortfall) -> String {
         Shortfall::Possible => format!("{stitched}, so this stitching is not the best"),
         Shortfall::Unknown => format!("whether {stitched} was not decided in time"),
         Shortfall::Conflict { demands, .. } if demands.is_empty() => {
-            "no container node is there to hold it, or all credits for it are out of range".to_owned()
+            "no container node is there to hold it, or all credits for it are out of range"
+                .to_owned()
         }
-        Shortfall::Conflict { demands, smallest, tied_to } => {
+        Shortfall::Conflict {
+            demands,
+            smallest,
+            tied_to,
+        } => {
             let tied = only_if(
                 !tied_to.is_empty(),
                 format!("a condition ties it to {}; ", printable(&list(tied_to))),
@@ -114,21 +191,38 @@ fn rivals(explanation: &Explanation) -> String {
     let mut table = vec![heads(&["node", "credits", "bid", "why not"])];
     table.extend(explanation.rivals.iter().map(|rival| {
         let bid = match rival.bids.as_slice() {
-            [] => if rival.bids_recorded { "no bid" } else { "not recorded" }.to_owned(),
+            [] => if rival.bids_recorded {
+                "no bid"
+            } else {
+                "not recorded"
+            }
+            .to_owned(),
             all => bids(all, rival.boost.as_deref()),
         };
-        vec![printable(&rival.node), decimal(rival.credits, 6), bid, printable(&rival.why)]
+        vec![
+            printable(&rival.node),
+            decimal(rival.credits, 6),
+            bid,
+            printable(&rival.why),
+        ]
     }));
     if explanation.rivals.iter().all(|rival| rival.bids.is_empty()) {
         table.iter_mut().for_each(|row| drop(row.remove(2)));
     }
-    let (table, equal) = (aligned(&table, table[0].len()), explanation.rivals_more_equal as u64);
+    let (table, equal) = (
+        aligned(&table, table[0].len()),
+        explanation.rivals_more_equal as u64,
+    );
     let rest = match (equal, explanation.rivals_more as u64 - equal) {
         (0, 0) => return table,
         (0, fewer) => format!("and {} with fewer credits", counted(fewer, "node")),
         (_, 0) => format!("and {} with as many credits", counted(equal, "node")),
         (_, fewer) => {
-            format!("and {} with as many credits, {} with fewer", counted(equal, "node"), count(fewer))
+            format!(
+                "and {} with as many credits, {} with fewer",
+                counted(equal, "node"),
+                count(fewer)
+            )
         }
     };
     format!("{table}  {}\n", styled(FAINT, rest))
@@ -137,8 +231,10 @@ fn rivals(explanation: &Explanation) -> String {
 /// The bids in time order, and how the last one follows from the credits.
 fn bids(bids: &[Bid], boost: Option<&str>) -> String {
     let last = bids.iter().rposition(|bid| bid.credits.is_some());
-    let text = |(position, bid): (usize, &Bid)| match (bid.credits, boost.filter(|_| Some(position) == last))
-    {
+    let text = |(position, bid): (usize, &Bid)| match (
+        bid.credits,
+        boost.filter(|_| Some(position) == last),
+    ) {
         (None, _) => "withdrawn".to_owned(),
         (Some(credits), Some(boost)) => format!("{} = credits × {boost}", decimal(credits, 6)),
         (Some(credits), None) => decimal(credits, 6),

@@ -23,7 +23,10 @@ const MARK: &str = "learned on";
 
 /// Checks before any work that [`draw`] replaces only pictures of an earlier table.
 pub fn check_replaces(output: &Path) -> Result<(), Failure> {
-    let (name, what) = (output.file_stem().unwrap_or_default().display(), "a picture of a learned table");
+    let (name, what) = (
+        output.file_stem().unwrap_or_default().display(),
+        "a picture of a learned table",
+    );
     for part in ["", "-reward"] {
         let files = ["svg", "png"].map(|end| output.with_file_name(format!("{name}{part}.{end}")));
         // A PNG file has no text, so it counts as ours if the SVG file beside it does.
@@ -35,7 +38,12 @@ pub fn check_replaces(output: &Path) -> Result<(), Failure> {
 }
 
 /// Draws the table and the rewards beside its file, and returns the files.
-pub fn draw(plan: &Plan, table: &Learned, rounds: &[Round], output: &Path) -> Result<Vec<PathBuf>, Failure> {
+pub fn draw(
+    plan: &Plan,
+    table: &Learned,
+    rounds: &[Round],
+    output: &Path,
+) -> Result<Vec<PathBuf>, Failure> {
     // Earlier pictures are replaced only by complete ones.
     let drafts = tempfile::tempdir().map_err(Failure::system)?;
     let folder = drafts.path();
@@ -45,13 +53,18 @@ pub fn draw(plan: &Plan, table: &Learned, rounds: &[Round], output: &Path) -> Re
     if let Some(map) = &map {
         files.extend(map.draw(folder, &name).map_err(Failure::system)?);
     }
-    files.extend(curve(plan, rounds).draw(folder, &format!("{name}-reward")).map_err(Failure::system)?);
+    files.extend(
+        curve(plan, rounds)
+            .draw(folder, &format!("{name}-reward"))
+            .map_err(Failure::system)?,
+    );
     // Without a map, that of an earlier table would pass for this one's.
     for end in ["svg", "png"].into_iter().filter(|_| map.is_none()) {
         _ = std::fs::remove_file(output.with_file_name(format!("{name}.{end}")));
     }
     for file in &mut files {
-        let picture = std::fs::read(&file).map_err(|error| Failure::cannot("read", file, &error))?;
+        let picture =
+            std::fs::read(&file).map_err(|error| Failure::cannot("read", file, &error))?;
         *file = output.with_file_name(file.file_name().unwrap_or_default());
         crate::files::write(file, picture)?;
     }
@@ -63,7 +76,9 @@ pub fn draw(plan: &Plan, table: &Learned, rounds: &[Round], output: &Path) -> Re
 fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     let workload = plan.workload()?;
     let container = &plan.instance.container;
-    let [across, upwards] = workload.resources.get(..2)? else { return None };
+    let [across, upwards] = workload.resources.get(..2)? else {
+        return None;
+    };
     let amount = |resource, node| workload.amount(resource, container, node);
     // The node that has most of both.
     let size = |node: &ContainerId| u128::from(amount(0, *node)) * u128::from(amount(1, *node));
@@ -71,17 +86,25 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
         .nodes()
         .max_by_key(|node| (size(node), std::cmp::Reverse(*node)))
         .filter(|node| size(node) > 0)?;
-    let workload =
-        Arc::new(Workload { rule: Rule::Learned(Arc::new(table.clone())), ..Workload::clone(workload) });
+    let workload = Arc::new(Workload {
+        rule: Rule::Learned(Arc::new(table.clone())),
+        ..Workload::clone(workload)
+    });
     let scorer = Scorer::new(&workload, &plan.instance, 0);
     let all = Room::of(&workload.resources, container, node);
     let levels = |resource: usize| {
         let most = amount(resource, node);
         let in_units = workload.resources[resource].in_units;
-        let steps = if in_units { (most / WHOLE).min(STEPS) } else { STEPS };
+        let steps = if in_units {
+            (most / WHOLE).min(STEPS)
+        } else {
+            STEPS
+        };
         // Whole numbers are easier to read, if there are enough of them.
         let finest = if most >= steps * WHOLE { WHOLE } else { 1 };
-        (0..=steps).map(|step| most / steps * step / finest * finest).collect::<Vec<u64>>()
+        (0..=steps)
+            .map(|step| most / steps * step / finest * finest)
+            .collect::<Vec<u64>>()
     };
     let (columns, rows) = (levels(0), levels(1));
     let room = |first: u64, second: u64| {
@@ -93,15 +116,23 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     };
     // The most popular kind of one part that this node can run.
     let shares = workload.shares();
-    let fits = |kind: &usize| workload.kinds[*kind].demands.len() == 1 && scorer.may_run(*kind, 0, node);
-    let popular = (0..shares.len()).filter(fits).max_by(|one, other| shares[*one].total_cmp(&shares[*other]));
+    let fits =
+        |kind: &usize| workload.kinds[*kind].demands.len() == 1 && scorer.may_run(*kind, 0, node);
+    let popular = (0..shares.len())
+        .filter(fits)
+        .max_by(|one, other| shares[*one].total_cmp(&shares[*other]));
     let bid = |first: u64, second: u64| {
         let credits = scorer.bid(0, popular?, &[0], node, &room(first, second))?;
         Some(credits.to_f64())
     };
     let cells = |of: &dyn Fn(u64, u64) -> Option<f64>| {
         rows.iter()
-            .flat_map(|second| columns.iter().map(|first| of(*first, *second)).collect::<Vec<_>>())
+            .flat_map(|second| {
+                columns
+                    .iter()
+                    .map(|first| of(*first, *second))
+                    .collect::<Vec<_>>()
+            })
             .collect()
     };
     let mut maps = vec![HeatMap {
@@ -114,12 +145,19 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
         is_share: false,
         cells: cells(&bid),
     }));
-    let names =
-        |levels: &[u64]| levels.iter().map(|level| decimal(*level as f64 / WHOLE as f64, 3)).collect();
+    let names = |levels: &[u64]| {
+        levels
+            .iter()
+            .map(|level| decimal(*level as f64 / WHOLE as f64, 3))
+            .collect()
+    };
     let (x, y) = (&across.name, &upwards.name);
     Some(HeatMaps {
         words: Words {
-            title: format!("What free room is worth on a node like {}", container.name(node)),
+            title: format!(
+                "What free room is worth on a node like {}",
+                container.name(node)
+            ),
             which: format!("{MARK} {}", plan.name),
             reading: format!(
                 "A bid is what the node loses with a job. –: it has no room{}.",
@@ -141,7 +179,12 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
 
 /// What was gained since the start. The rewards themselves would not show it: they differ more by the jobs of a round.
 fn curve(plan: &Plan, rounds: &[Round]) -> Lines {
-    let point = |round: &Round| Some(Point { mean: round.gain * 100.0, interval: None });
+    let point = |round: &Round| {
+        Some(Point {
+            mean: round.gain * 100.0,
+            interval: None,
+        })
+    };
     let jobs = match plan.workload().map(|workload| &workload.source) {
         Some(Source::Kinds) => "with jobs that were new to it",
         _ => "all with the same list of jobs",
@@ -150,18 +193,28 @@ fn curve(plan: &Plan, rounds: &[Round]) -> Lines {
         words: Words {
             title: "How much better the table became".to_owned(),
             which: format!("{MARK} {}; a point for each round, {jobs}", plan.name),
-            reading: "0: as good as the table from which learning started, on the same jobs.".to_owned(),
+            reading: "0: as good as the table from which learning started, on the same jobs."
+                .to_owned(),
             notes: Vec::new(),
         },
         parameter: "episodes".to_owned(),
         // A round tries what was learned before it.
         places: Places::Numbers(
-            rounds.iter().map(|round| (round.episodes - rounds[0].episodes) as f64).collect(),
+            rounds
+                .iter()
+                .map(|round| (round.episodes - rounds[0].episodes) as f64)
+                .collect(),
         ),
         panels: vec![Panel {
-            name: format!("{}, percentage points more than at the start", reward_in_words(plan)),
+            name: format!(
+                "{}, percentage points more than at the start",
+                reward_in_words(plan)
+            ),
             is_share: false,
-            series: vec![Series { name: String::new(), points: rounds.iter().map(point).collect() }],
+            series: vec![Series {
+                name: String::new(),
+                points: rounds.iter().map(point).collect(),
+            }],
         }],
     }
 }

@@ -22,37 +22,86 @@ const MOST_REASONS: usize = 3;
 
 /// Adds the rows about jobs.
 pub fn add(rows: &mut Rows, summary: &JobsSummary) {
-    let JobsSummary { frameworks, refused, .. } = summary;
+    let JobsSummary {
+        frameworks,
+        refused,
+        ..
+    } = summary;
     if let Some(mobility) = &summary.mobility {
         add_entities(rows, mobility);
     }
     if !frameworks.is_empty() {
-        let mut table =
-            vec![heads(&["", "finished", "mean wait", "99 %", "hosts", "taken per day", "host hours"])];
-        table.extend(frameworks.iter().map(|(name, framework)| framework_row(name, framework)));
+        let mut table = vec![heads(&[
+            "",
+            "finished",
+            "mean wait",
+            "99 %",
+            "hosts",
+            "taken per day",
+            "host hours",
+        ])];
+        table.extend(
+            frameworks
+                .iter()
+                .map(|(name, framework)| framework_row(name, framework)),
+        );
         let table = aligned_within(&table, 1, room_for_rows());
-        rows.add("frameworks", table.lines().map(|line| line.trim().to_owned()));
-        let not_run = frameworks.iter().filter_map(|(name, FrameworkSummary { jobs, .. })| {
-            let states =
-                counts([jobs.waiting, jobs.refused, jobs.lost], ["still waiting", "refused", "lost"])
-                    .join(", ");
-            (!states.is_empty()).then(|| format!("jobs of {}: {states}", printable(name)))
-        });
+        rows.add(
+            "frameworks",
+            table.lines().map(|line| line.trim().to_owned()),
+        );
+        let not_run = frameworks
+            .iter()
+            .filter_map(|(name, FrameworkSummary { jobs, .. })| {
+                let states = counts(
+                    [jobs.waiting, jobs.refused, jobs.lost],
+                    ["still waiting", "refused", "lost"],
+                )
+                .join(", ");
+                (!states.is_empty()).then(|| format!("jobs of {}: {states}", printable(name)))
+            });
         rows.add("not done", not_run);
-        rows.add("ratio", frameworks.iter().filter_map(|(name, framework)| ratio(name, framework)));
+        rows.add(
+            "ratio",
+            frameworks
+                .iter()
+                .filter_map(|(name, framework)| ratio(name, framework)),
+        );
     }
     rows.add("allocated", allocated(summary));
-    rows.add("earned", summary.earned.map(|earned| format!("{} of the worth of all jobs", percent(earned))));
+    rows.add(
+        "earned",
+        summary
+            .earned
+            .map(|earned| format!("{} of the worth of all jobs", percent(earned))),
+    );
     let noun = if frameworks.is_empty() { "job" } else { "host" };
-    rows.add(&format!("{noun}s"), summary.has_jobs().then(|| states(summary)));
+    rows.add(
+        &format!("{noun}s"),
+        summary.has_jobs().then(|| states(summary)),
+    );
     let reasons = [refused.no_room, refused.too_large, refused.entry_down];
-    rows.add("refused", counts(reasons, ["no room", "too large even for empty nodes", "entry down"]));
+    rows.add(
+        "refused",
+        counts(
+            reasons,
+            ["no room", "too large even for empty nodes", "entry down"],
+        ),
+    );
     let unplaced = summary.unplaced.iter().map(|Unplaced { kind, jobs, why }| {
         only_if(*jobs != 1, count(*jobs) + " × ") + &printable(&format!("{kind}: {why}"))
     });
-    rows.add("no place", at_most(MOST_KINDS, unplaced, |_| "and other kinds: see `why` in jobs.csv".into()));
+    rows.add(
+        "no place",
+        at_most(MOST_KINDS, unplaced, |_| {
+            "and other kinds: see `why` in jobs.csv".into()
+        }),
+    );
     rows.add("disturbed", disturbed(summary, noun));
-    rows.add("placing", summary.has_jobs().then(|| placing(summary, noun)));
+    rows.add(
+        "placing",
+        summary.has_jobs().then(|| placing(summary, noun)),
+    );
     rows.add("traffic", traffic(summary));
 }
 
@@ -62,25 +111,47 @@ pub fn line(summary: &JobsSummary) -> String {
         return hand_offs(mobility);
     }
     if summary.frameworks.is_empty() {
-        let shares = summary.allocated.iter().map(|(name, share)| printable(name) + " " + &percent(*share));
+        let shares = summary
+            .allocated
+            .iter()
+            .map(|(name, share)| printable(name) + " " + &percent(*share));
         return format!("{}  {}", shares.format(", "), states(summary));
     }
     let mut frameworks = summary.frameworks.iter().map(|(name, framework)| {
-        let wait = framework.wait_s.map_or("–".to_owned(), |waits| milliseconds(waits.mean * 1e3));
-        format!("jobs of {} wait {wait} with {} hosts", printable(name), decimal(framework.hosts.mean, 1))
+        let wait = framework
+            .wait_s
+            .map_or("–".to_owned(), |waits| milliseconds(waits.mean * 1e3));
+        format!(
+            "jobs of {} wait {wait} with {} hosts",
+            printable(name),
+            decimal(framework.hosts.mean, 1)
+        )
     });
     frameworks.join(", ")
 }
 
 /// The numbers that are not 0, each with its name.
 fn counts<const N: usize>(numbers: [u64; N], names: [&str; N]) -> impl Iterator<Item = String> {
-    let found = numbers.into_iter().zip(names).filter(|(number, _)| *number > 0);
+    let found = numbers
+        .into_iter()
+        .zip(names)
+        .filter(|(number, _)| *number > 0);
     found.map(|(number, name)| format!("{} {name}", count(number)))
 }
 
 fn states(JobsSummary { counts: jobs, .. }: &JobsSummary) -> String {
-    let numbers = [jobs.running, jobs.waiting, jobs.finished, jobs.refused, jobs.lost];
-    let states = counts(numbers, ["running", "waiting", "finished", "refused", "lost"]).join(", ");
+    let numbers = [
+        jobs.running,
+        jobs.waiting,
+        jobs.finished,
+        jobs.refused,
+        jobs.lost,
+    ];
+    let states = counts(
+        numbers,
+        ["running", "waiting", "finished", "refused", "lost"],
+    )
+    .join(", ");
     if states.is_empty() {
         "none arrived".to_owned()
     } else {
@@ -89,16 +160,29 @@ fn states(JobsSummary { counts: jobs, .. }: &JobsSummary) -> String {
 }
 
 fn allocated(summary: &JobsSummary) -> impl Iterator<Item = String> {
-    let width = summary.allocated.keys().map(|name| name.chars().count()).max().unwrap_or(0);
-    summary.allocated.iter().zip(summary.requested.values()).map(move |((name, allocated), requested)| {
-        // Where jobs leave, the sum of all demands says nothing.
-        let asked = if summary.allocated_is_final {
-            format!("(jobs asked for {})", percent(*requested))
-        } else {
-            "on average".to_owned()
-        };
-        format!("{:<width$}  {:>7} {asked}", printable(name), percent(*allocated))
-    })
+    let width = summary
+        .allocated
+        .keys()
+        .map(|name| name.chars().count())
+        .max()
+        .unwrap_or(0);
+    summary
+        .allocated
+        .iter()
+        .zip(summary.requested.values())
+        .map(move |((name, allocated), requested)| {
+            // Where jobs leave, the sum of all demands says nothing.
+            let asked = if summary.allocated_is_final {
+                format!("(jobs asked for {})", percent(*requested))
+            } else {
+                "on average".to_owned()
+            };
+            format!(
+                "{:<width$}  {:>7} {asked}",
+                printable(name),
+                percent(*allocated)
+            )
+        })
 }
 
 /// What each event did to jobs.
@@ -107,8 +191,15 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         return Vec::new();
     };
     let mut rows = Vec::new();
-    let worst = disturbed.events.iter().enumerate().sorted_by_key(|(_, event)| Reverse(event.interrupted));
-    for (_, event) in worst.take(MOST_EVENTS).sorted_by_key(|(position, _)| *position) {
+    let worst = disturbed
+        .events
+        .iter()
+        .enumerate()
+        .sorted_by_key(|(_, event)| Reverse(event.interrupted));
+    for (_, event) in worst
+        .take(MOST_EVENTS)
+        .sorted_by_key(|(position, _)| *position)
+    {
         rows.push(format!(
             "{}  {}: {}",
             milliseconds(event.at_ms),
@@ -116,31 +207,53 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
             effect(event, noun)
         ));
         // What is wrong with the nodes is mostly the same for all kinds.
-        for alike in event.unplaced.chunk_by(|one, other| one.why == other.why).take(MOST_REASONS) {
-            let kinds =
-                alike.iter().map(|one| format!("{} {}", count(one.jobs), printable(&one.kind))).join(", ");
-            rows.push(styled(WRONG, format!("  no other node for {kinds}: {}", alike[0].why)));
+        for alike in event
+            .unplaced
+            .chunk_by(|one, other| one.why == other.why)
+            .take(MOST_REASONS)
+        {
+            let kinds = alike
+                .iter()
+                .map(|one| format!("{} {}", count(one.jobs), printable(&one.kind)))
+                .join(", ");
+            rows.push(styled(
+                WRONG,
+                format!("  no other node for {kinds}: {}", alike[0].why),
+            ));
         }
     }
     // Lost messages can stop jobs, too.
     let by_events: u64 = disturbed.events.iter().map(|event| event.interrupted).sum();
     let more = disturbed.events_total.saturating_sub(MOST_EVENTS) as u64;
     if more > 0 || disturbed.interrupted > by_events + disturbed.preempted {
-        let [lost, again] = [disturbed.interrupted, disturbed.resumed].map(|times| counted(times, "time"));
+        let [lost, again] =
+            [disturbed.interrupted, disturbed.resumed].map(|times| counted(times, "time"));
         let more = only_if(more > 0, format!("and {}; ", counted(more, "more event")));
-        rows.push(format!("{more}in all, {noun}s lost their node {lost} and ran again {again}"));
+        rows.push(format!(
+            "{more}in all, {noun}s lost their node {lost} and ran again {again}"
+        ));
     }
     if disturbed.preempted > 0 {
         let preemptions = counted(disturbed.preempted, "preemption");
         let longest = disturbed
             .longest_outage_ms
             .filter(|longest| *longest > 0.0 && disturbed.waiting + disturbed.lost == 0);
-        let longest =
-            longest.map(|longest| format!("; the longest of all outages lasted {}", milliseconds(longest)));
-        rows.push(format!("{preemptions} to make room for a higher priority{}", longest.unwrap_or_default()));
+        let longest = longest.map(|longest| {
+            format!(
+                "; the longest of all outages lasted {}",
+                milliseconds(longest)
+            )
+        });
+        rows.push(format!(
+            "{preemptions} to make room for a higher priority{}",
+            longest.unwrap_or_default()
+        ));
     }
     if disturbed.doubled > 0 {
-        let (jobs, time) = (counted(disturbed.doubled, "job"), milliseconds(disturbed.doubled_ms));
+        let (jobs, time) = (
+            counted(disturbed.doubled, "job"),
+            milliseconds(disturbed.doubled_ms),
+        );
         rows.push(match disturbed.doubled_ms > 0.0 {
             true => format!("{jobs} ran on two nodes at once, for {time} all together"),
             false => format!("{jobs} began to run on two nodes at once as the run ended"),
@@ -148,7 +261,9 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
     }
     if disturbed.repeated > 0 {
         let jobs = counted(disturbed.repeated, "job");
-        rows.push(format!("{jobs} ran again although finished, since nobody else had heard of it"));
+        rows.push(format!(
+            "{jobs} ran again although finished, since nobody else had heard of it"
+        ));
     }
     rows
 }
@@ -159,23 +274,37 @@ fn effect(event: &DisturbanceSummary, noun: &str) -> String {
         1 => format!("1 {noun} lost its node"),
         jobs => format!("{} {noun}s lost their node", count(jobs)),
     };
-    let (resumed, within) = (count(event.resumed), |time| format!("within {}", milliseconds(time)));
+    let (resumed, within) = (count(event.resumed), |time| {
+        format!("within {}", milliseconds(time))
+    });
     let again = match (event.median_outage_ms, event.longest_outage_ms) {
         (_, Some(0.0)) => format!("{resumed} ran again at once"),
         (Some(0.0), Some(all)) => format!("{resumed} ran again, half at once, all {}", within(all)),
-        (Some(half), Some(all)) => format!("{resumed} ran again, half {}, all {}", within(half), within(all)),
+        (Some(half), Some(all)) => format!(
+            "{resumed} ran again, half {}, all {}",
+            within(half),
+            within(all)
+        ),
         _ => "none ran again".to_owned(),
     };
     format!("{lost}; {again}")
-        + &only_if(event.messages > 0, format!("; {}", counted(event.messages, "message")))
+        + &only_if(
+            event.messages > 0,
+            format!("; {}", counted(event.messages, "message")),
+        )
 }
 
 fn placing(summary: &JobsSummary, noun: &str) -> String {
-    let times = summary.waits(milliseconds).unwrap_or_else(|| format!("no {noun} was placed"));
+    let times = summary
+        .waits(milliseconds)
+        .unwrap_or_else(|| format!("no {noun} was placed"));
     times
         + &only_if(
             summary.counts.arrived > 0,
-            format!("; {} messages per {noun}", decimal(summary.messages_per_job, 1)),
+            format!(
+                "; {} messages per {noun}",
+                decimal(summary.messages_per_job, 1)
+            ),
         )
 }
 
@@ -183,40 +312,87 @@ fn traffic(summary: &JobsSummary) -> Option<String> {
     let traffic = summary.kbit_per_s.as_ref().filter(|_| summary.has_jobs())?;
     let [from, to] = traffic.busiest.each_ref().map(|name| printable(name));
     let [node, link] = [traffic.per_node, traffic.busiest_link].map(|rate| figure(rate, 1));
-    Some(format!("{node} kbit/s per node; {link} kbit/s on the busiest link, from {from} to {to}"))
+    Some(format!(
+        "{node} kbit/s per node; {link} kbit/s on the busiest link, from {from} to {to}"
+    ))
 }
 
-fn framework_row(name: &str, FrameworkSummary { jobs, hosts, wait_s, .. }: &FrameworkSummary) -> Vec<String> {
+fn framework_row(
+    name: &str,
+    FrameworkSummary {
+        jobs,
+        hosts,
+        wait_s,
+        ..
+    }: &FrameworkSummary,
+) -> Vec<String> {
     // Jobs that still wait count with their wait so far.
     let wait = |seconds: f64| only_if(jobs.waiting > 0, "≥ ") + &milliseconds(seconds * 1e3);
-    let [mean, p99] = wait_s.map_or(["–"; 2].map(String::from), |waits| [waits.mean, waits.p99].map(wait));
+    let [mean, p99] = wait_s.map_or(["–"; 2].map(String::from), |waits| {
+        [waits.mean, waits.p99].map(wait)
+    });
     let finished = format!("{} of {}", count(jobs.finished), count(jobs.arrived));
     let taken = count(hosts.taken_per_day.round() as u64);
-    vec![printable(name), finished, mean, p99, decimal(hosts.mean, 1), taken, decimal(hosts.hours, 1)]
+    vec![
+        printable(name),
+        finished,
+        mean,
+        p99,
+        decimal(hosts.mean, 1),
+        taken,
+        decimal(hosts.hours, 1),
+    ]
 }
 
 /// How well a controller reaches its target; `None` if it has none.
 fn ratio(name: &str, FrameworkSummary { ratio, .. }: &FrameworkSummary) -> Option<String> {
     let target = decimal(ratio.target?, 3);
-    let mean =
-        ratio.mean.map_or("nothing was pending".to_owned(), |mean| format!("mean {}", decimal(mean, 3)));
-    let overshoot = ratio.overshoot.map_or(String::new(), |share| format!(", overshoot {}", percent(share)));
-    let settled = ratio.settling_s.map(|seconds| format!("settled after {}", milliseconds(seconds * 1e3)));
+    let mean = ratio.mean.map_or("nothing was pending".to_owned(), |mean| {
+        format!("mean {}", decimal(mean, 3))
+    });
+    let overshoot = ratio.overshoot.map_or(String::new(), |share| {
+        format!(", overshoot {}", percent(share))
+    });
+    let settled = ratio
+        .settling_s
+        .map(|seconds| format!("settled after {}", milliseconds(seconds * 1e3)));
     let settled = settled.as_deref().unwrap_or("never settled");
-    Some(format!("{}: {mean}, target {target}{overshoot}, {settled}", printable(name)))
+    Some(format!(
+        "{}: {mean}, target {target}{overshoot}, {settled}",
+        printable(name)
+    ))
 }
 
 fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
-    let (entities, leaders) =
-        (counted(mobility.entities as u64, "entity"), counted(mobility.leaders as u64, "leader"));
-    rows.add("entities", [format!("{entities} among {leaders}, {} km together", decimal(mobility.km, 1))]);
+    let (entities, leaders) = (
+        counted(mobility.entities as u64, "entity"),
+        counted(mobility.leaders as u64, "leader"),
+    );
+    rows.add(
+        "entities",
+        [format!(
+            "{entities} among {leaders}, {} km together",
+            decimal(mobility.km, 1)
+        )],
+    );
     let elections = mobility.election_messages;
-    rows.add("elections", (elections > 0).then(|| counted(elections, "message")));
+    rows.add(
+        "elections",
+        (elections > 0).then(|| counted(elections, "message")),
+    );
     rows.add("hand-offs", [hand_offs(mobility)]);
-    let times = [mobility.dead_leader_ms, mobility.two_leaders_ms, mobility.no_leader_ms];
-    let obeyed = ["a dead leader", "one of two leaders", "nobody"].into_iter().zip(times);
+    let times = [
+        mobility.dead_leader_ms,
+        mobility.two_leaders_ms,
+        mobility.no_leader_ms,
+    ];
+    let obeyed = ["a dead leader", "one of two leaders", "nobody"]
+        .into_iter()
+        .zip(times);
     let obeyed = obeyed.filter(|(_, time)| *time > 0.0);
-    let obeyed = obeyed.map(|(whom, time)| format!("{whom} for {}", milliseconds(time))).join(", ");
+    let obeyed = obeyed
+        .map(|(whom, time)| format!("{whom} for {}", milliseconds(time)))
+        .join(", ");
     rows.add("obeyed", (!obeyed.is_empty()).then_some(obeyed));
 }
 
@@ -224,10 +400,21 @@ fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
 fn hand_offs(mobility: &MobilitySummary) -> String {
     if let [only] = mobility.hand_offs.as_slice() {
         let at = milliseconds(only.at_ms);
-        return format!("{} obeys {} after {} from {at} on", only.entity, only.to, only.from);
+        return format!(
+            "{} obeys {} after {} from {at} on",
+            only.entity, only.to, only.from
+        );
     }
     let mut text = counted(mobility.hand_offs.len() as u64, "hand-off");
-    text.extend(mobility.hand_offs_per_km.map(|rate| format!(", {} per km", decimal(rate, 3))));
-    text.extend(mobility.undone.map(|share| format!(", {} undone within 5 min", percent(share))));
+    text.extend(
+        mobility
+            .hand_offs_per_km
+            .map(|rate| format!(", {} per km", decimal(rate, 3))),
+    );
+    text.extend(
+        mobility
+            .undone
+            .map(|share| format!(", {} undone within 5 min", percent(share))),
+    );
     text
 }

@@ -83,14 +83,28 @@ impl Division {
         if self.processes.is_none() && self.hosts.is_none() {
             return Ok(None);
         }
-        if let Some((file, _)) = plans.iter().find(|(_, plan)| plan.run.runtime == RuntimeKind::Live) {
-            bail!("{}: a live run cannot be divided among processes; use --runtime virtual", file.display());
+        if let Some((file, _)) = plans
+            .iter()
+            .find(|(_, plan)| plan.run.runtime == RuntimeKind::Live)
+        {
+            bail!(
+                "{}: a live run cannot be divided among processes; use --runtime virtual",
+                file.display()
+            );
         }
-        for (file, _) in plans.iter().filter(|(_, plan)| own == 0 && central::is_meant(plan)) {
+        for (file, _) in plans
+            .iter()
+            .filter(|(_, plan)| own == 0 && central::is_meant(plan))
+        {
             let reason = "`central` sends no messages, so every process simulates the whole run, and it has no checkpoints";
-            console::message(&format!("notice: {}: {reason}\n", console::printable_path(file)));
+            console::message(&format!(
+                "notice: {}: {reason}\n",
+                console::printable_path(file)
+            ));
         }
-        let listener = (own == 0 && self.hosts.is_none()).then(Meeting::listen_here).transpose()?;
+        let listener = (own == 0 && self.hosts.is_none())
+            .then(Meeting::listen_here)
+            .transpose()?;
         let mut started = Vec::new();
         if let Some(listener) = &listener {
             addresses[0] = listener.local_addr()?.to_string();
@@ -100,36 +114,67 @@ impl Division {
         }
         let look = || {
             let ended = started.iter().zip(1..).find_map(|(process, number)| {
-                Some(format!("process {number} ended before the run began ({})", process.lock().end()?))
+                Some(format!(
+                    "process {number} ended before the run began ({})",
+                    process.lock().end()?
+                ))
             });
             ended.map_or(Ok(()), |why| Err(io::Error::other(why)))
         };
         let facts = facts(addresses.len(), plans, options, self.hosts.is_some())?;
         let (key, wait) = (checksum(&facts), self.hosts.is_some().then_some(self.wait));
-        let meeting = Meeting { own, facts, addresses, wait, cancelled: control.cancel_flag(), look: &look };
+        let meeting = Meeting {
+            own,
+            facts,
+            addresses,
+            wait,
+            cancelled: control.cancel_flag(),
+            look: &look,
+        };
         let connection = Arc::new(match &listener {
             Some(listener) => meeting.connect_from(listener)?,
             None => meeting.connect()?,
         });
-        let scratch = (own > 0).then(tempfile::tempdir).transpose().map_err(no_temporary)?;
+        let scratch = (own > 0)
+            .then(tempfile::tempdir)
+            .transpose()
+            .map_err(no_temporary)?;
         if own > 0 {
             *control = control.with_watcher(Arc::new(|_| {}));
         }
         *control = control.clone().among(connection.clone());
         let scenarios = plans.iter().map(|(_, plan)| plan.name.clone()).collect();
         let (output, checkpoint) = (output.to_owned(), self.checkpoint);
-        Ok(Some(Team { connection, started, scratch, output, scenarios, checkpoint, key }))
+        Ok(Some(Team {
+            connection,
+            started,
+            scratch,
+            output,
+            scenarios,
+            checkpoint,
+            key,
+        }))
     }
 
     /// The number of this process, and the addresses of all.
     fn position(&self) -> Result<(usize, Vec<String>), Failure> {
         if let Some(file) = &self.hosts {
-            let text = fs::read_to_string(file).map_err(|error| Failure::unreadable(file, error))?;
-            let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+            let text =
+                fs::read_to_string(file).map_err(|error| Failure::unreadable(file, error))?;
+            let lines = text
+                .lines()
+                .map(str::trim)
+                .filter(|line| !line.is_empty() && !line.starts_with('#'));
             let addresses: Vec<String> = lines.map(str::to_owned).collect();
             let (own, count, file) = (self.process.unwrap_or(0), addresses.len(), file.display());
-            ensure!(own < count, "--process {own}: {file} names {count} processes, which are counted from 0");
-            if let Some(error) = addresses.iter().find_map(|address| Meeting::port(address).err()) {
+            ensure!(
+                own < count,
+                "--process {own}: {file} names {count} processes, which are counted from 0"
+            );
+            if let Some(error) = addresses
+                .iter()
+                .find_map(|address| Meeting::port(address).err())
+            {
                 bail!("{file}: {error}");
             }
             return Ok((own, addresses));
@@ -137,7 +182,10 @@ impl Division {
         // Each process listens where it likes, and the others are told where the first one does.
         let mut addresses = vec!["127.0.0.1:0".to_owned(); self.processes.unwrap_or(0).into()];
         let started_as = std::env::var(STARTED).unwrap_or_default();
-        let Some((own, first)) = started_as.split_once(':').filter(|_| self.processes.is_some()) else {
+        let Some((own, first)) = started_as
+            .split_once(':')
+            .filter(|_| self.processes.is_some())
+        else {
             return Ok((0, addresses));
         };
         first.clone_into(&mut addresses[0]);
@@ -155,19 +203,27 @@ impl Team {
         run: impl FnOnce(&Control) -> Result<SavedRun, Failure>,
     ) -> Result<SavedRun, Failure> {
         let peers: Arc<dyn Peers> = self.connection.clone();
-        let all = self.output.join(&plan.name).join(format!("{}.checkpoint", run_name(plan, seed)));
+        let all = self
+            .output
+            .join(&plan.name)
+            .join(format!("{}.checkpoint", run_name(plan, seed)));
         let folder = all.join(format!("{}-of-{}-{}", peers.own(), peers.count(), self.key));
-        let _lock = (peers.own() == 0).then(|| CheckpointLock::take(&all)).transpose()?;
+        let _lock = (peers.own() == 0)
+            .then(|| CheckpointLock::take(&all))
+            .transpose()?;
         let is_of_others = |entry: fs::DirEntry| {
-            Checkpoints::are_in(&entry.path()) && !entry.file_name().to_string_lossy().ends_with(&self.key)
+            Checkpoints::are_in(&entry.path())
+                && !entry.file_name().to_string_lossy().ends_with(&self.key)
         };
-        let has_others = fs::read_dir(&all).is_ok_and(|entries| entries.flatten().any(is_of_others));
-        let checkpoints = Checkpoints::open(&folder, self.checkpoint, &*peers).inspect_err(|error| {
-            // All refuse such checkpoints. None may leave before the others have found that out.
-            if error.kind() == io::ErrorKind::InvalidInput {
-                let _ = self.connection.part(0);
-            }
-        })?;
+        let has_others =
+            fs::read_dir(&all).is_ok_and(|entries| entries.flatten().any(is_of_others));
+        let checkpoints =
+            Checkpoints::open(&folder, self.checkpoint, &*peers).inspect_err(|error| {
+                // All refuse such checkpoints. None may leave before the others have found that out.
+                if error.kind() == io::ErrorKind::InvalidInput {
+                    let _ = self.connection.part(0);
+                }
+            })?;
         let (name, place) = (&plan.name, all.display());
         if peers.own() == 0 && checkpoints.is_replaying() {
             console::message(&format!("{name} seed {seed}: resumed from {place}\n"));
@@ -182,11 +238,20 @@ impl Team {
         let saved = Arc::new(Saved { peers, checkpoints });
         let result = run(&control.clone().among(saved.clone()))?;
         // Process 0 writes the results. Until it is done, all must be able to resume.
-        let have_all_ended = || saved.peers.exchange(vec![Vec::new(); saved.peers.count()]).is_ok();
+        let have_all_ended = || {
+            saved
+                .peers
+                .exchange(vec![Vec::new(); saved.peers.count()])
+                .is_ok()
+        };
         if !result.summary.partial && have_all_ended() {
             // All processes on a machine try at the same time. If only some checkpoints were left, the next run would be refused.
             let old = all.with_extension("checkpoint-old");
-            let _ = [fs::remove_dir_all(&old), fs::rename(&all, &old), fs::remove_dir_all(&old)];
+            let _ = [
+                fs::remove_dir_all(&old),
+                fs::rename(&all, &old),
+                fs::remove_dir_all(&old),
+            ];
         }
         Ok(result)
     }
@@ -204,11 +269,19 @@ impl Team {
             let _ = RunFolder::clean_up(&self.output, scenario);
         }
         let Some((lost, why)) = self.connection.lost() else {
-            return if control.is_cancelled() { Ok(Exit::Interrupted) } else { result };
+            return if control.is_cancelled() {
+                Ok(Exit::Interrupted)
+            } else {
+                result
+            };
         };
-        let started = lost.checked_sub(1).and_then(|position| self.started.get(position));
+        let started = lost
+            .checked_sub(1)
+            .and_then(|position| self.started.get(position));
         let end = started.and_then(|process| process.lock().wait());
-        Err(Failure::System(end.map_or(why.to_owned(), |end| format!("{why} ({end})"))))
+        Err(Failure::System(
+            end.map_or(why.to_owned(), |end| format!("{why} ({end})")),
+        ))
     }
 }
 
@@ -256,7 +329,10 @@ struct Started {
 impl Started {
     /// Starts a process with the arguments of this one. `first` is the address of process 0.
     fn new(number: usize, first: &str) -> Result<Self, Failure> {
-        let (command, errors) = (own::program()?.0, tempfile::tempfile().map_err(no_temporary)?);
+        let (command, errors) = (
+            own::program()?.0,
+            tempfile::tempfile().map_err(no_temporary)?,
+        );
         let process = Command::new(&command[0])
             .args(&command[1..])
             .args(own::ARGUMENTS.get().into_iter().flatten().skip(1))
@@ -287,7 +363,11 @@ impl Started {
             return Some("interrupted".to_owned());
         }
         // What cannot be read is left out.
-        let said = self.errors.rewind().and_then(|()| io::read_to_string(&self.errors)).unwrap_or_default();
+        let said = self
+            .errors
+            .rewind()
+            .and_then(|()| io::read_to_string(&self.errors))
+            .unwrap_or_default();
         Some(format!("{status}\n{said}").trim_end().to_owned())
     }
 }
@@ -308,18 +388,26 @@ fn facts(
     has_hosts: bool,
 ) -> io::Result<Vec<Fact>> {
     let fact = |name: &str, value: String| (name.to_owned(), value);
-    let mut facts = vec![fact("the version of huddle", env!("CARGO_PKG_VERSION").to_owned())];
+    let mut facts = vec![fact(
+        "the version of huddle",
+        env!("CARGO_PKG_VERSION").to_owned(),
+    )];
     // Builds of one version can simulate differently, and save their nodes differently. On one machine the date is enough, and
     // much quicker to read.
     facts.push(match has_hosts {
         true => fact("the program (checksum)", checksum_of_program()?),
         false => fact("the program (date)", format!("{:?}", own::program_date()?)),
     });
-    facts.push(fact("the files of strategies (checksum)", own::checksum(&own::registry()).to_string()));
+    facts.push(fact(
+        "the files of strategies (checksum)",
+        own::checksum(&own::registry()).to_string(),
+    ));
     facts.push(fact("the number of processes", count.to_string()));
     facts.push(fact("the number of scenarios", plans.len().to_string()));
     facts.extend(
-        options.iter().map(|(name, value)| fact(name, value.as_deref().unwrap_or("none").to_owned())),
+        options
+            .iter()
+            .map(|(name, value)| fact(name, value.as_deref().unwrap_or("none").to_owned())),
     );
     for (_, plan) in plans {
         let of = |what: &str| format!("{what} of the scenario {}", plan.name);
@@ -329,7 +417,11 @@ fn facts(
         facts.push((of("the number of threads"), plan.run.threads.to_string()));
         facts.push((of("the number of runs"), plan.run.repeat.to_string()));
         // The scenario may be in another folder on each machine.
-        let content = Plan { files: Vec::new(), source: Default::default(), ..plan.clone() };
+        let content = Plan {
+            files: Vec::new(),
+            source: Default::default(),
+            ..plan.clone()
+        };
         facts.push((of("the content (checksum)"), checksum(&content)));
     }
     Ok(facts)

@@ -10,7 +10,9 @@ use itertools::Itertools;
 
 use crate::console::{GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
 use crate::table::Rows;
-use crate::wording::{at_most, bytes, count, counted, decimal, list, milliseconds, only_if, percent};
+use crate::wording::{
+    at_most, bytes, count, counted, decimal, list, milliseconds, only_if, percent,
+};
 
 /// The most rows of one kind; the others are counted.
 const ROWS_MAX: usize = 20;
@@ -23,9 +25,13 @@ const CHAIN_MAX: usize = 12;
 
 /// Adds the rows about a request.
 pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
-    let SavedRun { summary, problem, .. } = run;
+    let SavedRun {
+        summary, problem, ..
+    } = run;
     rows.add("stitched", stitched(problem, request));
-    let component = run.lowest.and_then(|node| problem.container.component_of(node));
+    let component = run
+        .lowest
+        .and_then(|node| problem.container.component_of(node));
     let at_limit = request.decision_budget_exhausted || request.retention_capped;
     let cut_short = match summary.verdict == Verdict::Converged.name() {
         true => at_limit.then_some("the search ended at a limit"),
@@ -33,39 +39,77 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
         false => Some("the nodes had not agreed when the run ended"),
     };
     let unstitched = request.unstitched.iter().map(|name| {
-        let why = problem.request.find(name).map(|id| why_unstitched(problem, id, component, cut_short));
-        why.map_or(printable(name), |why| format!("{}: {}", styled_name(STRONG, name), printable(&why)))
+        let why = problem
+            .request
+            .find(name)
+            .map(|id| why_unstitched(problem, id, component, cut_short));
+        why.map_or(printable(name), |why| {
+            format!("{}: {}", styled_name(STRONG, name), printable(&why))
+        })
     });
     rows.add("unstitched", first_rows(unstitched));
     let quality = quality(request.complete, request.valid);
-    rows.add("welfare", [format!("{}; {quality}", decimal(request.welfare, 6))]);
+    rows.add(
+        "welfare",
+        [format!("{}; {quality}", decimal(request.welfare, 6))],
+    );
     // What they cost is part of the welfare, but of no bid.
-    let is_soft = |it: &Condition| matches!(it, Condition::Composition(it) if it.enforce != Enforce::Hard);
+    let is_soft =
+        |it: &Condition| matches!(it, Condition::Composition(it) if it.enforce != Enforce::Hard);
     let judged = problem.conditions.iter().zip(&request.conditions);
-    let breaches = judged.filter(|(condition, verdict)| is_soft(condition) && verdict.ok == Some(false));
+    let breaches =
+        judged.filter(|(condition, verdict)| is_soft(condition) && verdict.ok == Some(false));
     let breaches = breaches.map(|(_, it)| printable(&format!("{}: {}", it.condition, it.message)));
     rows.add("breaches", first_rows(breaches.collect_vec().into_iter()));
-    rows.add("limits", request.limits_reached().into_iter().map(|limit| styled(REMARKABLE, limit)));
+    rows.add(
+        "limits",
+        request
+            .limits_reached()
+            .into_iter()
+            .map(|limit| styled(REMARKABLE, limit)),
+    );
     let violations = request.violations.iter().map(|violation| {
-        let text = printable(&format!("{}: {}", violation.nodes.join(", "), violation.message));
+        let text = printable(&format!(
+            "{}: {}",
+            violation.nodes.join(", "),
+            violation.message
+        ));
         format!("{} on {text}", styled_name(WRONG, &violation.condition))
     });
     rows.add("violations", first_rows(violations));
-    let validators = request.validators.iter().map(|validator| match validator.ok {
-        true => format!("{} {}", printable(&validator.name), styled(GOOD, "ok")),
-        false => format!("{}: {}", styled_name(WRONG, &validator.name), printable(&validator.message)),
-    });
+    let validators = request
+        .validators
+        .iter()
+        .map(|validator| match validator.ok {
+            true => format!("{} {}", printable(&validator.name), styled(GOOD, "ok")),
+            false => format!(
+                "{}: {}",
+                styled_name(WRONG, &validator.name),
+                printable(&validator.message)
+            ),
+        });
     rows.add("validators", first_rows(validators));
     let never = "not all request nodes ever had a holder".to_owned();
     let flips = request.flips.map_or(never, |flips| counted(flips, "flip"));
     let best = format!("; shows the best of {} components", summary.components);
     let best = only_if(summary.components > 1, best);
-    rows.add("agreement", [format!("{} of the nodes, {flips}{best}", percent(request.agreement))]);
+    rows.add(
+        "agreement",
+        [format!(
+            "{} of the nodes, {flips}{best}",
+            percent(request.agreement)
+        )],
+    );
     rows.add("cost", [cost(summary, request)]);
-    let converged = request.converged_at_ms.map(|at| format!("converged at {}, ", milliseconds(at)));
+    let converged = request
+        .converged_at_ms
+        .map(|at| format!("converged at {}, ", milliseconds(at)));
     let ended = match request.quiescent_at_ms {
         Some(at) => format!("quiescent at {}", milliseconds(at)),
-        None => format!("last event at {}, not quiescent", milliseconds(summary.ended_at_ms)),
+        None => format!(
+            "last event at {}, not quiescent",
+            milliseconds(summary.ended_at_ms)
+        ),
     };
     rows.add("times", [converged.unwrap_or_default() + &ended]);
     rows.add("cycle", request.cycle.iter().flat_map(cycle_rows));
@@ -73,18 +117,33 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
 
 /// The result in a line.
 pub fn line(summary: &Summary, request: &RequestSummary) -> String {
-    let (quality, welfare) = (quality(request.complete, request.valid), decimal(request.welfare, 6));
+    let (quality, welfare) = (
+        quality(request.complete, request.valid),
+        decimal(request.welfare, 6),
+    );
     let time = milliseconds(request.converged_at_ms.unwrap_or(summary.ended_at_ms));
     let limited = format!(", {}", styled(REMARKABLE, "search limited"));
     let limited = only_if(!request.limits_reached().is_empty(), limited);
-    format!("{quality}  welfare {welfare}, {}, {time}{limited}", counted(summary.messages, "message"))
+    format!(
+        "{quality}  welfare {welfare}, {}, {time}{limited}",
+        counted(summary.messages, "message")
+    )
 }
 
 /// Whether a stitching is complete and valid, in words.
 pub fn quality(is_complete: bool, is_valid: bool) -> String {
-    let word =
-        |is: bool, word: &str| if is { word.to_owned() } else { styled(REMARKABLE, format!("in{word}")) };
-    format!("{}, {}", word(is_complete, "complete"), word(is_valid, "valid"))
+    let word = |is: bool, word: &str| {
+        if is {
+            word.to_owned()
+        } else {
+            styled(REMARKABLE, format!("in{word}"))
+        }
+    };
+    format!(
+        "{}, {}",
+        word(is_complete, "complete"),
+        word(is_valid, "valid")
+    )
 }
 
 fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummary) -> Vec<String> {
@@ -92,16 +151,33 @@ fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummar
         return vec!["nothing".to_owned()];
     }
     let width = |name: &String| printable(name).chars().count().min(NAME_WIDTH_MAX);
-    let left = stitching.keys().take(ROWS_MAX).map(width).max().unwrap_or(0);
-    let right = stitching.values().take(ROWS_MAX).map(width).max().unwrap_or(0);
+    let left = stitching
+        .keys()
+        .take(ROWS_MAX)
+        .map(width)
+        .max()
+        .unwrap_or(0);
+    let right = stitching
+        .values()
+        .take(ROWS_MAX)
+        .map(width)
+        .max()
+        .unwrap_or(0);
     first_rows(stitching.iter().map(|(request, node)| {
-        let stitch = problem.request.find(request).zip(problem.container.find(node));
+        let stitch = problem
+            .request
+            .find(request)
+            .zip(problem.container.find(node));
         let credits = match stitch.map(|(request, node)| problem.base_credits(node, request)) {
             Some(Ok(credits)) if credits.micros() == 1_000_000 => "1 credit".to_owned(),
             Some(Ok(credits)) => format!("{credits} credits"),
             _ => styled(WRONG, "no bid"),
         };
-        format!("{:<left$} → {:<right$}  {credits}", printable(request), printable(node))
+        format!(
+            "{:<left$} → {:<right$}  {credits}",
+            printable(request),
+            printable(node)
+        )
     }))
 }
 
@@ -121,38 +197,74 @@ fn why_unstitched(
     let (bidders, ruled_out) = rule_out(problem, inside.iter().copied(), request);
     if bidders.is_empty() {
         let (elsewhere, _) = rule_out(problem, outside.into_iter(), request);
-        let mut reasons = ruled_out.iter().map(|one| format!("{} {}", count(one.nodes as u64), one.reason));
+        let mut reasons = ruled_out
+            .iter()
+            .map(|one| format!("{} {}", count(one.nodes as u64), one.reason));
         return match elsewhere.is_empty() {
             true if inside.is_empty() => "no container node is there to hold it".to_owned(),
-            true => format!("0 of {} can hold it: {}", nodes(&inside), reasons.join(", ")),
+            true => format!(
+                "0 of {} can hold it: {}",
+                nodes(&inside),
+                reasons.join(", ")
+            ),
             false => {
-                format!("{} could hold it, but only in another component of the container", nodes(&elsewhere))
+                format!(
+                    "{} could hold it, but only in another component of the container",
+                    nodes(&elsewhere)
+                )
             }
         };
     }
-    let binding = problem
-        .composition_conditions()
-        .filter(|(_, condition)| condition.enforce == Enforce::Hard && condition.nodes.contains(&request));
-    let binding = binding.map(|(position, _)| format!("`{}`", problem.describe_condition(position)));
-    let has_demand = problem.request.nodes[request.index()].demand.iter().any(|amount| *amount > 0);
-    let limits = [("`capacity`", problem.capacity.is_some()), ("`resources`", has_demand)];
-    let limits = limits.into_iter().filter(|(_, applies)| *applies).map(|(key, _)| key.to_owned());
+    let binding = problem.composition_conditions().filter(|(_, condition)| {
+        condition.enforce == Enforce::Hard && condition.nodes.contains(&request)
+    });
+    let binding =
+        binding.map(|(position, _)| format!("`{}`", problem.describe_condition(position)));
+    let has_demand = problem.request.nodes[request.index()]
+        .demand
+        .iter()
+        .any(|amount| *amount > 0);
+    let limits = [
+        ("`capacity`", problem.capacity.is_some()),
+        ("`resources`", has_demand),
+    ];
+    let limits = limits
+        .into_iter()
+        .filter(|(_, applies)| *applies)
+        .map(|(key, _)| key.to_owned());
     let why = match binding.dedup().chain(limits).collect_vec().as_slice() {
         _ if let Some(reason) = cut_short => format!("; {reason}"),
         [] => ", but none took it".to_owned(),
-        conditions => format!(", but none took it together with others under {}", list(conditions)),
+        conditions => format!(
+            ", but none took it together with others under {}",
+            list(conditions)
+        ),
     };
     format!("{} could hold it alone{why}", nodes(&bidders))
 }
 
 fn cost(summary: &Summary, request: &RequestSummary) -> String {
-    let link = if summary.shortcuts == 0 { "edge" } else { "edge or shortcut" };
-    let each =
-        request.messages_per_edge.map_or(String::new(), |rate| format!(" ({} per {link})", decimal(rate, 2)));
-    let lost = only_if(summary.messages_lost > 0, format!(", {} lost", count(summary.messages_lost)));
-    let (messages, hops) = (counted(summary.messages, "message"), counted(request.hops.into(), "hop"));
+    let link = if summary.shortcuts == 0 {
+        "edge"
+    } else {
+        "edge or shortcut"
+    };
+    let each = request.messages_per_edge.map_or(String::new(), |rate| {
+        format!(" ({} per {link})", decimal(rate, 2))
+    });
+    let lost = only_if(
+        summary.messages_lost > 0,
+        format!(", {} lost", count(summary.messages_lost)),
+    );
+    let (messages, hops) = (
+        counted(summary.messages, "message"),
+        counted(request.hops.into(), "hop"),
+    );
     let held = counted(request.retained_max as u64, "bid");
-    format!("{messages}{each}{lost}, {}, {hops}; a node ends with at most {held}", bytes(summary.bytes))
+    format!(
+        "{messages}{each}{lost}, {}, {hops}; a node ends with at most {held}",
+        bytes(summary.bytes)
+    )
 }
 
 /// The reassignments in one period of an oscillation, one row per request node.
@@ -165,18 +277,26 @@ pub fn cycle_rows(cycle: &CycleSummary) -> Vec<String> {
     let name = |node: &Option<String>| node.as_deref().map_or("none".to_owned(), printable);
     let mut holders: IndexMap<&str, Vec<String>> = IndexMap::new();
     for change in &cycle.changes {
-        holders.entry(&change.request).or_insert_with(|| vec![name(&change.from)]).push(name(&change.to));
+        holders
+            .entry(&change.request)
+            .or_insert_with(|| vec![name(&change.from)])
+            .push(name(&change.to));
     }
     first_rows(holders.iter().map(|(request, holders)| {
         let more = holders.len().saturating_sub(CHAIN_MAX + 1) as u64;
         let more = only_if(more > 0, format!(" and {} more", counted(more, "change")));
         let chain = holders.iter().take(CHAIN_MAX + 1).join(" → ");
-        format!("{}: {chain}{more} every {period}", styled_name(STRONG, request))
+        format!(
+            "{}: {chain}{more} every {period}",
+            styled_name(STRONG, request)
+        )
     }))
 }
 
 fn first_rows(rows: impl ExactSizeIterator<Item = String>) -> Vec<String> {
-    at_most(ROWS_MAX, rows, |more| format!("and {} more in {}", count(more), Summary::FILE_NAME))
+    at_most(ROWS_MAX, rows, |more| {
+        format!("and {} more in {}", count(more), Summary::FILE_NAME)
+    })
 }
 
 #[cfg(test)]
@@ -202,7 +322,13 @@ conditions:
 
     fn why(request: &str, is_cut_short: bool) -> String {
         let specs = Registry::default().specs();
-        let plan = load_text(TWO_ISLANDS, "a.yaml".as_ref(), &Overrides::default(), &specs).unwrap();
+        let plan = load_text(
+            TWO_ISLANDS,
+            "a.yaml".as_ref(),
+            &Overrides::default(),
+            &specs,
+        )
+        .unwrap();
         why_unstitched(
             &plan.instance,
             plan.instance.request.find(request).unwrap(),
@@ -214,8 +340,14 @@ conditions:
     #[test]
     fn reasons_are_counted_if_no_node_can_hold_it() {
         let why = why("high", false);
-        assert!(why.starts_with("0 of 2 container nodes can hold it: "), "{why}");
-        assert!(why.contains("1 rank not above 2") && why.contains("1 no `rank`"), "{why}");
+        assert!(
+            why.starts_with("0 of 2 container nodes can hold it: "),
+            "{why}"
+        );
+        assert!(
+            why.contains("1 rank not above 2") && why.contains("1 no `rank`"),
+            "{why}"
+        );
     }
 
     #[test]
@@ -230,6 +362,9 @@ conditions:
     fn conditions_with_other_request_nodes_are_named() {
         let named = "2 container nodes could hold it alone, but none took it together with others under `diff` and `share group`";
         assert_eq!(why("x", false), named);
-        assert_eq!(why("x", true), "2 container nodes could hold it alone; the search ended at a limit");
+        assert_eq!(
+            why("x", true),
+            "2 container nodes could hold it alone; the search ended at a limit"
+        );
     }
 }

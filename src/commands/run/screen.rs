@@ -5,7 +5,9 @@ use huddle_sim::record::{PlacedSummary, Summary};
 use huddle_sim::recorder::SavedRun;
 
 use super::{jobs, request};
-use crate::console::{self, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name};
+use crate::console::{
+    self, FAINT, GOOD, REMARKABLE, STRONG, WRONG, printable, styled, styled_name,
+};
 use crate::expectation::described;
 use crate::options::Printing;
 use crate::table::Rows;
@@ -30,47 +32,91 @@ pub fn text(plan: &Plan, run: &SavedRun, printing: Printing) -> String {
 }
 
 fn whole(plan: &Plan, run: &SavedRun) -> String {
-    let summary @ Summary { strategy, runtime, seed, measured, .. } = &run.summary;
+    let summary @ Summary {
+        strategy,
+        runtime,
+        seed,
+        measured,
+        ..
+    } = &run.summary;
     let nodes = counted(summary.nodes as u64, "container node");
-    let common =
-        format!("{runtime} runtime, seed {seed}; {nodes}, {}", counted(summary.edges as u64, "edge"));
+    let common = format!(
+        "{runtime} runtime, seed {seed}; {nodes}, {}",
+        counted(summary.edges as u64, "edge")
+    );
     let mut rows = Rows::default();
     let facts = match &summary.placed {
         PlacedSummary::Request(found) => {
             request::add(&mut rows, run, found);
-            let shortcuts =
-                only_if(summary.shortcuts > 0, counted(summary.shortcuts as u64, "shortcut") + ", ");
+            let shortcuts = only_if(
+                summary.shortcuts > 0,
+                counted(summary.shortcuts as u64, "shortcut") + ", ",
+            );
             let requests = counted(found.request_nodes as u64, "request node");
-            format!("{}, {common}, {shortcuts}{requests}", summary.strategy_in_words())
+            format!(
+                "{}, {common}, {shortcuts}{requests}",
+                summary.strategy_in_words()
+            )
         }
         PlacedSummary::Jobs(found) => {
             jobs::add(&mut rows, found);
-            only_if(found.has_jobs(), format!("{strategy}, credits {}, ", found.credits)) + &common
+            only_if(
+                found.has_jobs(),
+                format!("{strategy}, credits {}, ", found.credits),
+            ) + &common
         }
     };
     let rate = count(measured.messages_per_second.round() as u64);
     let rate = only_if(summary.messages > 0, format!(", {rate} messages/s"));
-    let peak =
-        measured.peak_memory_bytes.map_or(String::new(), |peak| format!(", {} peak memory", bytes(peak)));
-    rows.add("measured", [format!("took {}{rate}{peak}", milliseconds(measured.wall_seconds * 1e3))]);
+    let peak = measured.peak_memory_bytes.map_or(String::new(), |peak| {
+        format!(", {} peak memory", bytes(peak))
+    });
+    rows.add(
+        "measured",
+        [format!(
+            "took {}{rate}{peak}",
+            milliseconds(measured.wall_seconds * 1e3)
+        )],
+    );
     let (all, unmet) = (summary.expectations.len(), unmet(summary));
-    let met =
-        styled(if unmet.is_empty() { GOOD } else { WRONG }, format!("{} of {all} met", all - unmet.len()));
-    rows.add("expected", (all > 0).then_some(met).into_iter().chain(unmet));
+    let met = styled(
+        if unmet.is_empty() { GOOD } else { WRONG },
+        format!("{} of {all} met", all - unmet.len()),
+    );
+    rows.add(
+        "expected",
+        (all > 0).then_some(met).into_iter().chain(unmet),
+    );
     rows.add("broken", broken(summary));
-    rows.add("notices", summary.notices.iter().map(|notice| printable(notice)));
+    rows.add(
+        "notices",
+        summary.notices.iter().map(|notice| printable(notice)),
+    );
     let replaced = only_if(run.has_replaced, ", in place of an earlier run");
     rows.add("output", [console::printable_path(&run.folder) + &replaced]);
     // Further lines are indented, so that they cannot imitate a row of the screen.
-    let description: Vec<String> =
-        console::printable_lines(plan.description.trim()).lines().map(fitted).collect();
+    let description: Vec<String> = console::printable_lines(plan.description.trim())
+        .lines()
+        .map(fitted)
+        .collect();
     let description = only_if(!description.is_empty(), description.join("\n  ") + "\n");
-    let (name, facts) = (styled_name(STRONG, &summary.scenario), styled(FAINT, fitted(&printable(&facts))));
-    format!("{name}: {}\n{description}{facts}\n{}\n", verdict(summary), rows.text)
+    let (name, facts) = (
+        styled_name(STRONG, &summary.scenario),
+        styled(FAINT, fitted(&printable(&facts))),
+    );
+    format!(
+        "{name}: {}\n{description}{facts}\n{}\n",
+        verdict(summary),
+        rows.text
+    )
 }
 
 /// One line, for repeated runs.
-fn line(SavedRun { summary, folder, .. }: &SavedRun) -> String {
+fn line(
+    SavedRun {
+        summary, folder, ..
+    }: &SavedRun,
+) -> String {
     let met = match unmet(summary).is_empty() {
         true => only_if(!summary.expectations.is_empty(), ", as expected"),
         false => format!(", {}", styled(WRONG, "not as expected")),
@@ -80,12 +126,23 @@ fn line(SavedRun { summary, folder, .. }: &SavedRun) -> String {
         PlacedSummary::Jobs(found) => jobs::line(found),
     };
     let folder = styled(FAINT, console::printable_path(folder));
-    format!("seed {}  {}  {result}{met}  {folder}\n", summary.seed, verdict(summary))
+    format!(
+        "seed {}  {}  {result}{met}  {folder}\n",
+        summary.seed,
+        verdict(summary)
+    )
 }
 
-fn verdict(Summary { verdict, partial, .. }: &Summary) -> String {
+fn verdict(
+    Summary {
+        verdict, partial, ..
+    }: &Summary,
+) -> String {
     match verdict.as_str() {
-        _ if *partial => styled(REMARKABLE, format!("{verdict} (interrupted, partial result)")),
+        _ if *partial => styled(
+            REMARKABLE,
+            format!("{verdict} (interrupted, partial result)"),
+        ),
         "converged" | "completed" => styled(GOOD, verdict),
         _ => styled(REMARKABLE, verdict),
     }
@@ -93,12 +150,25 @@ fn verdict(Summary { verdict, partial, .. }: &Summary) -> String {
 
 /// The expectations that do not hold.
 fn unmet(summary: &Summary) -> Vec<String> {
-    let unmet = summary.expectations.iter().filter(|expectation| !expectation.ok);
-    unmet.map(|one| format!("{}: {}", styled_name(WRONG, &one.name), described(one))).collect()
+    let unmet = summary
+        .expectations
+        .iter()
+        .filter(|expectation| !expectation.ok);
+    unmet
+        .map(|one| format!("{}: {}", styled_name(WRONG, &one.name), described(one)))
+        .collect()
 }
 
 /// The properties that do not hold.
 fn broken(summary: &Summary) -> Vec<String> {
     let broken = summary.properties.iter().filter(|property| !property.ok);
-    broken.map(|one| format!("{}: {}", styled_name(WRONG, &one.name), printable(&one.message))).collect()
+    broken
+        .map(|one| {
+            format!(
+                "{}: {}",
+                styled_name(WRONG, &one.name),
+                printable(&one.message)
+            )
+        })
+        .collect()
 }

@@ -107,8 +107,14 @@ impl Case {
         blesses: bool,
     ) -> (Self, Option<(Plan, Judge)>) {
         // A file to bless is read first, so that later changes are noticed. If that fails, so does loading it.
-        let original = blesses.then(|| source::read_bytes(&file, source::BYTES_MAX).ok()).flatten();
-        let mut case = Self { file, original, ..Self::default() };
+        let original = blesses
+            .then(|| source::read_bytes(&file, source::BYTES_MAX).ok())
+            .flatten();
+        let mut case = Self {
+            file,
+            original,
+            ..Self::default()
+        };
         case.ending = match load(&case.file, overrides, &pipeline.registry) {
             Err(findings) => Ending::Invalid(findings),
             Ok(plan) => {
@@ -150,35 +156,61 @@ impl Case {
         if !summary.is_as_it_should() && self.failures.len() < FAILURES_MAX {
             self.add_failure(plan, summary, overrides.clone());
         }
-        let is_met = self.quota.is_met(self.tally.met(), self.tally.runs()) && self.tally.keeps_properties();
+        let is_met =
+            self.quota.is_met(self.tally.met(), self.tally.runs()) && self.tally.keeps_properties();
         self.ending = match &self.original {
             _ if self.tally.runs() < plan.run.repeat.into() => return,
-            Some(original) if !is_met || plan.expect.is_empty() => {
-                self.bless(original, plan).map_or_else(Ending::NotBlessed, Ending::Blessed)
-            }
+            Some(original) if !is_met || plan.expect.is_empty() => self
+                .bless(original, plan)
+                .map_or_else(Ending::NotBlessed, Ending::Blessed),
             _ if is_met => Ending::Passed,
             _ => Ending::Failed,
         };
     }
 
     fn add_failure(&mut self, plan: &Plan, summary: Summary, mut overrides: Overrides) {
-        let Summary { seed, verdict, mut expectations, properties, .. } = summary;
+        let Summary {
+            seed,
+            verdict,
+            mut expectations,
+            properties,
+            ..
+        } = summary;
         // What must hold in every run is expected, too.
         for property in properties.into_iter().filter(|property| !property.ok) {
             let (name, found) = (property.name, property.message.into());
-            expectations.push(ExpectationSummary { name, ok: false, expected: true.into(), found });
+            expectations.push(ExpectationSummary {
+                name,
+                ok: false,
+                expected: true.into(),
+                found,
+            });
         }
         overrides.seed = (overrides.seed.is_some() || seed != plan.run.seed).then_some(seed);
         overrides.repeat = (plan.run.repeat > 1 || overrides.repeat.is_some()).then_some(1);
-        let replay = format!("huddle run{} {}", shell::options(&overrides), shell::path(&self.file));
-        self.failures.push(FailedRun { seed, verdict, expectations, replay });
+        let replay = format!(
+            "huddle run{} {}",
+            shell::options(&overrides),
+            shell::path(&self.file)
+        );
+        self.failures.push(FailedRun {
+            seed,
+            verdict,
+            expectations,
+            replay,
+        });
     }
 
     /// Decides the result when no more runs follow.
     pub fn give_up(&mut self, is_interrupted: bool) {
-        let has_failed = self.quota == Quota::All && !self.failures.is_empty() && self.original.is_none();
+        let has_failed =
+            self.quota == Quota::All && !self.failures.is_empty() && self.original.is_none();
         if self.is_open() && (is_interrupted || has_failed) {
-            self.ending = if is_interrupted { Ending::Interrupted } else { Ending::Failed };
+            self.ending = if is_interrupted {
+                Ending::Interrupted
+            } else {
+                Ending::Failed
+            };
         }
     }
 
@@ -188,15 +220,30 @@ impl Case {
     /// When an expectation cannot express the results, the text cannot be changed in place, the file has changed since the runs
     /// began, or the system refuses. The file is then unchanged.
     fn bless(&self, original: &[u8], plan: &Plan) -> Result<String, Failure> {
-        let text = str::from_utf8(original).map_err(|_| Failure::input("the file is not UTF-8 text"))?;
+        let text =
+            str::from_utf8(original).map_err(|_| Failure::input("the file is not UTF-8 text"))?;
         let blessed = bless(text, plan, &self.tally).map_err(Failure::input)?;
-        let Some(blessed) = blessed else { return Ok(String::new()) };
-        if let Err(all) = load_text(&blessed, &self.file, &Overrides::default(), &registry().specs()) {
-            let findings = all.findings().iter().map(|it| format!("{}: {}", it.field, it.message)).join("; ");
+        let Some(blessed) = blessed else {
+            return Ok(String::new());
+        };
+        if let Err(all) = load_text(
+            &blessed,
+            &self.file,
+            &Overrides::default(),
+            &registry().specs(),
+        ) {
+            let findings = all
+                .findings()
+                .iter()
+                .map(|it| format!("{}: {}", it.field, it.message))
+                .join("; ");
             bail!("the new expectations would not be valid: {findings}");
         }
         let is_unchanged = std::fs::read(&self.file).is_ok_and(|now| now == original);
-        ensure!(is_unchanged, "the file has changed during the test; bless it again");
+        ensure!(
+            is_unchanged,
+            "the file has changed during the test; bless it again"
+        );
         files::replace(&self.file, &blessed)?;
         Ok(difference(text, &blessed))
     }
@@ -205,7 +252,12 @@ impl Case {
 /// The changed lines, with one unchanged line around them.
 fn difference(old: &str, new: &str) -> String {
     let difference = TextDiff::from_lines(old, new);
-    difference.unified_diff().context_radius(1).missing_newline_hint(false).to_string().replace('\r', "")
+    difference
+        .unified_diff()
+        .context_radius(1)
+        .missing_newline_hint(false)
+        .to_string()
+        .replace('\r', "")
 }
 
 #[cfg(test)]

@@ -69,19 +69,31 @@ pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
         })),
         Printing::Problems if case.ending.exit() == Exit::Done => String::new(),
         Printing::Problems | Printing::Screen => {
-            let (label, file) = (styled(style, format!("{label:<9}")), console::printable_path(&case.file));
-            let result = printable(&message(case)) + &only_if(case.tally.runs() > 0, took(case.wall));
-            format!("{label} {}: {result}\n{}", styled(STRONG, file), details(case, is_coloured))
+            let (label, file) = (
+                styled(style, format!("{label:<9}")),
+                console::printable_path(&case.file),
+            );
+            let result =
+                printable(&message(case)) + &only_if(case.tally.runs() > 0, took(case.wall));
+            format!(
+                "{label} {}: {result}\n{}",
+                styled(STRONG, file),
+                details(case, is_coloured)
+            )
         }
     }
 }
 
 /// The last line, with the number of scenarios by ending.
 pub fn total(cases: &[Case], wall: Duration, printing: Printing) -> String {
-    let mut json = json!({"scenarios": cases.len(), "measured": {"wall_seconds": wall.as_secs_f64()}});
+    let mut json =
+        json!({"scenarios": cases.len(), "measured": {"wall_seconds": wall.as_secs_f64()}});
     let mut shown = Vec::new();
     for (endings, words, style) in TOTALS {
-        let number = cases.iter().filter(|case| endings.contains(&names(&case.ending).0)).count() as u64;
+        let number = cases
+            .iter()
+            .filter(|case| endings.contains(&names(&case.ending).0))
+            .count() as u64;
         json[endings[0]] = number.into();
         shown.extend((number > 0).then(|| styled(style, format!("{} {words}", count(number)))));
     }
@@ -94,7 +106,10 @@ pub fn total(cases: &[Case], wall: Duration, printing: Printing) -> String {
 }
 
 fn took(wall: Duration) -> String {
-    styled(FAINT, format!(" ({})", milliseconds(wall.as_secs_f64() * 1e3)))
+    styled(
+        FAINT,
+        format!(" ({})", milliseconds(wall.as_secs_f64() * 1e3)),
+    )
 }
 
 /// The result in a few words.
@@ -106,24 +121,37 @@ fn message(case: &Case) -> String {
             let required = match case.quota {
                 Quota::All => String::new(),
                 Quota::Share(share) => {
-                    format!(", at least {} % required", decimal(f64::from(share) / 1e4, 4))
+                    format!(
+                        ", at least {} % required",
+                        decimal(f64::from(share) / 1e4, 4)
+                    )
                 }
             };
             format!("{expectations} met in {met} of {runs} runs{required}")
         }
-        Ending::Passed | Ending::Failed => case.failures.first().map_or(expectations + " met", |failure| {
-            let met = failure.expectations.iter().filter(|expectation| expectation.ok).count();
-            format!(
-                "{} of {} met",
-                count(met as u64),
-                counted(failure.expectations.len() as u64, "expectation")
-            )
-        }),
+        Ending::Passed | Ending::Failed => {
+            case.failures
+                .first()
+                .map_or(expectations + " met", |failure| {
+                    let met = failure
+                        .expectations
+                        .iter()
+                        .filter(|expectation| expectation.ok)
+                        .count();
+                    format!(
+                        "{} of {} met",
+                        count(met as u64),
+                        counted(failure.expectations.len() as u64, "expectation")
+                    )
+                })
+        }
         Ending::Blessed(difference) if difference.is_empty() => "no changes needed".to_owned(),
         Ending::Blessed(_) => "now expects these results".to_owned(),
         Ending::NotBlessed(failure) | Ending::Refused(failure) => failure.to_string(),
         Ending::NoExpectations => "no expectations, so nothing was tested".to_owned(),
-        Ending::Invalid(findings) => counted(findings.findings().len() as u64, "finding") + "; not run",
+        Ending::Invalid(findings) => {
+            counted(findings.findings().len() as u64, "finding") + "; not run"
+        }
         Ending::Interrupted => "interrupted".to_owned(),
         Ending::NotRun => "not run, because another scenario failed".to_owned(),
     }
@@ -138,41 +166,69 @@ fn details(case: &Case, is_coloured: bool) -> String {
     };
     // They may say why a result is not what it should be.
     let mut notices = Rows::default();
-    notices.add("notices", case.notices.iter().map(|notice| printable(notice)));
+    notices.add(
+        "notices",
+        case.notices.iter().map(|notice| printable(notice)),
+    );
     match &case.ending {
         Ending::Failed | Ending::NotBlessed(_) => failed_runs(case) + &notices.text,
         Ending::Blessed(difference) => {
-            difference.lines().map(|line| format!("  {}\n", changed(line))).join("") + &notices.text
+            difference
+                .lines()
+                .map(|line| format!("  {}\n", changed(line)))
+                .join("")
+                + &notices.text
         }
         Ending::Invalid(findings) => findings.render(is_coloured),
         _ => String::new(),
     }
 }
 
-fn failed_runs(Case { failures, tally, .. }: &Case) -> String {
+fn failed_runs(
+    Case {
+        failures, tally, ..
+    }: &Case,
+) -> String {
     let mut rows = Rows::default();
     for failure in failures {
-        rows.add("seed", (tally.runs() > 1).then(|| styled(STRONG, failure.seed)));
-        for expectation in failure.expectations.iter().filter(|expectation| !expectation.ok) {
+        rows.add(
+            "seed",
+            (tally.runs() > 1).then(|| styled(STRONG, failure.seed)),
+        );
+        for expectation in failure
+            .expectations
+            .iter()
+            .filter(|expectation| !expectation.ok)
+        {
             rows.add(&expectation.name, expectation::rows(expectation));
         }
         rows.add("replay", [printable(&failure.replay)]);
     }
     let more = (tally.runs() - tally.met()).saturating_sub(failures.len() as u64);
-    rows.add("", (more > 0).then(|| format!("and {}", counted(more, "more run"))));
+    rows.add(
+        "",
+        (more > 0).then(|| format!("and {}", counted(more, "more run"))),
+    );
     rows.text
 }
 
 /// One suite with a case for each scenario.
 pub fn junit(cases: &[Case], wall: Duration) -> String {
     let (mut report, mut suite) = (Report::new("huddle"), TestSuite::new("huddle test"));
-    suite.set_time(wall).add_test_cases(cases.iter().map(junit_case));
-    report.set_time(wall).add_test_suite(suite).to_string().expect("writing UTF-8 to memory cannot fail")
+    suite
+        .set_time(wall)
+        .add_test_cases(cases.iter().map(junit_case));
+    report
+        .set_time(wall)
+        .add_test_suite(suite)
+        .to_string()
+        .expect("writing UTF-8 to memory cannot fail")
 }
 
 fn junit_case(case: &Case) -> TestCase {
     // XML allows neither control characters nor the noncharacters of Unicode.
-    let valid = |text: &str| console::printable_lines(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
+    let valid =
+        |text: &str| console::printable_lines(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
     let mut status = match &case.ending {
         Ending::Passed | Ending::Blessed(_) => TestCaseStatus::success(),
         Ending::Failed => TestCaseStatus::non_success(NonSuccessKind::Failure),
@@ -225,9 +281,16 @@ mod tests {
         let text = junit(&[result], Duration::from_secs(2));
         let read = Report::deserialize_from_str(&text).expect("the report can be read back");
         let case = &read.test_suites[0].test_cases[0];
-        assert!(case.name.as_str().starts_with("a\\u{1b}[31m<&\"']]>\\u{0}\\u{202e}"), "{:?}", case.name);
-        let allowed =
-            |character: char| character == '\n' || !character.is_control() && character != '\u{ffff}';
+        assert!(
+            case.name
+                .as_str()
+                .starts_with("a\\u{1b}[31m<&\"']]>\\u{0}\\u{202e}"),
+            "{:?}",
+            case.name
+        );
+        let allowed = |character: char| {
+            character == '\n' || !character.is_control() && character != '\u{ffff}'
+        };
         assert!(text.chars().all(allowed), "{text:?}");
     }
 }

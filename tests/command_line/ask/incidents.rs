@@ -14,51 +14,86 @@ fn with_a_silent_node() -> Cluster {
 }
 
 #[test]
-fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_made_again_only_if_that_is_lost() {
+fn the_pod_of_a_statefulset_that_is_being_deleted_on_a_silent_node_is_made_again_only_if_that_is_lost()
+ {
     let ask = |cores: u32, question| {
-        let set = saved(&controller("StatefulSet", "db", &format!("cpu: {cores}"), ["replicas: 2", ""]));
+        let set = saved(&controller(
+            "StatefulSet",
+            "db",
+            &format!("cpu: {cores}"),
+            ["replicas: 2", ""],
+        ));
         let db = |name, place, state| pod(name, ("StatefulSet", "db"), place, state);
         let pods = db("db-0", (cores, "a-0"), [DELETED, "Running"]) + &db("db-1", (3, "a-1"), RUNS);
         ask_about(with_a_silent_node(), &(set + &pods), question).1
     };
-    assert_eq!([ask(5, "lose node/a-0"), ask(3, "lose node/a-0")], [Some(1), Some(0)]);
+    assert_eq!(
+        [ask(5, "lose node/a-0"), ask(3, "lose node/a-0")],
+        [Some(1), Some(0)]
+    );
     assert_eq!([ask(3, "lose node/a-1"), ask(3, "upgrade")], [Some(0); 2]);
 }
 
 #[test]
 fn the_loss_of_one_silent_node_does_not_free_the_pod_of_another() {
-    let set =
-        saved(&controller("StatefulSet", "db", "cpu: 3", ["replicas: 2, podManagementPolicy: Parallel", ""]));
+    let set = saved(&controller(
+        "StatefulSet",
+        "db",
+        "cpu: 3",
+        ["replicas: 2, podManagementPolicy: Parallel", ""],
+    ));
     let pods = [0, 1].map(|n| {
-        pod(&format!("db-{n}"), ("StatefulSet", "db"), (3, &format!("a-{n}")), [DELETED, "Running"])
+        pod(
+            &format!("db-{n}"),
+            ("StatefulSet", "db"),
+            (3, &format!("a-{n}")),
+            [DELETED, "Running"],
+        )
     });
     let mut cluster = with_a_silent_node();
     cluster.items[1]["status"] = cluster.items[0]["status"].clone();
-    assert_eq!(ask_about(cluster, &(set + &pods.concat()), "lose node/a-1").1, Some(0));
+    assert_eq!(
+        ask_about(cluster, &(set + &pods.concat()), "lose node/a-1").1,
+        Some(0)
+    );
 }
 
 #[test]
 fn a_pod_that_tolerates_a_silent_node_without_a_limit_is_not_replaced() {
     let moves = |more: &str| {
-        let toleration = format!("tolerations: [{{operator: Exists, effect: NoExecute, {more}}}], nodeName");
-        all_fit(with_a_silent_node(), &[&web_on(&["a-0"]).replace("nodeName", &toleration)])
+        let toleration =
+            format!("tolerations: [{{operator: Exists, effect: NoExecute, {more}}}], nodeName");
+        all_fit(
+            with_a_silent_node(),
+            &[&web_on(&["a-0"]).replace("nodeName", &toleration)],
+        )
     };
     assert!(moves("tolerationSeconds: 300") && !moves(""));
-    assert!(moves("key: node.kubernetes.io/not-ready") && !moves("key: node.kubernetes.io/unreachable"));
+    assert!(
+        moves("key: node.kubernetes.io/not-ready") && !moves("key: node.kubernetes.io/unreachable")
+    );
 }
 
 #[test]
 fn pods_of_a_vanished_node_and_those_that_a_job_waits_for_use_up_its_retries() {
     let fits = |own: &str, node, state| {
         let job = saved(&controller("Job", "it", "cpu: 1", [own, ""]));
-        let pods = ["one", "two"].map(|name| pod(name, ("Job", "it"), (1, node), state)).concat();
+        let pods = ["one", "two"]
+            .map(|name| pod(name, ("Job", "it"), (1, node), state))
+            .concat();
         all_fit(Cluster::with(&["a"], 1), &[&job, &pods])
     };
-    for (more, node, state) in
-        [("", "spot", RUNS), ("podReplacementPolicy: Failed", "a-0", [DELETED, "Running"])]
-    {
-        let with =
-            |retries: u32| fits(&format!("parallelism: 2, backoffLimit: {retries}, {more}"), node, state);
+    for (more, node, state) in [
+        ("", "spot", RUNS),
+        ("podReplacementPolicy: Failed", "a-0", [DELETED, "Running"]),
+    ] {
+        let with = |retries: u32| {
+            fits(
+                &format!("parallelism: 2, backoffLimit: {retries}, {more}"),
+                node,
+                state,
+            )
+        };
         assert!(with(2) && !with(1), "{node}");
     }
 }
@@ -74,7 +109,12 @@ fn shrink_removes_the_node_that_an_autoscaler_is_removing() {
 
 #[test]
 fn a_pod_that_has_not_started_on_its_node_does_not_count_for_a_budget() {
-    let budget = object("policy/v1", "PodDisruptionBudget", "web", "spec: {selector: {}, minAvailable: 1}");
+    let budget = object(
+        "policy/v1",
+        "PodDisruptionBudget",
+        "web",
+        "spec: {selector: {}, minAvailable: 1}",
+    );
     let code = |phase| {
         let pods = web_on(&["a-0", "a-1"]).replacen("Running", phase, 1);
         ask_about(Cluster::with(&["a"], 3), &(pods + &budget), "upgrade").1
@@ -87,7 +127,12 @@ fn what_is_in_a_namespace_that_is_being_deleted_needs_no_node() {
     let code = |more: &str| {
         let namespace =
             format!("---\n{{apiVersion: v1, kind: Namespace, metadata: {{{more} name: shop}}}}\n");
-        ask_about(Cluster::with(&["a"], 1), &(web_on(&["a-0"]) + &namespace), "lose node/a-0").1
+        ask_about(
+            Cluster::with(&["a"], 1),
+            &(web_on(&["a-0"]) + &namespace),
+            "lose node/a-0",
+        )
+        .1
     };
     assert_eq!(["", DELETED].map(code), [Some(1), Some(0)]);
 }
@@ -99,13 +144,28 @@ fn answers_in_an_incident_say_what_they_leave_out() {
         line.contains(words)
     };
     let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}";
-    let stuck = pod("old", ("Deployment", "web"), (1, "a-0"), [DELETED, "Running"]);
+    let stuck = pod(
+        "old",
+        ("Deployment", "web"),
+        (1, "a-0"),
+        [DELETED, "Running"],
+    );
     let keeps = "may keep other pods waiting";
-    assert!(says(&stuck.replace("nodeName", &format!("{apart}, nodeName")), keeps) && !says(&stuck, keeps));
+    assert!(
+        says(
+            &stuck.replace("nodeName", &format!("{apart}, nodeName")),
+            keeps
+        ) && !says(&stuck, keeps)
+    );
     let web = |requests, of_pods| saved(&controller("Deployment", "web", requests, ["", of_pods]));
-    assert!(says(&web("cpu: 9", ""), "1 pod waits already") && !says(&web("cpu: 1", ""), "already"));
-    let rolled = |of_pods| web("cpu: 1", of_pods) + &pod("old", ("Deployment", "web"), (1, "a-1"), RUNS);
-    assert!(says(&rolled(apart), "may need more nodes") && !says(&rolled(""), "may need more nodes"));
+    assert!(
+        says(&web("cpu: 9", ""), "1 pod waits already") && !says(&web("cpu: 1", ""), "already")
+    );
+    let rolled =
+        |of_pods| web("cpu: 1", of_pods) + &pod("old", ("Deployment", "web"), (1, "a-1"), RUNS);
+    assert!(
+        says(&rolled(apart), "may need more nodes") && !says(&rolled(""), "may need more nodes")
+    );
 }
 
 #[test]
@@ -120,9 +180,12 @@ fn the_pod_of_a_silent_node_does_not_make_up_for_another_lost_one() {
     let mut cluster = Cluster::with(&["a"], 2);
     cluster.items.extend(Cluster::with(&["b"], 1).items);
     cluster.items[0]["status"]["allocatable"]["cpu"] = "1".into();
-    cluster.items[1]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
+    cluster.items[1]["status"]["conditions"] =
+        serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
     cluster.items[2]["status"]["allocatable"]["cpu"] = "3".into();
-    let place = cluster.deploy("web", spec, &["a-0", "a-1", "b-0", "b-0"]).place();
+    let place = cluster
+        .deploy("web", spec, &["a-0", "a-1", "b-0", "b-0"])
+        .place();
     let (text, _) = super::answer(&place, "lose a-0 a-1");
     assert!(text.contains("1 of 2 pods does not run again"), "{text}");
 }

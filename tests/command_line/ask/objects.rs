@@ -28,14 +28,19 @@ fn every_list_of_a_file_is_read_or_refused() {
     let place = Place::with(&[("cluster.json", &format!("{nodes:#}\n{pods:#}\n"))]);
     assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
 
-    let place =
-        Place::with(&[("cluster.json", &format!("{nodes:#}\n{}{}", pods["items"][0], pods["items"][1]))]);
+    let place = Place::with(&[(
+        "cluster.json",
+        &format!("{nodes:#}\n{}{}", pods["items"][0], pods["items"][1]),
+    )]);
     assert_eq!(answer(&place, "lose node/a-0").1, Some(1));
 
     let as_yaml = |list: &Value| format!("apiVersion: v1\nitems: {}\nkind: List\n", list["items"]);
-    let refused =
-        Place::with(&[("two.yaml", &(as_yaml(&nodes) + &as_yaml(&pods)))]).run("ask pending -f two.yaml");
-    assert!(refused.code == Some(2) && refused.error.contains("two.yaml:6:1"), "{refused:?}");
+    let refused = Place::with(&[("two.yaml", &(as_yaml(&nodes) + &as_yaml(&pods)))])
+        .run("ask pending -f two.yaml");
+    assert!(
+        refused.code == Some(2) && refused.error.contains("two.yaml:6:1"),
+        "{refused:?}"
+    );
 }
 
 #[test]
@@ -46,8 +51,9 @@ fn workloads_that_fit_the_same_nodes_share_one_attribute() {
         spec
     };
     let workloads = [("cart", "a-0"), ("mail", "a-1"), ("web", "a-0")].into_iter();
-    let cluster =
-        workloads.fold(Cluster::with(&["a"], 2), |all, (name, node)| all.deploy(name, on(node), &[node]));
+    let cluster = workloads.fold(Cluster::with(&["a"], 2), |all, (name, node)| {
+        all.deploy(name, on(node), &[node])
+    });
     let place = cluster.place();
     let scenario = place.run("import cluster.json").output;
     assert_eq!(
@@ -55,7 +61,10 @@ fn workloads_that_fit_the_same_nodes_share_one_attribute() {
         [3, 2, 0],
         "{scenario}"
     );
-    assert_eq!(answer(&place, "lose node/a-0").0, "No: if node a-0 is lost, 2 of 2 pods do not run again.");
+    assert_eq!(
+        answer(&place, "lose node/a-0").0,
+        "No: if node a-0 is lost, 2 of 2 pods do not run again."
+    );
 }
 
 #[test]
@@ -64,7 +73,10 @@ fn pods_keep_their_priority_if_its_class_is_not_in_the_files() {
     cluster.items[1]["status"] = serde_json::json!({"updatedReplicas": 1});
     cluster.items[2]["spec"]["priority"] = 1000.into();
     let (_, all) = pending_with(cluster, &made_pod("name: low", 4, "priority: 10", ""));
-    assert!(all.contains("pod/low -n shop: 1 of 1 waiting") && !all.contains("deployment/web"), "{all}");
+    assert!(
+        all.contains("pod/low -n shop: 1 of 1 waiting") && !all.contains("deployment/web"),
+        "{all}"
+    );
 }
 
 #[test]
@@ -79,10 +91,17 @@ fn what_a_shrinking_pod_still_has_does_not_move_with_it() {
 fn a_deployment_does_not_adopt_a_pod_without_its_hash() {
     let cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]);
     // `kubectl` prints this commit without quotes.
-    let pod =
-        made_pod("name: debug, labels: {app: web, commit: 1234e567}", 1, "nodeSelector: {disk: ssd}", "");
+    let pod = made_pod(
+        "name: debug, labels: {app: web, commit: 1234e567}",
+        1,
+        "nodeSelector: {disk: ssd}",
+        "",
+    );
     let (first, all) = pending_with(cluster, &pod);
-    assert!(first == "1 of 2 pods waits." && !all.contains("container node"), "{all}");
+    assert!(
+        first == "1 of 2 pods waits." && !all.contains("container node"),
+        "{all}"
+    );
 }
 
 #[test]
@@ -91,13 +110,20 @@ fn a_pod_that_is_resized_counts_with_the_larger_amount_unless_its_node_has_refus
         let status = format!(
             "containerStatuses: [{{name: c, resources: {{requests: {{cpu: {has}}}}}}}], conditions: [{condition}]"
         );
-        let pods =
-            made_pod("name: old", wanted, "nodeName: a-0", &status) + &made_pod("name: new", 1, "", "");
-        pending_with(Cluster::with(&["a"], 1), &pods).0.contains("1 of 2 pods waits")
+        let pods = made_pod("name: old", wanted, "nodeName: a-0", &status)
+            + &made_pod("name: new", 1, "", "");
+        pending_with(Cluster::with(&["a"], 1), &pods)
+            .0
+            .contains("1 of 2 pods waits")
     };
     let refused = "{type: PodResizePending, status: 'True', reason: Infeasible}";
     assert_eq!(
-        [waits(1, 1, ""), waits(1, 4, ""), waits(4, 1, ""), waits(100, 1, refused)],
+        [
+            waits(1, 1, ""),
+            waits(1, 4, ""),
+            waits(4, 1, ""),
+            waits(100, 1, refused)
+        ],
         [false, true, true, false]
     );
 }
@@ -108,11 +134,22 @@ fn pods_beyond_the_limits_of_their_namespace_are_not_made() {
         let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &[]);
         cluster.items[1]["spec"]["replicas"] = 1.into();
         let head = "apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}";
-        pending_with(cluster, &format!("{{{head}, spec: {{limits: [{{type: Container, {limit}}}]}}}}")).1
+        pending_with(
+            cluster,
+            &format!("{{{head}, spec: {{limits: [{{type: Container, {limit}}}]}}}}"),
+        )
+        .1
     };
-    let limits =
-        ["default: {cpu: 500m}", "max: {cpu: 500m}", "min: {cpu: 2}", "default: {cpu: 1}, min: {cpu: 1}"];
-    assert_eq!(limits.map(|limit| with_limit(limit).contains("rejects its cpu")), [true, true, true, false]);
+    let limits = [
+        "default: {cpu: 500m}",
+        "max: {cpu: 500m}",
+        "min: {cpu: 2}",
+        "default: {cpu: 1}, min: {cpu: 1}",
+    ];
+    assert_eq!(
+        limits.map(|limit| with_limit(limit).contains("rejects its cpu")),
+        [true, true, true, false]
+    );
 }
 
 #[test]
@@ -124,10 +161,21 @@ fn a_daemon_set_takes_room_on_new_nodes_but_not_where_it_cannot_run() {
         )
     };
     let cluster = || Cluster::with(&["a"], 2).deploy("web", cores("3"), &[""]);
-    let on_first = made_pod("name: agent-1, labels: {app: agent}", 2, "nodeName: a-0", "");
-    assert_eq!(pending_with(cluster(), &(daemon_set("cpu: 2") + &on_first)).0, "1 of 1 pod waits.");
+    let on_first = made_pod(
+        "name: agent-1, labels: {app: agent}",
+        2,
+        "nodeName: a-0",
+        "",
+    );
+    assert_eq!(
+        pending_with(cluster(), &(daemon_set("cpu: 2") + &on_first)).0,
+        "1 of 1 pod waits."
+    );
     let (line, _) = pending_with(cluster(), &daemon_set("cpu: 2, nvidia.com/gpu: 1"));
-    assert_eq!(line, "2 of 3 pods wait. There is room for 1 more without a node yet.");
+    assert_eq!(
+        line,
+        "2 of 3 pods wait. There is room for 1 more without a node yet."
+    );
 }
 
 #[test]
@@ -138,8 +186,14 @@ fn resources_of_other_makers_may_be_counted_in_bytes() {
     for node in &mut cluster.items {
         node["status"]["allocatable"]["kubernetes.io/batch-memory"] = "600Gi".into();
     }
-    let ended = cluster.deploy("web", spec, &["a-0", "a-1", ""]).place().run("ask pending -f cluster.json");
-    assert!(ended.output.contains("MiB of batch-memory") && ended.code == Some(1), "{ended:?}");
+    let ended = cluster
+        .deploy("web", spec, &["a-0", "a-1", ""])
+        .place()
+        .run("ask pending -f cluster.json");
+    assert!(
+        ended.output.contains("MiB of batch-memory") && ended.code == Some(1),
+        "{ended:?}"
+    );
 }
 
 /// An object in the namespace `shop`, with more fields in YAML.
@@ -161,7 +215,12 @@ pub(super) fn ask_about(cluster: Cluster, objects: &str, question: &str) -> (Str
 #[test]
 fn a_job_without_a_retry_does_not_run_again() {
     let code = |retries: u32| {
-        let job = object("batch/v1", "Job", "once", &format!("spec: {{backoffLimit: {retries}}}"));
+        let job = object(
+            "batch/v1",
+            "Job",
+            "once",
+            &format!("spec: {{backoffLimit: {retries}}}"),
+        );
         let pod = made_pod(
             "name: once-1, ownerReferences: [{kind: Job, name: once, controller: true}]",
             1,
@@ -176,19 +235,36 @@ fn a_job_without_a_retry_does_not_run_again() {
 #[test]
 fn a_claim_takes_only_a_volume_that_suits_it() {
     let waits = |claim: &str, volume: &str| {
-        let class =
-            object("storage.k8s.io/v1", "StorageClass", "local", "provisioner: kubernetes.io/no-provisioner");
+        let class = object(
+            "storage.k8s.io/v1",
+            "StorageClass",
+            "local",
+            "provisioner: kubernetes.io/no-provisioner",
+        );
         let claim = object(
             "v1",
             "PersistentVolumeClaim",
             "data",
             &format!("spec: {{storageClassName: local, {claim}}}"),
         );
-        let volume =
-            object("v1", "PersistentVolume", "disk", &format!("spec: {{storageClassName: local}}, {volume}"));
-        let pod =
-            made_pod("name: db", 1, "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]", "");
-        ask_about(Cluster::with(&["a"], 2), &[class, claim, volume, pod].concat(), "pending").1 == Some(1)
+        let volume = object(
+            "v1",
+            "PersistentVolume",
+            "disk",
+            &format!("spec: {{storageClassName: local}}, {volume}"),
+        );
+        let pod = made_pod(
+            "name: db",
+            1,
+            "volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]",
+            "",
+        );
+        ask_about(
+            Cluster::with(&["a"], 2),
+            &[class, claim, volume, pod].concat(),
+            "pending",
+        )
+        .1 == Some(1)
     };
     assert!(!waits("volumeMode: Filesystem", ""));
     assert!(waits("volumeMode: Block", "") && waits("selector: {matchLabels: {fast: 'yes'}}", ""));
@@ -205,9 +281,17 @@ fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it
             "v1",
             "PersistentVolume",
             "disk",
-            &format!("spec: {{{}}}, status: {{phase: Bound}}", if is_local { only_first } else { "" }),
+            &format!(
+                "spec: {{{}}}, status: {{phase: Bound}}",
+                if is_local { only_first } else { "" }
+            ),
         );
-        let pod = made_pod("name: db", 1, &format!("nodeName: a-0, volumes: [{{name: v, {volume}}}]"), "");
+        let pod = made_pod(
+            "name: db",
+            1,
+            &format!("nodeName: a-0, volumes: [{{name: v, {volume}}}]"),
+            "",
+        );
         let objects = [
             object("v1", "PersistentVolumeClaim", "db-v", &claim),
             disk.replace(", namespace: shop", ""),
@@ -220,19 +304,35 @@ fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it
         "ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}",
     );
     assert_eq!(
-        [code(named, "Bound"), code(ephemeral, "Bound"), code(named, "Lost")],
+        [
+            code(named, "Bound"),
+            code(ephemeral, "Bound"),
+            code(named, "Lost")
+        ],
         [Some(1), Some(0), Some(1)]
     );
 }
 
 #[test]
 fn a_stateful_set_can_grow_although_kubectl_prints_its_template_of_claims_as_pending() {
-    let class = object("storage.k8s.io/v1", "StorageClass", "fast", "provisioner: ebs.csi.aws.com");
-    let claim = "{metadata: {name: data}, spec: {storageClassName: fast}, status: {phase: Pending}}";
-    let spec =
-        format!("spec: {{replicas: 0, template: {{spec: {}}}, volumeClaimTemplates: [{claim}]}}", cores("2"));
+    let class = object(
+        "storage.k8s.io/v1",
+        "StorageClass",
+        "fast",
+        "provisioner: ebs.csi.aws.com",
+    );
+    let claim =
+        "{metadata: {name: data}, spec: {storageClassName: fast}, status: {phase: Pending}}";
+    let spec = format!(
+        "spec: {{replicas: 0, template: {{spec: {}}}, volumeClaimTemplates: [{claim}]}}",
+        cores("2")
+    );
     let objects = class + &object("apps/v1", "StatefulSet", "db", &spec);
-    let (text, _) = ask_about(Cluster::with(&["a"], 2), &objects, "fit statefulset/db -n shop");
+    let (text, _) = ask_about(
+        Cluster::with(&["a"], 2),
+        &objects,
+        "fit statefulset/db -n shop",
+    );
     assert!(text.starts_with("Yes: 4 more"), "{text}");
 }
 
@@ -241,13 +341,23 @@ fn budgets_that_allow_no_eviction_stop_an_upgrade() {
     let upgrade = |bound: &str, has_other| {
         let cluster = Cluster::with(&["a"], 3).deploy("web", cores("1"), &["a-0", "a-1", "a-2"]);
         let budget = format!("spec: {{selector: {{matchLabels: {{app: web}}}}, {bound}}}");
-        let cluster = if has_other { cluster.with_budget("web", 1) } else { cluster };
-        let (text, code) =
-            ask_about(cluster, &object("policy/v1", "PodDisruptionBudget", "more", &budget), "upgrade");
+        let cluster = if has_other {
+            cluster.with_budget("web", 1)
+        } else {
+            cluster
+        };
+        let (text, code) = ask_about(
+            cluster,
+            &object("policy/v1", "PodDisruptionBudget", "more", &budget),
+            "upgrade",
+        );
         (text.contains("allows no eviction"), code)
     };
     assert_eq!(upgrade("minAvailable: 1", false), (false, Some(0)));
-    assert_eq!([upgrade("minAvailable: 1", true), upgrade("", false)], [(true, Some(1)); 2]);
+    assert_eq!(
+        [upgrade("minAvailable: 1", true), upgrade("", false)],
+        [(true, Some(1)); 2]
+    );
 }
 
 /// A budget for the pods of `web`, with these fields.
@@ -276,7 +386,12 @@ fn a_pod_without_a_scale_blocks_a_relative_budget_also_after_its_end() {
             "nodeName: a-0",
             &format!("phase: {phase}"),
         );
-        ask_about(one_on_each_node(), &(pod + &budget_of_web(bound)), "upgrade").1
+        ask_about(
+            one_on_each_node(),
+            &(pod + &budget_of_web(bound)),
+            "upgrade",
+        )
+        .1
     };
     assert_eq!(code("Job", "Succeeded", "maxUnavailable: 1"), Some(1));
     assert_eq!(code("DaemonSet", "Running", "maxUnavailable: 1"), Some(1));
@@ -287,25 +402,40 @@ fn a_pod_without_a_scale_blocks_a_relative_budget_also_after_its_end() {
 fn a_relative_budget_refers_to_what_controllers_ask_for() {
     let single = made_pod("name: debug, labels: {app: web}", 1, "nodeName: a-0", "");
     assert_eq!(
-        ask_about(one_on_each_node(), &(single + &budget_of_web("maxUnavailable: 1")), "upgrade").1,
+        ask_about(
+            one_on_each_node(),
+            &(single + &budget_of_web("maxUnavailable: 1")),
+            "upgrade"
+        )
+        .1,
         Some(0)
     );
 
     let mut cluster = one_on_each_node();
-    cluster.items[5..].iter_mut().for_each(|pod| pod["metadata"]["labels"]["role"] = "replica".into());
+    cluster.items[5..]
+        .iter_mut()
+        .for_each(|pod| pod["metadata"]["labels"]["role"] = "replica".into());
     cluster.items[3]["status"]["updatedReplicas"] = 3.into();
     let (text, _) = ask_about(
         cluster,
         &budget_of_web("maxUnavailable: 1").replace("app: web", "role: replica"),
         "upgrade",
     );
-    assert!(text.contains("1 of 2 copies stays up, and it asks for 2"), "{text}");
+    assert!(
+        text.contains("1 of 2 copies stays up, and it asks for 2"),
+        "{text}"
+    );
 }
 
 #[test]
 fn the_pod_of_a_suspended_job_does_not_block_a_budget() {
     use super::controllers::{job, pod, saved};
-    let running = pod("work-0", ("Job", "work"), (1, "a-0"), ["labels: {app: web},", "Running"]);
+    let running = pod(
+        "work-0",
+        ("Job", "work"),
+        (1, "a-0"),
+        ["labels: {app: web},", "Running"],
+    );
     let dump = saved(&job(["", "", ""])) + &running + &budget_of_web("maxUnavailable: 1");
     let blocks = |manifest: &str| {
         let (text, _) = ask_about(one_on_each_node(), &(dump.clone() + manifest), "upgrade");
@@ -328,34 +458,49 @@ fn a_budget_covers_pods_by_their_hash_but_no_cron_job_between_its_runs() {
     assert_eq!([by_hash("5d"), by_hash("6e")], [Some(1), Some(0)]);
 
     let template = "spec: {jobTemplate: {spec: {template: {metadata: {labels: {app: report}}}}}}";
-    let objects =
-        object("batch/v1", "CronJob", "report", template) + &budget.replace("app: web", "app: report");
-    assert_eq!(ask_about(one_on_each_node(), &objects, "upgrade").1, Some(0));
+    let objects = object("batch/v1", "CronJob", "report", template)
+        + &budget.replace("app: web", "app: report");
+    assert_eq!(
+        ask_about(one_on_each_node(), &objects, "upgrade").1,
+        Some(0)
+    );
 }
 
 #[test]
 fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go() {
     let upgrade = |policy: &str| {
         let mut cluster = one_on_each_node();
-        let status =
-            serde_json::json!({"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]});
-        cluster.items[4..].iter_mut().for_each(|pod| pod["status"] = status.clone());
+        let status = serde_json::json!({"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]});
+        cluster.items[4..]
+            .iter_mut()
+            .for_each(|pod| pod["status"] = status.clone());
         ask_about(
             cluster,
-            &budget_of_web(&format!("maxUnavailable: 1, unhealthyPodEvictionPolicy: {policy}")),
+            &budget_of_web(&format!(
+                "maxUnavailable: 1, unhealthyPodEvictionPolicy: {policy}"
+            )),
             "upgrade",
         )
     };
     let (kept, gone) = (upgrade("IfHealthyBudget"), upgrade("AlwaysAllow"));
-    assert!(kept.0.contains("no copy is ready") && kept.1 == Some(1), "{kept:?}");
-    assert!(gone.0.contains("3 pods are not ready") && gone.1 == Some(0), "{gone:?}");
+    assert!(
+        kept.0.contains("no copy is ready") && kept.1 == Some(1),
+        "{kept:?}"
+    );
+    assert!(
+        gone.0.contains("3 pods are not ready") && gone.1 == Some(0),
+        "{gone:?}"
+    );
 }
 
 #[test]
 fn a_manifest_without_replicas_does_not_loosen_a_budget() {
     let mut cluster = one_on_each_node();
     cluster.items[3]["spec"]["replicas"] = Value::Null;
-    assert_eq!(ask_about(cluster, &budget_of_web("maxUnavailable: 0"), "upgrade").1, Some(1));
+    assert_eq!(
+        ask_about(cluster, &budget_of_web("maxUnavailable: 0"), "upgrade").1,
+        Some(1)
+    );
 }
 
 #[test]
@@ -379,18 +524,42 @@ fn a_job_fails_if_it_loses_more_pods_than_it_has_retries() {
     let ask = |spec: &str, question| {
         let pod = |number| {
             let owner = "ownerReferences: [{kind: Job, name: sum, controller: true}]";
-            made_pod(&format!("name: sum-{number}, {owner}"), 1, "nodeName: a-0", "")
+            made_pod(
+                &format!("name: sum-{number}, {owner}"),
+                1,
+                "nodeName: a-0",
+                "",
+            )
         };
-        let objects = object("batch/v1", "Job", "sum", &format!("spec: {{parallelism: 3, {spec}}}"));
-        ask_about(Cluster::with(&["a"], 2), &(objects + &[0, 1, 2].map(pod).concat()), question)
+        let objects = object(
+            "batch/v1",
+            "Job",
+            "sum",
+            &format!("spec: {{parallelism: 3, {spec}}}"),
+        );
+        ask_about(
+            Cluster::with(&["a"], 2),
+            &(objects + &[0, 1, 2].map(pod).concat()),
+            question,
+        )
     };
     let lose = |spec| ask(spec, "lose node/a-0");
     // They move to the other node, and stop again when that is upgraded.
-    assert_eq!(["backoffLimit: 5", "backoffLimit: 6"].map(|it| ask(it, "upgrade").1), [Some(1), Some(0)]);
+    assert_eq!(
+        ["backoffLimit: 5", "backoffLimit: 6"].map(|it| ask(it, "upgrade").1),
+        [Some(1), Some(0)]
+    );
     let (text, code) = lose("backoffLimit: 2");
-    assert!(code == Some(1) && text.contains("3 of 3 pods") && text.contains("more than 2 pods"), "{text}");
-    let codes =
-        ["backoffLimit: 3", "backoffLimitPerIndex: 0", "backoffLimitPerIndex: 1"].map(|it| lose(it).1);
+    assert!(
+        code == Some(1) && text.contains("3 of 3 pods") && text.contains("more than 2 pods"),
+        "{text}"
+    );
+    let codes = [
+        "backoffLimit: 3",
+        "backoffLimitPerIndex: 0",
+        "backoffLimitPerIndex: 1",
+    ]
+    .map(|it| lose(it).1);
     assert_eq!(codes, [Some(0), Some(1), Some(0)]);
 }
 
@@ -400,16 +569,27 @@ fn pods_that_the_cluster_refuses_to_create_wait_and_shrink_says_that_it_leaves_t
     cluster.items[2]["spec"]["replicas"] = 3.into();
     cluster.items[2]["status"] = serde_json::json!({"conditions": [{"type": "ReplicaFailure", "status": "True", "reason": "FailedCreate"}]});
     let place = cluster.place();
-    assert_eq!(answer(&place, "pending"), ("2 of 3 pods wait.".to_owned(), Some(1)));
+    assert_eq!(
+        answer(&place, "pending"),
+        ("2 of 3 pods wait.".to_owned(), Some(1))
+    );
     let ended = place.run("ask shrink -q -f cluster.json");
-    assert!(ended.output.contains("leaves out 2 waiting pods"), "{ended:?}");
+    assert!(
+        ended.output.contains("leaves out 2 waiting pods"),
+        "{ended:?}"
+    );
 }
 
 #[test]
 fn a_mistyped_namespace_is_an_error() {
-    let place = Cluster::with(&["a"], 1).deploy("web", cores("9"), &[""]).place();
+    let place = Cluster::with(&["a"], 1)
+        .deploy("web", cores("9"), &[""])
+        .place();
     let ended = place.run("ask pending -n shpo -f cluster.json");
-    assert!(ended.code == Some(2) && ended.error.contains("shop"), "{ended:?}");
+    assert!(
+        ended.code == Some(2) && ended.error.contains("shop"),
+        "{ended:?}"
+    );
 }
 
 #[test]
@@ -431,7 +611,12 @@ fn pods_of_an_older_cluster_spread_only_among_those_with_the_same_label_keys() {
         pod("big", "old", "nodeName: b-0"),
     ];
     let code = |revision| {
-        ask_about(Cluster::with(&["a", "b"], 1), &(old.concat() + &pod("next", revision, "")), "pending").1
+        ask_about(
+            Cluster::with(&["a", "b"], 1),
+            &(old.concat() + &pod("next", revision, "")),
+            "pending",
+        )
+        .1
     };
     assert_eq!([code("old"), code("new")], [Some(1), Some(0)]);
 }
@@ -443,51 +628,90 @@ fn the_next_pod_has_the_requests_of_its_template_and_what_was_added_to_the_newes
         cluster.items[2]["spec"]["template"]["spec"] = cores(template);
         cluster.items[3]["metadata"]["creationTimestamp"] = "2026-02-01T00:00:00Z".into();
         let sidecar = serde_json::json!({"name": "proxy", "resources": {"requests": {"cpu": "1"}}});
-        cluster.items[3]["spec"]["containers"].as_array_mut().unwrap().extend(has_sidecar.then_some(sidecar));
+        cluster.items[3]["spec"]["containers"]
+            .as_array_mut()
+            .unwrap()
+            .extend(has_sidecar.then_some(sidecar));
         answer(&cluster.place(), "fit deployment/web -n shop").0
     };
     // The nodes have 2 cores free, or 1 beside the sidecar.
-    for (template, has_sidecar, copies) in
-        [("500m", false, "Yes: 8 "), ("500m", true, "Yes: 1 "), ("2", true, "No")]
-    {
+    for (template, has_sidecar, copies) in [
+        ("500m", false, "Yes: 8 "),
+        ("500m", true, "Yes: 1 "),
+        ("2", true, "No"),
+    ] {
         let answer = fits(template, has_sidecar);
-        assert!(answer.starts_with(copies), "{template}, {has_sidecar}: {answer}");
+        assert!(
+            answer.starts_with(copies),
+            "{template}, {has_sidecar}: {answer}"
+        );
     }
 }
 
 #[test]
 fn what_the_cluster_says_of_a_budget_or_of_a_pod_is_not_passed_over() {
     let failed = budget_of_web("maxUnavailable: 1}, status: {conditions: [{reason: SyncFailed}]");
-    assert_eq!(ask_about(one_on_each_node(), &budget_of_web("maxUnavailable: 1"), "upgrade").1, Some(0));
+    assert_eq!(
+        ask_about(
+            one_on_each_node(),
+            &budget_of_web("maxUnavailable: 1"),
+            "upgrade"
+        )
+        .1,
+        Some(0)
+    );
     assert_eq!(ask_about(one_on_each_node(), &failed, "upgrade").1, Some(1));
     let status = "conditions: [{type: PodScheduled, status: 'False', reason: Unschedulable}]";
     let (line, _) = pending_with(one_on_each_node(), &made_pod("name: stuck", 1, "", status));
-    assert!(line.ends_with("see `kubectl describe pod stuck -n shop`."), "{line}");
+    assert!(
+        line.ends_with("see `kubectl describe pod stuck -n shop`."),
+        "{line}"
+    );
 }
 
 #[test]
 fn a_new_daemon_set_has_no_room_where_other_pods_hold_it() {
     let fields = format!("spec: {{template: {{spec: {}}}}}", cores("2"));
-    let (_, all) = pending_with(one_on_each_node(), &object("apps/v1", "DaemonSet", "agent", &fields));
-    assert!(all.contains("has no room on the node a-0 (too little cpu), nor on 2 other nodes"), "{all}");
+    let (_, all) = pending_with(
+        one_on_each_node(),
+        &object("apps/v1", "DaemonSet", "agent", &fields),
+    );
+    assert!(
+        all.contains("has no room on the node a-0 (too little cpu), nor on 2 other nodes"),
+        "{all}"
+    );
 }
 
 #[test]
 fn of_a_key_that_a_manifest_repeats_the_last_one_counts() {
-    let pod =
-        made_pod("name: twice", 9, "", "").replace("cpu: 9}}", "cpu: 9}}, resources: {requests: {cpu: 1}}");
-    assert!(pending_with(one_on_each_node(), &pod).0.starts_with("No pod has to wait"));
+    let pod = made_pod("name: twice", 9, "", "")
+        .replace("cpu: 9}}", "cpu: 9}}, resources: {requests: {cpu: 1}}");
+    assert!(
+        pending_with(one_on_each_node(), &pod)
+            .0
+            .starts_with("No pod has to wait")
+    );
 }
 
 #[test]
 fn fit_says_that_more_copies_could_preempt_others() {
     let mut cluster = one_on_each_node().deploy("pause", cores("1"), &["a-0"]);
     assert!(
-        !answer(&Cluster { items: cluster.items.clone() }.place(), "fit deploy/web").0.contains("preempting")
+        !answer(
+            &Cluster {
+                items: cluster.items.clone()
+            }
+            .place(),
+            "fit deploy/web"
+        )
+        .0
+        .contains("preempting")
     );
     cluster.items[7]["spec"]["template"]["spec"]["priority"] = (-10).into();
     assert!(
-        answer(&cluster.place(), "fit deploy/web").0.ends_with("by preempting pods of a lower priority.")
+        answer(&cluster.place(), "fit deploy/web")
+            .0
+            .ends_with("by preempting pods of a lower priority.")
     );
 }
 
@@ -498,7 +722,8 @@ fn a_zone_of_which_only_a_tainted_node_is_left_holds_back_pods_that_must_spread(
         super::spreading("Ignore"),
         &["a-0", "a-1", "b-0", "b-0"],
     );
-    cluster.items[3]["spec"] = serde_json::json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
+    cluster.items[3]["spec"] =
+        serde_json::json!({"taints": [{"key": "gpu", "effect": "NoSchedule"}]});
     assert_eq!(answer(&cluster.place(), "lose node/b-0").1, Some(1));
 }
 
@@ -507,9 +732,16 @@ fn pending_pods_are_placed_under_the_scheduler_of_gke_but_not_under_an_unknown_o
     let code = |scheduler: &str| {
         let mut spec = cores("1");
         spec["schedulerName"] = scheduler.into();
-        answer(&Cluster::with(&["a"], 2).deploy("web", spec, &[""]).place(), "pending").1
+        answer(
+            &Cluster::with(&["a"], 2).deploy("web", spec, &[""]).place(),
+            "pending",
+        )
+        .1
     };
-    assert_eq!(["gke.io/optimize-utilization-scheduler", "volcano"].map(code), [Some(0), Some(1)]);
+    assert_eq!(
+        ["gke.io/optimize-utilization-scheduler", "volcano"].map(code),
+        [Some(0), Some(1)]
+    );
 }
 
 /// A class that makes volumes in one zone when their pods start.
@@ -526,10 +758,17 @@ pub(super) const USES_DATA: &str = "volumes: [{name: v, persistentVolumeClaim: {
 #[test]
 fn the_newest_default_class_makes_a_volume_and_the_answer_says_that_it_ties_no_pod() {
     let claim = object("v1", "PersistentVolumeClaim", "data", "spec: {}");
-    let objects =
-        [default_class("x", 2024), default_class("a", 2025), claim, made_pod("name: db", 1, USES_DATA, "")];
+    let objects = [
+        default_class("x", 2024),
+        default_class("a", 2025),
+        claim,
+        made_pod("name: db", 1, USES_DATA, ""),
+    ];
     let (first, all) = pending_with(Cluster::with(&["a"], 1), &objects.concat());
-    assert!(first.starts_with("No pod has to wait") && all.contains("claims without a volume"), "{all}");
+    assert!(
+        first.starts_with("No pod has to wait") && all.contains("claims without a volume"),
+        "{all}"
+    );
 }
 
 #[test]
@@ -537,9 +776,19 @@ fn a_manifest_of_a_bound_claim_leaves_it_its_volume() {
     let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a-0]}]}]}}";
     let objects = [
         default_class("a", 2025),
-        object("v1", "PersistentVolume", "disk", &format!("spec: {{{only_first}}}"))
-            .replace(", namespace: shop", ""),
-        object("v1", "PersistentVolumeClaim", "data", "spec: {volumeName: disk}"),
+        object(
+            "v1",
+            "PersistentVolume",
+            "disk",
+            &format!("spec: {{{only_first}}}"),
+        )
+        .replace(", namespace: shop", ""),
+        object(
+            "v1",
+            "PersistentVolumeClaim",
+            "data",
+            "spec: {volumeName: disk}",
+        ),
         object("v1", "PersistentVolumeClaim", "data", "spec: {}"),
         made_pod(
             "name: db, ownerReferences: [{kind: Database, name: db, controller: true}]",
@@ -565,7 +814,10 @@ fn an_answer_says_if_it_moves_pods_whose_disks_are_not_made_yet() {
             &object("apps/v1", "StatefulSet", "db", &spec),
             question,
         );
-        text.lines().next().unwrap().contains("assumes that the volumes of statefulset/db -n shop can follow")
+        text.lines()
+            .next()
+            .unwrap()
+            .contains("assumes that the volumes of statefulset/db -n shop can follow")
     };
     assert!(is_said("ReadWriteOnce", "lose --each zone") && is_said("ReadWriteOnce", "shrink"));
     assert!(!is_said("ReadWriteMany", "lose --each zone") && !is_said("ReadWriteOnce", "pending"));
@@ -575,10 +827,20 @@ fn an_answer_says_if_it_moves_pods_whose_disks_are_not_made_yet() {
 fn a_stateful_set_does_not_replace_a_pod_that_is_being_deleted_on_a_silent_node() {
     let code = |ready: &str| {
         let mut cluster = Cluster::with(&["a"], 2);
-        cluster.items[0]["status"]["conditions"] = serde_json::json!([{"type": "Ready", "status": ready}]);
-        let set =
-            object("apps/v1", "StatefulSet", "db", &format!("spec: {{template: {{spec: {}}}}}", cores("1")));
-        let pod = made_pod("name: db-0, deletionTimestamp: '2026-01-03T00:00:00Z'", 1, "nodeName: a-0", "");
+        cluster.items[0]["status"]["conditions"] =
+            serde_json::json!([{"type": "Ready", "status": ready}]);
+        let set = object(
+            "apps/v1",
+            "StatefulSet",
+            "db",
+            &format!("spec: {{template: {{spec: {}}}}}", cores("1")),
+        );
+        let pod = made_pod(
+            "name: db-0, deletionTimestamp: '2026-01-03T00:00:00Z'",
+            1,
+            "nodeName: a-0",
+            "",
+        );
         ask_about(cluster, &(set + &pod), "pending").1
     };
     assert_eq!(["True", "Unknown"].map(code), [Some(0), Some(1)]);
@@ -587,17 +849,30 @@ fn a_stateful_set_does_not_replace_a_pod_that_is_being_deleted_on_a_silent_node(
 #[test]
 fn a_limit_range_for_whole_pods_adds_up_their_containers() {
     let is_made = |bound: &str, resources: &str| {
-        let range =
-            object("v1", "LimitRange", "range", &format!("spec: {{limits: [{{type: Pod, {bound}}}]}}"));
+        let range = object(
+            "v1",
+            "LimitRange",
+            "range",
+            &format!("spec: {{limits: [{{type: Pod, {bound}}}]}}"),
+        );
         let containers =
             format!("[{{name: a, resources: {resources}}}, {{name: b, resources: {resources}}}]");
-        let pod = object("v1", "Pod", "two", &format!("spec: {{containers: {containers}}}"));
+        let pod = object(
+            "v1",
+            "Pod",
+            "two",
+            &format!("spec: {{containers: {containers}}}"),
+        );
         ask_about(Cluster::with(&["a"], 1), &(range + &pod), "pending").1 == Some(0)
     };
     assert!(
-        is_made("max: {cpu: 2}", "{limits: {cpu: 1}}") && is_made("min: {cpu: 2}", "{requests: {cpu: 1}}")
+        is_made("max: {cpu: 2}", "{limits: {cpu: 1}}")
+            && is_made("min: {cpu: 2}", "{requests: {cpu: 1}}")
     );
-    assert!(!is_made("max: {cpu: 3}", "{requests: {cpu: 1}, limits: {cpu: 2}}"));
+    assert!(!is_made(
+        "max: {cpu: 3}",
+        "{requests: {cpu: 1}, limits: {cpu: 2}}"
+    ));
     assert!(
         !is_made("max: {cpu: 3}", "{requests: {cpu: 1}}")
             && !is_made("min: {cpu: 3}", "{requests: {cpu: 1}}")
@@ -606,10 +881,16 @@ fn a_limit_range_for_whole_pods_adds_up_their_containers() {
 
 #[test]
 fn shrink_says_that_pods_which_must_spread_wait_until_the_nodes_are_deleted() {
-    let cluster =
-        Cluster::with(&["a", "b", "c"], 1).deploy("web", super::spreading("Ignore"), &["a-0", "b-0", "c-0"]);
+    let cluster = Cluster::with(&["a", "b", "c"], 1).deploy(
+        "web",
+        super::spreading("Ignore"),
+        &["a-0", "b-0", "c-0"],
+    );
     let (text, _) = answer(&cluster.place(), "shrink");
-    assert!(text.starts_with("2 of 3 nodes can go") && text.contains("hold back 2 pods"), "{text}");
+    assert!(
+        text.starts_with("2 of 3 nodes can go") && text.contains("hold back 2 pods"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -621,7 +902,11 @@ fn a_manifest_may_spell_values_in_all_ways_that_kubectl_takes() {
         "web",
         &format!("spec: {{replicas: 2.0, template: {{spec: {{{spec}}}}}}}"),
     );
-    assert!(pending_with(Cluster::with(&["a"], 1), &set).0.starts_with("1 of 2 pods waits."));
+    assert!(
+        pending_with(Cluster::with(&["a"], 1), &set)
+            .0
+            .starts_with("1 of 2 pods waits.")
+    );
 }
 
 #[test]
@@ -637,7 +922,14 @@ fn a_selector_tells_pods_of_one_owner_apart() {
         )
     };
     let pods = pod("primary", "nodeName: a-0") + &pod("replica", "");
-    let code = |role| ask_about(Cluster::with(&["a"], 1), &pods, &format!("pending -l role={role}")).1;
+    let code = |role| {
+        ask_about(
+            Cluster::with(&["a"], 1),
+            &pods,
+            &format!("pending -l role={role}"),
+        )
+        .1
+    };
     assert_eq!(["primary", "replica"].map(code), [Some(0), Some(1)]);
 }
 
@@ -646,39 +938,59 @@ fn the_daemon_set_of_the_higher_priority_gets_the_room() {
     let set = |name, needs, priority: u32| {
         let mut spec = cores(needs);
         spec["priority"] = priority.into();
-        object("apps/v1", "DaemonSet", name, &format!("spec: {{template: {{spec: {spec}}}}}"))
+        object(
+            "apps/v1",
+            "DaemonSet",
+            name,
+            &format!("spec: {{template: {{spec: {spec}}}}}"),
+        )
     };
-    let (_, all) = pending_with(Cluster::with(&["a"], 1), &(set("low", "3", 0) + &set("high", "2", 9)));
-    assert!(all.contains("low has no room") && !all.contains("high has no room"), "{all}");
+    let (_, all) = pending_with(
+        Cluster::with(&["a"], 1),
+        &(set("low", "3", 0) + &set("high", "2", 9)),
+    );
+    assert!(
+        all.contains("low has no room") && !all.contains("high has no room"),
+        "{all}"
+    );
 }
 
 #[test]
 fn what_an_operator_owns_keeps_its_own_rules() {
     let mut bound = cores("1");
     bound["nodeSelector"] = serde_json::json!({"topology.kubernetes.io/zone": "a"});
-    let mut cluster =
-        Cluster::with(&["a", "b"], 1).deploy("db", bound, &["a-0"]).deploy("operator", cores("1"), &["b-0"]);
+    let mut cluster = Cluster::with(&["a", "b"], 1)
+        .deploy("db", bound, &["a-0"])
+        .deploy("operator", cores("1"), &["b-0"]);
     cluster.items[2]["metadata"]["ownerReferences"] =
         serde_json::json!([{"kind": "Deployment", "name": "operator", "controller": true}]);
-    let all = cluster.place().run("ask lose node/a-0 -f cluster.json").output;
+    let all = cluster
+        .place()
+        .run("ask lose node/a-0 -f cluster.json")
+        .output;
     assert!(all.contains("deployment/db -n shop: 1 of 1 lost"), "{all}");
 }
 
 #[test]
 fn the_limit_of_a_whole_pod_is_its_request_whatever_its_containers_get() {
-    let whole = serde_json::json!({"resources": {"limits": {"cpu": "2"}}, "containers": [{"name": "c"}]});
+    let whole =
+        serde_json::json!({"resources": {"limits": {"cpu": "2"}}, "containers": [{"name": "c"}]});
     let mut cluster = Cluster::with(&["a"], 1).deploy("web", whole, &["", "", ""]);
     cluster.items.truncate(2);
     let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}, \
         spec: {limits: [{type: Container, defaultRequest: {cpu: 500m}}]}}";
     let (_, all) = pending_with(cluster, range);
-    assert!(all.contains("deployment/web -n shop: 1 of 3 waiting"), "{all}");
+    assert!(
+        all.contains("deployment/web -n shop: 1 of 3 waiting"),
+        "{all}"
+    );
 }
 
 /// The template of `web` tolerates the taint of the second node, but its pod does not.
 fn moving_to_spot() -> Cluster {
     let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
-    cluster.items[1]["spec"] = serde_json::json!({"taints": [{"key": "spot", "effect": "NoSchedule"}]});
+    cluster.items[1]["spec"] =
+        serde_json::json!({"taints": [{"key": "spot", "effect": "NoSchedule"}]});
     cluster.items[2]["spec"]["template"]["spec"]["tolerations"] =
         serde_json::json!([{"key": "spot", "operator": "Exists"}]);
     cluster
@@ -687,7 +999,10 @@ fn moving_to_spot() -> Cluster {
 #[test]
 fn a_rollout_that_tolerates_other_nodes_is_reported() {
     let cluster = moving_to_spot();
-    let all = cluster.place().run("ask lose node/a-0 -f cluster.json --format json").output;
+    let all = cluster
+        .place()
+        .run("ask lose node/a-0 -f cluster.json --format json")
+        .output;
     assert!(all.contains("selects or tolerates other nodes"), "{all}");
 }
 
@@ -704,7 +1019,11 @@ fn a_pod_that_was_made_larger_than_its_template_is_reported() {
         let mut cluster = Cluster::with(&["a"], 2).deploy("web", cores("1"), &["a-0"]);
         cluster.items[2]["status"]["updatedReplicas"] = 1.into();
         cluster.items[3]["spec"]["containers"] = cores(has)["containers"].take();
-        cluster.place().run("ask lose node/a-0 -f cluster.json").output.contains("request more than its")
+        cluster
+            .place()
+            .run("ask lose node/a-0 -f cluster.json")
+            .output
+            .contains("request more than its")
     };
     assert_eq!([is_reported("1"), is_reported("3")], [false, true]);
 }
@@ -719,18 +1038,27 @@ fn selecting_pods_by_their_hash_does_not_change_whether_they_wait() {
     }]);
     let mut cluster = Cluster::with(&["a"], 1).deploy("web", spec, &["a-0", ""]);
     cluster.items[1]["status"]["updatedReplicas"] = 2.into();
-    assert_eq!(answer(&cluster.place(), "pending -l pod-template-hash=5d").0, "1 of 2 pods waits.");
+    assert_eq!(
+        answer(&cluster.place(), "pending -l pod-template-hash=5d").0,
+        "1 of 2 pods waits."
+    );
 }
 
 #[test]
 fn the_page_of_an_answer_has_the_notices_that_the_screen_leaves_out() {
-    let others: String =
-        (0..9).map(|kind| object("example.com/v1", &format!("Kind{kind}"), "x", "")).collect();
+    let others: String = (0..9)
+        .map(|kind| object("example.com/v1", &format!("Kind{kind}"), "x", ""))
+        .collect();
     let place = Cluster::with(&["a"], 1).place();
     std::fs::write(place.path("more.yaml"), others).unwrap();
-    let screen = place.run("ask pending -f cluster.json -f more.yaml --page page.html").output;
+    let screen = place
+        .run("ask pending -f cluster.json -f more.yaml --page page.html")
+        .output;
     let page = std::fs::read_to_string(place.path("page.html")).unwrap();
-    assert!(!screen.contains("Kind8") && page.contains("Kind8"), "{screen}");
+    assert!(
+        !screen.contains("Kind8") && page.contains("Kind8"),
+        "{screen}"
+    );
 }
 
 #[test]
@@ -740,7 +1068,12 @@ fn a_suspended_cron_job_takes_no_room() {
             "spec: {{suspend: {suspend}, jobTemplate: {{spec: {{template: {{spec: {}}}}}}}}}",
             cores("9")
         );
-        ask_about(Cluster::with(&["a"], 1), &object("batch/v1", "CronJob", "nightly", &spec), "pending").1
+        ask_about(
+            Cluster::with(&["a"], 1),
+            &object("batch/v1", "CronJob", "nightly", &spec),
+            "pending",
+        )
+        .1
     };
     assert_eq!([code(true), code(false)], [Some(0), Some(1)]);
 }
@@ -753,11 +1086,15 @@ fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
         let mut cluster = Cluster::with(&["a"], 4);
         cluster.items[0]["status"]["conditions"] =
             serde_json::json!([{"type": "Ready", "status": "Unknown"}]);
-        let template = format!("template: {{metadata: {{labels: {{app: web}}}}, spec: {}}}", cores("3"));
+        let template = format!(
+            "template: {{metadata: {{labels: {{app: web}}}}, spec: {}}}",
+            cores("3")
+        );
         let spec = format!("spec: {{replicas: 3, podManagementPolicy: {policy}, {template}}}");
         let pod = |(number, (node, ready)): (usize, &(&str, &str))| {
             let owner = "ownerReferences: [{kind: StatefulSet, name: db, controller: true}]";
-            let status = format!("phase: Running, conditions: [{{type: Ready, status: '{ready}'}}]");
+            let status =
+                format!("phase: Running, conditions: [{{type: Ready, status: '{ready}'}}]");
             made_pod(
                 &format!("name: db-{number}, labels: {{app: web}}, {owner}"),
                 3,
@@ -771,8 +1108,14 @@ fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
         ask_about(cluster, &objects, "upgrade").1
     };
     let (first, second) = (("a-1", "True"), ("a-2", "True"));
-    assert_eq!(code(&[first, second, ("a-3", "True")], 2, "Parallel"), Some(0));
-    assert_eq!(code(&[first, second, ("a-0", "False")], 2, "Parallel"), Some(1));
+    assert_eq!(
+        code(&[first, second, ("a-3", "True")], 2, "Parallel"),
+        Some(0)
+    );
+    assert_eq!(
+        code(&[first, second, ("a-0", "False")], 2, "Parallel"),
+        Some(1)
+    );
     assert_eq!(
         ["Parallel", "OrderedReady"].map(|policy| code(&[first, ("a-2", "False")], 1, policy)),
         [Some(0), Some(1)]
@@ -785,10 +1128,18 @@ fn the_manifest_of_a_daemon_set_blocks_a_relative_budget() {
         let spec = format!(
             "spec: {{template: {{metadata: {{labels: {{app: {app}}}}}, spec: {{nodeSelector: {{pool: {pool}}}}}}}}}"
         );
-        let objects = object("apps/v1", "DaemonSet", "agent", &spec) + &budget_of_web("maxUnavailable: 1");
+        let objects =
+            object("apps/v1", "DaemonSet", "agent", &spec) + &budget_of_web("maxUnavailable: 1");
         ask_about(one_on_each_node(), &objects, "upgrade").1
     };
-    assert_eq!([code("agent", "all"), code("web", "all"), code("web", "none")], [Some(0), Some(1), Some(0)]);
+    assert_eq!(
+        [
+            code("agent", "all"),
+            code("web", "all"),
+            code("web", "none")
+        ],
+        [Some(0), Some(1), Some(0)]
+    );
 }
 
 #[test]
@@ -802,17 +1153,33 @@ fn an_upgrade_says_how_many_pods_wait_already() {
 fn a_budget_that_breaks_in_place_of_another_is_a_change() {
     let place = |strict: &str| {
         let deploy = |cluster: Cluster, (name, nodes): &(&str, [&str; 2])| {
-            let available = if ["first", strict].contains(name) { 2 } else { 1 };
-            cluster.deploy(name, cores("3"), nodes).with_budget(name, available)
+            let available = if ["first", strict].contains(name) {
+                2
+            } else {
+                1
+            };
+            cluster
+                .deploy(name, cores("3"), nodes)
+                .with_budget(name, available)
         };
-        let all = [("first", ["a-0", "a-1"]), ("second", ["a-2", "a-3"]), ("third", ["a-4", "a-5"])];
+        let all = [
+            ("first", ["a-0", "a-1"]),
+            ("second", ["a-2", "a-3"]),
+            ("third", ["a-4", "a-5"]),
+        ];
         all.iter().fold(Cluster::with(&["a"], 6), deploy).place()
     };
-    let (earlier, now) = (place("second").run("ask upgrade -f cluster.json --format json"), place("third"));
+    let (earlier, now) = (
+        place("second").run("ask upgrade -f cluster.json --format json"),
+        place("third"),
+    );
     std::fs::write(now.path("earlier.json"), earlier.output).unwrap();
-    let text = now.run("ask upgrade -f cluster.json --against earlier.json").output;
+    let text = now
+        .run("ask upgrade -f cluster.json --against earlier.json")
+        .output;
     assert!(
-        text.contains("third -n shop is in trouble now") && text.contains("second -n shop is no longer"),
+        text.contains("third -n shop is in trouble now")
+            && text.contains("second -n shop is no longer"),
         "{text}"
     );
 }
@@ -821,14 +1188,21 @@ fn a_budget_that_breaks_in_place_of_another_is_a_change() {
 fn nodes_that_only_run_etcd_stay_and_decide_about_the_majority() {
     let mut cluster = Cluster::with(&["a"], 6).deploy("web", cores("1"), &["a-5"]);
     for (node, role) in
-        cluster.items.iter_mut().zip(["etcd", "etcd", "etcd", "control-plane", "control-plane"])
+        cluster
+            .items
+            .iter_mut()
+            .zip(["etcd", "etcd", "etcd", "control-plane", "control-plane"])
     {
         node["metadata"]["labels"][format!("node-role.kubernetes.io/{role}")] = "true".into();
     }
     let place = cluster.place();
     assert!(answer(&place, "shrink").0.contains("keeps its 5 nodes"));
     let stops = |nodes| answer(&place, &format!("lose {nodes}")).0;
-    assert!(["a-0", "a-3"].into_iter().all(|node| !stops(node).contains("control plane")));
+    assert!(
+        ["a-0", "a-3"]
+            .into_iter()
+            .all(|node| !stops(node).contains("control plane"))
+    );
     assert!(stops("a-0 a-1").contains("no majority") && stops("a-3 a-4").contains("no API server"));
 }
 
@@ -839,7 +1213,10 @@ fn rolling_out(replicas: u32) -> Cluster {
     cluster.items[5]["spec"]["template"]["metadata"]["labels"]["version"] = "new".into();
     cluster.items[5]["spec"]["replicas"] = replicas.into();
     cluster.items[5]["metadata"]["creationTimestamp"] = "2026-01-01T00:00:00Z".into();
-    for (pod, version) in cluster.items[6..].iter_mut().zip(["old", "old", "old", "new", "new"]) {
+    for (pod, version) in cluster.items[6..]
+        .iter_mut()
+        .zip(["old", "old", "old", "new", "new"])
+    {
         pod["metadata"]["labels"]["version"] = version.into();
     }
     cluster
@@ -857,7 +1234,12 @@ fn during_a_rollout_each_version_counts_for_its_own_budget() {
                 &format!("spec: {{{selector}, minAvailable: {least}}}"),
             )
         };
-        ask_about(rolling_out(5), &(budget("old", old) + &budget("new", 1)), "upgrade").1
+        ask_about(
+            rolling_out(5),
+            &(budget("old", old) + &budget("new", 1)),
+            "upgrade",
+        )
+        .1
     };
     assert_eq!([code(2), code(3)], [Some(0), Some(1)]);
 }
@@ -866,7 +1248,15 @@ fn during_a_rollout_each_version_counts_for_its_own_budget() {
 fn the_extra_pods_of_a_paused_rollout_do_not_raise_what_a_budget_asks_for() {
     let mut cluster = rolling_out(4);
     cluster.items[5]["spec"]["paused"] = true.into();
-    assert_eq!(ask_about(cluster, &budget_of_web("maxUnavailable: 1"), "upgrade --at-once 2").1, Some(0));
+    assert_eq!(
+        ask_about(
+            cluster,
+            &budget_of_web("maxUnavailable: 1"),
+            "upgrade --at-once 2"
+        )
+        .1,
+        Some(0)
+    );
 }
 
 #[test]
@@ -897,8 +1287,11 @@ fn a_statefulset_whose_new_revision_is_not_ready_is_pointed_out() {
             "db",
             "spec: {replicas: 2}, status: {updateRevision: r1, updatedReplicas: 1}",
         );
-        let (text, _) =
-            ask_about(Cluster::with(&["a"], 2), &(set + &pod(0, "True") + &pod(1, ready)), "upgrade");
+        let (text, _) = ask_about(
+            Cluster::with(&["a"], 2),
+            &(set + &pod(0, "True") + &pod(1, ready)),
+            "upgrade",
+        );
         text.contains("no pod of the new revision of db is ready")
     };
     assert!(tells("False") && !tells("True"));

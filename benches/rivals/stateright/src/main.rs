@@ -39,27 +39,48 @@ impl Actor for Bidder {
     fn on_msg(&self, _: Id, highest: &mut Cow<u8>, from: Id, bid: u8, out: &mut Out<Self>) {
         if bid > **highest {
             *highest.to_mut() = bid;
-            out.broadcast(self.neighbours.iter().filter(|neighbour| **neighbour != from), &bid);
+            out.broadcast(
+                self.neighbours
+                    .iter()
+                    .filter(|neighbour| **neighbour != from),
+                &bid,
+            );
         }
     }
 }
 
 fn main() {
-    let threads = std::env::args().nth(1).map_or(Ok(1), |threads| threads.parse());
+    let threads = std::env::args()
+        .nth(1)
+        .map_or(Ok(1), |threads| threads.parse());
     let threads = threads.expect("the argument is the number of threads");
     let bidders = BIDS.into_iter().enumerate().map(|(node, bid)| {
-        let neighbours = [node + BIDS.len() - 1, node + 1].map(|other| Id::from(other % BIDS.len()));
+        let neighbours =
+            [node + BIDS.len() - 1, node + 1].map(|other| Id::from(other % BIDS.len()));
         Bidder { bid, neighbours }
     });
-    let model = ActorModel::new((), ()).actors(bidders).init_network(Network::new_ordered([])).property(
-        Expectation::Always,
-        "nodes agree when no message is in flight",
-        |_, state| state.network.len() > 0 || state.actor_states.windows(2).all(|pair| pair[0] == pair[1]),
-    );
+    let model = ActorModel::new((), ())
+        .actors(bidders)
+        .init_network(Network::new_ordered([]))
+        .property(
+            Expectation::Always,
+            "nodes agree when no message is in flight",
+            |_, state| {
+                state.network.len() > 0
+                    || state.actor_states.windows(2).all(|pair| pair[0] == pair[1])
+            },
+        );
     let started = Instant::now();
-    let checker =
-        model.checker().threads(threads).target_state_count(GENERATED_STATES_MAX).spawn_bfs().join();
+    let checker = model
+        .checker()
+        .threads(threads)
+        .target_state_count(GENERATED_STATES_MAX)
+        .spawn_bfs()
+        .join();
     let seconds = started.elapsed().as_secs_f64();
     assert!(checker.discoveries().is_empty(), "the nodes disagree");
-    println!(r#"{{"states": {}, "seconds": {seconds}}}"#, checker.unique_state_count());
+    println!(
+        r#"{{"states": {}, "seconds": {seconds}}}"#,
+        checker.unique_state_count()
+    );
 }

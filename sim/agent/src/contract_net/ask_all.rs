@@ -70,12 +70,23 @@ impl AskAll {
         };
         let container = &instance.container;
         let entry = |(number, component): (usize, &Vec<ContainerId>)| {
-            let own = starting.iter().copied().filter(|node| container.component_of(*node) == Some(number));
+            let own = starting
+                .iter()
+                .copied()
+                .filter(|node| container.component_of(*node) == Some(number));
             own.min().unwrap_or(component[0])
         };
-        let mut entries: Vec<ContainerId> = container.components().iter().enumerate().map(entry).collect();
+        let mut entries: Vec<ContainerId> = container
+            .components()
+            .iter()
+            .enumerate()
+            .map(entry)
+            .collect();
         entries.order();
-        Self { rules: Coalition::without_ceilings(instance, bidding), entries }
+        Self {
+            rules: Coalition::without_ceilings(instance, bidding),
+            entries,
+        }
     }
 
     /// The parameters that limit its memory and its search. They are those of `coalition`.
@@ -93,7 +104,11 @@ impl AskAll {
         world.note(EventKind::Started);
         // Most nodes need their bids only later, and looking them up waits for memory.
         if world.is_recorded() {
-            self.rules.problem().ids_of(agent.node).iter().for_each(|bid| self.rules.note_bid(*bid, world));
+            self.rules
+                .problem()
+                .ids_of(agent.node)
+                .iter()
+                .for_each(|bid| self.rules.note_bid(*bid, world));
         }
         // No neighbour was heard yet, so `waiting` is their number.
         for neighbour in (0..agent.waiting).filter(|neighbour| Some(*neighbour) != agent.parent) {
@@ -107,8 +122,11 @@ impl AskAll {
             return;
         }
         let problem = self.rules.problem();
-        let bids: SmallVec<[Retained; 4]> =
-            agent.answers.iter_mut().filter_map(|(_, bids)| bids.take()).collect();
+        let bids: SmallVec<[Retained; 4]> = agent
+            .answers
+            .iter_mut()
+            .filter_map(|(_, bids)| bids.take())
+            .collect();
         let sets: SmallVec<[&Retained; 4]> = bids.iter().collect();
         let merged = Retained::merge(problem, &sets, problem.ids_of(agent.node).iter().copied());
         match agent.parent {
@@ -126,7 +144,10 @@ impl AskAll {
 
     /// The bids that a node decides by. Nodes do not hold the empty set themselves: threads would compete for its reference count.
     fn view<'a>(&'a self, agent: &'a Asked) -> &'a Retained {
-        agent.outcome.as_ref().unwrap_or(self.rules.problem().nothing_retained())
+        agent
+            .outcome
+            .as_ref()
+            .unwrap_or(self.rules.problem().nothing_retained())
     }
 }
 
@@ -141,34 +162,58 @@ impl Strategy for AskAll {
             node,
             has_started: false,
             parent: None,
-            waiting: self.rules.problem().instance().container.neighbours(node).len() as u32,
+            waiting: self
+                .rules
+                .problem()
+                .instance()
+                .container
+                .neighbours(node)
+                .len() as u32,
             answers: SmallVec::new(),
         }
     }
 
-    fn step<W: World<Message>>(&self, agent: &mut Asked, input: Input<Message>, _now: Nanos, world: &mut W) {
+    fn step<W: World<Message>>(
+        &self,
+        agent: &mut Asked,
+        input: Input<Message>,
+        _now: Nanos,
+        world: &mut W,
+    ) {
         match input {
             Input::Start if !agent.has_started && self.is_entry(agent.node) => {
                 self.ask(agent, world);
                 self.answer(agent, world);
             }
             Input::Start | Input::Timer(_) | Input::Disturbed(_) => {}
-            Input::Message { neighbour, message: Message::Ask } if !agent.has_started => {
+            Input::Message {
+                neighbour,
+                message: Message::Ask,
+            } if !agent.has_started => {
                 agent.parent = Some(neighbour as u32);
                 self.ask(agent, world);
                 agent.waiting -= 1;
                 self.answer(agent, world);
             }
-            Input::Message { message: Message::Ask, .. } => {
+            Input::Message {
+                message: Message::Ask,
+                ..
+            } => {
                 agent.waiting -= 1;
                 self.answer(agent, world);
             }
-            Input::Message { neighbour, message: Message::Bids(bids) } => {
+            Input::Message {
+                neighbour,
+                message: Message::Bids(bids),
+            } => {
                 agent.answers.push((neighbour as u32, Some(bids)));
                 agent.waiting -= 1;
                 self.answer(agent, world);
             }
-            Input::Message { message: Message::Outcome(outcome), .. } => self.tell(agent, outcome, world),
+            Input::Message {
+                message: Message::Outcome(outcome),
+                ..
+            } => self.tell(agent, outcome, world),
         }
     }
 
@@ -211,7 +256,8 @@ impl Message {
             Self::Outcome(bids) => (2, Some(bids)),
         };
         state.word(kind);
-        bids.into_iter().for_each(|bids| state.word(bids.fingerprint()));
+        bids.into_iter()
+            .for_each(|bids| state.word(bids.fingerprint()));
     }
 }
 
@@ -252,7 +298,12 @@ impl Insight for AskAll {
         message.describe(state);
     }
 
-    fn describe_content(&self, _: (ContainerId, ContainerId), message: &Message, state: &mut Description) {
+    fn describe_content(
+        &self,
+        _: (ContainerId, ContainerId),
+        message: &Message,
+        state: &mut Description,
+    ) {
         message.describe(state);
     }
 
@@ -273,13 +324,21 @@ impl Insight for AskAll {
 impl Speed for AskAll {
     #[inline]
     fn prefetch(&self, agent: &Asked, coming: Coming<'_, Message>) {
-        let Coming::Message { message: message @ (Message::Ask | Message::Bids(_)), .. } = coming else {
+        let Coming::Message {
+            message: message @ (Message::Ask | Message::Bids(_)),
+            ..
+        } = coming
+        else {
             return;
         };
         // The last messages that a node waits for make it merge its bids.
         if agent.waiting <= 1 {
             prefetch(self.rules.problem().ids_of(agent.node));
-            agent.answers.iter().flat_map(|(_, bids)| bids).for_each(Retained::prefetch);
+            agent
+                .answers
+                .iter()
+                .flat_map(|(_, bids)| bids)
+                .for_each(Retained::prefetch);
             if let Message::Bids(bids) = message {
                 bids.prefetch();
             }

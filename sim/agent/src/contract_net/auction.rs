@@ -109,7 +109,11 @@ pub enum Outlook {
 impl Outlook {
     /// The outlook without the answer of a neighbour. Where nothing fails, neighbours are not watched, and are surely there.
     fn without(self, watched: Option<&Neighbour>) -> Self {
-        if watched.is_some_and(Neighbour::is_lost) { self } else { self.max(Self::MoreAnswers) }
+        if watched.is_some_and(Neighbour::is_lost) {
+            self
+        } else {
+            self.max(Self::MoreAnswers)
+        }
     }
 }
 
@@ -122,7 +126,11 @@ impl Step<'_> {
 
     /// Takes part in an auction, with bids of its own. Returns its position among the auctions of the node.
     fn join(&mut self, id: AuctionId) -> usize {
-        let own = if self.net.has_outages() { self.node.held.get(&id.job) } else { None };
+        let own = if self.net.has_outages() {
+            self.node.held.get(&id.job)
+        } else {
+            None
+        };
         let runs_here = own.filter(|holding| holding.runs());
         let bids = match runs_here.map(|holding| holding.claim) {
             // Somebody believes that it does not run.
@@ -133,7 +141,11 @@ impl Step<'_> {
             None => self.net.own_bids(self.node, id.job),
         };
         // Even a node that bids may have too little room for all tasks, or be ruled out by other jobs.
-        let outlook = if self.may_get_room() { Outlook::MoreRoom } else { Outlook::Same };
+        let outlook = if self.may_get_room() {
+            Outlook::MoreRoom
+        } else {
+            Outlook::Same
+        };
         let auctions = &mut self.node.auctions;
         let auction = Auction {
             level: 0,
@@ -152,16 +164,18 @@ impl Step<'_> {
     /// Whether there may be more room here later, since a job ends or does not start after all. Only jobs that wait for room need to know.
     fn may_get_room(&self) -> bool {
         self.net.has_waiting_jobs()
-            && self
-                .node
-                .tenancies
-                .iter()
-                .any(|(job, tenancy)| self.net.job(*job).runs.is_some() || tenancy.unsure_until > self.now)
+            && self.node.tenancies.iter().any(|(job, tenancy)| {
+                self.net.job(*job).runs.is_some() || tenancy.unsure_until > self.now
+            })
     }
 
     /// Asks all neighbours that can learn something new.
     fn ask(&mut self, position: usize, parent: Option<u16>, level: u8) {
-        let Node { auctions, neighbours, .. } = &mut *self.node;
+        let Node {
+            auctions,
+            neighbours,
+            ..
+        } = &mut *self.node;
         let (id, auction) = auctions.all.at(position);
         auction.level = level;
         auction.parent = parent;
@@ -178,14 +192,25 @@ impl Step<'_> {
                     auction.outlook = auction.outlook.without(neighbours.get(neighbour));
                 }
                 auction.waiting += u32::from(link.is_asked);
-                let question = Message::Announce { auction: id, hops: level - 1 };
-                self.net.send_or_drop(self.world, self.now, neighbour as u16, question);
+                let question = Message::Announce {
+                    auction: id,
+                    hops: level - 1,
+                };
+                self.net
+                    .send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
         // If messages are only doubled, every answer arrives, however long it takes.
-        if auction.waiting > 0 && self.net.reliability.is_some_and(|it| it.drops_any || it.has_outages) {
+        if auction.waiting > 0
+            && self
+                .net
+                .reliability
+                .is_some_and(|it| it.drops_any || it.has_outages)
+        {
             let is_free = |number: &u32| !auctions.asking.contains_key(number);
-            let number = (0..u32::MAX >> 2).find(is_free).expect("there are fewer auctions");
+            let number = (0..u32::MAX >> 2)
+                .find(is_free)
+                .expect("there are fewer auctions");
             auctions.asking.insert(number, id);
             self.set_question(number, level);
         }
@@ -194,25 +219,45 @@ impl Step<'_> {
 
     fn set_question(&mut self, number: u32, level: u8) {
         if let Some(reliability) = self.net.reliability {
-            self.set(self.now + reliability.round_trip * u64::from(level), Alarm::Auction(number));
+            self.set(
+                self.now + reliability.round_trip * u64::from(level),
+                Alarm::Auction(number),
+            );
         }
     }
 
     /// Repeats the questions of an auction that are still open, or gives them up.
     pub(super) fn ask_again(&mut self, number: u32) {
-        let Node { auctions, neighbours, .. } = &mut *self.node;
-        let (Some(reliability), Some(id)) = (self.net.reliability, auctions.asking.get(&number).copied())
+        let Node {
+            auctions,
+            neighbours,
+            ..
+        } = &mut *self.node;
+        let (Some(reliability), Some(id)) =
+            (self.net.reliability, auctions.asking.get(&number).copied())
         else {
             return;
         };
-        let found = auctions.all.position(&id).map(|position| (position, auctions.all.at(position).1));
+        let found = auctions
+            .all
+            .position(&id)
+            .map(|position| (position, auctions.all.at(position).1));
         let Some((position, auction)) = found.filter(|(_, auction)| auction.waiting > 0) else {
             auctions.asking.remove(&number);
             return;
         };
         auction.tries += 1;
-        let (level, tries, is_over) = (auction.level, auction.tries, auction.tries >= reliability.attempts);
-        for (neighbour, link) in auction.links.iter_mut().enumerate().filter(|(_, link)| link.is_asked) {
+        let (level, tries, is_over) = (
+            auction.level,
+            auction.tries,
+            auction.tries >= reliability.attempts,
+        );
+        for (neighbour, link) in auction
+            .links
+            .iter_mut()
+            .enumerate()
+            .filter(|(_, link)| link.is_asked)
+        {
             // `attempts` is chosen for the worst link, and can be in the hundreds. A neighbour that was silent for a lease needs only two.
             let is_lost = tries >= 2 && neighbours.get(neighbour).is_some_and(Neighbour::is_lost);
             if (is_over || is_lost) && !std::mem::take(&mut link.is_waiting) {
@@ -221,8 +266,12 @@ impl Step<'_> {
                 auctions.is_gone[neighbour] = true;
                 auction.outlook = auction.outlook.without(neighbours.get(neighbour));
             } else {
-                let question = Message::Announce { auction: id, hops: level - 1 };
-                self.net.send_or_drop(self.world, self.now, neighbour as u16, question);
+                let question = Message::Announce {
+                    auction: id,
+                    hops: level - 1,
+                };
+                self.net
+                    .send_or_drop(self.world, self.now, neighbour as u16, question);
             }
         }
         if auction.waiting == 0 {
@@ -257,19 +306,37 @@ impl Step<'_> {
         }
         if hops == auction.level && auction.parent == Some(from) {
             // A repeated question. The answer follows when it is complete. Losses on a long way add up, and may take longer than the parent waits.
-            if self.net.reliability.is_some_and(|reliability| reliability.has_losses()) {
-                self.net.send_or_drop(self.world, self.now, from, Message::Wait(id));
+            if self
+                .net
+                .reliability
+                .is_some_and(|reliability| reliability.has_losses())
+            {
+                self.net
+                    .send_or_drop(self.world, self.now, from, Message::Wait(id));
             }
             return;
         }
         if hops == auction.level && auction.answered == Some(from) {
             let (bids, outlook) = (auction.bids[..].into(), auction.outlook);
-            return self.world.send(from, Message::Answer { auction: id, hops, bids, outlook });
+            return self.world.send(
+                from,
+                Message::Answer {
+                    auction: id,
+                    hops,
+                    bids,
+                    outlook,
+                },
+            );
         }
         if !link.is_asked {
             return self.world.send(
                 from,
-                Message::Answer { auction: id, hops, bids: Box::default(), outlook: Outlook::Same },
+                Message::Answer {
+                    auction: id,
+                    hops,
+                    bids: Box::default(),
+                    outlook: Outlook::Same,
+                },
             );
         }
         // Both ask each other. The neighbour has the level hops + 1; it will ask again if this node's question has more hops left.
@@ -282,7 +349,9 @@ impl Step<'_> {
 
     /// A neighbour will answer later.
     pub(super) fn wait_longer(&mut self, from: u16, id: AuctionId) {
-        let Some(position) = self.node.auctions.all.position(&id) else { return };
+        let Some(position) = self.node.auctions.all.position(&id) else {
+            return;
+        };
         let (_, auction) = self.node.auctions.all.at(position);
         let link = &mut auction.links[usize::from(from)];
         link.is_waiting = link.is_asked;
@@ -296,7 +365,9 @@ impl Step<'_> {
         bids: Box<[Bid]>,
         outlook: Outlook,
     ) {
-        let Some(position) = self.node.auctions.all.position(&id) else { return };
+        let Some(position) = self.node.auctions.all.position(&id) else {
+            return;
+        };
         let (_, auction) = self.node.auctions.all.at(position);
         let link = &mut auction.links[usize::from(from)];
         if !link.is_asked || hops + 1 != auction.level {
@@ -306,16 +377,27 @@ impl Step<'_> {
         auction.waiting -= 1;
         auction.outlook = auction.outlook.max(outlook);
         if !bids.is_empty() {
-            auction.bids.extend(bids.into_iter().map(|bid| bid.through(from)));
+            auction
+                .bids
+                .extend(bids.into_iter().map(|bid| bid.through(from)));
             let kind = self.net.job(id.job).kind as usize;
-            let (shape, container) = (&self.net.shapes[kind], self.net.container(self.node.problem));
+            let (shape, container) = (
+                &self.net.shapes[kind],
+                self.net.container(self.node.problem),
+            );
             let affinities = self.net.scorer(self.node.problem).affinities();
             let lot = (id.number & AuctionId::LOTS != 0).then(|| Lot {
                 seed: draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()),
                 is_for_ties: id.number & AuctionId::TIES_BY_LOT != 0,
             });
             match affinities.is_plain(kind) {
-                true => keep_best(&mut auction.bids, &self.net.workload.kinds[kind], shape, container, lot),
+                true => keep_best(
+                    &mut auction.bids,
+                    &self.net.workload.kinds[kind],
+                    shape,
+                    container,
+                    lot,
+                ),
                 false => keep_best_of_places(&mut auction.bids, kind, affinities, lot),
             }
         }
@@ -330,9 +412,20 @@ impl Step<'_> {
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
             let (hops, bids, outlook) = (auction.level, auction.bids[..].into(), auction.outlook);
-            self.world.send(parent, Message::Answer { auction: id, hops, bids, outlook });
+            self.world.send(
+                parent,
+                Message::Answer {
+                    auction: id,
+                    hops,
+                    bids,
+                    outlook,
+                },
+            );
         } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
-            let (bids, outlook) = (std::mem::take(&mut auction.bids).into_vec(), auction.outlook);
+            let (bids, outlook) = (
+                std::mem::take(&mut auction.bids).into_vec(),
+                auction.outlook,
+            );
             self.award(id.job, id.number, bids, outlook);
         }
     }

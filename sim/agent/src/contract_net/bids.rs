@@ -3,7 +3,9 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use huddle_problem::model::{Composition, Condition, Container, ContainerId, Credits, Enforce, Value};
+use huddle_problem::model::{
+    Composition, Condition, Container, ContainerId, Credits, Enforce, Value,
+};
 use huddle_problem::order::Order;
 use huddle_problem::random::mix;
 use huddle_problem::workload::placement::Shape;
@@ -83,15 +85,21 @@ pub(super) fn keep_best(
         if item.replace(bid.item) != Some(bid.item) {
             values.clear();
         }
-        let Some((attributes, is_apart)) = grouping(kind, &shape.items[usize::from(bid.item)]) else {
+        let Some((attributes, is_apart)) = grouping(kind, &shape.items[usize::from(bid.item)])
+        else {
             return true;
         };
-        let value: Vec<Option<&Value>> =
-            attributes.iter().map(|attribute| container.attribute(bid.node, attribute)).collect();
-        let position = values.iter().position(|(known, _)| *known == value).unwrap_or_else(|| {
-            values.push((value, 0));
-            values.len() - 1
-        });
+        let value: Vec<Option<&Value>> = attributes
+            .iter()
+            .map(|attribute| container.attribute(bid.node, attribute))
+            .collect();
+        let position = values
+            .iter()
+            .position(|(known, _)| *known == value)
+            .unwrap_or_else(|| {
+                values.push((value, 0));
+                values.len() - 1
+            });
         values[position].1 += 1;
         values[position].1 <= most && !(is_apart && position >= most)
     });
@@ -104,7 +112,11 @@ pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
         None => bids.order_by_key(|bid| (bid.item, Reverse(bid.credits), bid.node)),
         Some(Lot { seed, is_for_ties }) => bids.order_by_key(|bid| {
             let do_credits_count = is_for_ties || bid.credits <= Some(BEST_LAST_RESORT);
-            (bid.item, do_credits_count.then_some(Reverse(bid.credits)), mix(seed ^ u64::from(bid.node.0)))
+            (
+                bid.item,
+                do_credits_count.then_some(Reverse(bid.credits)),
+                mix(seed ^ u64::from(bid.node.0)),
+            )
         }),
     }
 }
@@ -114,8 +126,14 @@ pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
 fn grouping<'k>(kind: &'k Kind, tasks: &[u16]) -> Option<(Vec<&'k str>, bool)> {
     let (mut attributes, mut is_apart) = (Vec::new(), true);
     for condition in &kind.conditions {
-        let Condition::Composition(condition) = condition else { continue };
-        if !condition.nodes.iter().any(|task| tasks.iter().any(|own| u32::from(*own) == task.0)) {
+        let Condition::Composition(condition) = condition else {
+            continue;
+        };
+        if !condition
+            .nodes
+            .iter()
+            .any(|task| tasks.iter().any(|own| u32::from(*own) == task.0))
+        {
             continue;
         }
         let is_hard = condition.enforce == Enforce::Hard;

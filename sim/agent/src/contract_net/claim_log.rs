@@ -45,8 +45,15 @@ pub struct Claim {
 impl Claim {
     /// Whether this is later news than the other claim. A job that is done stays done.
     pub fn is_news_to(&self, other: &Self) -> bool {
-        let order =
-            |it: &Self| (it.phase == Phase::Done, it.version, it.phase, Reverse(it.born), Reverse(it.holder));
+        let order = |it: &Self| {
+            (
+                it.phase == Phase::Done,
+                it.version,
+                it.phase,
+                Reverse(it.born),
+                Reverse(it.holder),
+            )
+        };
         order(self) > order(other)
     }
 
@@ -98,7 +105,9 @@ impl Hash for ClaimLog {
 
 impl ClaimLog {
     fn entry(&self, job: u32) -> Option<&Entry> {
-        self.positions.get(&job).map(|position| &self.entries[*position as usize])
+        self.positions
+            .get(&job)
+            .map(|position| &self.entries[*position as usize])
     }
 
     pub fn get(&self, job: u32) -> Option<&Claim> {
@@ -112,13 +121,19 @@ impl ClaimLog {
 
     /// The numbers of all changes.
     pub fn numbers(&self) -> impl Iterator<Item = u32> {
-        valid(&self.entries).map(|entry| entry.number).chain([self.last])
+        valid(&self.entries)
+            .map(|entry| entry.number)
+            .chain([self.last])
     }
 
     /// Replaces these numbers by others that compare alike.
     pub fn renumber(&mut self, numbers: &[u32]) {
         self.compact();
-        let own = self.entries.iter_mut().map(|entry| &mut entry.number).chain([&mut self.last]);
+        let own = self
+            .entries
+            .iter_mut()
+            .map(|entry| &mut entry.number)
+            .chain([&mut self.last]);
         own.zip(numbers).for_each(|(own, number)| *own = *number);
     }
 
@@ -139,7 +154,14 @@ impl ClaimLog {
             }
             self.last += 1;
             self.positions.insert(job, self.entries.len() as u32);
-            self.entries.push(Entry { job, claim, number: self.last, from, changed: now, is_void: false });
+            self.entries.push(Entry {
+                job,
+                claim,
+                number: self.last,
+                from,
+                changed: now,
+                is_void: false,
+            });
         }
         is_news
     }
@@ -147,14 +169,22 @@ impl ClaimLog {
     /// What has changed since a number, but for what this neighbour told.
     pub fn since(&self, number: u32, neighbour: u16) -> impl Iterator<Item = (u32, Claim)> {
         // Each change has added one entry at the end.
-        let first = self.entries.len().saturating_sub(self.last.saturating_sub(number) as usize);
+        let first = self
+            .entries
+            .len()
+            .saturating_sub(self.last.saturating_sub(number) as usize);
         let is_new = move |entry: &&Entry| entry.number > number && entry.from != Some(neighbour);
-        valid(&self.entries[first..]).filter(is_new).map(|entry| (entry.job, entry.claim))
+        valid(&self.entries[first..])
+            .filter(is_new)
+            .map(|entry| (entry.job, entry.claim))
     }
 
     /// A neighbour has lost its memory, and must hear everything again.
     pub fn is_forgotten_by(&mut self, neighbour: u16) {
-        let told = self.entries.iter_mut().filter(|entry| entry.from == Some(neighbour));
+        let told = self
+            .entries
+            .iter_mut()
+            .filter(|entry| entry.from == Some(neighbour));
         told.for_each(|entry| entry.from = None);
     }
 
@@ -177,21 +207,26 @@ impl ClaimLog {
     /// They are in the order of the jobs.
     pub fn unchanged_since(&self, moment: Nanos, own: ContainerId) -> Vec<(u32, Claim)> {
         let old = &self.entries[..self.entries.partition_point(|entry| entry.changed < moment)];
-        let silent = valid(old).map(|entry| (entry.job, entry.claim)).filter(|(job, claim)| {
-            claim.phase != Phase::Done && claim.holder != own && !self.questioned.contains(job)
-        });
+        let silent = valid(old)
+            .map(|entry| (entry.job, entry.claim))
+            .filter(|(job, claim)| {
+                claim.phase != Phase::Done && claim.holder != own && !self.questioned.contains(job)
+            });
         silent.ordered_by_key(|(job, _)| *job).collect()
     }
 
     /// Marks a claim as a question: if it does not change, its holder is gone.
     pub fn question(&mut self, job: u32) {
-        self.questioned.extend(self.positions.contains_key(&job).then_some(job));
+        self.questioned
+            .extend(self.positions.contains_key(&job).then_some(job));
     }
 
     /// Questions that nobody has answered since a moment.
     pub fn unanswered_since(&self, moment: Nanos) -> Vec<(u32, Claim)> {
         let open = self.questioned.iter().filter_map(|job| self.entry(*job));
-        open.filter(|entry| entry.changed < moment).map(|entry| (entry.job, entry.claim)).collect()
+        open.filter(|entry| entry.changed < moment)
+            .map(|entry| (entry.job, entry.claim))
+            .collect()
     }
 }
 
@@ -271,9 +306,17 @@ mod tests {
     #[test]
     fn a_finished_job_is_forgotten_by_the_time_at_which_it_was_first_heard_of() {
         let mut over = Finished::default();
-        [(7, 10), (3, 20), (7, 30)].into_iter().for_each(|(job, now)| over.insert(job, now));
-        assert_eq!([10, 11, 20].map(|moment| over.take_older(moment)), [None, Some(7), None]);
+        [(7, 10), (3, 20), (7, 30)]
+            .into_iter()
+            .for_each(|(job, now)| over.insert(job, now));
+        assert_eq!(
+            [10, 11, 20].map(|moment| over.take_older(moment)),
+            [None, Some(7), None]
+        );
         assert_eq!([7, 3].map(|job| over.contains(&job)), [false, true]);
-        assert_eq!([99, 99].map(|moment| over.take_older(moment)), [Some(3), None]);
+        assert_eq!(
+            [99, 99].map(|moment| over.take_older(moment)),
+            [Some(3), None]
+        );
     }
 }

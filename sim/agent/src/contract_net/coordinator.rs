@@ -81,7 +81,11 @@ struct Member {
 impl ContractNet {
     /// The group of a job.
     pub(super) fn group(&self, job: u32) -> Option<u32> {
-        if Self::is_coordinator(job) { None } else { self.groups[self.job(job).kind as usize] }
+        if Self::is_coordinator(job) {
+            None
+        } else {
+            self.groups[self.job(job).kind as usize]
+        }
     }
 
     /// Jobs with the same number take turns: those of a group, and copies that arrive together. Without turns, all copies would go to the node that
@@ -89,12 +93,15 @@ impl ContractNet {
     fn turns(&self, job: u32) -> Option<u32> {
         let kind = self.job(job).kind;
         let is_copy = self.workload.kinds[kind as usize].replicas > 1;
-        self.group(job).or_else(|| is_copy.then_some(self.workload.kinds.len() as u32 + kind))
+        self.group(job)
+            .or_else(|| is_copy.then_some(self.workload.kinds.len() as u32 + kind))
     }
 
     /// The node that places a job if nodes and links never fail: where its whole group arrived.
     pub(super) fn fixed_coordinator(&self, job: u32) -> Option<ContainerId> {
-        self.group(job).filter(|_| !self.has_outages()).map(|_| self.job(job).entry)
+        self.group(job)
+            .filter(|_| !self.has_outages())
+            .map(|_| self.job(job).entry)
     }
 
     /// Whether a job only coordinates others.
@@ -111,10 +118,22 @@ impl ContractNet {
     pub(super) fn who_knows_settled_jobs(&self) -> FxHashMap<ContainerId, Vec<u32>> {
         let mut known: FxHashMap<ContainerId, Vec<u32>> = FxHashMap::default();
         for (job, place) in self.settled() {
-            let guards =
-                self.container(0).neighbours(place.node).iter().copied().filter(|_| self.has_outages());
-            let voters = self.is_once(job).then(|| self.voters(job)).into_iter().flatten();
-            for node in guards.chain(voters).chain([place.node]).collect::<BTreeSet<_>>() {
+            let guards = self
+                .container(0)
+                .neighbours(place.node)
+                .iter()
+                .copied()
+                .filter(|_| self.has_outages());
+            let voters = self
+                .is_once(job)
+                .then(|| self.voters(job))
+                .into_iter()
+                .flatten();
+            for node in guards
+                .chain(voters)
+                .chain([place.node])
+                .collect::<BTreeSet<_>>()
+            {
                 known.entry(node).or_default().push(job);
             }
         }
@@ -123,15 +142,33 @@ impl ContractNet {
 
     /// Jobs that run when the run starts have their room, their guards and their permits, as if they had been placed before.
     pub(super) fn settle(&self, node: &mut Node) {
-        for job in self.known_at_start.get(&node.id).into_iter().flatten().copied() {
+        for job in self
+            .known_at_start
+            .get(&node.id)
+            .into_iter()
+            .flatten()
+            .copied()
+        {
             let place = &self.settled[&job];
             let holding = Holding::settled(place, self.job(job).runs);
-            let position = self.container(0).neighbours(node.id).iter().position(|it| *it == place.node);
-            if let Some(neighbour) = position.and_then(|position| node.neighbours.get_mut(position)) {
+            let position = self
+                .container(0)
+                .neighbours(node.id)
+                .iter()
+                .position(|it| *it == place.node);
+            if let Some(neighbour) = position.and_then(|position| node.neighbours.get_mut(position))
+            {
                 neighbour.holds_at_start(job, holding.claim);
             }
             if self.is_once(job) && self.voters(job).contains(&node.id) {
-                node.permits.insert(job, Grant { to: (place.node, 0), asked: 0, until: self.lease });
+                node.permits.insert(
+                    job,
+                    Grant {
+                        to: (place.node, 0),
+                        asked: 0,
+                        until: self.lease,
+                    },
+                );
             }
             if place.node == node.id {
                 node.room.take_held(&self.kind(job).demands[0], &place.held);
@@ -144,7 +181,12 @@ impl ContractNet {
 }
 
 /// Keeps the two best bids in each combination of places, and of those without room one. With a `lot`, chance decides which.
-pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Affinities, lot: Option<Lot>) {
+pub(super) fn keep_best_of_places(
+    bids: &mut Bids,
+    kind: usize,
+    affinities: &Affinities,
+    lot: Option<Lot>,
+) {
     const MOST: usize = 2;
     rank(bids, lot);
     let mut counts: FxHashMap<SmallVec<[u32; 8]>, usize> = FxHashMap::default();
@@ -153,7 +195,9 @@ pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Aff
         if !known.insert(bid.node) {
             return false;
         }
-        let count = counts.entry(affinities.sort_of_node(kind, bid.node).collect()).or_default();
+        let count = counts
+            .entry(affinities.sort_of_node(kind, bid.node).collect())
+            .or_default();
         *count += 1;
         *count <= if bid.credits.is_some() { MOST } else { 1 }
     });
@@ -162,7 +206,9 @@ pub(super) fn keep_best_of_places(bids: &mut Bids, kind: usize, affinities: &Aff
 impl Step<'_> {
     /// The first job of a group has arrived here, so this node coordinates them, unless another one does since this node was lost.
     pub(super) fn found_group(&mut self, job: u32) {
-        let Some(group) = self.net.group(job) else { return };
+        let Some(group) = self.net.group(job) else {
+            return;
+        };
         if self.net.has_outages() && self.node.claims.get(FIRST + group).is_none() {
             let holding = Holding::coordinates(self.node.id, 1, self.now);
             let claim = holding.claim;
@@ -171,7 +217,12 @@ impl Step<'_> {
             self.publish(FIRST + group, claim);
         }
         if let Some(place) = self.net.settled.get(&job) {
-            let claim = Claim { version: 1, phase: Phase::Runs, born: 1, holder: place.node };
+            let claim = Claim {
+                version: 1,
+                phase: Phase::Runs,
+                born: 1,
+                holder: place.node,
+            };
             self.place_member(job, claim, self.net.job(job).runs);
         }
     }
@@ -179,32 +230,54 @@ impl Step<'_> {
     /// Claims to coordinate the group of a job if nobody is known to, and returns whether it did. The node at which the group arrived may
     /// have been down, or lost before anybody heard of it. If there is a coordinator after all, it objects.
     pub(super) fn claim_group(&mut self, job: u32) -> bool {
-        let Some(group) = self.net.group(job).filter(|_| self.coordinator(job).is_none()) else {
+        let Some(group) = self
+            .net
+            .group(job)
+            .filter(|_| self.coordinator(job).is_none())
+        else {
             return false;
         };
-        self.claim(FIRST + group, Holding::coordinates(self.node.id, 1, self.now).claim);
+        self.claim(
+            FIRST + group,
+            Holding::coordinates(self.node.id, 1, self.now).claim,
+        );
         true
     }
 
     /// The node that coordinates the group of a job, if claims say so.
     pub(super) fn coordinator(&self, job: u32) -> Option<ContainerId> {
         let group = self.net.group(job)?;
-        self.node.claims.get(FIRST + group).map(|claim| claim.holder)
+        self.node
+            .claims
+            .get(FIRST + group)
+            .map(|claim| claim.holder)
     }
 
     /// Whether this node may place a job.
     pub(super) fn may_place(&self, job: u32) -> bool {
-        let Some(group) = self.net.group(job).filter(|_| self.net.has_outages()) else { return true };
-        self.node.held.get(&(FIRST + group)).is_some_and(Holding::runs)
+        let Some(group) = self.net.group(job).filter(|_| self.net.has_outages()) else {
+            return true;
+        };
+        self.node
+            .held
+            .get(&(FIRST + group))
+            .is_some_and(Holding::runs)
     }
 
     /// Whether a job may be placed now. Otherwise it waits for its turn.
     pub(super) fn has_turn(&mut self, job: u32) -> bool {
-        let Some(group) = self.net.turns(job) else { return true };
+        let Some(group) = self.net.turns(job) else {
+            return true;
+        };
         let known = self.node.groups.entry(group).or_default();
         let has_turn = *known.placing.get_or_insert(job) == job;
         if !has_turn {
-            known.queue.extend(self.node.held.get(&job).map(|held| (held.urgency(), self.now, job)));
+            known.queue.extend(
+                self.node
+                    .held
+                    .get(&job)
+                    .map(|held| (held.urgency(), self.now, job)),
+            );
         }
         has_turn
     }
@@ -222,7 +295,9 @@ impl Step<'_> {
                     break;
                 }
                 known.placing = None;
-                let Some((.., next)) = known.queue.pop_first() else { break };
+                let Some((.., next)) = known.queue.pop_first() else {
+                    break;
+                };
                 if self.node.held.get(&next).is_some_and(Holding::queues) {
                     self.look_for_place(next);
                 }
@@ -232,11 +307,23 @@ impl Step<'_> {
 
     /// Notes where a job of a group runs that was placed from here.
     pub(super) fn place_member(&mut self, job: u32, claim: Claim, ends: Option<Nanos>) {
-        let Some(group) = self.net.group(job).filter(|_| self.may_place(job)) else { return };
+        let Some(group) = self.net.group(job).filter(|_| self.may_place(job)) else {
+            return;
+        };
         let known = self.node.groups.entry(group).or_default();
         let members = &mut known.members;
-        if members.get(&job).is_none_or(|known| claim.is_news_to(&known.claim)) {
-            members.insert(job, Member { claim, ends, heard: self.now });
+        if members
+            .get(&job)
+            .is_none_or(|known| claim.is_news_to(&known.claim))
+        {
+            members.insert(
+                job,
+                Member {
+                    claim,
+                    ends,
+                    heard: self.now,
+                },
+            );
             self.accept(job, claim, group);
             self.try_others_again(job, group);
             self.wake_dependants(job, group);
@@ -245,16 +332,30 @@ impl Step<'_> {
 
     /// A job of a group runs no longer where it was placed from here.
     pub(super) fn forget_member(&mut self, job: u32) {
-        let Some(group) = self.net.group(job) else { return };
-        self.node.groups.entry(group).or_default().members.remove(&job);
+        let Some(group) = self.net.group(job) else {
+            return;
+        };
+        self.node
+            .groups
+            .entry(group)
+            .or_default()
+            .members
+            .remove(&job);
         self.try_others_again(job, group);
     }
 
     /// Whether a job of the same group still counts as running here, but will end.
     pub(super) fn expects_end_in_group(&self, job: u32) -> bool {
-        let known = self.net.group(job).and_then(|group| self.node.groups.get(&group));
-        known
-            .is_some_and(|known| known.members.values().any(|it| it.ends.is_some_and(|ends| ends > self.now)))
+        let known = self
+            .net
+            .group(job)
+            .and_then(|group| self.node.groups.get(&group));
+        known.is_some_and(|known| {
+            known
+                .members
+                .values()
+                .any(|it| it.ends.is_some_and(|ends| ends > self.now))
+        })
     }
 
     /// Others that found no place may have one, now that a job of their group has come or gone.
@@ -274,7 +375,12 @@ impl Step<'_> {
     fn wake_dependants(&mut self, job: u32, group: u32) {
         let (net, started) = (self.net, self.net.job(job).kind);
         let mut woken = FxHashSet::default();
-        for (other, held) in self.node.held.iter_mut().filter(|(_, held)| held.has_no_place()) {
+        for (other, held) in self
+            .node
+            .held
+            .iter_mut()
+            .filter(|(_, held)| held.has_no_place())
+        {
             if net.group(*other) != Some(group) {
                 continue;
             }
@@ -295,19 +401,34 @@ impl Step<'_> {
     fn places(&self, job: u32, group: u32) -> BTreeMap<u32, Claim> {
         let mut places: BTreeMap<u32, Claim> = BTreeMap::new();
         let mut learn = |other: u32, claim: &Claim| {
-            if other != job && places.get(&other).is_none_or(|known| claim.is_news_to(known)) {
+            if other != job
+                && places
+                    .get(&other)
+                    .is_none_or(|known| claim.is_news_to(known))
+            {
                 places.insert(other, *claim);
             }
         };
         if let Some(known) = self.node.groups.get(&group) {
-            let running = known.members.iter().filter(|(_, it)| it.ends.is_none_or(|ends| ends > self.now));
+            let running = known
+                .members
+                .iter()
+                .filter(|(_, it)| it.ends.is_none_or(|ends| ends > self.now));
             running.for_each(|(other, member)| learn(*other, &member.claim));
         }
         if self.net.has_outages() {
             let is_in_group = |other: &u32| self.net.group(*other) == Some(group);
-            let claimed = self.node.claims.iter().filter(|(other, _)| is_in_group(other));
+            let claimed = self
+                .node
+                .claims
+                .iter()
+                .filter(|(other, _)| is_in_group(other));
             claimed.for_each(|(other, claim)| learn(other, claim));
-            let own = self.node.held.iter().filter(|(other, _)| is_in_group(other));
+            let own = self
+                .node
+                .held
+                .iter()
+                .filter(|(other, _)| is_in_group(other));
             own.for_each(|(other, holding)| learn(*other, &holding.claim));
         }
         // A job that waits for permits starts as soon as it has them, without asking the coordinator again.
@@ -318,12 +439,17 @@ impl Step<'_> {
 
     /// The kinds and nodes of the jobs of its group that run, as far as this node knows.
     pub(super) fn others(&self, job: u32) -> Vec<(u32, ContainerId)> {
-        let Some(group) = self.net.group(job) else { return Vec::new() };
+        let Some(group) = self.net.group(job) else {
+            return Vec::new();
+        };
         self.kinds_and_nodes(&self.places(job, group))
     }
 
     fn kinds_and_nodes(&self, places: &BTreeMap<u32, Claim>) -> Vec<(u32, ContainerId)> {
-        places.iter().map(|(job, claim)| (self.net.job(*job).kind, claim.holder)).collect()
+        places
+            .iter()
+            .map(|(job, claim)| (self.net.job(*job).kind, claim.holder))
+            .collect()
     }
 
     /// Whether jobs that run here keep a job away.
@@ -333,18 +459,33 @@ impl Step<'_> {
             **other != job && held.runs() && group.is_some() && self.net.group(**other) == group
         };
         let others = self.node.held.iter().filter(runs);
-        let others: Vec<_> = others.map(|(other, _)| (self.net.job(*other).kind, self.node.id)).collect();
+        let others: Vec<_> = others
+            .map(|(other, _)| (self.net.job(*other).kind, self.node.id))
+            .collect();
         !others.is_empty() && self.is_excluded(job, self.node.id, &others)
     }
 
     /// The coordinator of a group has changed, or asks: it must know where all jobs of the group are.
     pub(super) fn publish_members(&mut self, coordinator: u32) {
         let group = Some(coordinator - FIRST);
-        let members = self.node.held.iter().filter(|(job, _)| self.net.group(**job) == group);
-        let members: Vec<(u32, Claim)> = members.map(|(job, holding)| (*job, holding.claim)).collect();
-        members.into_iter().for_each(|(job, claim)| self.publish(job, claim));
+        let members = self
+            .node
+            .held
+            .iter()
+            .filter(|(job, _)| self.net.group(**job) == group);
+        let members: Vec<(u32, Claim)> = members
+            .map(|(job, holding)| (*job, holding.claim))
+            .collect();
+        members
+            .into_iter()
+            .for_each(|(job, claim)| self.publish(job, claim));
         let is_here = self.node.held.get(&coordinator).is_some_and(Holding::runs);
-        if let Some(known) = self.node.groups.get_mut(&(coordinator - FIRST)).filter(|_| !is_here) {
+        if let Some(known) = self
+            .node
+            .groups
+            .get_mut(&(coordinator - FIRST))
+            .filter(|_| !is_here)
+        {
             // If the new coordinator has moved some, their later claims stand. Others may be known to nobody else.
             let now = self.now;
             let placed = std::mem::take(&mut known.members).into_iter();
@@ -372,27 +513,37 @@ impl Step<'_> {
         places: &[(u32, Claim)],
         accepted: &BTreeSet<(u32, u32, ContainerId)>,
     ) -> Option<u32> {
-        let is_accepted = |(job, claim): &(u32, Claim)| accepted.contains(&(*job, claim.born, claim.holder));
-        let is_settled = |(job, claim): &(u32, Claim)| claim.born == 1 && self.net.settled.contains_key(job);
+        let is_accepted =
+            |(job, claim): &(u32, Claim)| accepted.contains(&(*job, claim.born, claim.holder));
+        let is_settled =
+            |(job, claim): &(u32, Claim)| claim.born == 1 && self.net.settled.contains_key(job);
         let is_misplaced = |position: &usize| {
             let own @ (job, claim) = &places[*position];
             let is_excluded_by = |counts: &dyn Fn(&(u32, Claim)) -> bool| {
                 let older = places[..*position].iter().filter(|older| counts(older));
-                let older: Vec<_> =
-                    older.map(|(job, claim)| (self.net.job(*job).kind, claim.holder)).collect();
+                let older: Vec<_> = older
+                    .map(|(job, claim)| (self.net.job(*job).kind, claim.holder))
+                    .collect();
                 counts(own) && self.is_excluded(*job, claim.holder, &older)
             };
-            is_excluded_by(&|_| true) && !is_excluded_by(&is_accepted) && !is_excluded_by(&is_settled)
+            is_excluded_by(&|_| true)
+                && !is_excluded_by(&is_accepted)
+                && !is_excluded_by(&is_settled)
         };
         // Among jobs that are all accepted, none is misplaced. In a quiet group, that is all of them.
         let first = places.iter().position(|it| !is_accepted(it))?;
-        (first..places.len()).find(is_misplaced).map(|position| places[position].0)
+        (first..places.len())
+            .find(is_misplaced)
+            .map(|position| places[position].0)
     }
 
     /// Whether other jobs keep a job away from a node. Conditions that bring jobs together count only when one is placed.
     fn is_excluded(&self, job: u32, node: ContainerId, others: &[(u32, ContainerId)]) -> bool {
         let kind = self.net.job(job).kind as usize;
-        self.net.scorer(self.node.problem).affinities().keeps_away(kind, node, others)
+        self.net
+            .scorer(self.node.problem)
+            .affinities()
+            .keeps_away(kind, node, others)
     }
 
     /// Looks for another place for a job that an older one has excluded for a whole lease.
@@ -402,7 +553,10 @@ impl Step<'_> {
         let mut accepted = std::mem::take(&mut self.node.groups.entry(group).or_default().accepted);
         let (now, misplaced) = (self.now, self.misplaced(&places, &accepted));
         if misplaced.is_none() {
-            accepted = places.iter().map(|(job, claim)| (*job, claim.born, claim.holder)).collect();
+            accepted = places
+                .iter()
+                .map(|(job, claim)| (*job, claim.born, claim.holder))
+                .collect();
         }
         let known = self.node.groups.entry(group).or_default();
         known.accepted = accepted;
@@ -419,11 +573,18 @@ impl Step<'_> {
 
     /// All nodes have answered for a job that runs where it should not. It moves if there is a better place.
     pub(super) fn move_misplaced(&mut self, job: u32, bids: &[Bid]) {
-        let Some(group) = self.net.group(job) else { return };
+        let Some(group) = self.net.group(job) else {
+            return;
+        };
         let is_misplaced = |known: &Group| known.misplaced.is_some_and(|(other, _)| other == job);
-        let Some(claim) = self.places(u32::MAX, group).get(&job).copied() else { return };
+        let Some(claim) = self.places(u32::MAX, group).get(&job).copied() else {
+            return;
+        };
         if self.node.groups.get(&group).is_some_and(is_misplaced)
-            && !self.net.choose(self.node.problem, job, bids, &self.others(job)).is_empty()
+            && !self
+                .net
+                .choose(self.node.problem, job, bids, &self.others(job))
+                .is_empty()
         {
             self.post(claim.holder, None, job, claim.born, Content::Move);
         }
@@ -442,9 +603,15 @@ impl Step<'_> {
                 && !self.node.held.contains_key(job)
                 && self.may_place(*job)
         });
-        let waiting = waiting.map(|(job, claim)| (job, *claim)).ordered_by_key(|(job, _)| *job);
+        let waiting = waiting
+            .map(|(job, claim)| (job, *claim))
+            .ordered_by_key(|(job, _)| *job);
         waiting.for_each(|(job, claim)| self.claim(job, claim));
-        let coordinates = self.node.held.range(FIRST..).filter(|(_, holding)| holding.runs());
+        let coordinates = self
+            .node
+            .held
+            .range(FIRST..)
+            .filter(|(_, holding)| holding.runs());
         let groups: Vec<u32> = coordinates.map(|(job, _)| job - FIRST).collect();
         groups.into_iter().for_each(|group| self.separate(group));
     }
@@ -452,11 +619,20 @@ impl Step<'_> {
     /// Asks for jobs whose holders may be gone together with all that knew them, and claims those for which nobody answers.
     pub(super) fn ask_for_silent_holders(&mut self, reliability: &Reliability) {
         let (now, id) = (self.now, self.node.id);
-        for (job, claim) in self.node.claims.unanswered_since(now.saturating_sub(reliability.lease)) {
+        for (job, claim) in self
+            .node
+            .claims
+            .unanswered_since(now.saturating_sub(reliability.lease))
+        {
             self.claim(job, claim);
         }
         let patience = reliability.lease * SILENT_LEASES + self.jitter(id, reliability) * 8;
-        let Some(moment) = now.checked_sub(patience).filter(|_| self.net.follows(Rule::Ask)) else { return };
+        let Some(moment) = now
+            .checked_sub(patience)
+            .filter(|_| self.net.follows(Rule::Ask))
+        else {
+            return;
+        };
         let mut silent = self.node.claims.unchanged_since(moment, id);
         for known in self.node.groups.values_mut() {
             for (job, member) in &mut known.members {
@@ -472,14 +648,25 @@ impl Step<'_> {
             }
         }
         for (job, claim) in silent {
-            self.publish(job, Claim { version: claim.version + 1, ..claim });
+            self.publish(
+                job,
+                Claim {
+                    version: claim.version + 1,
+                    ..claim
+                },
+            );
             self.node.claims.question(job);
         }
     }
 
     /// The coordinator has found another place for a job that runs here.
     pub(super) fn must_move(&mut self, job: u32, born: u32) {
-        if self.node.held.get(&job).is_some_and(|holding| holding.runs() && holding.claim.born == born) {
+        if self
+            .node
+            .held
+            .get(&job)
+            .is_some_and(|holding| holding.runs() && holding.claim.born == born)
+        {
             self.place_again(job);
         }
     }

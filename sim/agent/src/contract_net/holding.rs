@@ -111,8 +111,16 @@ impl Holding {
 
     /// A job that arrives here.
     fn arrives(holder: ContainerId, now: Nanos) -> Self {
-        let claim = Claim { version: 1, phase: Phase::Waits, born: 1, holder };
-        Self { is_new: true, ..Self::new(claim, State::Pauses, now) }
+        let claim = Claim {
+            version: 1,
+            phase: Phase::Waits,
+            born: 1,
+            holder,
+        };
+        Self {
+            is_new: true,
+            ..Self::new(claim, State::Pauses, now)
+        }
     }
 
     /// A job that runs here when the run starts.
@@ -127,13 +135,25 @@ impl Holding {
             since: None,
             clock: None,
         };
-        Self { ends, workers: SmallVec::from_elem(worker, 1), ..Self::coordinates(place.node, 1, 0) }
+        Self {
+            ends,
+            workers: SmallVec::from_elem(worker, 1),
+            ..Self::coordinates(place.node, 1, 0)
+        }
     }
 
     /// A job that only coordinates others.
     pub(super) fn coordinates(holder: ContainerId, version: u32, now: Nanos) -> Self {
-        let claim = Claim { version, phase: Phase::Runs, born: version, holder };
-        Self { reserved: version, ..Self::new(claim, State::Runs, now) }
+        let claim = Claim {
+            version,
+            phase: Phase::Runs,
+            born: version,
+            holder,
+        };
+        Self {
+            reserved: version,
+            ..Self::new(claim, State::Runs, now)
+        }
     }
 
     /// The list of jobs that first had it, if somebody waits for the news that it is safe.
@@ -209,7 +229,9 @@ impl Holding {
 impl Step<'_> {
     /// A job arrives here.
     pub(super) fn take_charge(&mut self, job: u32) {
-        self.node.held.insert(job, Holding::arrives(self.node.id, self.now));
+        self.node
+            .held
+            .insert(job, Holding::arrives(self.node.id, self.now));
         self.node.list += 1;
         self.look_for_place(job);
     }
@@ -226,7 +248,11 @@ impl Step<'_> {
 
     /// Enters a claim in the log if somebody ever claimed this job. Otherwise only neighbours need to know it.
     fn publish_if_known(&mut self, job: u32, claim: Claim) {
-        let is_claimed = self.node.held.get(&job).is_some_and(|holding| holding.is_claimed);
+        let is_claimed = self
+            .node
+            .held
+            .get(&job)
+            .is_some_and(|holding| holding.is_claimed);
         if is_claimed || self.node.claims.get(job).is_some() {
             self.publish(job, claim);
         }
@@ -242,7 +268,14 @@ impl Step<'_> {
     /// A timer of a job expires.
     pub(super) fn go_on(&mut self, job: u32) {
         let now = self.now;
-        let Some(holding) = self.node.held.get_mut(&job).filter(|holding| holding.due <= now) else { return };
+        let Some(holding) = self
+            .node
+            .held
+            .get_mut(&job)
+            .filter(|holding| holding.due <= now)
+        else {
+            return;
+        };
         match holding.state {
             State::Queues | State::Collects(_) => {}
             State::Listens | State::Pauses => self.look_for_place(job),
@@ -260,7 +293,11 @@ impl Step<'_> {
 
     /// Whether this node had resources, and has none now.
     pub(super) fn is_drained(&self) -> bool {
-        let has_any = |problem| self.net.workload.has_any(self.net.container(problem), self.node.id);
+        let has_any = |problem| {
+            self.net
+                .workload
+                .has_any(self.net.container(problem), self.node.id)
+        };
         !has_any(self.node.problem) && (0..self.node.problem).any(has_any)
     }
 
@@ -275,7 +312,12 @@ impl Step<'_> {
             let may_be_refused = holding.is_new && net.workload.when_full == WhenFull::Refuse;
             !(holding.runs() || may_be_refused || net.is_host(job))
         };
-        for (job, holding) in self.node.held.iter().filter(|(job, holding)| stays(**job, holding)) {
+        for (job, holding) in self
+            .node
+            .held
+            .iter()
+            .filter(|(job, holding)| stays(**job, holding))
+        {
             if matches!(holding.state, State::Pauses | State::Queues)
                 || holding.announced_at + patience <= now
             {
@@ -289,7 +331,9 @@ impl Step<'_> {
 
     /// Long after the last fault, a job still lacks something that other nodes must give. It stops trying, so that the run can end.
     pub(super) fn wait_for_ever(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         holding.turn(State::Pauses, self.now);
         holding.bids.clear();
         self.world.tell(job, JobEvent::Waits);
@@ -300,12 +344,23 @@ impl Step<'_> {
     pub(super) fn place_again(&mut self, job: u32) {
         self.waive_permits(job);
         let (now, id) = (self.now, self.node.id);
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let workers = std::mem::take(&mut holding.workers);
-        let (reserved, born, is_running) = (holding.reserved, holding.claim.version + 1, holding.runs());
-        let claim = Claim { version: born, phase: Phase::Waits, born, holder: id };
+        let (reserved, born, is_running) =
+            (holding.reserved, holding.claim.version + 1, holding.runs());
+        let claim = Claim {
+            version: born,
+            phase: Phase::Waits,
+            born,
+            holder: id,
+        };
         let giver = holding.giver.take();
-        *holding = Holding { giver, ..Holding::new(claim, State::Pauses, now) };
+        *holding = Holding {
+            giver,
+            ..Holding::new(claim, State::Pauses, now)
+        };
         self.node.list += 1;
         self.release(job, reserved, workers);
         if is_running {
@@ -313,7 +368,11 @@ impl Step<'_> {
         }
         self.world.tell(job, JobEvent::Waits);
         self.publish_if_known(job, claim);
-        match self.net.fixed_coordinator(job).filter(|coordinator| *coordinator != id) {
+        match self
+            .net
+            .fixed_coordinator(job)
+            .filter(|coordinator| *coordinator != id)
+        {
             Some(coordinator) => {
                 self.let_go(job);
                 self.post(coordinator, None, job, born, Content::TakeBack);
@@ -327,8 +386,15 @@ impl Step<'_> {
 
     /// A job that was placed from here must leave its node.
     pub(super) fn take_back(&mut self, job: u32, version: u32) {
-        let claim = Claim { version, phase: Phase::Waits, born: version, holder: self.node.id };
-        self.node.held.insert(job, Holding::new(claim, State::Pauses, self.now));
+        let claim = Claim {
+            version,
+            phase: Phase::Waits,
+            born: version,
+            holder: self.node.id,
+        };
+        self.node
+            .held
+            .insert(job, Holding::new(claim, State::Pauses, self.now));
         self.node.list += 1;
         self.forget_member(job);
         self.look_for_place(job);
@@ -336,7 +402,9 @@ impl Step<'_> {
 
     /// Forgets a job that others look after, or that is over.
     pub(super) fn let_go(&mut self, job: u32) {
-        let Some(holding) = self.node.held.remove(&job) else { return };
+        let Some(holding) = self.node.held.remove(&job) else {
+            return;
+        };
         self.node.list += 1;
         if holding.giver.is_some() && !holding.runs() {
             // A copy of the award must not make its giver believe that the job runs here.
@@ -363,12 +431,25 @@ impl Step<'_> {
             self.publish_if_known(job, claim);
         }
         // Even if the answer comes late, when this node has begun to ask whether the job runs.
-        let waits = self.node.held.get(&job).filter(|it| !it.runs() && claim.version > it.claim.born);
-        let Some(version) = waits.map(|holding| holding.claim.version) else { return };
+        let waits = self
+            .node
+            .held
+            .get(&job)
+            .filter(|it| !it.runs() && claim.version > it.claim.born);
+        let Some(version) = waits.map(|holding| holding.claim.version) else {
+            return;
+        };
         if !is_done {
-            let claim = Claim { version: claim.version.max(version + 1), ..claim };
+            let claim = Claim {
+                version: claim.version.max(version + 1),
+                ..claim
+            };
             self.publish_if_known(job, claim);
-            self.place_member(job, claim, still_runs.map(|time| self.now.saturating_add(time)));
+            self.place_member(
+                job,
+                claim,
+                still_runs.map(|time| self.now.saturating_add(time)),
+            );
         }
         self.let_go(job);
     }
@@ -376,20 +457,32 @@ impl Step<'_> {
     /// Tells others that jobs which they handed over are safe.
     pub(super) fn confirm_awards(&mut self) {
         for job in std::mem::take(&mut self.node.unconfirmed) {
-            let Some(holding) = self.node.held.get(&job) else { continue };
-            let Some((_, _, list)) = holding.giver else { continue };
+            let Some(holding) = self.node.held.get(&job) else {
+                continue;
+            };
+            let Some((_, _, list)) = holding.giver else {
+                continue;
+            };
             let is_settled = holding.runs() || self.net.is_once(job);
             if !is_settled || !self.is_safe(list) {
                 self.node.unconfirmed.push(job);
                 continue;
             }
-            let Some(holding) = self.node.held.get_mut(&job) else { continue };
+            let Some(holding) = self.node.held.get_mut(&job) else {
+                continue;
+            };
             let ends = holding.ends.map(|ends| ends.saturating_sub(self.now));
             // If it still waits for permits, its coordinator will hear from the log that it has started.
             holding.is_claimed |= !holding.runs() && self.net.group(job).is_some();
             let (claim, reserved) = (holding.claim, holding.reserved);
             if let Some((giver, back, _)) = holding.giver.take() {
-                self.post(giver, Some(back), job, reserved, Content::Accepted(claim, ends));
+                self.post(
+                    giver,
+                    Some(back),
+                    job,
+                    reserved,
+                    Content::Accepted(claim, ends),
+                );
             }
         }
     }
@@ -402,7 +495,13 @@ impl Step<'_> {
     /// This node looks after a job whose holder seems to be gone. Whoever runs it objects.
     pub(super) fn claim(&mut self, job: u32, last: Claim) {
         if self.node.over.contains(&job) {
-            return self.publish(job, Claim { phase: Phase::Done, ..last });
+            return self.publish(
+                job,
+                Claim {
+                    phase: Phase::Done,
+                    ..last
+                },
+            );
         }
         let known = self.node.claims.get(job).map_or(0, |claim| claim.version);
         let version = known.max(last.version) + 1;
@@ -411,14 +510,25 @@ impl Step<'_> {
             let claim = holding.claim;
             return self.publish(job, claim);
         }
-        let claim = Claim { version, phase: Phase::Waits, born: version, holder: self.node.id };
-        self.node.held.insert(job, Holding::new(claim, State::Listens, self.now));
+        let claim = Claim {
+            version,
+            phase: Phase::Waits,
+            born: version,
+            holder: self.node.id,
+        };
+        self.node
+            .held
+            .insert(job, Holding::new(claim, State::Listens, self.now));
         self.node.list += 1;
         if !ContractNet::is_coordinator(job) {
             self.world.tell(job, JobEvent::Waits);
         }
         self.publish(job, claim);
-        let patience = if self.net.follows(Rule::Listen) { self.net.lease / 4 } else { 0 };
+        let patience = if self.net.follows(Rule::Listen) {
+            self.net.lease / 4
+        } else {
+            0
+        };
         self.wake(job, self.now + patience);
     }
 
@@ -438,7 +548,13 @@ impl Step<'_> {
             return self.let_go(job);
         }
         if self.node.over.contains(&job) {
-            return self.publish(job, Claim { phase: Phase::Done, ..claim });
+            return self.publish(
+                job,
+                Claim {
+                    phase: Phase::Done,
+                    ..claim
+                },
+            );
         }
         let id = self.node.id;
         let Some(holding) = self.node.held.get(&job) else {
@@ -454,7 +570,10 @@ impl Step<'_> {
         };
         // A waiting job goes to whom it was given, and if it belongs to a group, to the coordinator.
         let is_given = holding.state == State::Awards
-            && holding.workers.first().is_some_and(|worker| worker.node == claim.holder)
+            && holding
+                .workers
+                .first()
+                .is_some_and(|worker| worker.node == claim.holder)
             && claim.version > holding.claim.version;
         let is_wanted = is_given || !holding.runs() && self.coordinator(job) == Some(claim.holder);
         // With permits, no other copy can run now, whatever the claims say. Long after the last fault, they are not renewed any more.
@@ -464,7 +583,9 @@ impl Step<'_> {
         if !stays {
             return self.let_go(job);
         }
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         if !holding.claim.is_news_to(&claim) {
             holding.claim.version = claim.version + 1;
         }

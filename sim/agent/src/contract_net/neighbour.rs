@@ -68,13 +68,23 @@ impl Hello {
     /// What it says in a few words.
     pub(super) fn summarise<'n>(&self, name: impl Fn(ContainerId) -> &'n str) -> String {
         let say = |(job, claim): &(u32, Claim)| {
-            format!("job {job} {:?} on {}, version {}", claim.phase, name(claim.holder), claim.version)
+            format!(
+                "job {job} {:?} on {}, version {}",
+                claim.phase,
+                name(claim.holder),
+                claim.version
+            )
         };
-        let list =
-            |held: &Vec<(u32, Claim)>| format!("{:?}", held.iter().map(|(job, _)| *job).collect::<Vec<_>>());
+        let list = |held: &Vec<(u32, Claim)>| {
+            format!("{:?}", held.iter().map(|(job, _)| *job).collect::<Vec<_>>())
+        };
         let held = self.held.as_ref().map_or("as before".to_owned(), list);
         let claims: Vec<String> = self.claims.iter().map(say).collect();
-        format!("hello {}; holds {held}; claims: {}", self.number, claims.join(", "))
+        format!(
+            "hello {}; holds {held}; claims: {}",
+            self.number,
+            claims.join(", ")
+        )
     }
 }
 
@@ -125,9 +135,29 @@ struct Told {
 /// belongs in [`Node::hello_numbers`].
 impl Hash for Neighbour {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (self.incarnation, self.heard, self.is_lost, self.depth, self.claims_at).hash(state);
-        (&self.held, &self.orphans, &self.claimed, self.list_with_its_jobs).hash(state);
-        (self.said.1, self.told, self.confirmed, self.list.1, self.knows_list()).hash(state);
+        (
+            self.incarnation,
+            self.heard,
+            self.is_lost,
+            self.depth,
+            self.claims_at,
+        )
+            .hash(state);
+        (
+            &self.held,
+            &self.orphans,
+            &self.claimed,
+            self.list_with_its_jobs,
+        )
+            .hash(state);
+        (
+            self.said.1,
+            self.told,
+            self.confirmed,
+            self.list.1,
+            self.knows_list(),
+        )
+            .hash(state);
         (self.last == self.passed_on, self.is_put_off).hash(state);
         if self.waits_for_confirmation() {
             (self.said.0 - self.confirmed_hello, &self.unconfirmed).hash(state);
@@ -178,14 +208,20 @@ impl Neighbour {
     /// When its jobs will be claimed, if they will.
     fn next_claims(&self, now: Nanos) -> Nanos {
         let has_jobs = self.is_lost || !self.orphans.is_empty();
-        if has_jobs && self.claims_at > now { self.claims_at } else { Nanos::MAX }
+        if has_jobs && self.claims_at > now {
+            self.claims_at
+        } else {
+            Nanos::MAX
+        }
     }
 
     /// What it held, and whether that was before it lost its memory.
     #[cfg(test)]
     pub fn lists(&self, job: u32) -> impl Iterator<Item = (Claim, bool)> {
         let known = [(self.held.get(&job), false), (self.orphans.get(&job), true)];
-        known.into_iter().filter_map(|(claim, is_orphan)| Some((*claim?, is_orphan)))
+        known
+            .into_iter()
+            .filter_map(|(claim, is_orphan)| Some((*claim?, is_orphan)))
     }
 
     /// It holds a job when the run starts.
@@ -259,7 +295,9 @@ type Numbers<'a> = SmallVec<[&'a mut u32; 32]>;
 /// Replaces numbers by smaller ones in the same order. What is zero stays so. Returns whether any has changed.
 fn close_gaps(mut numbers: Numbers) -> bool {
     // Numbers without a gap fill the lowest bits of a word, and need no sorting.
-    let used = numbers.iter().fold(1_u64, |used, number| used | 1 << (**number).min(63));
+    let used = numbers
+        .iter()
+        .fold(1_u64, |used, number| used | 1 << (**number).min(63));
     if used.checked_add(1).is_some_and(u64::is_power_of_two) {
         return false;
     }
@@ -277,12 +315,17 @@ pub(super) fn deepest(container: &Container, zones: &[u32]) -> u8 {
     let is_at_edge = |node: &ContainerId| {
         let neighbours = container.neighbours(*node);
         neighbours.len() >= GUARDS
-            && neighbours.iter().any(|other| zones[other.index()] != zones[node.index()])
+            && neighbours
+                .iter()
+                .any(|other| zones[other.index()] != zones[node.index()])
     };
     let mut layer: Vec<ContainerId> = container.nodes().filter(is_at_edge).collect();
     let (mut known, mut limit) = (FxHashSet::from_iter(layer.iter().copied()), 0_u8);
     loop {
-        let next = layer.iter().flat_map(|node| container.neighbours(*node)).copied();
+        let next = layer
+            .iter()
+            .flat_map(|node| container.neighbours(*node))
+            .copied();
         layer = next.filter(|node| known.insert(*node)).collect();
         if layer.is_empty() {
             return limit.clamp(*DEEPEST.start(), *DEEPEST.end());
@@ -305,7 +348,10 @@ impl Reliability {
 
 impl Step<'_> {
     fn present(&self) -> Told {
-        Told { list: self.node.list, claims: self.node.claims.last() }
+        Told {
+            list: self.node.list,
+            claims: self.node.claims.last(),
+        }
     }
 
     fn id_of(&self, neighbour: usize) -> ContainerId {
@@ -333,9 +379,20 @@ impl Step<'_> {
     /// Otherwise, two nodes that are cut off would go on believing that the other one knows a way.
     fn depth(&self, listener: Option<usize>) -> u8 {
         let deepest = self.net.deepest;
-        let up = self.node.neighbours.iter().enumerate().filter(|(_, other)| other.is_up());
-        let ways = up.clone().filter(|(position, _)| Some(*position) != listener);
-        let next = || ways.map(|(_, other)| other.depth + 1).min().unwrap_or(deepest + 1);
+        let up = self
+            .node
+            .neighbours
+            .iter()
+            .enumerate()
+            .filter(|(_, other)| other.is_up());
+        let ways = up
+            .clone()
+            .filter(|(position, _)| Some(*position) != listener);
+        let next = || {
+            ways.map(|(_, other)| other.depth + 1)
+                .min()
+                .unwrap_or(deepest + 1)
+        };
         if up.clone().take(GUARDS).count() < GUARDS {
             next().min(deepest + 1)
         } else if up.clone().any(|(position, _)| self.is_outside(position)) {
@@ -347,7 +404,8 @@ impl Step<'_> {
 
     /// Whether its depth has fallen, and it has neighbours in its zone. They must hear so soon: until then, their lists do not leave the zone.
     fn is_nearer_to_edge(&self) -> bool {
-        let has_neighbour_inside = || (0..self.node.neighbours.len()).any(|other| !self.is_outside(other));
+        let has_neighbour_inside =
+            || (0..self.node.neighbours.len()).any(|other| !self.is_outside(other));
         self.node.depth > 0 && has_neighbour_inside() && self.depth(None) < self.node.depth
     }
 
@@ -365,18 +423,27 @@ impl Step<'_> {
         let knows = |other: &Neighbour| other.confirmed.list >= list;
         let others = self.node.neighbours.iter().enumerate();
         let others = others.filter(|(position, other)| !other.is_lost && Some(*position) != but);
-        let is_way_out =
-            |(position, other): &(usize, &Neighbour)| other.depth < depth || self.is_outside(*position);
+        let is_way_out = |(position, other): &(usize, &Neighbour)| {
+            other.depth < depth || self.is_outside(*position)
+        };
         let mut way_out = others.clone().filter(is_way_out).peekable();
         // A hub may have thousands of neighbours, so they are counted only as far as needed.
         let needed = others.clone().take(guards).count();
-        others.filter(|(_, other)| knows(other)).take(needed).count() == needed
+        others
+            .filter(|(_, other)| knows(other))
+            .take(needed)
+            .count()
+            == needed
             && (way_out.peek().is_none() || way_out.any(|(_, other)| knows(other)))
     }
 
     /// A neighbour says hello.
     pub(super) fn greeted(&mut self, from: u16, hello: Hello) {
-        let Some(reliability) = self.net.reliability.filter(|reliability| reliability.has_outages) else {
+        let Some(reliability) = self
+            .net
+            .reliability
+            .filter(|reliability| reliability.has_outages)
+        else {
             return;
         };
         let (now, position, depth) = (self.now, usize::from(from), self.depth(None));
@@ -407,16 +474,24 @@ impl Step<'_> {
         if hello.leaves {
             neighbour.claims_at = claims_at;
         }
-        if let Some((_, number)) = hello.confirms.filter(|(incarnation, _)| *incarnation == own) {
+        if let Some((_, number)) = hello
+            .confirms
+            .filter(|(incarnation, _)| *incarnation == own)
+        {
             neighbour.confirmed_hello = neighbour.confirmed_hello.max(number);
             // A later hello says all that an earlier one did.
-            let count = neighbour.unconfirmed.iter().take_while(|(sent, _)| *sent <= number).count();
+            let count = neighbour
+                .unconfirmed
+                .iter()
+                .take_while(|(sent, _)| *sent <= number)
+                .count();
             for (_, told) in neighbour.unconfirmed.drain(..count) {
                 neighbour.confirmed.list = neighbour.confirmed.list.max(told.list);
                 neighbour.confirmed.claims = neighbour.confirmed.claims.max(told.claims);
             }
         }
-        let held: Option<BTreeMap<u32, Claim>> = hello.held.map(|held| held.into_iter().collect_one_by_one());
+        let held: Option<BTreeMap<u32, Claim>> =
+            hello.held.map(|held| held.into_iter().collect_one_by_one());
         let is_same = held.as_ref().is_none_or(|held| *held == neighbour.held);
         let has_changed = neighbour.depth != hello.depth || !is_same;
         neighbour.depth = hello.depth;
@@ -459,14 +534,29 @@ impl Step<'_> {
         let theirs = &self.node.neighbours[usize::from(from)].held;
         let runs_there = |claim: &&Claim| claim.holder == id && claim.phase == Phase::Runs;
         let mut found: Vec<(u32, Claim)> = Vec::new();
-        for job in self.node.held.iter().filter(|(_, held)| held.runs()).map(|(job, _)| *job) {
-            found.extend(theirs.get(&job).filter(runs_there).map(|claim| (job, *claim)));
+        for job in self
+            .node
+            .held
+            .iter()
+            .filter(|(_, held)| held.runs())
+            .map(|(job, _)| *job)
+        {
+            found.extend(
+                theirs
+                    .get(&job)
+                    .filter(runs_there)
+                    .map(|claim| (job, *claim)),
+            );
         }
         if has_changed {
-            let over = theirs.iter().filter(|(job, _)| self.node.over.contains(job));
+            let over = theirs
+                .iter()
+                .filter(|(job, _)| self.node.over.contains(job));
             found.extend(over.map(|(job, claim)| (*job, *claim)));
         }
-        found.into_iter().for_each(|(job, claim)| self.hear(job, claim, None));
+        found
+            .into_iter()
+            .for_each(|(job, claim)| self.hear(job, claim, None));
     }
 
     /// Says hello to a neighbour.
@@ -484,13 +574,24 @@ impl Step<'_> {
         };
         for (_, other) in others.filter(passes_on) {
             for (job, claim) in other.held.iter().chain(&other.orphans) {
-                let is_outdated = self.node.claims.get(*job).is_some_and(|known| known.is_news_to(claim));
-                if claim.holder != id && !is_outdated && held.get(job).is_none_or(|it| claim.is_news_to(it)) {
+                let is_outdated = self
+                    .node
+                    .claims
+                    .get(*job)
+                    .is_some_and(|known| known.is_news_to(claim));
+                if claim.holder != id
+                    && !is_outdated
+                    && held.get(job).is_none_or(|it| claim.is_news_to(it))
+                {
                     held.insert(*job, *claim);
                 }
             }
         }
-        let own = self.node.held.iter().filter(|(job, _)| !self.net.is_host(**job));
+        let own = self
+            .node
+            .held
+            .iter()
+            .filter(|(job, _)| !self.net.is_host(**job));
         held.extend(own.map(|(job, holding)| (*job, holding.claim)));
         let held: Vec<(u32, Claim)> = held.into_iter().collect();
         let hash = FxBuildHasher.hash_one(&held);
@@ -511,9 +612,14 @@ impl Step<'_> {
         if neighbour.unconfirmed.len() > MOST_UNCONFIRMED {
             neighbour.unconfirmed.remove(MOST_UNCONFIRMED / 2);
         }
-        let confirms = neighbour.incarnation.map(|incarnation| (incarnation, neighbour.passed_on));
-        let claims: Vec<(u32, Claim)> =
-            self.node.claims.since(neighbour.confirmed.claims, to as u16).collect();
+        let confirms = neighbour
+            .incarnation
+            .map(|incarnation| (incarnation, neighbour.passed_on));
+        let claims: Vec<(u32, Claim)> = self
+            .node
+            .claims
+            .since(neighbour.confirmed.claims, to as u16)
+            .collect();
         let hello = Hello {
             incarnation: self.node.incarnation,
             number,
@@ -524,7 +630,12 @@ impl Step<'_> {
             held: (!knows_list).then_some(held),
             claims,
         };
-        self.net.send_or_drop(self.world, self.now, to as u16, Message::Hello(Box::new(hello)));
+        self.net.send_or_drop(
+            self.world,
+            self.now,
+            to as u16,
+            Message::Hello(Box::new(hello)),
+        );
     }
 
     /// This node is about to stop. Its neighbours need not find out by themselves.
@@ -541,7 +652,11 @@ impl Step<'_> {
 
     /// What this node knows has changed. Neighbours hear it soon, so that several changes share a hello.
     pub(super) fn hello_soon(&mut self) {
-        let Some(reliability) = self.net.reliability.filter(|reliability| reliability.has_outages) else {
+        let Some(reliability) = self
+            .net
+            .reliability
+            .filter(|reliability| reliability.has_outages)
+        else {
             return;
         };
         let present = self.present();
@@ -560,7 +675,11 @@ impl Step<'_> {
 
     /// Says hello where it is time, and claims the jobs of lost neighbours.
     pub(super) fn beat(&mut self) {
-        let Some(reliability) = self.net.reliability.filter(|reliability| reliability.has_outages) else {
+        let Some(reliability) = self
+            .net
+            .reliability
+            .filter(|reliability| reliability.has_outages)
+        else {
             return;
         };
         let now = self.now;
@@ -628,7 +747,9 @@ impl Step<'_> {
 
     /// Forgets jobs that ended so long ago that no cut can hide a copy of them any more.
     fn forget_finished(&mut self, reliability: &Reliability) {
-        let Some(moment) = self.now.checked_sub(reliability.lease * LEASES_REMEMBERED) else { return };
+        let Some(moment) = self.now.checked_sub(reliability.lease * LEASES_REMEMBERED) else {
+            return;
+        };
         while let Some(job) = self.node.over.take_older(moment) {
             self.node.claims.forget(job);
             // The last list of a neighbour that is still gone would bring the job back.
@@ -636,7 +757,10 @@ impl Step<'_> {
                 neighbour.held.remove(&job);
                 neighbour.orphans.remove(&job);
             }
-            self.node.groups.values_mut().for_each(|group| group.forget(job));
+            self.node
+                .groups
+                .values_mut()
+                .for_each(|group| group.forget(job));
         }
     }
 
@@ -647,14 +771,20 @@ impl Step<'_> {
         let mut gone = std::mem::take(&mut neighbour.orphans);
         if neighbour.is_lost {
             let published = self.node.claims.iter();
-            let published = published.filter(|(_, claim)| claim.holder == id && claim.phase != Phase::Done);
+            let published =
+                published.filter(|(_, claim)| claim.holder == id && claim.phase != Phase::Done);
             gone.extend(neighbour.held.iter().map(|(job, claim)| (*job, *claim)));
             gone.extend(published.map(|(job, claim)| (job, *claim)));
             gone.retain(|job, _| !neighbour.claimed.contains(job));
             neighbour.claimed.extend(gone.keys());
         }
         for (job, claim) in gone {
-            if !self.node.claims.get(job).is_some_and(|known| known.is_news_to(&claim)) {
+            if !self
+                .node
+                .claims
+                .get(job)
+                .is_some_and(|known| known.is_news_to(&claim))
+            {
                 self.claim(job, claim);
             }
         }

@@ -27,7 +27,8 @@ const MOST_COPIES: usize = 8;
 /// costs the fewest messages, if all links are like this one.
 fn copies(loss: f64, hops: usize) -> usize {
     let cost = |copies: usize| {
-        let gets_there_and_back = libm::pow(1.0 - libm::pow(loss, copies as f64), 2.0 * hops as f64);
+        let gets_there_and_back =
+            libm::pow(1.0 - libm::pow(loss, copies as f64), 2.0 * hops as f64);
         copies as f64 / gets_there_and_back
     };
     let mut best = (1, cost(1));
@@ -36,7 +37,9 @@ fn copies(loss: f64, hops: usize) -> usize {
         if copies as f64 >= best.1 {
             break;
         }
-        best = std::cmp::min_by(best, (copies, cost(copies)), |one, other| one.1.total_cmp(&other.1));
+        best = std::cmp::min_by(best, (copies, cost(copies)), |one, other| {
+            one.1.total_cmp(&other.1)
+        });
     }
     best.0
 }
@@ -150,12 +153,16 @@ impl Content {
     /// What it says in a few words.
     pub(super) fn summarise<'n>(&self, name: impl Fn(ContainerId) -> &'n str) -> String {
         match self {
-            Self::Award(award) => format!("run it, and look after it; {} nodes", award.workers.len()),
+            Self::Award(award) => {
+                format!("run it, and look after it; {} nodes", award.workers.len())
+            }
             Self::Accepted(claim, _) => format!("{} looks after it", name(claim.holder)),
             Self::Refused(node) => format!("{} has no room", name(*node)),
             Self::AskTime => "what time is it?".to_owned(),
             Self::Time(_) => "tells the time".to_owned(),
-            Self::Reserve(reserve) if reserve.is_running => format!("keep tasks {:?}", reserve.tasks),
+            Self::Reserve(reserve) if reserve.is_running => {
+                format!("keep tasks {:?}", reserve.tasks)
+            }
             Self::Reserve(reserve) => format!("room for tasks {:?}?", reserve.tasks),
             Self::Reserved(..) => "has reserved room".to_owned(),
             Self::GiveBack => "take back the room".to_owned(),
@@ -176,12 +183,19 @@ impl Content {
             Self::Accepted(..) => CLAIM + 8,
             Self::Done(_) => CLAIM,
             Self::Refused(_) => 5,
-            Self::Reserve(reserve) => 12 + reserve.tasks.len() * 2 + reserve.counts_from.map_or(0, |_| 8),
+            Self::Reserve(reserve) => {
+                12 + reserve.tasks.len() * 2 + reserve.counts_from.map_or(0, |_| 8)
+            }
             Self::Reserved(held, time) => {
-                1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>() + time.map_or(0, |_| 8)
+                1 + held.iter().map(|held| 1 + held.len() * 3).sum::<usize>()
+                    + time.map_or(0, |_| 8)
             }
             Self::Ask(_) | Self::Permit(_) | Self::Waive(_) | Self::Time(_) => 9,
-            Self::AskTime | Self::GiveBack | Self::Returned { .. } | Self::Move | Self::TakeBack => 1,
+            Self::AskTime
+            | Self::GiveBack
+            | Self::Returned { .. }
+            | Self::Move
+            | Self::TakeBack => 1,
         }
     }
 }
@@ -196,8 +210,14 @@ impl Step<'_> {
         version: u32,
         content: Content,
     ) {
-        let packet =
-            Packet { from: self.node.id, job, version, content, way: Route::new(), back: Route::new() };
+        let packet = Packet {
+            from: self.node.id,
+            job,
+            version,
+            content,
+            way: Route::new(),
+            back: Route::new(),
+        };
         if to == self.node.id {
             return self.read(packet);
         }
@@ -221,11 +241,18 @@ impl Step<'_> {
     /// Sends a packet to the next node on its way, or reads it if the way ends here.
     fn pass_on(&mut self, mut packet: Box<Packet>) {
         let hops = packet.way.len() + packet.back.len();
-        let Some(next) = packet.way.pop() else { return self.read(*packet) };
+        let Some(next) = packet.way.pop() else {
+            return self.read(*packet);
+        };
         match self.copies(next, hops) {
             // Without a serial, duplicates would multiply with every hop.
-            1 if !self.net.reliability.is_some_and(|reliability| reliability.has_duplicates) => {
-                self.net.send_or_drop(self.world, self.now, next, Message::Packet(packet))
+            1 if !self
+                .net
+                .reliability
+                .is_some_and(|reliability| reliability.has_duplicates) =>
+            {
+                self.net
+                    .send_or_drop(self.world, self.now, next, Message::Packet(packet))
             }
             copies => {
                 let serial = self.next_serial();
@@ -235,7 +262,13 @@ impl Step<'_> {
     }
 
     /// A neighbour has passed on a search for a node.
-    pub(super) fn search(&mut self, from: u16, to: ContainerId, serial: Serial, mut packet: Box<Packet>) {
+    pub(super) fn search(
+        &mut self,
+        from: u16,
+        to: ContainerId,
+        serial: Serial,
+        mut packet: Box<Packet>,
+    ) {
         packet.back.push(from);
         if to == self.node.id {
             // Every copy is answered, since answers can get lost. But a job must be placed again only once.
@@ -254,18 +287,29 @@ impl Step<'_> {
         let others = neighbours - usize::from(from.is_some());
         let message = Message::Search { to, serial, packet };
         for neighbour in (0..neighbours as u16).filter(|neighbour| Some(*neighbour) != from) {
-            self.send_copies(neighbour, self.copies(neighbour, hops).div_ceil(others), &message);
+            self.send_copies(
+                neighbour,
+                self.copies(neighbour, hops).div_ceil(others),
+                &message,
+            );
         }
     }
 
     /// How many copies of a packet a neighbour must get, on a way of so many hops. A link that is busy has no time for more than one.
     fn copies(&self, neighbour: u16, hops: usize) -> usize {
         let loss = self.world.loss(neighbour);
-        if loss > 0.0 && self.world.busy_until(neighbour) <= self.now { copies(loss, hops) } else { 1 }
+        if loss > 0.0 && self.world.busy_until(neighbour) <= self.now {
+            copies(loss, hops)
+        } else {
+            1
+        }
     }
 
     fn send_copies(&mut self, neighbour: u16, copies: usize, message: &Message) {
-        (0..copies).for_each(|_| self.net.send_or_drop(self.world, self.now, neighbour, message.clone()));
+        (0..copies).for_each(|_| {
+            self.net
+                .send_or_drop(self.world, self.now, neighbour, message.clone())
+        });
     }
 
     fn next_serial(&mut self) -> Serial {
@@ -276,13 +320,24 @@ impl Step<'_> {
     /// Whether this is the first message with this serial that arrives here.
     pub(super) fn is_new(&mut self, serial: Serial) -> bool {
         // Where nothing fails, only evictions have serials, and nothing makes the lease fit the network.
-        let span = if self.net.reliability.is_some() { self.net.recalls_for(1) } else { Nanos::MAX };
+        let span = if self.net.reliability.is_some() {
+            self.net.recalls_for(1)
+        } else {
+            Nanos::MAX
+        };
         self.node.seen.insert(self.now, span, serial, ())
     }
 
     /// A packet has arrived.
     fn read(&mut self, packet: Packet) {
-        let Packet { from, job, version, content, back, .. } = packet;
+        let Packet {
+            from,
+            job,
+            version,
+            content,
+            back,
+            ..
+        } = packet;
         match content {
             Content::Award(award) => self.awarded((from, back), job, version, *award),
             Content::Accepted(claim, ends) => self.accepted(job, claim, ends),

@@ -45,7 +45,8 @@ pub struct Grant {
 impl Permits {
     /// Until when most of the voters permit the job.
     pub fn valid_until(&self, voters: usize) -> Nanos {
-        let mut times: SmallVec<[Nanos; 3]> = self.by_voter.values().map(|(until, _)| *until).collect();
+        let mut times: SmallVec<[Nanos; 3]> =
+            self.by_voter.values().map(|(until, _)| *until).collect();
         times.order_by_key(|until| Reverse(*until));
         times.get(voters / 2).copied().unwrap_or(0)
     }
@@ -85,7 +86,11 @@ impl ContractNet {
 impl Step<'_> {
     /// Until when a job may have room; `None` if it needs no permits for that, or not any more.
     pub(super) fn permitted_until(&self, job: u32) -> Option<Nanos> {
-        let holding = self.node.held.get(&job).filter(|_| self.net.is_once(job) && !self.is_late())?;
+        let holding = self
+            .node
+            .held
+            .get(&job)
+            .filter(|_| self.net.is_once(job) && !self.is_late())?;
         Some(holding.permits.valid_until(self.net.voters(job).len()))
     }
 
@@ -93,23 +98,44 @@ impl Step<'_> {
     /// since each search for a voter reaches all nodes.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let (net, now) = (self.net, self.now);
-        let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return Nanos::MAX };
+        let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else {
+            return Nanos::MAX;
+        };
         let needs_permits = |holding: &&Holding| !self.is_late() || !holding.runs();
-        let Some(holding) = self.node.held.get(&job).filter(needs_permits) else { return Nanos::MAX };
+        let Some(holding) = self.node.held.get(&job).filter(needs_permits) else {
+            return Nanos::MAX;
+        };
         let valid_until = holding.permits.valid_until(net.voters(job).len());
-        let waited = self.asks_since(job).filter(|_| !self.is_late()).map_or(0, |since| now - since);
-        let pause = if net.are_fresh(valid_until, now) { Nanos::MAX } else { waited / 2 };
+        let waited = self
+            .asks_since(job)
+            .filter(|_| !self.is_late())
+            .map_or(0, |since| now - since);
+        let pause = if net.are_fresh(valid_until, now) {
+            Nanos::MAX
+        } else {
+            waited / 2
+        };
         let next = now + pause.clamp(net.lease / 20, reliability.beat());
-        if valid_until > now { next.min(valid_until) } else { next }
+        if valid_until > now {
+            next.min(valid_until)
+        } else {
+            next
+        }
     }
 
     /// Renews the permits of a job, and stops it when it has lost them.
     pub(super) fn ask_for_permits(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
-        let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else { return };
-        let is_stuck = self.asks_since(job).is_some_and(|since| now > since + 2 * reliability.lease);
+        let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else {
+            return;
+        };
+        let is_stuck = self
+            .asks_since(job)
+            .is_some_and(|since| now > since + 2 * reliability.lease);
         let is_late = self.is_late();
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         if is_late && holding.runs() {
             return;
         }
@@ -118,7 +144,11 @@ impl Step<'_> {
         }
         let voters = net.voters(job);
         // A job that runs from the start has its first permits without asking.
-        let first = if net.settled.contains_key(&job) { net.permit() } else { 0 };
+        let first = if net.settled.contains_key(&job) {
+            net.permit()
+        } else {
+            0
+        };
         let valid_until = holding.permits.valid_until(voters.len()).max(first);
         if holding.runs() && valid_until <= now && net.follows(Rule::Fence) {
             return self.pause(job);
@@ -128,14 +158,21 @@ impl Step<'_> {
             return self.ask_who_runs(job);
         }
         if holding.permits.attempt == 0 && net.kind(job).demands.len() > 1 {
-            holding.permits.attempt = u32::from(self.node.incarnation) << 16 | holding.claim.version;
+            holding.permits.attempt =
+                u32::from(self.node.incarnation) << 16 | holding.claim.version;
         }
         let attempt = holding.permits.attempt;
         let needs_more = !net.are_fresh(holding.permits.valid_until(voters.len()), now);
         for voter in voters {
-            let known = self.node.held.get(&job).and_then(|holding| holding.permits.by_voter.get(&voter));
+            let known = self
+                .node
+                .held
+                .get(&job)
+                .and_then(|holding| holding.permits.by_voter.get(&voter));
             // A voter that has not answered for some time must be searched for, unless the others are enough.
-            let way = known.filter(|(until, _)| *until > now + net.permit() / 4).map(|it| it.1.clone());
+            let way = known
+                .filter(|(until, _)| *until > now + net.permit() / 4)
+                .map(|it| it.1.clone());
             if way.is_some() || needs_more {
                 self.post(voter, way, job, attempt, Content::Ask(now));
             }
@@ -146,7 +183,13 @@ impl Step<'_> {
     }
 
     /// A node asks for a permit to run a job.
-    pub(super) fn permit(&mut self, (from, back): (ContainerId, Route), job: u32, attempt: u32, sent: Nanos) {
+    pub(super) fn permit(
+        &mut self,
+        (from, back): (ContainerId, Route),
+        job: u32,
+        attempt: u32,
+        sent: Nanos,
+    ) {
         let (now, lease) = (self.now, self.net.lease);
         let to = (from, attempt);
         let last = self.node.permits.get(&job);
@@ -159,7 +202,14 @@ impl Step<'_> {
         let may_have_forgotten = self.node.incarnation > 0 && now < self.node.started + lease;
         if !is_taken && !may_have_forgotten && !self.node.over.contains(&job) {
             let asked = last.map_or(sent, |last| last.asked.max(sent));
-            self.node.permits.insert(job, Grant { to, asked, until: now + lease });
+            self.node.permits.insert(
+                job,
+                Grant {
+                    to,
+                    asked,
+                    until: now + lease,
+                },
+            );
             self.post(from, Some(back), job, attempt, Content::Permit(sent));
         }
     }
@@ -168,12 +218,16 @@ impl Step<'_> {
     /// tasks: some of them may keep their room until then.
     pub(super) fn waive_permits(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let mut permits = std::mem::take(&mut holding.permits);
         if permits.by_voter.is_empty() || net.kind(job).demands.len() > 1 {
             return;
         }
-        self.node.waived.retain(|_, waived| *waived + net.lease > now);
+        self.node
+            .waived
+            .retain(|_, waived| *waived + net.lease > now);
         self.node.waived.insert(job, now);
         // A voter whose answer is still on its way has given a permit, too.
         for voter in net.voters(job) {
@@ -184,7 +238,9 @@ impl Step<'_> {
 
     /// A job has finished here. A node that has claimed it beyond a cut might otherwise get permits before it hears of that.
     pub(super) fn tell_voters_of_end(&mut self, job: u32, claim: Claim) {
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         for (voter, (_, way)) in std::mem::take(&mut holding.permits.by_voter) {
             if voter != self.node.id {
                 self.post(voter, Some(way), job, claim.version, Content::Done(claim));
@@ -203,11 +259,23 @@ impl Step<'_> {
 
     /// A node gives back its permit. If it has asked again since then, this message is late.
     pub(super) fn waived(&mut self, from: ContainerId, job: u32, sent: Nanos) {
-        let is_void =
-            |last: &Grant| if last.to.0 == from { last.asked <= sent } else { last.until <= self.now };
+        let is_void = |last: &Grant| {
+            if last.to.0 == from {
+                last.asked <= sent
+            } else {
+                last.until <= self.now
+            }
+        };
         if self.node.permits.get(&job).is_none_or(is_void) {
             // It stays as one that has ended, since copies of earlier questions may still arrive.
-            self.node.permits.insert(job, Grant { to: (from, 0), asked: sent, until: 0 });
+            self.node.permits.insert(
+                job,
+                Grant {
+                    to: (from, 0),
+                    asked: sent,
+                    until: 0,
+                },
+            );
         }
     }
 
@@ -222,12 +290,20 @@ impl Step<'_> {
         let (net, now) = (self.net, self.now);
         // This node has given that permit back, or may have done so before it lost its memory.
         let restarted = (self.node.incarnation > 0).then_some(&self.node.started);
-        if self.node.waived.get(&job).or(restarted).is_some_and(|waived| sent <= *waived) {
+        if self
+            .node
+            .waived
+            .get(&job)
+            .or(restarted)
+            .is_some_and(|waived| sent <= *waived)
+        {
             return;
         }
         let (until, voters) = (sent + net.permit(), net.voters(job).len());
         let is_its = |holding: &&mut Holding| holding.permits.attempt == attempt;
-        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
+            return;
+        };
         let before = holding.permits.valid_until(voters);
         let known = holding.permits.by_voter.entry(voter).or_default();
         if until > known.0 {

@@ -47,7 +47,10 @@ impl<T: Serialize> Serialize for Shared<T> {
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Shared<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Ok(Self(Arc::new((OnceLock::new(), T::deserialize(deserializer)?))))
+        Ok(Self(Arc::new((
+            OnceLock::new(),
+            T::deserialize(deserializer)?,
+        ))))
     }
 }
 

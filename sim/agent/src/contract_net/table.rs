@@ -38,7 +38,10 @@ impl<K, V> DerefMut for Table<K, V> {
 impl<K: Hash, V: Hash> Hash for Table<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         // This hash is nearly linear. Without mixing, the sum could stay the same when two keys swap their values.
-        let entries = self.0.iter().map(|entry| mix(FxBuildHasher.hash_one(entry)));
+        let entries = self
+            .0
+            .iter()
+            .map(|entry| mix(FxBuildHasher.hash_one(entry)));
         state.write_u64(entries.fold(self.0.len() as u64, u64::wrapping_add));
     }
 }
@@ -61,7 +64,12 @@ pub struct Ring<K: Hash + Eq, V> {
 
 impl<K: Hash + Eq, V> Default for Ring<K, V> {
     fn default() -> Self {
-        Self { keys: VecDeque::new(), values: VecDeque::new(), older: FxHashMap::default(), first: 0 }
+        Self {
+            keys: VecDeque::new(),
+            values: VecDeque::new(),
+            older: FxHashMap::default(),
+            first: 0,
+        }
     }
 }
 
@@ -75,7 +83,8 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
     /// The position of an entry. It changes only when entries are taken out.
     #[inline]
     pub fn position(&self, key: &K) -> Option<usize> {
-        let newest = (self.older.len()..self.keys.len()).rfind(|position| self.keys[*position].1 == *key);
+        let newest =
+            (self.older.len()..self.keys.len()).rfind(|position| self.keys[*position].1 == *key);
         newest.or_else(|| Some(self.older.get(key)?.wrapping_sub(self.first) as usize))
     }
 
@@ -92,7 +101,10 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
     pub fn push(&mut self, now: Nanos, key: K, value: V) -> usize {
         let position = self.older.len();
         if self.keys.len() - position == NEWEST {
-            self.older.insert(self.keys[position].1, self.first.wrapping_add(position as u32));
+            self.older.insert(
+                self.keys[position].1,
+                self.first.wrapping_add(position as u32),
+            );
         }
         self.keys.push_back((now, key));
         self.values.push_back(value);
@@ -102,7 +114,10 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
     /// Forgets the entries that are older than `span`. Those that are still needed count as new.
     #[inline]
     pub fn forget(&mut self, now: Nanos, span: Nanos, is_needed: impl Fn(&V) -> bool) {
-        while let Some((_, key)) = self.keys.pop_front_if(|(since, _)| *since < now.saturating_sub(span)) {
+        while let Some((_, key)) = self
+            .keys
+            .pop_front_if(|(since, _)| *since < now.saturating_sub(span))
+        {
             if !self.older.is_empty() {
                 self.older.remove(&key);
                 self.first = self.first.wrapping_add(1);
@@ -129,10 +144,15 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
     /// Loads what it takes to forget the oldest entry, to find the newest, and to add one.
     #[inline]
     pub fn prefetch(&self) {
-        let (Some(oldest), Some(newest)) = (self.values.front(), self.values.back()) else { return };
+        let (Some(oldest), Some(newest)) = (self.values.front(), self.values.back()) else {
+            return;
+        };
         prefetch(oldest);
         prefetch_bytes(newest, 2 * size_of::<V>());
-        [self.keys.front(), self.keys.back()].into_iter().flatten().for_each(prefetch);
+        [self.keys.front(), self.keys.back()]
+            .into_iter()
+            .flatten()
+            .for_each(prefetch);
     }
 }
 

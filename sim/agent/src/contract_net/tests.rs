@@ -14,7 +14,10 @@ use world::World;
 use super::Rule;
 
 fn number(name: &str, default: u64) -> u64 {
-    std::env::var(name).ok().and_then(|number| number.parse().ok()).unwrap_or(default)
+    std::env::var(name)
+        .ok()
+        .and_then(|number| number.parse().ok())
+        .unwrap_or(default)
 }
 
 /// The name of a mode, as in `HUDDLE_SCHEDULE`.
@@ -26,7 +29,10 @@ fn name(mode: Mode) -> String {
 fn no_job_is_lost_whatever_fails() {
     if let Ok(text) = std::env::var("HUDDLE_SCHEDULE") {
         let (wanted, seed) = text.split_once(':').expect("it is MODE:SEED");
-        let mode = Mode::ALL.into_iter().find(|mode| name(*mode) == wanted).expect("there is such a mode");
+        let mode = Mode::ALL
+            .into_iter()
+            .find(|mode| name(*mode) == wanted)
+            .expect("there is such a mode");
         let case = draw(seed.parse().expect("the seed is a number"), mode);
         println!("{case:#?}");
         let mut world = World::new(&case, mode, None);
@@ -34,10 +40,15 @@ fn no_job_is_lost_whatever_fails() {
         assert_eq!(world.run().broken, Vec::<String>::new());
         return;
     }
-    let (first, schedules) = (number("HUDDLE_FIRST_SCHEDULE", 0), number("HUDDLE_SCHEDULES", 1_000));
+    let (first, schedules) = (
+        number("HUDDLE_FIRST_SCHEDULE", 0),
+        number("HUDDLE_SCHEDULES", 1_000),
+    );
     let only = std::env::var("HUDDLE_MODE").ok();
-    let modes: Vec<Mode> =
-        Mode::ALL.into_iter().filter(|mode| only.as_ref().is_none_or(|only| *only == name(*mode))).collect();
+    let modes: Vec<Mode> = Mode::ALL
+        .into_iter()
+        .filter(|mode| only.as_ref().is_none_or(|only| *only == name(*mode)))
+        .collect();
     let begun = Instant::now();
     let (mut broken, mut settled, mut sums) = (Vec::new(), Vec::new(), [0; 4]);
     for number in first..first + schedules {
@@ -46,7 +57,9 @@ fn no_job_is_lost_whatever_fails() {
         let report = World::new(&draw(seed, mode), mode, None).run();
         settled.push(report.settled);
         let parts = [report.jobs, report.starts, report.excused, 0];
-        sums.iter_mut().zip(parts).for_each(|(sum, part)| *sum += u64::from(part));
+        sums.iter_mut()
+            .zip(parts)
+            .for_each(|(sum, part)| *sum += u64::from(part));
         if let Some(what) = report.broken.first() {
             broken.push(format!("HUDDLE_SCHEDULE={}:{seed}: {what}", name(mode)));
         }
@@ -66,7 +79,11 @@ fn no_job_is_lost_whatever_fails() {
         sums[0], sums[1], sums[2]
     );
     broken.iter().take(20).for_each(|it| println!("{it}"));
-    assert!(broken.is_empty(), "{} of {schedules} schedules are broken", broken.len());
+    assert!(
+        broken.is_empty(),
+        "{} of {schedules} schedules are broken",
+        broken.len()
+    );
 }
 
 /// Rules, the schedules that need them, and a seed near which one was found. That a claim first listens for objections is argued in
@@ -92,11 +109,21 @@ fn the_checker_notices_each_rule_that_is_switched_off() {
         let mut schedules =
             (first..first + ENOUGH).flat_map(|seed| modes.iter().map(move |mode| (seed, *mode)));
         let is_broken = |(seed, mode): &(u64, Mode)| {
-            !World::new(&draw(*seed, *mode), *mode, Some(rule)).run().broken.is_empty()
+            !World::new(&draw(*seed, *mode), *mode, Some(rule))
+                .run()
+                .broken
+                .is_empty()
         };
         let found = schedules.position(|schedule| is_broken(&schedule));
         println!("{rule:?}: {found:?}");
-        assert!(found.is_some(), "without {rule:?}, {ENOUGH} schedules are as promised");
+        assert!(
+            found.is_some(),
+            "without {rule:?}, {ENOUGH} schedules are as promised"
+        );
     };
-    std::thread::scope(|scope| RULES.into_iter().for_each(|rule| _ = scope.spawn(move || notice(rule))));
+    std::thread::scope(|scope| {
+        RULES
+            .into_iter()
+            .for_each(|rule| _ = scope.spawn(move || notice(rule)))
+    });
 }

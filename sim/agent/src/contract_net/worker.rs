@@ -104,8 +104,10 @@ impl ContractNet {
     /// A node does not know how many jobs of a kind run elsewhere, and takes it that all `replicas` do, or else only those that it runs itself.
     pub(super) fn victims(&self, node: &Node, job: u32) -> Option<Victims> {
         let kind = self.kind(job);
-        let has_place =
-            || self.scorer(node.problem).has_place(self.job(job).kind as usize, node.id, &node.room);
+        let has_place = || {
+            self.scorer(node.problem)
+                .has_place(self.job(job).kind as usize, node.id, &node.room)
+        };
         if kind.demands.len() != 1 || !self.may_preempt(job) || has_place() {
             return None;
         }
@@ -123,10 +125,16 @@ impl ContractNet {
                 && !hard().any(|relation| relation.kinds.contains(&number))
         };
         let lower = node.tenancies.keys().copied().filter(is_lower);
-        let mut lower: Vec<(u32, usize)> = lower.map(|job| (job, self.job(job).kind as usize)).collect();
+        let mut lower: Vec<(u32, usize)> = lower
+            .map(|job| (job, self.job(job).kind as usize))
+            .collect();
         lower.order_by_key(|(job, _)| (Reverse(self.kind(*job).priority), *job));
-        let mut room =
-            Candidate { net: self, node, room: node.room.clone(), kind: self.job(job).kind as usize };
+        let mut room = Candidate {
+            net: self,
+            node,
+            room: node.room.clone(),
+            kind: self.job(job).kind as usize,
+        };
         let here = |kind: usize| lower.iter().filter(|(_, other)| *other == kind).count() as u32;
         Victims::among(&mut room, &lower, &self.workload, |kind| {
             self.workload.kinds[kind].replicas.max(here(kind))
@@ -137,8 +145,10 @@ impl ContractNet {
     /// their highest priority, and most for those that their kind would miss.
     pub(super) fn last_resort(&self, victims: &Victims) -> Credits {
         let (missed, highest, _, jobs) = victims.cost(|job| self.kind(job).priority);
-        let highest =
-            highest.unwrap_or_default().clamp(i32::MIN.into(), i32::MAX.into()) - i64::from(i32::MIN);
+        let highest = highest
+            .unwrap_or_default()
+            .clamp(i32::MIN.into(), i32::MAX.into())
+            - i64::from(i32::MIN);
         let (missed, jobs) = (missed.min(7) as i64, jobs.min(JOBS as usize - 1) as i64);
         let loss = (missed * PRIORITIES + highest) * JOBS + jobs;
         Credits::from_micros(BEST_LAST_RESORT.micros() - loss)
@@ -166,7 +176,9 @@ impl Tenants for Candidate<'_> {
     }
 
     fn has_place(&self) -> bool {
-        self.net.scorer(self.node.problem).has_place(self.kind, self.node.id, &self.room)
+        self.net
+            .scorer(self.node.problem)
+            .has_place(self.kind, self.node.id, &self.room)
     }
 }
 
@@ -180,15 +192,26 @@ impl Step<'_> {
         reserve: &Reserve,
     ) {
         let id = self.node.id;
-        let earlier = self.node.tenancies.get(&job).filter(|tenancy| tenancy.holder.0 != from);
+        let earlier = self
+            .node
+            .tenancies
+            .get(&job)
+            .filter(|tenancy| tenancy.holder.0 != from);
         let earlier = earlier.map(|tenancy| (tenancy.holder.clone(), tenancy.version));
         let answer = match self.room_for((from, &back), job, version, reserve) {
             Some(held) => Content::Reserved(held, reserve.counts_from.map(|_| self.now)),
             None => Content::Refused(id),
         };
         self.post(from, Some(back), job, version, answer);
-        let Some(((holder, way), version)) = earlier else { return };
-        if self.node.tenancies.get(&job).is_none_or(|tenancy| tenancy.holder.0 != holder) {
+        let Some(((holder, way), version)) = earlier else {
+            return;
+        };
+        if self
+            .node
+            .tenancies
+            .get(&job)
+            .is_none_or(|tenancy| tenancy.holder.0 != holder)
+        {
             // After a cut, two holders can want the same room. The first one must not believe that it still has it.
             self.post(holder, Some(way), job, version, Content::Refused(id));
         }
@@ -201,7 +224,10 @@ impl Step<'_> {
         version: u32,
         reserve: &Reserve,
     ) -> Option<SmallVec<[Held; 1]>> {
-        let until = reserve.counts_from.unwrap_or(self.now).saturating_add(reserve.lease);
+        let until = reserve
+            .counts_from
+            .unwrap_or(self.now)
+            .saturating_add(reserve.lease);
         if let Some(tenancy) = self.node.tenancies.get_mut(&job) {
             let is_same_holder = tenancy.holder.0 == from;
             if is_same_holder && tenancy.version == version {
@@ -218,8 +244,11 @@ impl Step<'_> {
             // The message that gives back the room may still be on its way.
             self.free(job);
         }
-        let is_given_back =
-            self.node.given_back.get(&(job, from)).is_some_and(|((last, _), _)| *last >= version);
+        let is_given_back = self
+            .node
+            .given_back
+            .get(&(job, from))
+            .is_some_and(|((last, _), _)| *last >= version);
         let is_late = is_given_back || until <= self.now;
         if is_late || reserve.is_running || reserve.incarnation != self.node.incarnation {
             return None;
@@ -227,15 +256,21 @@ impl Step<'_> {
         let kind = self.net.job(job).kind as usize;
         // The attributes of the node may have changed since its bid.
         let scorer = self.net.scorer(self.node.problem);
-        let may_run = reserve.tasks.iter().all(|task| scorer.may_run(kind, usize::from(*task), self.node.id));
-        let victims = (may_run && reserve.preempts).then(|| self.net.victims(self.node, job)).flatten();
+        let may_run = reserve
+            .tasks
+            .iter()
+            .all(|task| scorer.may_run(kind, usize::from(*task), self.node.id));
+        let victims = (may_run && reserve.preempts)
+            .then(|| self.net.victims(self.node, job))
+            .flatten();
         let victims = victims.into_iter().flat_map(|victims| victims.jobs);
         let victims: Vec<_> = victims.filter_map(|victim| self.stop(victim)).collect();
         // A node that keeps room for better jobs may have won other auctions since its bid.
         let is_alone = reserve.tasks.len() == 1 && self.net.kind(job).demands.len() == 1;
-        let is_willing = may_run && (!is_alone || scorer.has_place(kind, self.node.id, &self.node.room));
-        let held =
-            is_willing.then(|| scorer.take_all(kind, &reserve.tasks, self.node.id, &mut self.node.room));
+        let is_willing =
+            may_run && (!is_alone || scorer.has_place(kind, self.node.id, &self.node.room));
+        let held = is_willing
+            .then(|| scorer.take_all(kind, &reserve.tasks, self.node.id, &mut self.node.room));
         let Some(held) = held.flatten() else {
             self.world.tell(job, JobEvent::Denied);
             // If a copy of the question got room, this refusal could arrive last and stop the job.
@@ -250,14 +285,32 @@ impl Step<'_> {
         let holder = (from, back.clone());
         // The holder may give this room back after it has asked the nodes of all other tasks, one after the other.
         let count = self.net.kind(job).demands.len() as u64;
-        let unsure_for = self.net.crossing.saturating_mul(2 * count).max(self.net.lease);
-        let unsure_until = if count > 1 { self.now.saturating_add(unsure_for) } else { 0 };
-        self.node
-            .tenancies
-            .insert(job, Tenancy { tasks, holder, version, until, is_running: false, unsure_until });
+        let unsure_for = self
+            .net
+            .crossing
+            .saturating_mul(2 * count)
+            .max(self.net.lease);
+        let unsure_until = if count > 1 {
+            self.now.saturating_add(unsure_for)
+        } else {
+            0
+        };
+        self.node.tenancies.insert(
+            job,
+            Tenancy {
+                tasks,
+                holder,
+                version,
+                until,
+                is_running: false,
+                unsure_until,
+            },
+        );
         self.expect_renewal(job);
         // They look for other places only now, so that they do not take back this one.
-        victims.into_iter().for_each(|(victim, holder, version)| self.evict(victim, holder, version));
+        victims
+            .into_iter()
+            .for_each(|(victim, holder, version)| self.evict(victim, holder, version));
         Some(held)
     }
 
@@ -270,7 +323,12 @@ impl Step<'_> {
 
     /// A lease may have ended.
     pub(super) fn check_lease(&mut self, job: u32) {
-        if self.node.tenancies.get(&job).is_some_and(|tenancy| tenancy.until <= self.now) {
+        if self
+            .node
+            .tenancies
+            .get(&job)
+            .is_some_and(|tenancy| tenancy.until <= self.now)
+        {
             self.note_loss(job);
             self.free(job);
         }
@@ -279,7 +337,12 @@ impl Step<'_> {
     /// A job of another holder is about to lose its room here. If a late copy of the first question got the room again, the job would seem
     /// never to have lost it.
     fn note_loss(&mut self, job: u32) {
-        let Some(&Tenancy { holder: (holder, _), version, .. }) = self.node.tenancies.get(&job) else {
+        let Some(&Tenancy {
+            holder: (holder, _),
+            version,
+            ..
+        }) = self.node.tenancies.get(&job)
+        else {
             return;
         };
         if self.net.reliability.is_some() && holder != self.node.id {
@@ -291,8 +354,12 @@ impl Step<'_> {
     /// replaced, and its time starts again.
     fn note_return(&mut self, key: (u32, ContainerId), value: (u32, bool)) {
         let (now, span) = (self.now, self.net.recalls_for(2));
-        self.node.given_back.forget(now, span, |(_, at)| now.saturating_sub(*at) <= span);
-        self.node.given_back.insert(now, Nanos::MAX, key, (value, now));
+        self.node
+            .given_back
+            .forget(now, span, |(_, at)| now.saturating_sub(*at) <= span);
+        self.node
+            .given_back
+            .insert(now, Nanos::MAX, key, (value, now));
     }
 
     /// The holder of a job gives back its room.
@@ -303,7 +370,11 @@ impl Step<'_> {
             self.free(job);
         }
         if self.net.reliability.is_some() && from != self.node.id {
-            let known = self.node.given_back.get(&(job, from)).map(|(known, _)| *known);
+            let known = self
+                .node
+                .given_back
+                .get(&(job, from))
+                .map(|(known, _)| *known);
             // A repeated message gets the same answer.
             lasted |= known == Some((version, true));
             let latest = known.max(Some((version, lasted))).unwrap_or_default();
@@ -314,10 +385,14 @@ impl Step<'_> {
 
     /// Has back what a job held.
     fn free(&mut self, job: u32) {
-        let Some(tenancy) = self.node.tenancies.remove(&job) else { return };
+        let Some(tenancy) = self.node.tenancies.remove(&job) else {
+            return;
+        };
         let kind = self.net.kind(job);
         for (task, held) in &tenancy.tasks {
-            self.node.room.give_back(&kind.demands[usize::from(*task)], held);
+            self.node
+                .room
+                .give_back(&kind.demands[usize::from(*task)], held);
         }
         self.world.tell(job, JobEvent::Returned(tenancy.tasks));
     }
@@ -325,22 +400,33 @@ impl Step<'_> {
     /// The node has other amounts from now on. Jobs for which they are too small must go.
     pub(super) fn adapt(&mut self, problem: u32) {
         self.node.problem = problem;
-        let mut room = self.net.workload.room(self.net.container(problem), self.node.id);
+        let mut room = self
+            .net
+            .workload
+            .room(self.net.container(problem), self.node.id);
         let too_many = room.refill(self.tenants().into_iter().map(|job| {
             let (kind, tasks) = (self.net.kind(job), self.node.tenancies[&job].tasks.iter());
-            (job, kind.priority, tasks.map(|(task, held)| (&kind.demands[usize::from(*task)], held)))
+            (
+                job,
+                kind.priority,
+                tasks.map(|(task, held)| (&kind.demands[usize::from(*task)], held)),
+            )
         }));
         self.node.room = room;
         let mut stopped = Vec::new();
         for job in too_many {
             self.note_loss(job);
             // Its room is gone already.
-            let Some(tenancy) = self.node.tenancies.remove(&job) else { continue };
+            let Some(tenancy) = self.node.tenancies.remove(&job) else {
+                continue;
+            };
             self.world.tell(job, JobEvent::Returned(tenancy.tasks));
             stopped.push((job, tenancy.holder, tenancy.version));
         }
         // They look for places only now, so that none counts on the room of another.
-        stopped.into_iter().for_each(|(job, holder, version)| self.evict(job, holder, version));
+        stopped
+            .into_iter()
+            .for_each(|(job, holder, version)| self.evict(job, holder, version));
         if self.is_drained() {
             self.watch_again();
         }
@@ -373,30 +459,68 @@ impl Step<'_> {
     /// A job that had room here must go.
     fn evict(&mut self, job: u32, (holder, way): (ContainerId, Route), version: u32) {
         if holder == self.node.id && !self.net.is_host(job) {
-            let is_due = self.node.held.get(&job).is_some_and(|holding| holding.ends_at(self.now));
-            return if is_due { self.end_tasks(job) } else { self.place_again(job) };
+            let is_due = self
+                .node
+                .held
+                .get(&job)
+                .is_some_and(|holding| holding.ends_at(self.now));
+            return if is_due {
+                self.end_tasks(job)
+            } else {
+                self.place_again(job)
+            };
         }
-        self.post(holder, Some(way), job, version, Content::Refused(self.node.id));
+        self.post(
+            holder,
+            Some(way),
+            job,
+            version,
+            Content::Refused(self.node.id),
+        );
     }
 
     /// Gives back what a job has on other nodes, and here.
-    pub(super) fn release(&mut self, job: u32, version: u32, workers: impl IntoIterator<Item = Worker>) {
+    pub(super) fn release(
+        &mut self,
+        job: u32,
+        version: u32,
+        workers: impl IntoIterator<Item = Worker>,
+    ) {
         for worker in workers {
             if worker.held.is_empty() && worker.since.is_none() {
                 continue;
             }
-            self.post(worker.node, worker.way.clone(), job, version, Content::GiveBack);
+            self.post(
+                worker.node,
+                worker.way.clone(),
+                job,
+                version,
+                Content::GiveBack,
+            );
             if self.net.reliability.is_some() && worker.node != self.node.id {
                 let Worker { node, way, .. } = worker;
-                self.node.returns.push(Return { job, version, node, way, since: self.now, quiet_until: 0 });
+                self.node.returns.push(Return {
+                    job,
+                    version,
+                    node,
+                    way,
+                    since: self.now,
+                    quiet_until: 0,
+                });
                 self.expect_returns();
             }
         }
     }
 
     fn expect_returns(&mut self) {
-        let Some(reliability) = self.net.reliability else { return };
-        let ways = self.node.returns.iter().map(|it| reliability.within(it.way.as_ref()));
+        let Some(reliability) = self.net.reliability else {
+            return;
+        };
+        let ways = self
+            .node
+            .returns
+            .iter()
+            .map(|it| reliability.within(it.way.as_ref()));
         if let Some(next) = ways.min().filter(|_| self.node.returns_at <= self.now) {
             self.node.returns_at = self.now + next;
             self.set(self.node.returns_at, Alarm::Returns);
@@ -405,15 +529,28 @@ impl Step<'_> {
 
     /// Repeats what nobody has confirmed.
     pub(super) fn repeat_returns(&mut self) {
-        let Some(reliability) = self.net.reliability.filter(|_| self.node.returns_at <= self.now) else {
+        let Some(reliability) = self
+            .net
+            .reliability
+            .filter(|_| self.node.returns_at <= self.now)
+        else {
             return;
         };
         // While nodes watch each other, leases end by themselves. Later, only a node that is gone for good stays silent for long.
         let patience = reliability.lease * if self.is_watched() { 2 } else { 30 };
-        let since = if reliability.has_outages { self.now.saturating_sub(patience) } else { 0 };
+        let since = if reliability.has_outages {
+            self.now.saturating_sub(patience)
+        } else {
+            0
+        };
         self.node.returns.retain(|it| it.since >= since);
         let mut due = Vec::new();
-        for one in self.node.returns.iter_mut().filter(|it| it.quiet_until <= self.now) {
+        for one in self
+            .node
+            .returns
+            .iter_mut()
+            .filter(|it| it.quiet_until <= self.now)
+        {
             // A node that stays silent is probably down. So the pauses grow, up to those between two searches.
             let pause = (self.now.saturating_sub(one.since) / 8).min(reliability.within(None));
             if reliability.has_outages && pause > 2 * reliability.round_trip {
@@ -421,7 +558,14 @@ impl Step<'_> {
             }
             due.push(one.clone());
         }
-        for Return { job, version, node, way, .. } in due {
+        for Return {
+            job,
+            version,
+            node,
+            way,
+            ..
+        } in due
+        {
             self.post(node, way, job, version, Content::GiveBack);
         }
         self.expect_returns();
@@ -429,7 +573,9 @@ impl Step<'_> {
 
     /// A node has back what it gave.
     pub(super) fn returned(&mut self, from: ContainerId, job: u32, version: u32, lasted: bool) {
-        self.node.returns.retain(|it| (it.node, it.job, it.version) != (from, job, version));
+        self.node
+            .returns
+            .retain(|it| (it.node, it.job, it.version) != (from, job, version));
         self.ended(job, version, from, lasted);
     }
 }

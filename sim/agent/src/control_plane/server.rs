@@ -159,15 +159,39 @@ pub struct Server {
 
 impl<W: JobWorld<Message>> Step<'_, W> {
     pub(super) fn open_server(&mut self) {
-        let Some(own) = self.net.servers.iter().position(|server| *server == self.node.id) else { return };
+        let Some(own) = self
+            .net
+            .servers
+            .iter()
+            .position(|server| *server == self.node.id)
+        else {
+            return;
+        };
         let (is_first, is_alone) = (self.node.incarnation == 0, self.net.servers.len() == 1);
-        let settled = self.net.settled.iter().filter(|_| is_first).map(|(job, place)| {
-            let place = Some((place.node, place.held.clone()));
-            (*job, Record { place, has_run: true, is_over: false, version: 1 })
-        });
+        let settled = self
+            .net
+            .settled
+            .iter()
+            .filter(|_| is_first)
+            .map(|(job, place)| {
+                let place = Some((place.node, place.held.clone()));
+                (
+                    *job,
+                    Record {
+                        place,
+                        has_run: true,
+                        is_over: false,
+                        version: 1,
+                    },
+                )
+            });
         self.node.server = Some(Box::new(Server {
             own: own as u8,
-            term: if is_first || is_alone { u32::from(self.node.incarnation) + 1 } else { 0 },
+            term: if is_first || is_alone {
+                u32::from(self.node.incarnation) + 1
+            } else {
+                0
+            },
             leads: false,
             leads_since: 0,
             wanted: 0,
@@ -190,7 +214,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             spare: MOST_REPEATS,
             monitors_at: 0,
         }));
-        self.net.settled.keys().filter(|_| is_first).for_each(|job| self.tell_whether_held(*job));
+        self.net
+            .settled
+            .keys()
+            .filter(|_| is_first)
+            .for_each(|job| self.tell_whether_held(*job));
         if own == 0 && is_first || is_alone {
             self.lead();
         }
@@ -198,16 +226,26 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     pub(super) fn reopen_server(&mut self) {
-        let Some(server) = &self.node.server else { return };
+        let Some(server) = &self.node.server else {
+            return;
+        };
         // After a long pause, another server may lead.
         if !server.hears_most(self.now, RENEW.min(self.net.times.takeover)) {
             self.step_down();
         }
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         // Whoever was silent meanwhile gets another chance.
         server.trusts_until = self.now + self.net.times.takeover;
-        let is_known = |view: &&mut View| view.heard.is_some() || (self.now > 0 && !view.jobs.is_empty());
-        server.views.open_all().iter_mut().filter(is_known).for_each(|view| view.heard = Some(self.now));
+        let is_known =
+            |view: &&mut View| view.heard.is_some() || (self.now > 0 && !view.jobs.is_empty());
+        server
+            .views
+            .open_all()
+            .iter_mut()
+            .filter(is_known)
+            .for_each(|view| view.heard = Some(self.now));
         (server.cache, server.watches_at) = (None, self.now);
         self.send_beacon();
         self.expect_watch();
@@ -216,9 +254,12 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// As long as something can fail, or is not confirmed, the server looks after others.
     fn expect_watch(&mut self) {
         let (now, is_watchful) = (self.now, self.is_watchful());
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         let is_pending = server.watches_at > now;
-        let may_be_lost = self.net.reliability.is_some() && server.spare > 0 && server.has_open_orders();
+        let may_be_lost =
+            self.net.reliability.is_some() && server.spare > 0 && server.has_open_orders();
         if !is_pending && (is_watchful || may_be_lost || server.holds_back(now)) {
             server.spare -= u32::from(!is_watchful);
             // If servers only asked for votes at the same regular times, they would split the votes.
@@ -232,7 +273,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     pub(super) fn send_beacon(&mut self) {
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         server.beacon += 1;
         let (own, number) = (server.own, server.beacon);
         let term = if server.leads { server.term } else { 0 };
@@ -242,9 +285,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Another server is back without its disk. It needs the way to this one, and all jobs, before the next server goes down.
     pub(super) fn welcome(&mut self, other: u8) {
         self.send_beacon();
-        let Some(server) = self.node.server.as_mut().filter(|server| server.leads) else { return };
+        let Some(server) = self.node.server.as_mut().filter(|server| server.leads) else {
+            return;
+        };
         let peer = &mut server.peers[usize::from(other)];
-        *peer = Peer { heard: peer.heard, ..Peer::default() };
+        *peer = Peer {
+            heard: peer.heard,
+            ..Peer::default()
+        };
         self.append(false);
     }
 
@@ -260,7 +308,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// This server leads from now on. It gives all nodes time to report.
     fn lead(&mut self) {
         let (net, now) = (self.net, self.now);
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         let container = net.container(0);
         let view = |node: ContainerId| View {
             incarnation: 0,
@@ -272,7 +322,11 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             room: net.workload.room(container, node),
             jobs: BTreeMap::new(),
             stops: Vec::new(),
-            latest: Mark { version: server.last.1.max(1), told: 0, needs: server.last.1 },
+            latest: Mark {
+                version: server.last.1.max(1),
+                told: 0,
+                needs: server.last.1,
+            },
             agreed: None,
             next: None,
             sent: (Mark::default(), 0),
@@ -282,7 +336,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         (server.leads, server.leads_since, server.cache) = (true, now, None);
         server.views = Tracked::new(container.nodes().map(view).collect());
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
-        server.peers = vec![Peer { heard: now, ..Peer::default() }; net.servers.len()];
+        server.peers = vec![
+            Peer {
+                heard: now,
+                ..Peer::default()
+            };
+            net.servers.len()
+        ];
         for &(node, since) in server.lost.iter() {
             // It may have been back for long, while nobody led.
             let earliest = (now + net.times.not_ready).saturating_sub(net.times.evict);
@@ -311,7 +371,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Looks after nodes and other servers.
     pub(super) fn watch(&mut self) {
         let (now, is_watchful) = (self.now, self.is_watchful());
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         if now < server.watches_at {
             return;
         }
@@ -322,13 +384,18 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let seconds = (now / SECOND).min(u64::from(u32::MAX / 2 / TERMS_PER_ROUND)) as u32;
                 let round = seconds.max(server.wanted.max(server.term) / TERMS_PER_ROUND + 1);
                 server.wanted = round * TERMS_PER_ROUND + u32::from(own);
-                (server.votes, server.informed_votes) = (1 << own, u8::from(server.is_informed()) << own);
+                (server.votes, server.informed_votes) =
+                    (1 << own, u8::from(server.is_informed()) << own);
                 server.waits_until = now + self.net.times.takeover;
             }
             // It asks until it is elected or hears of another one, since messages get lost, and servers return.
             if is_watchful && server.wanted > server.term && now >= server.trusts_until {
                 let (term, last) = (server.wanted, server.last);
-                self.tell_servers(&Content::Vote { server: own, term, last });
+                self.tell_servers(&Content::Vote {
+                    server: own,
+                    term,
+                    last,
+                });
             }
         } else if is_watchful && !server.hears_most(now, RENEW) {
             self.step_down();
@@ -351,7 +418,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     }
 
     fn step_down(&mut self) {
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         server.trusts_until = self.now + self.net.times.takeover;
         if std::mem::replace(&mut server.leads, false) {
             self.send_beacon();
@@ -361,7 +430,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Nodes that are silent get no more jobs, and lose theirs after some time.
     fn monitor(&mut self) {
         let (net, now) = (self.net, self.now);
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         let looks = now >= server.monitors_at;
         if looks {
             server.monitors_at = now.max(server.monitors_at + MONITOR);
@@ -374,7 +445,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 None if looks && heard.is_some_and(|heard| now >= heard + net.times.not_ready) => {
                     view.lost = Some(now);
                 }
-                Some(lost) if now >= lost + net.times.evict => evicted.extend(view.jobs.keys().copied()),
+                Some(lost) if now >= lost + net.times.evict => {
+                    evicted.extend(view.jobs.keys().copied())
+                }
                 _ => {}
             }
         }
@@ -387,9 +460,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// A job must run elsewhere.
     fn take_back(&mut self, job: u32) {
         let net = self.net;
-        let Some(server) = &mut self.node.server else { return };
-        let Some(record) = server.records.get_mut(&job) else { return };
-        let Some((node, _)) = record.place.take() else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
+        let Some(record) = server.records.get_mut(&job) else {
+            return;
+        };
+        let Some((node, _)) = record.place.take() else {
+            return;
+        };
         if !record.is_over {
             server.waiting.insert((net.job(job).kind, job));
         }
@@ -403,19 +482,35 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Something for a server has arrived. `back` is the way to its sender.
     pub(super) fn read(&mut self, back: Route, content: Content) {
         let now = self.now;
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         match content {
             Content::Report(report) if server.leads => self.hear(back, report),
             Content::Report(_) => {}
-            Content::Append { leader, term, version, is_complete, changes, lost, resigns } => {
+            Content::Append {
+                leader,
+                term,
+                version,
+                is_complete,
+                changes,
+                lost,
+                resigns,
+            } => {
                 // A server that has lost its disk may know a later term only from beacons.
                 let (own, latest) = (server.own, server.term.max(self.node.term));
                 if term < latest {
-                    let answer = Content::Appended { server: own, term: latest, version: 0 };
+                    let answer = Content::Appended {
+                        server: own,
+                        term: latest,
+                        version: 0,
+                    };
                     return self.post(leader, Route::new(), answer);
                 }
                 self.step_down();
-                let Some(server) = &mut self.node.server else { return };
+                let Some(server) = &mut self.node.server else {
+                    return;
+                };
                 (server.term, server.lost) = (term, lost);
                 // Messages can overtake each other.
                 let is_outdated = server.last.0 == term && version < server.last.1;
@@ -425,12 +520,20 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     server.last = (term, version);
                 }
                 let version = server.last.1 * u32::from(server.last.0 == term);
-                changed.into_iter().for_each(|job| self.tell_whether_held(job));
+                changed
+                    .into_iter()
+                    .for_each(|job| self.tell_whether_held(job));
                 match resigns {
                     true => self.expect_election(),
-                    false => {
-                        self.post(leader, Route::new(), Content::Appended { server: own, term, version })
-                    }
+                    false => self.post(
+                        leader,
+                        Route::new(),
+                        Content::Appended {
+                            server: own,
+                            term,
+                            version,
+                        },
+                    ),
                 }
             }
             // That server has voted for another one, and will only follow in a later term.
@@ -439,12 +542,27 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 self.step_down();
                 self.expect_election();
             }
-            Content::Appended { server: peer, term, version } if server.leads && term == server.term => {
+            Content::Appended {
+                server: peer,
+                term,
+                version,
+            } if server.leads && term == server.term => {
                 let peer = &mut server.peers[usize::from(peer)];
                 // Answers can be late, but one without any version means that the disk is lost.
-                let version = if version == 0 { 0 } else { version.max(peer.version) };
-                let before =
-                    std::mem::replace(peer, Peer { version, heard: now, asked: None, sent: peer.sent });
+                let version = if version == 0 {
+                    0
+                } else {
+                    version.max(peer.version)
+                };
+                let before = std::mem::replace(
+                    peer,
+                    Peer {
+                        version,
+                        heard: now,
+                        asked: None,
+                        sent: peer.sent,
+                    },
+                );
                 if before.is_silent(now) && version < server.last.1 {
                     self.append(false);
                 }
@@ -453,24 +571,40 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     self.pass_on();
                 }
             }
-            Content::Vote { server: other, term, last } => {
+            Content::Vote {
+                server: other,
+                term,
+                last,
+            } => {
                 // A server without a list of jobs need not wait for a leader: its vote counts only if all servers agree.
-                let has_no_leader = !server.leads && (now >= server.trusts_until || !server.is_informed());
+                let has_no_leader =
+                    !server.leads && (now >= server.trusts_until || !server.is_informed());
                 if term >= server.term && last >= server.last && has_no_leader {
                     if std::mem::replace(&mut server.term, term) < term {
                         server.waits_until = now + self.net.times.takeover;
                     }
                     let (own, is_informed) = (server.own, server.is_informed());
-                    self.post(other, Route::new(), Content::Granted { server: own, term, is_informed });
+                    self.post(
+                        other,
+                        Route::new(),
+                        Content::Granted {
+                            server: own,
+                            term,
+                            is_informed,
+                        },
+                    );
                 }
             }
-            Content::Granted { server: other, term, is_informed }
-                if !server.leads && term == server.wanted && term > server.term =>
-            {
+            Content::Granted {
+                server: other,
+                term,
+                is_informed,
+            } if !server.leads && term == server.wanted && term > server.term => {
                 server.votes |= 1 << other;
                 server.informed_votes |= u8::from(is_informed) << other;
                 let all = self.net.servers.len() as u32;
-                if server.informed_votes.count_ones() > all / 2 || server.votes.count_ones() == all {
+                if server.informed_votes.count_ones() > all / 2 || server.votes.count_ones() == all
+                {
                     (server.term, server.last.0) = (term, term);
                     self.lead();
                     self.send_beacon();
@@ -483,7 +617,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// The leader has resigned.
     fn expect_election(&mut self) {
         let now = self.now;
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         // Its term is over, so that no late message makes it seem to lead still.
         server.term += 1;
         // Ways between servers may lead through its node, so new beacons get a moment first.
@@ -494,7 +630,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     fn tell_servers(&mut self, content: &Content) {
         let own = self.node.id;
-        for (other, _) in self.net.servers.iter().enumerate().filter(|(_, server)| **server != own) {
+        for (other, _) in self
+            .net
+            .servers
+            .iter()
+            .enumerate()
+            .filter(|(_, server)| **server != own)
+        {
             self.post(other as u8, Route::new(), content.clone());
         }
     }
@@ -505,9 +647,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// down would be sent all that it has missed with every change.
     fn append(&mut self, resigns: bool) {
         let now = self.now;
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         let (own, term) = (server.own, server.term);
-        let answering = server.peers.iter().filter(|peer| !peer.is_silent(now)).count();
+        let answering = server
+            .peers
+            .iter()
+            .filter(|peer| !peer.is_silent(now))
+            .count();
         let spares_silent = !resigns && answering > server.peers.len() / 2;
         let mut letters = Vec::new();
         for number in (0..server.peers.len() as u8).filter(|number| *number != own) {
@@ -521,23 +669,51 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let (version, is_complete, changes) = if spares_silent && peer.is_silent(now) {
                 (0, false, Vec::new())
             } else {
-                (server.last.1, peer.version == 0, server.changes_since(peer.version))
+                (
+                    server.last.1,
+                    peer.version == 0,
+                    server.changes_since(peer.version),
+                )
             };
-            server.peers[usize::from(number)] = Peer { asked: peer.asked.or(Some(now)), sent: now, ..peer };
+            server.peers[usize::from(number)] = Peer {
+                asked: peer.asked.or(Some(now)),
+                sent: now,
+                ..peer
+            };
             let lost = Arc::clone(&server.lost);
             letters.push((
                 number,
-                Content::Append { leader: own, term, version, is_complete, changes, lost, resigns },
+                Content::Append {
+                    leader: own,
+                    term,
+                    version,
+                    is_complete,
+                    changes,
+                    lost,
+                    resigns,
+                },
             ));
         }
-        letters.into_iter().for_each(|(peer, content)| self.post(peer, Route::new(), content));
+        letters
+            .into_iter()
+            .for_each(|(peer, content)| self.post(peer, Route::new(), content));
     }
 
     /// A node has reported.
     fn hear(&mut self, back: Route, report: Report) {
         let now = self.now;
-        let Some(mut server) = self.node.server.as_mut() else { return };
-        let Report { node, incarnation, number, problem, orders, leaves, news } = report;
+        let Some(mut server) = self.node.server.as_mut() else {
+            return;
+        };
+        let Report {
+            node,
+            incarnation,
+            number,
+            problem,
+            orders,
+            leaves,
+            news,
+        } = report;
         let view = &mut server.views[node.index()];
         // A report that was overtaken could bring back a node that has left.
         if (incarnation, number) <= (view.incarnation, view.reported) {
@@ -546,12 +722,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let is_first = std::mem::replace(&mut view.reported, number) == 0;
         let (was_ready, was_lost) = (view.is_ready(), view.lost.is_some());
         // A node that only says that it is still there changes nothing for jobs that wait.
-        let is_change = !news.is_empty() || leaves || problem > view.problem || is_first || was_lost;
+        let is_change =
+            !news.is_empty() || leaves || problem > view.problem || is_first || was_lost;
         if incarnation > view.incarnation {
-            (view.incarnation, view.latest.told, view.agreed, view.next) = (incarnation, 0, None, None);
+            (view.incarnation, view.latest.told, view.agreed, view.next) =
+                (incarnation, 0, None, None);
         }
         view.carried_out = if orders.0 == server.term { orders.1 } else { 0 };
-        view.stops.retain(|(_, version)| *version > view.carried_out);
+        view.stops
+            .retain(|(_, version)| *version > view.carried_out);
         (view.heard, view.lost, view.way) = (Some(now), None, back);
         server.spare = MOST_REPEATS;
         if problem > view.problem {
@@ -569,7 +748,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         for news in news.into_iter().filter(|news| news.number > told) {
             server.views[node.index()].latest.told = news.number;
             self.learn(node, news.job, news.what);
-            let Some(again) = self.node.server.as_mut() else { return };
+            let Some(again) = self.node.server.as_mut() else {
+                return;
+            };
             server = again;
         }
         if leaves {
@@ -582,14 +763,21 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if is_change {
             self.place_waiting();
         }
-        match self.net.servers.iter().position(|server| is_first && *server == node) {
+        match self
+            .net
+            .servers
+            .iter()
+            .position(|server| is_first && *server == node)
+        {
             Some(other) => self.meet(other),
             None => self.pass_on(),
         }
     }
 
     fn learn(&mut self, node: ContainerId, job: u32, what: What) {
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         match (server.records.get_mut(&job), what) {
             (None, What::Arrived) => {
                 server.records.insert(job, Record::default());
@@ -599,7 +787,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             }
             (Some(record), What::Ended) if !record.is_over => {
                 record.is_over = true;
-                let (place, version) = (record.place.take_if(|(at, _)| *at == node), server.change(job));
+                let (place, version) = (
+                    record.place.take_if(|(at, _)| *at == node),
+                    server.change(job),
+                );
                 server.views[node.index()].latest.needs = version;
                 match place {
                     Some(_) => server.remove(self.net, node, job),
@@ -611,11 +802,15 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 }
                 self.tell_whether_held(job);
             }
-            (Some(record), What::Refused) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
+            (Some(record), What::Refused)
+                if record.place.as_ref().is_some_and(|(at, _)| *at == node) =>
+            {
                 self.take_back(job);
             }
             // With a new version, it is part of the next orders.
-            (Some(record), What::Stopped) if record.place.as_ref().is_some_and(|(at, _)| *at == node) => {
+            (Some(record), What::Stopped)
+                if record.place.as_ref().is_some_and(|(at, _)| *at == node) =>
+            {
                 let version = server.change(job);
                 server.views[node.index()].order_start(job, version);
             }
@@ -625,7 +820,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Tells others what they must know.
     fn pass_on(&mut self) {
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         let (own, last) = (usize::from(server.own), server.last.1);
         server.peers[own].version = last;
         let mut versions: Vec<u32> = server.peers.iter().map(|peer| peer.version).collect();
@@ -648,21 +845,35 @@ impl<W: JobWorld<Message>> Step<'_, W> {
     /// Tries each waiting job once. Returns whether one that found no place depends on a later one that did.
     fn go_through_queue(&mut self) -> bool {
         let net = self.net;
-        let Some(server) = self.node.server.as_mut().filter(|it| !it.holds_back(self.now)) else {
+        let Some(server) = self
+            .node
+            .server
+            .as_mut()
+            .filter(|it| !it.holds_back(self.now))
+        else {
             return false;
         };
         let (mut is_stuck, mut may_fit_now) = (vec![false; net.workload.kinds.len()], false);
         // The next job of each kind, by priority and then first come first. A long queue has few kinds.
         let turn = |&(_, job): &(u32, u32)| (Reverse(net.kind(job).priority), job);
         let next_kind = |(kind, _): &&(u32, u32)| server.waiting.range((kind + 1, 0)..).next();
-        let mut next: BTreeSet<_> =
-            std::iter::successors(server.waiting.first(), next_kind).map(turn).collect();
+        let mut next: BTreeSet<_> = std::iter::successors(server.waiting.first(), next_kind)
+            .map(turn)
+            .collect();
         while let Some((_, job)) = next.pop_first() {
             let (number, kind) = (net.job(job).kind, net.job(job).kind as usize);
             if !is_stuck[kind] || net.workload.when_full == WhenFull::Refuse {
-                next.extend(server.waiting.range((number, job + 1)..(number + 1, 0)).next().map(turn));
+                next.extend(
+                    server
+                        .waiting
+                        .range((number, job + 1)..(number + 1, 0))
+                        .next()
+                        .map(turn),
+                );
             }
-            let Some(record) = server.records.get(&job) else { continue };
+            let Some(record) = server.records.get(&job) else {
+                continue;
+            };
             let may_wait = record.has_run || net.workload.when_full != WhenFull::Refuse;
             if is_stuck[kind] && may_wait {
                 continue;
@@ -671,18 +882,30 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 is_stuck[kind] |= may_wait;
                 if !may_wait {
                     server.waiting.remove(&(number, job));
-                    server.records.entry(job).and_modify(|record| record.is_over = true);
+                    server
+                        .records
+                        .entry(job)
+                        .and_modify(|record| record.is_over = true);
                     server.change(job);
                     self.world.tell(job, JobEvent::Refused);
                     self.world.tell(job, JobEvent::LetGo);
                 }
                 continue;
             };
-            may_fit_now |= net.problems[0].1.affinities().watchers(kind).any(|watcher| is_stuck[watcher]);
+            may_fit_now |= net.problems[0]
+                .1
+                .affinities()
+                .watchers(kind)
+                .any(|watcher| is_stuck[watcher]);
             server.waiting.remove(&(number, job));
-            server
-                .records
-                .insert(job, Record { place: Some((node, held)), has_run: true, ..Record::default() });
+            server.records.insert(
+                job,
+                Record {
+                    place: Some((node, held)),
+                    has_run: true,
+                    ..Record::default()
+                },
+            );
             let version = server.change(job);
             server.views[node.index()].order_start(job, version);
         }
@@ -691,7 +914,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Tells nodes what to run, as soon as most servers know it.
     fn send_orders(&mut self) {
-        let Some(server) = &mut self.node.server else { return };
+        let Some(server) = &mut self.node.server else {
+            return;
+        };
         let (term, agreed, now) = (server.term, server.agreed, self.now);
         let mut letters = Vec::new();
         server.views.visit_open(View::is_idle, |number, view| {
@@ -699,8 +924,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 return;
             };
             let (sent, at) = view.sent;
-            let is_new =
-                mark.version > view.carried_out && (mark.version > sent.version || now >= at + REPEAT);
+            let is_new = mark.version > view.carried_out
+                && (mark.version > sent.version || now >= at + REPEAT);
             let is_all = mark.told == view.latest.told;
             let confirms = view.waits && (is_all || mark.told > sent.told);
             if !is_new && !confirms {
@@ -708,10 +933,17 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             }
             (view.waits, view.sent) = (view.waits && !is_all, (mark, now));
             let (since, is_agreed) = (view.carried_out, |version: &u32| *version <= mark.version);
-            let start = view.jobs.iter().filter(|(_, version)| **version > since && is_agreed(version));
-            let start =
-                start.filter_map(|(job, _)| Some((*job, server.records[job].place.as_ref()?.1.clone())));
-            let stop = view.stops.iter().filter(|(_, version)| is_agreed(version)).map(|(job, _)| *job);
+            let start = view
+                .jobs
+                .iter()
+                .filter(|(_, version)| **version > since && is_agreed(version));
+            let start = start
+                .filter_map(|(job, _)| Some((*job, server.records[job].place.as_ref()?.1.clone())));
+            let stop = view
+                .stops
+                .iter()
+                .filter(|(_, version)| is_agreed(version))
+                .map(|(job, _)| *job);
             let stop = stop.filter(|job| !view.jobs.get(job).is_some_and(is_agreed));
             let orders = Orders {
                 incarnation: view.incarnation,
@@ -773,14 +1005,20 @@ impl Server {
     fn change(&mut self, job: u32) -> u32 {
         self.last.1 += 1;
         self.changed.push(job);
-        self.records.entry(job).and_modify(|record| record.version = self.last.1);
+        self.records
+            .entry(job)
+            .and_modify(|record| record.version = self.last.1);
         self.last.1
     }
 
     /// The records that are newer than a version.
     fn changes_since(&self, version: u32) -> Vec<Change> {
         let change = |job: &u32| Change(*job, self.records[job].clone());
-        match self.changed.len().checked_sub(self.last.1.saturating_sub(version) as usize) {
+        match self
+            .changed
+            .len()
+            .checked_sub(self.last.1.saturating_sub(version) as usize)
+        {
             Some(first) => {
                 let changed = self.changed[first..].iter().zip(version + 1..);
                 changed
@@ -799,8 +1037,9 @@ impl Server {
 
     /// Whether most servers, with this one, have answered within this time.
     fn hears_most(&self, now: Nanos, within: Nanos) -> bool {
-        let is_near =
-            |(number, peer): &(usize, &Peer)| *number == usize::from(self.own) || now < peer.heard + within;
+        let is_near = |(number, peer): &(usize, &Peer)| {
+            *number == usize::from(self.own) || now < peer.heard + within
+        };
         self.peers.iter().enumerate().filter(is_near).count() > self.peers.len() / 2
     }
 
@@ -812,17 +1051,30 @@ impl Server {
     /// Call this when a node is lost or found. The next leader should know the list, so that it sends no jobs to these nodes.
     fn list_lost(&mut self) {
         let views = self.views.iter().enumerate();
-        self.lost = views.filter_map(|(node, view)| Some((ContainerId::at(node), view.lost?))).collect();
+        self.lost = views
+            .filter_map(|(node, view)| Some((ContainerId::at(node), view.lost?)))
+            .collect();
     }
 
     /// Takes over what the leader says about jobs. Returns those that it may have begun or ceased to [hold](Self::holds).
     fn copy(&mut self, changes: Vec<Change>, is_complete: bool) -> Vec<u32> {
-        let mut before = if is_complete { std::mem::take(&mut self.records) } else { BTreeMap::new() };
+        let mut before = if is_complete {
+            std::mem::take(&mut self.records)
+        } else {
+            BTreeMap::new()
+        };
         let mut changed = Vec::new();
         for Change(job, record) in changes {
             let is_over = record.is_over;
-            let earlier = self.records.insert(job, record).or_else(|| before.remove(&job));
-            changed.extend(earlier.is_none_or(|earlier| earlier.is_over != is_over).then_some(job));
+            let earlier = self
+                .records
+                .insert(job, record)
+                .or_else(|| before.remove(&job));
+            changed.extend(
+                earlier
+                    .is_none_or(|earlier| earlier.is_over != is_over)
+                    .then_some(job),
+            );
         }
         changed.extend(before.into_keys());
         changed
@@ -841,7 +1093,9 @@ impl Server {
     /// Whether jobs wait because it has just begun to lead, and some nodes have not reported yet. They would all go to the nearest ones.
     fn holds_back(&self, now: Nanos) -> bool {
         let is_missing = |view: &View| view.reported == 0 && view.lost.is_none();
-        now < self.leads_since + WATCH && !self.waiting.is_empty() && self.views.iter().any(is_missing)
+        now < self.leads_since + WATCH
+            && !self.waiting.is_empty()
+            && self.views.iter().any(is_missing)
     }
 
     /// Whether a node has not carried out its orders yet, or other servers do not know them.

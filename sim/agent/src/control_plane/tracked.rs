@@ -17,7 +17,10 @@ pub struct Tracked<T> {
 
 impl<T> Tracked<T> {
     pub fn new(items: Vec<T>) -> Self {
-        Self { open: (0..items.len()).collect(), items }
+        Self {
+            open: (0..items.len()).collect(),
+            items,
+        }
     }
 
     /// Opens all items, and returns them.
@@ -31,7 +34,11 @@ impl<T> Tracked<T> {
     }
 
     /// Visits the open items in order, each with its position. Then closes those that are idle.
-    pub fn visit_open(&mut self, is_idle: impl Fn(&T) -> bool, mut visit: impl FnMut(usize, &mut T)) {
+    pub fn visit_open(
+        &mut self,
+        is_idle: impl Fn(&T) -> bool,
+        mut visit: impl FnMut(usize, &mut T),
+    ) {
         self.open.retain(|position| {
             visit(*position, &mut self.items[*position]);
             !is_idle(&self.items[*position])

@@ -70,7 +70,10 @@ impl Leg {
         let seconds = seconds(time);
         Self {
             start,
-            speed: Point { x: (end.x - start.x) / seconds, y: (end.y - start.y) / seconds },
+            speed: Point {
+                x: (end.x - start.x) / seconds,
+                y: (end.y - start.y) / seconds,
+            },
             seconds,
         }
     }
@@ -81,7 +84,10 @@ impl Leg {
 
     /// The place after some seconds.
     pub fn place(&self, after: f64) -> Point {
-        Point { x: self.start.x + after * self.speed.x, y: self.start.y + after * self.speed.y }
+        Point {
+            x: self.start.x + after * self.speed.x,
+            y: self.start.y + after * self.speed.y,
+        }
     }
 
     /// The squared distance to a node.
@@ -103,8 +109,17 @@ impl Curve {
 
     /// When a node at this squared distance is within a range.
     pub fn within(self, range: f64, seconds: f64) -> Spans {
-        let Self { square, slope, start } = self;
-        Self { square: -square, slope: -slope, start: range * range - start }.above_zero(seconds)
+        let Self {
+            square,
+            slope,
+            start,
+        } = self;
+        Self {
+            square: -square,
+            slope: -slope,
+            start: range * range - start,
+        }
+        .above_zero(seconds)
     }
 
     /// When a node at this squared distance leads before one at another distance.
@@ -140,28 +155,48 @@ impl Curve {
 
     /// When it is above 0, from 0 to `seconds`.
     fn above_zero(self, seconds: f64) -> Spans {
-        let Self { square, slope, start } = self;
+        let Self {
+            square,
+            slope,
+            start,
+        } = self;
         let discriminant = slope * slope - 4.0 * square * start;
         let spans: Spans = if square == 0.0 && slope == 0.0 || discriminant <= 0.0 {
-            if start > 0.0 { smallvec![(0.0, seconds)] } else { smallvec![] }
+            if start > 0.0 {
+                smallvec![(0.0, seconds)]
+            } else {
+                smallvec![]
+            }
         } else if square == 0.0 {
             let root = -start / slope;
-            if slope > 0.0 { smallvec![(root, seconds)] } else { smallvec![(0.0, root)] }
+            if slope > 0.0 {
+                smallvec![(root, seconds)]
+            } else {
+                smallvec![(0.0, root)]
+            }
         } else {
             // Adds numbers of the same sign only, so that no digits are lost.
             let sum = -0.5 * (slope + discriminant.sqrt().copysign(slope));
             let (one, other) = (sum / square, if sum == 0.0 { 0.0 } else { start / sum });
             let (first, last) = (one.min(other), one.max(other));
-            if square < 0.0 { smallvec![(first, last)] } else { smallvec![(0.0, first), (last, seconds)] }
+            if square < 0.0 {
+                smallvec![(first, last)]
+            } else {
+                smallvec![(0.0, first), (last, seconds)]
+            }
         };
-        let cut = spans.into_iter().map(|(from, to)| (from.max(0.0), to.min(seconds)));
+        let cut = spans
+            .into_iter()
+            .map(|(from, to)| (from.max(0.0), to.min(seconds)));
         cut.filter(|(from, to)| to - from > SHORTEST).collect()
     }
 }
 
 /// What two lists of spans have in common.
 pub fn both(one: &[Span], other: &[Span]) -> Spans {
-    let pairs = one.iter().flat_map(|one| other.iter().map(move |other| (one, other)));
+    let pairs = one
+        .iter()
+        .flat_map(|one| other.iter().map(move |other| (one, other)));
     let common = pairs.map(|(one, other)| (one.0.max(other.0), one.1.min(other.1)));
     common.filter(|(from, to)| to - from > SHORTEST).collect()
 }
@@ -171,14 +206,21 @@ pub fn joined(spans: impl IntoIterator<Item = Span>) -> Spans {
     let mut spans = Spans::from_iter(spans);
     spans.order_by(|one, other| one.0.total_cmp(&other.0));
     let join = |one: Span, next: Span| {
-        if next.0 <= one.1 + SHORTEST { Ok((one.0, one.1.max(next.1))) } else { Err((one, next)) }
+        if next.0 <= one.1 + SHORTEST {
+            Ok((one.0, one.1.max(next.1)))
+        } else {
+            Err((one, next))
+        }
     };
     spans.into_iter().coalesce(join).collect()
 }
 
 /// Until when spans cover the time from 0 without a gap.
 pub fn covered_until(spans: impl Iterator<Item = Span>) -> f64 {
-    joined(spans).first().filter(|(from, _)| *from <= SHORTEST).map_or(0.0, |(_, to)| *to)
+    joined(spans)
+        .first()
+        .filter(|(from, _)| *from <= SHORTEST)
+        .map_or(0.0, |(_, to)| *to)
 }
 
 pub fn seconds(time: Nanos) -> f64 {
@@ -201,26 +243,44 @@ mod tests {
         let seconds = 50.0;
         for number in 0..2_000 {
             let random = |which| unit(draw(7, Purpose::Sampling, number, which)) * 200.0 - 100.0;
-            let [from, speed, one, other] =
-                [0, 2, 4, 6].map(|which| Point { x: random(which), y: random(which + 1) });
-            let speed = Point { x: speed.x / 10.0, y: if number % 3 == 0 { 0.0 } else { speed.y / 10.0 } };
-            let leg = Leg { start: from, speed, seconds };
+            let [from, speed, one, other] = [0, 2, 4, 6].map(|which| Point {
+                x: random(which),
+                y: random(which + 1),
+            });
+            let speed = Point {
+                x: speed.x / 10.0,
+                y: if number % 3 == 0 { 0.0 } else { speed.y / 10.0 },
+            };
+            let leg = Leg {
+                start: from,
+                speed,
+                seconds,
+            };
             let hysteresis = f64::from(number as u32 % 5) * 7.0;
-            let (metres, ratio) =
-                (Lead::of(Signal::Distance, hysteresis), Lead::of(Signal::PathLoss(2.0), hysteresis / 4.0));
+            let (metres, ratio) = (
+                Lead::of(Signal::Distance, hysteresis),
+                Lead::of(Signal::PathLoss(2.0), hysteresis / 4.0),
+            );
             let factor = 10_f64.powf(hysteresis / 4.0 / 20.0);
             let [near, far] = [one, other].map(|node| leg.squared_distance(node));
             for step in 1..200 {
                 let time = f64::from(step) * seconds / 200.0;
                 let [own, far_off] = [one, other].map(|node| leg.place(time).distance(node));
-                let has = |spans: Spans| spans.iter().any(|(from, to)| (*from..=*to).contains(&time));
+                let has =
+                    |spans: Spans| spans.iter().any(|(from, to)| (*from..=*to).contains(&time));
                 let cases = [
-                    (far_off - own - hysteresis, has(near.leads(far, metres, seconds))),
+                    (
+                        far_off - own - hysteresis,
+                        has(near.leads(far, metres, seconds)),
+                    ),
                     (far_off - own * factor, has(near.leads(far, ratio, seconds))),
                     (60.0 - own, has(near.within(60.0, seconds))),
                 ];
                 for (lead, found) in cases {
-                    assert!(lead.abs() < 1e-5 || found == (lead > 0.0), "{number}: {lead} at {time}");
+                    assert!(
+                        lead.abs() < 1e-5 || found == (lead > 0.0),
+                        "{number}: {lead} at {time}"
+                    );
                 }
             }
         }

@@ -12,25 +12,41 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
     let with_relays = |(number, (entity, terms)): (usize, (&Entity, &Vec<Term>))| {
         let mut all = terms.clone();
         for gap in gaps(entity, terms) {
-            let others = entities.iter().zip(own).enumerate().filter(|(other, _)| *other != number);
-            let mut heard: Vec<Term> =
-                others.flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres)).collect();
+            let others = entities
+                .iter()
+                .zip(own)
+                .enumerate()
+                .filter(|(other, _)| *other != number);
+            let mut heard: Vec<Term> = others
+                .flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres))
+                .collect();
             heard.order_by_key(|term| (term.from, term.leader));
             let (mut now, mut rest) = (gap.0, &heard[..]);
             // An entity keeps a link as long as it lasts; then it takes the one that will last longest.
             while let Some(first) = rest.iter().find(|term| term.to > now) {
                 let begun;
-                (begun, rest) = rest.split_at(rest.partition_point(|term| term.from <= first.from.max(now)));
-                let longest = begun.iter().min_by_key(|term| (std::cmp::Reverse(term.to), term.leader));
+                (begun, rest) =
+                    rest.split_at(rest.partition_point(|term| term.from <= first.from.max(now)));
+                let longest = begun
+                    .iter()
+                    .min_by_key(|term| (std::cmp::Reverse(term.to), term.leader));
                 let next = longest.unwrap_or(first);
-                all.push(Term { from: next.from.max(now), ..*next });
+                all.push(Term {
+                    from: next.from.max(now),
+                    ..*next
+                });
                 now = next.to;
             }
         }
         all.order_by_key(|term| term.from);
         joined(all)
     };
-    entities.iter().zip(own).enumerate().map(with_relays).collect()
+    entities
+        .iter()
+        .zip(own)
+        .enumerate()
+        .map(with_relays)
+        .collect()
 }
 
 /// When an entity is on its way and obeys nobody.
@@ -73,11 +89,21 @@ fn contacts(
                 // Their way as one sees it from the other.
                 let [there, later] = [start, end].map(|at| {
                     let (one, other) = (entity.place(at), other.place(at));
-                    Point { x: one.x - other.x, y: one.y - other.y }
+                    Point {
+                        x: one.x - other.x,
+                        y: one.y - other.y,
+                    }
                 });
                 let leg = Leg::between(there, later, end - start);
-                for (from, to) in leg.squared_distance(Point::default()).within(metres, leg.seconds) {
-                    found.push(Term { from: start + nanos(from), to: end.min(start + nanos(to)), ..*term });
+                for (from, to) in leg
+                    .squared_distance(Point::default())
+                    .within(metres, leg.seconds)
+                {
+                    found.push(Term {
+                        from: start + nanos(from),
+                        to: end.min(start + nanos(to)),
+                        ..*term
+                    });
                 }
             }
         }
@@ -90,7 +116,11 @@ fn contacts(
 fn joined(mut terms: Vec<Term>) -> Vec<Term> {
     terms.dedup_by(|next, last| {
         let goes_on = next.leader == last.leader && next.from <= last.to + 1;
-        last.to = if goes_on { next.to.max(last.to) } else { last.to };
+        last.to = if goes_on {
+            next.to.max(last.to)
+        } else {
+            last.to
+        };
         goes_on
     });
     terms
@@ -98,9 +128,18 @@ fn joined(mut terms: Vec<Term>) -> Vec<Term> {
 
 /// The legs of an entity within a span of time, cut to it.
 fn legs(entity: &Entity, from: Nanos, to: Nanos) -> Vec<[WayPoint; 2]> {
-    let first = entity.way.partition_point(|point| point.at <= from).saturating_sub(1);
-    let legs = entity.way[first..].windows(2).take_while(|leg| leg[0].at < to);
+    let first = entity
+        .way
+        .partition_point(|point| point.at <= from)
+        .saturating_sub(1);
+    let legs = entity.way[first..]
+        .windows(2)
+        .take_while(|leg| leg[0].at < to);
     let legs = legs.filter(|leg| leg[1].at > from && leg[1].at - leg[0].at <= entity.longest_leg);
-    let cut = |at: Nanos| WayPoint { at, place: entity.place(at) };
-    legs.map(|leg| [cut(leg[0].at.max(from)), cut(leg[1].at.min(to))]).collect()
+    let cut = |at: Nanos| WayPoint {
+        at,
+        place: entity.place(at),
+    };
+    legs.map(|leg| [cut(leg[0].at.max(from)), cut(leg[1].at.min(to))])
+        .collect()
 }

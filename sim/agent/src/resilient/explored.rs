@@ -63,7 +63,13 @@ impl<S: Insight> ResilientAgent<S> {
             return;
         }
         match self.started {
-            true => AgentStep { agent: self, resilient, now: 0, world }.lose(neighbour),
+            true => AgentStep {
+                agent: self,
+                resilient,
+                now: 0,
+                world,
+            }
+            .lose(neighbour),
             // A node that has not started has sent nothing that would have to be repeated. It starts now, because nobody else may
             // be left to wake it.
             false => {
@@ -91,7 +97,13 @@ impl<S: Insight> ResilientAgent<S> {
         world: &mut W,
     ) {
         if self.may_suspect(neighbour) {
-            AgentStep { agent: self, resilient, now: 0, world }.lose(neighbour);
+            AgentStep {
+                agent: self,
+                resilient,
+                now: 0,
+                world,
+            }
+            .lose(neighbour);
         }
     }
 
@@ -102,7 +114,10 @@ impl<S: Insight> ResilientAgent<S> {
 
     /// A packet that asks a neighbour for an answer.
     pub fn probe(&self, resilient: &Resilient<S>, neighbour: usize) -> Packet<S::Message> {
-        Packet { asks: true, ..self.packet(neighbour, &resilient.timing, 0) }
+        Packet {
+            asks: true,
+            ..self.packet(neighbour, &resilient.timing, 0)
+        }
     }
 
     /// The kind of the pending inner timer with this number.
@@ -124,7 +139,12 @@ impl<S: Insight> ResilientAgent<S> {
     }
 
     /// Whether a packet has no effect on this agent, whenever it arrives.
-    pub fn is_spent(&self, resilient: &Resilient<S>, neighbour: usize, packet: &Packet<S::Message>) -> bool {
+    pub fn is_spent(
+        &self,
+        resilient: &Resilient<S>,
+        neighbour: usize,
+        packet: &Packet<S::Message>,
+    ) -> bool {
         let line = &self.lines[neighbour];
         if packet.incarnation < line.incarnation {
             return true;
@@ -139,7 +159,11 @@ impl<S: Insight> ResilientAgent<S> {
             && (packet.tag < self.tag
                 || packet.body.as_ref().is_none_or(|(number, message)| {
                     line.received.contains(*number)
-                        || resilient.strategy(self.tag.problem).is_spent(&self.inner, neighbour, message)
+                        || resilient.strategy(self.tag.problem).is_spent(
+                            &self.inner,
+                            neighbour,
+                            message,
+                        )
                 }))
     }
 
@@ -156,7 +180,9 @@ impl<S: Insight> ResilientAgent<S> {
 
     /// Whether the time-out of a packet that this agent sent no longer has an effect.
     pub fn is_moot(&self, neighbour: usize, packet: &Packet<S::Message>) -> bool {
-        packet.tag < self.tag || packet.incarnation < self.incarnation || !self.lines[neighbour].usable
+        packet.tag < self.tag
+            || packet.incarnation < self.incarnation
+            || !self.lines[neighbour].usable
     }
 
     /// Whether a probe must take the place of a lost packet that is not sent again. After a restart at either end, the neighbour may
@@ -178,18 +204,35 @@ impl<S: Insight> ResilientAgent<S> {
         (node, neighbours): (ContainerId, &[ContainerId]),
         state: &mut Description,
     ) -> bool {
-        state.words([self.incarnation.into(), self.started.into(), self.tag.problem, self.tag.epoch]);
+        state.words([
+            self.incarnation.into(),
+            self.started.into(),
+            self.tag.problem,
+            self.tag.epoch,
+        ]);
         for (position, line) in self.lines.iter().enumerate() {
-            state.words([line.incarnation, line.usable.into(), line.confirmed.into(), line.is_gone.into()]);
-            let (here, there) = ((node, self.incarnation), (neighbours[position], line.incarnation));
+            state.words([
+                line.incarnation,
+                line.usable.into(),
+                line.confirmed.into(),
+                line.is_gone.into(),
+            ]);
+            let (here, there) = (
+                (node, self.incarnation),
+                (neighbours[position], line.incarnation),
+            );
             // A received number matters only while a copy of that message is, or may still be, in flight.
             let numbers = numbers_on(there, here, self.tag);
             state.aside(u64::from(line.sent));
-            line.received.numbers().for_each(|number| state.mark(numbers, u64::from(number)));
+            line.received
+                .numbers()
+                .for_each(|number| state.mark(numbers, u64::from(number)));
         }
         state.words(self.timers.iter().map(|(_, timer)| timer.0).ordered());
         state.word(u64::MAX);
-        resilient.strategy(self.tag.problem).describe(node, &self.inner, state)
+        resilient
+            .strategy(self.tag.problem)
+            .describe(node, &self.inner, state)
     }
 
     /// Writes down the effect that a packet in flight from `sender` to `node`, this agent's node, can still have.
@@ -202,12 +245,15 @@ impl<S: Insight> ResilientAgent<S> {
         state: &mut Description,
     ) {
         describe_head(packet, state);
-        let Some((number, message)) = &packet.body else { return };
+        let Some((number, message)) = &packet.body else {
+            return;
+        };
         let line = &self.lines[neighbour];
         let incarnations = (packet.incarnation, packet.heard_incarnation);
         let numbers = numbers_on((sender, incarnations.0), (node, incarnations.1), packet.tag);
         state.reading(numbers, u64::from(*number));
-        let sender_is_gone = !line.usable && packet.incarnation == line.incarnation && packet.tag <= self.tag;
+        let sender_is_gone =
+            !line.usable && packet.incarnation == line.incarnation && packet.tag <= self.tag;
         if sender_is_gone || packet.incarnation < line.incarnation {
             // The message neither reaches the strategy nor is sent again. One of the sender's next incarnation can: another may make this
             // node find it before.
@@ -230,14 +276,21 @@ impl<S: Insight> ResilientAgent<S> {
         state: &mut Description,
     ) {
         describe_head(packet, state);
-        let Some((number, message)) = &packet.body else { return };
-        let (here, there) = ((way.0, packet.incarnation), (way.1, packet.heard_incarnation));
+        let Some((number, message)) = &packet.body else {
+            return;
+        };
+        let (here, there) = (
+            (way.0, packet.incarnation),
+            (way.1, packet.heard_incarnation),
+        );
         state.reading(numbers_on(here, there, packet.tag), u64::from(*number));
         if packet.tag < self.tag || packet.incarnation < self.incarnation {
             // It is out of date and will not be sent again.
             return;
         }
-        resilient.strategy(packet.tag.problem).describe_content(way, message, state);
+        resilient
+            .strategy(packet.tag.problem)
+            .describe_content(way, message, state);
     }
 }
 

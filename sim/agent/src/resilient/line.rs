@@ -120,7 +120,8 @@ impl<M: Clone> ReliableLine<M> {
     /// lost neighbour gets it later, after the regular ones.
     pub fn probe(&mut self, is_regular: bool, is_busy: bool) -> bool {
         let is_late = !is_regular && !is_busy && self.owes_probes();
-        self.put_off = self.put_off + u32::from(is_regular && is_busy && !self.usable) - u32::from(is_late);
+        self.put_off =
+            self.put_off + u32::from(is_regular && is_busy && !self.usable) - u32::from(is_late);
         is_late || (is_regular && !is_busy)
     }
 
@@ -140,7 +141,8 @@ impl<M: Clone> ReliableLine<M> {
     pub fn acknowledge(&mut self, packet: &Packet<M>, timing: &Timing, now: Nanos) {
         self.confirmed = true;
         let before = self.waiting.len();
-        self.waiting.retain(|(number, _)| !packet.received.contains(*number));
+        self.waiting
+            .retain(|(number, _)| !packet.received.contains(*number));
         if self.waiting.len() < before {
             self.retry_after = timing.retry;
             self.due = Some(now + self.retry_after);
@@ -195,11 +197,22 @@ impl<M: Clone> ReliableLine<M> {
         self.attempts += 1;
         // A neighbour that has answered none of all these attempts is all but certainly gone, however long the detector waits.
         let is_gone = timing.probe_until > 0 && self.attempts > self.attempts_most;
-        let longest = if is_gone { timing.retry_most.max(timing.probe_interval) } else { timing.retry_most };
+        let longest = if is_gone {
+            timing.retry_most.max(timing.probe_interval)
+        } else {
+            timing.retry_most
+        };
         self.retry_after = (self.retry_after * 2).min(longest);
         self.due = Some(now + self.retry_after);
-        let bodies = self.waiting.iter().take(timing.resent_most).cloned().map(Some);
+        let bodies = self
+            .waiting
+            .iter()
+            .take(timing.resent_most)
+            .cloned()
+            .map(Some);
         // Without a message, the packet only tells the tag.
-        bodies.chain(self.waiting.is_empty().then_some(None)).collect()
+        bodies
+            .chain(self.waiting.is_empty().then_some(None))
+            .collect()
     }
 }

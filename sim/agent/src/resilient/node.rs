@@ -34,7 +34,12 @@ pub struct ResilientAgent<S: Strategy> {
 
 impl<S: Strategy> Clone for ResilientAgent<S> {
     fn clone(&self) -> Self {
-        Self { inner: self.inner.clone(), lines: self.lines.clone(), timers: self.timers.clone(), ..*self }
+        Self {
+            inner: self.inner.clone(),
+            lines: self.lines.clone(),
+            timers: self.timers.clone(),
+            ..*self
+        }
     }
 }
 
@@ -75,7 +80,12 @@ impl<S: Insight> ResilientAgent<S> {
     }
 
     /// A packet for a neighbour, without a message.
-    pub(super) fn packet(&self, neighbour: usize, timing: &Timing, now: Nanos) -> Packet<S::Message> {
+    pub(super) fn packet(
+        &self,
+        neighbour: usize,
+        timing: &Timing,
+        now: Nanos,
+    ) -> Packet<S::Message> {
         let line = &self.lines[neighbour];
         Packet {
             incarnation: self.incarnation,
@@ -109,14 +119,21 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             Input::Timer(TICK) => self.tick(),
             // Timers of earlier tags are ignored.
             Input::Timer(Timer(number)) => {
-                if let Some(position) = self.agent.timers.iter().position(|(pending, _)| *pending == number) {
+                if let Some(position) = self
+                    .agent
+                    .timers
+                    .iter()
+                    .position(|(pending, _)| *pending == number)
+                {
                     let (_, timer) = self.agent.timers.swap_remove(position);
                     self.step_inner(Input::Timer(timer));
                 }
             }
-            Input::Disturbed(Disturbance::Resumed) => {
-                self.agent.lines.iter_mut().for_each(|line| line.trust(self.now))
-            }
+            Input::Disturbed(Disturbance::Resumed) => self
+                .agent
+                .lines
+                .iter_mut()
+                .for_each(|line| line.trust(self.now)),
             Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
                 if problem > self.agent.tag.problem {
                     self.renew(Tag { problem, epoch: 0 });
@@ -127,8 +144,17 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             // It says goodbye and nothing more. If it returns with its memory, it trusts its neighbours again.
             Input::Disturbed(Disturbance::Leaving) => {
                 for neighbour in 0..self.agent.lines.len() {
-                    let packet = self.agent.packet(neighbour, &self.resilient.timing, self.now);
-                    self.world.send(neighbour, Packet { leaves: true, asks: false, ..packet });
+                    let packet = self
+                        .agent
+                        .packet(neighbour, &self.resilient.timing, self.now);
+                    self.world.send(
+                        neighbour,
+                        Packet {
+                            leaves: true,
+                            asks: false,
+                            ..packet
+                        },
+                    );
                 }
                 return;
             }
@@ -147,7 +173,10 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     fn begin(&mut self) {
         let timing = &self.resilient.timing;
         if !self.agent.started {
-            self.agent.lines.iter_mut().for_each(|line| line.trust(self.now));
+            self.agent
+                .lines
+                .iter_mut()
+                .for_each(|line| line.trust(self.now));
             let first = (self.now + timing.probe_interval).min(timing.probe_until);
             self.agent.probe_at = (self.now < timing.probe_until).then_some(first);
             self.step_inner(Input::Start);
@@ -161,7 +190,10 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             // Sent before the neighbour restarted.
             return;
         }
-        let (was_usable, restarted) = (line.usable, line.usable && packet.incarnation > line.incarnation);
+        let (was_usable, restarted) = (
+            line.usable,
+            line.usable && packet.incarnation > line.incarnation,
+        );
         let is_mutual = packet.hears_you && packet.heard_incarnation == self.agent.incarnation;
         line.hear(&self.resilient.timing, self.now, is_mutual);
         line.incarnation = packet.incarnation;
@@ -179,8 +211,9 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         }
         let line = &mut self.agent.lines[neighbour];
         line.acknowledge(&packet, &self.resilient.timing, self.now);
-        if let Some((_, message)) =
-            packet.body.filter(|(number, _)| line.usable && line.received.insert(*number))
+        if let Some((_, message)) = packet
+            .body
+            .filter(|(number, _)| line.usable && line.received.insert(*number))
         {
             self.step_inner(Input::Message { neighbour, message });
         }
@@ -190,23 +223,33 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     fn tick(&mut self) {
         let (now, timing) = (self.now, &self.resilient.timing);
         self.agent.tick_at.take_if(|at| *at <= now);
-        if self.agent.lines.iter_mut().fold(false, |any, line| line.give_up_overdue(timing, now) | any) {
+        if self
+            .agent
+            .lines
+            .iter_mut()
+            .fold(false, |any, line| line.give_up_overdue(timing, now) | any)
+        {
             self.renew(self.agent.tag.next());
         }
         if let Some(at) = self.agent.probe_at.filter(|at| *at <= now) {
             for neighbour in 0..self.agent.lines.len() {
-                if self.agent.lines[neighbour]
-                    .probe(at <= timing.probe_until, self.world.busy_until(neighbour) > now)
-                {
+                if self.agent.lines[neighbour].probe(
+                    at <= timing.probe_until,
+                    self.world.busy_until(neighbour) > now,
+                ) {
                     self.transmit(neighbour, None);
                 }
             }
-            let (next, owes) =
-                (now + timing.probe_interval, self.agent.lines.iter().any(ReliableLine::owes_probes));
+            let (next, owes) = (
+                now + timing.probe_interval,
+                self.agent.lines.iter().any(ReliableLine::owes_probes),
+            );
             self.agent.probe_at = (next <= timing.probe_until || owes).then_some(next);
         }
         for neighbour in 0..self.agent.lines.len() {
-            for body in self.agent.lines[neighbour].retry(timing, now, || self.world.busy_until(neighbour)) {
+            for body in
+                self.agent.lines[neighbour].retry(timing, now, || self.world.busy_until(neighbour))
+            {
                 self.transmit(neighbour, body);
             }
         }
@@ -217,22 +260,39 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         let agent = &mut *self.agent;
         let strategy = self.resilient.strategy(agent.tag.problem);
         if strategy.notes_assignments() {
-            for (request, _) in strategy.decide(&strategy.snapshot(&agent.inner)).stitching.stitches() {
-                self.world.note(EventKind::Assigned { request, holder: None, credits: Credits::ZERO });
+            for (request, _) in strategy
+                .decide(&strategy.snapshot(&agent.inner))
+                .stitching
+                .stitches()
+            {
+                self.world.note(EventKind::Assigned {
+                    request,
+                    holder: None,
+                    credits: Credits::ZERO,
+                });
             }
         }
         agent.tag = tag;
         agent.inner = self.resilient.strategy(tag.problem).agent(agent.node, 0);
         agent.timers.clear();
         agent.versions.base = agent.versions.highest;
-        agent.lines.iter_mut().for_each(|line| line.renew(&self.resilient.timing));
+        agent
+            .lines
+            .iter_mut()
+            .for_each(|line| line.renew(&self.resilient.timing));
         if agent.started {
             self.step_inner(Input::Start);
         }
     }
 
     fn step_inner(&mut self, input: Input<S::Message>) {
-        let ResilientAgent { inner, tag, versions, started, .. } = &mut *self.agent;
+        let ResilientAgent {
+            inner,
+            tag,
+            versions,
+            started,
+            ..
+        } = &mut *self.agent;
         let mut inside = InnerWorld {
             world: &mut *self.world,
             versions,
@@ -240,7 +300,9 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             sent: Vec::new(),
             set: Vec::new(),
         };
-        self.resilient.strategy(tag.problem).step(inner, input, self.now, &mut inside);
+        self.resilient
+            .strategy(tag.problem)
+            .step(inner, input, self.now, &mut inside);
         let InnerWorld { sent, set, .. } = inside;
         for (delay, timer) in set {
             self.agent.timers_set += 1;
@@ -267,13 +329,22 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             let line = &self.agent.lines[neighbour];
             if line.owes_answer || (line.is_restless() && line.due.is_none()) {
                 match self.world.busy_until(neighbour) {
-                    until if until > self.now => free_at = Some(until.min(free_at.unwrap_or(until))),
+                    until if until > self.now => {
+                        free_at = Some(until.min(free_at.unwrap_or(until)))
+                    }
                     _ => self.transmit(neighbour, None),
                 }
             }
         }
-        let due = self.agent.lines.iter().filter(|line| line.usable).filter_map(|line| line.due);
-        let Some(next) = due.chain(self.agent.probe_at).chain(free_at).min() else { return };
+        let due = self
+            .agent
+            .lines
+            .iter()
+            .filter(|line| line.usable)
+            .filter_map(|line| line.due);
+        let Some(next) = due.chain(self.agent.probe_at).chain(free_at).min() else {
+            return;
+        };
         if self.agent.tick_at.is_none_or(|at| next < at) {
             self.agent.tick_at = Some(next);
             self.world.wake_after(next.saturating_sub(self.now), TICK);
@@ -281,11 +352,20 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     }
 
     fn transmit(&mut self, neighbour: usize, body: Option<(u32, S::Message)>) {
-        let packet = self.agent.packet(neighbour, &self.resilient.timing, self.now);
+        let packet = self
+            .agent
+            .packet(neighbour, &self.resilient.timing, self.now);
         let line = &mut self.agent.lines[neighbour];
         let asks = packet.asks || (line.usable && body.is_some());
         line.transmitted(asks, self.now);
-        self.world.send(neighbour, Packet { asks, body, ..packet });
+        self.world.send(
+            neighbour,
+            Packet {
+                asks,
+                body,
+                ..packet
+            },
+        );
     }
 }
 
@@ -308,7 +388,8 @@ impl<M: Clone, W: World<Packet<M>>> World<M> for InnerWorld<'_, M, W> {
     }
 
     fn note(&mut self, mut what: EventKind) {
-        if let EventKind::Bid { version, .. } | EventKind::BidWithdrawn { version, .. } = &mut what {
+        if let EventKind::Bid { version, .. } | EventKind::BidWithdrawn { version, .. } = &mut what
+        {
             *version += self.versions.base;
             self.versions.highest = self.versions.highest.max(*version);
         }

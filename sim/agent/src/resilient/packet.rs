@@ -3,7 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 /// Identifies a run of the inner protocol. Tags are ordered by problem, then by epoch; the latest one wins.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
+)]
 pub struct Tag {
     /// Position of the problem that is being solved.
     pub problem: u32,
@@ -14,7 +16,10 @@ pub struct Tag {
 impl Tag {
     /// The next epoch of the same problem.
     pub(super) fn next(self) -> Self {
-        Self { epoch: self.epoch + 1, ..self }
+        Self {
+            epoch: self.epoch + 1,
+            ..self
+        }
     }
 }
 
@@ -31,12 +36,16 @@ impl Received {
     /// Whether a number arrived.
     pub fn contains(&self, number: u32) -> bool {
         number <= self.through
-            || number.checked_sub(self.through + 2).is_some_and(|bit| bit < 64 && self.beyond >> bit & 1 == 1)
+            || number
+                .checked_sub(self.through + 2)
+                .is_some_and(|bit| bit < 64 && self.beyond >> bit & 1 == 1)
     }
 
     /// All numbers that arrived.
     pub fn numbers(&self) -> impl Iterator<Item = u32> + '_ {
-        let beyond = (0..64).filter(|bit| self.beyond >> bit & 1 == 1).map(|bit| self.through + 2 + bit);
+        let beyond = (0..64)
+            .filter(|bit| self.beyond >> bit & 1 == 1)
+            .map(|bit| self.through + 2 + bit);
         (1..=self.through).chain(beyond)
     }
 
@@ -48,7 +57,8 @@ impl Received {
         if number == self.through + 1 {
             // The number after the new `through` is missing again; it has no bit.
             let arrived = 1 + self.beyond.trailing_ones();
-            (self.through, self.beyond) = (self.through + arrived, self.beyond.unbounded_shr(arrived));
+            (self.through, self.beyond) =
+                (self.through + arrived, self.beyond.unbounded_shr(arrived));
         } else {
             self.beyond |= 1 << (number - self.through - 2);
         }
@@ -88,9 +98,18 @@ mod tests {
     fn every_number_is_accepted_once_in_any_order() {
         let mut received = Received::default();
         let order = [3, 1, 5, 2, 2, 4, 7, 3, 6, 1, 8];
-        let fresh: Vec<u32> = order.into_iter().filter(|number| received.insert(*number)).collect();
+        let fresh: Vec<u32> = order
+            .into_iter()
+            .filter(|number| received.insert(*number))
+            .collect();
         assert_eq!(fresh, [3, 1, 5, 2, 4, 7, 6, 8]);
-        assert_eq!(received, Received { through: 8, beyond: 0 });
+        assert_eq!(
+            received,
+            Received {
+                through: 8,
+                beyond: 0
+            }
+        );
     }
 
     #[test]

@@ -80,20 +80,39 @@ impl Cbba {
         let summary = "the consensus-based bundle algorithm of Choi, Brunet and How; it ignores compositions, \
                        and its messages grow with the container";
         let (name, summary) = ("cbba".to_owned(), summary.to_owned());
-        StrategySpec { name, summary, parameters: Vec::new(), one_outcome: true, takes: Takes::Request }
+        StrategySpec {
+            name,
+            summary,
+            parameters: Vec::new(),
+            one_outcome: true,
+            takes: Takes::Request,
+        }
     }
 
     /// The strategy for a problem.
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let (mut bidders, mut stamp_of, mut possible) = (0, Vec::new(), Vec::new());
-        for scores in instance.container.nodes().map(|node| scores(instance, node)) {
-            possible.extend([scores.first(), scores.last()].into_iter().flatten().map(|(_, score)| *score));
+        for scores in instance
+            .container
+            .nodes()
+            .map(|node| scores(instance, node))
+        {
+            possible.extend(
+                [scores.first(), scores.last()]
+                    .into_iter()
+                    .flatten()
+                    .map(|(_, score)| *score),
+            );
             stamp_of.push((!scores.is_empty()).then_some(bidders));
             bidders += usize::from(!scores.is_empty());
         }
         Self {
             instance: Arc::clone(instance),
-            demands: instance.request.ids().map(|request| instance.demand(request)).collect(),
+            demands: instance
+                .request
+                .ids()
+                .map(|request| instance.demand(request))
+                .collect(),
             gossip: GossipSettings::new(bidding),
             clock: DutchClock::new(bidding, possible.into_iter()),
             stamp_of,
@@ -108,7 +127,9 @@ fn scores(instance: &Instance, node: ContainerId) -> Vec<(RequestId, Credits)> {
         .request
         .ids()
         .filter_map(|request| Some((request, instance.base_credits(node, request).ok()?)));
-    scores.ordered_by_key(|(_, score)| Reverse(*score)).collect()
+    scores
+        .ordered_by_key(|(_, score)| Reverse(*score))
+        .collect()
 }
 
 impl Speed for Cbba {}

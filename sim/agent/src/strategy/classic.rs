@@ -52,18 +52,35 @@ struct BiddingRules {
 
 impl BiddingRules {
     fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
-        let boost = |name, default| Boost::new(parameter::number(&bidding.parameters, name, default));
-        let (assigned_boost, bid_boost) =
-            (boost("assigned_boost", ASSIGNED_BOOST), boost("bid_boost", BID_BOOST));
+        let boost =
+            |name, default| Boost::new(parameter::number(&bidding.parameters, name, default));
+        let (assigned_boost, bid_boost) = (
+            boost("assigned_boost", ASSIGNED_BOOST),
+            boost("bid_boost", BID_BOOST),
+        );
         // The clock must start high enough for boosted bids.
-        let base = instance.container.nodes().flat_map(|node| base_bids(instance, node).into_values());
-        let clock = DutchClock::new(bidding, base.flat_map(|credits| [credits, assigned_boost.of(credits)]));
-        Self { instance: Arc::clone(instance), assigned_boost, bid_boost, clock }
+        let base = instance
+            .container
+            .nodes()
+            .flat_map(|node| base_bids(instance, node).into_values());
+        let clock = DutchClock::new(
+            bidding,
+            base.flat_map(|credits| [credits, assigned_boost.of(credits)]),
+        );
+        Self {
+            instance: Arc::clone(instance),
+            assigned_boost,
+            bid_boost,
+            clock,
+        }
     }
 
     fn notices(&self) -> Vec<String> {
         let ignored = ignored("classic", &self.instance, is_basic);
-        ignored.into_iter().chain(self.clock.iter().map(DutchClock::notice)).collect()
+        ignored
+            .into_iter()
+            .chain(self.clock.iter().map(DutchClock::notice))
+            .collect()
     }
 }
 
@@ -72,9 +89,23 @@ fn spec(name: &str, summary: &str) -> StrategySpec {
     let kind = ParameterKind::Number(0.0, 1_000.0);
     let boost = |name, summary, default: f64| ParameterSpec::new(name, kind, summary).or(default);
     let parameters = vec![
-        boost("assigned_boost", "factor on a bid that another node's assignment helps", ASSIGNED_BOOST),
-        boost("bid_boost", "factor on a bid that another node's bid helps", BID_BOOST),
+        boost(
+            "assigned_boost",
+            "factor on a bid that another node's assignment helps",
+            ASSIGNED_BOOST,
+        ),
+        boost(
+            "bid_boost",
+            "factor on a bid that another node's bid helps",
+            BID_BOOST,
+        ),
     ];
     let (name, summary) = (name.to_owned(), summary.to_owned());
-    StrategySpec { name, summary, parameters, one_outcome: false, takes: Takes::Request }
+    StrategySpec {
+        name,
+        summary,
+        parameters,
+        one_outcome: false,
+        takes: Takes::Request,
+    }
 }

@@ -101,7 +101,13 @@ impl Coalition {
 
     /// The rules for bids that are gathered once, where no node can offer a bid again that others dropped. All bids are made at once.
     pub(crate) fn without_ceilings(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
-        let mut strategy = Self::new(instance, &Bidding { auction: Auction::English, ..bidding.clone() });
+        let mut strategy = Self::new(
+            instance,
+            &Bidding {
+                auction: Auction::English,
+                ..bidding.clone()
+            },
+        );
         strategy.problem.has_ceilings = false;
         strategy
     }
@@ -112,14 +118,23 @@ impl Coalition {
             Some(Value::Integer(number)) => *number as u64,
             _ => Self::spec().integer_default(name) as u64,
         };
-        let mut problem =
-            Problem::new(instance, parameter("retention_cap") as usize, parameter("ceiling_budget"));
+        let mut problem = Problem::new(
+            instance,
+            parameter("retention_cap") as usize,
+            parameter("ceiling_budget"),
+        );
         let clock = DutchClock::new(bidding, problem.bids.iter().map(|bid| bid.credits));
         if let Some(clock) = &clock {
             problem.order_bids_of_nodes(|credits| clock.reaches(credits));
         }
         let (hold_back, budget) = (parameter("hold_back"), parameter("decision_budget"));
-        Self { problem, gossip: GossipSettings::new(bidding), hold_back, clock, budget }
+        Self {
+            problem,
+            gossip: GossipSettings::new(bidding),
+            hold_back,
+            clock,
+            budget,
+        }
     }
 
     /// Records a bid as one event per request node.
@@ -136,7 +151,11 @@ impl Coalition {
                 _ => self.problem.instance().base_credits(bid.node, request),
             };
             if let Ok(credits) = credits {
-                world.note(EventKind::Bid { request, credits, version: BID_VERSION });
+                world.note(EventKind::Bid {
+                    request,
+                    credits,
+                    version: BID_VERSION,
+                });
             }
         }
     }
@@ -155,7 +174,9 @@ impl Coalition {
         let gossip_delay = match (self.hold_back, has_gossiped) {
             (0, _) => interval,
             (_, false) => interval.saturating_mul(1 + u64::from(links.ilog2())),
-            (hold_back, true) => interval.saturating_add(interval.saturating_mul(hold_back) / links),
+            (hold_back, true) => {
+                interval.saturating_add(interval.saturating_mul(hold_back) / links)
+            }
         };
         // This is added to the current time, which no scenario lets exceed `Nanos::MAX / 4`.
         gossip_delay.min(Nanos::MAX / 4)
@@ -164,7 +185,13 @@ impl Coalition {
     /// The set that every node of a part must hold when the run is at rest: what is retained of all the part's bids.
     pub fn retained_of_part(&self, part: usize) -> Retained {
         let nodes = &self.problem.instance().container.components()[part];
-        Retained::select(&self.problem, nodes.iter().flat_map(|node| self.problem.ids_of(*node)).copied())
+        Retained::select(
+            &self.problem,
+            nodes
+                .iter()
+                .flat_map(|node| self.problem.ids_of(*node))
+                .copied(),
+        )
     }
 }
 

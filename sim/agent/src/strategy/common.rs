@@ -17,7 +17,8 @@ pub const CLOCK: Timer = Timer(1);
 /// Whether a composition is one of the four in the published rule: a hard `same`, `diff`, `share` or `nshare`.
 pub fn is_basic(condition: &CompositionCondition) -> bool {
     use Composition::{Diff, Nshare, Same, Share};
-    condition.enforce == Enforce::Hard && matches!(condition.composition, Same | Diff | Share(_) | Nshare(_))
+    condition.enforce == Enforce::Hard
+        && matches!(condition.composition, Same | Diff | Share(_) | Nshare(_))
 }
 
 /// When nodes send.
@@ -30,7 +31,10 @@ pub struct GossipSettings {
 
 impl GossipSettings {
     pub fn new(bidding: &Bidding) -> Self {
-        Self { interval: bidding.gossip_interval, wakes_others: matches!(bidding.start, Start::Nodes(_)) }
+        Self {
+            interval: bidding.gossip_interval,
+            wakes_others: matches!(bidding.start, Start::Nodes(_)),
+        }
     }
 
     /// A link on which nothing was sent yet. `nothing` is the fingerprint of a node that knows of no bid. If all nodes start
@@ -73,5 +77,7 @@ impl ClockTimer {
 
 /// The fingerprint of a view, given by the holder of each request node.
 pub fn view_fingerprint(holders: impl Iterator<Item = Option<ContainerId>>) -> u64 {
-    holders.fold(0, |sum, holder| mix(sum ^ holder.map_or(u64::MAX, |node| u64::from(node.0))))
+    holders.fold(0, |sum, holder| {
+        mix(sum ^ holder.map_or(u64::MAX, |node| u64::from(node.0)))
+    })
 }

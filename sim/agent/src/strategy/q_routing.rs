@@ -13,7 +13,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use huddle_problem::event::EventKind;
-use huddle_problem::model::{Container, ContainerId, Credits, Instance, LinkId, RequestId, Stitching, Value};
+use huddle_problem::model::{
+    Container, ContainerId, Credits, Instance, LinkId, RequestId, Stitching, Value,
+};
 use huddle_problem::parameter::{ParameterKind, ParameterSpec, StrategySpec, Takes};
 use huddle_problem::plan::{Bidding, Nanos};
 use huddle_problem::random::combine;
@@ -61,7 +63,9 @@ impl QRouting {
 
     /// Whether a plan under this strategy needs a request node: of all steps, only that to the goal must be taken. If there is no such step, all count.
     pub fn needs(instance: &Instance, bidding: &Bidding, step: RequestId) -> bool {
-        let goal = instance.container.name(Self::goal(&instance.container, bidding));
+        let goal = instance
+            .container
+            .name(Self::goal(&instance.container, bidding));
         instance
             .request
             .requested()
@@ -99,9 +103,16 @@ impl QRouting {
     /// Prepares the strategy for a problem.
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let container = &instance.container;
-        let discount = bidding.parameters.get("discount").and_then(Value::number).unwrap_or(DISCOUNT);
+        let discount = bidding
+            .parameters
+            .get("discount")
+            .and_then(Value::number)
+            .unwrap_or(DISCOUNT);
         let step = |node| {
-            instance.request.requested().find(|step| instance.request.name(*step) == container.name(node))
+            instance
+                .request
+                .requested()
+                .find(|step| instance.request.name(*step) == container.name(node))
         };
         Self {
             discount,
@@ -117,16 +128,37 @@ impl QRouting {
     }
 
     /// The row of a node, by the rows of others that it knows. Nobody leaves the goal, and no way takes a shortcut of an overlay.
-    fn row(&self, &RoutingAgent { node, ref rows, ref heard }: &RoutingAgent) -> Row {
+    fn row(
+        &self,
+        &RoutingAgent {
+            node,
+            ref rows,
+            ref heard,
+        }: &RoutingAgent,
+    ) -> Row {
         let container = &self.instance.container;
         let expected = |(link, is_heard): (LinkId, &bool)| {
-            let (next, is_open) = (container.target(link), *is_heard && !container.is_shortcut(link));
+            let (next, is_open) = (
+                container.target(link),
+                *is_heard && !container.is_shortcut(link),
+            );
             let is_goal = next == self.goal;
-            let after = rows.get(&next).filter(|_| !is_goal).map_or(&[][..], |(_, row)| row);
+            let after = rows
+                .get(&next)
+                .filter(|_| !is_goal)
+                .map_or(&[][..], |(_, row)| row);
             let reward = if is_goal { 1.0 } else { 0.0 };
-            if is_open { learned(reward, self.discount, after.iter().copied()) } else { 0.0 }
+            if is_open {
+                learned(reward, self.discount, after.iter().copied())
+            } else {
+                0.0
+            }
         };
-        if node == self.goal { Row::new() } else { container.links(node).zip(heard).map(expected).collect() }
+        if node == self.goal {
+            Row::new()
+        } else {
+            container.links(node).zip(heard).map(expected).collect()
+        }
     }
 
     /// Learns from what is known; returns whether the own row has changed.
@@ -141,7 +173,11 @@ impl QRouting {
             let is_new = before.is_none_or(|(_, known)| known[position] != *value);
             if let Some(request) = self.steps[next.index()].filter(|_| is_new) {
                 let credits = Credits::from_f64(*value).unwrap_or_default();
-                world.note(EventKind::Bid { request, credits, version });
+                world.note(EventKind::Bid {
+                    request,
+                    credits,
+                    version,
+                });
             }
         }
         Arc::make_mut(&mut agent.rows).insert(agent.node, (version, row));
@@ -155,7 +191,11 @@ impl Strategy for QRouting {
     type Snapshot = Arc<Rows>;
 
     fn agent(&self, node: ContainerId, _incarnation: u16) -> RoutingAgent {
-        RoutingAgent { node, rows: Arc::default(), heard: vec![false; self.neighbours(node).count()] }
+        RoutingAgent {
+            node,
+            rows: Arc::default(),
+            heard: vec![false; self.neighbours(node).count()],
+        }
     }
 
     fn step<W: World<Arc<Rows>>>(
@@ -169,7 +209,11 @@ impl Strategy for QRouting {
         if let Input::Message { message, neighbour } = input {
             agent.heard[neighbour] = true;
             for (node, (version, row)) in message.iter() {
-                if agent.rows.get(node).is_none_or(|(known, _)| known < version) {
+                if agent
+                    .rows
+                    .get(node)
+                    .is_none_or(|(known, _)| known < version)
+                {
                     Arc::make_mut(&mut agent.rows).insert(*node, (*version, row.clone()));
                     is_news = true;
                 }
@@ -184,7 +228,10 @@ impl Strategy for QRouting {
     fn fingerprint(&self, agent: &RoutingAgent) -> u64 {
         let rows = agent.rows.iter();
         rows.fold(0, |hash, (node, (_, row))| {
-            row.iter().fold(combine(hash, node.0.into()), |hash, value| combine(hash, value.to_bits()))
+            row.iter()
+                .fold(combine(hash, node.0.into()), |hash, value| {
+                    combine(hash, value.to_bits())
+                })
         })
     }
 
@@ -196,8 +243,13 @@ impl Strategy for QRouting {
         let mut stitching = Stitching::empty(self.instance.request.len());
         let mut node = self.start;
         for _ in 0..self.instance.container.len() {
-            let Some((_, row)) = rows.get(&node) else { break };
-            let next = self.neighbours(node).zip(row).filter(|(_, value)| **value > 0.0);
+            let Some((_, row)) = rows.get(&node) else {
+                break;
+            };
+            let next = self
+                .neighbours(node)
+                .zip(row)
+                .filter(|(_, value)| **value > 0.0);
             let next = next.max_by(|one, other| one.1.total_cmp(other.1).then(other.0.cmp(&one.0)));
             let Some((next, _)) = next else { break };
             if let Some(step) = self.steps[next.index()] {
@@ -213,7 +265,10 @@ impl Strategy for QRouting {
     }
 
     fn footprint(&self, agent: &RoutingAgent) -> Footprint {
-        Footprint { bids: agent.rows.values().map(|(_, row)| row.len()).sum(), ..Footprint::default() }
+        Footprint {
+            bids: agent.rows.values().map(|(_, row)| row.len()).sum(),
+            ..Footprint::default()
+        }
     }
 }
 

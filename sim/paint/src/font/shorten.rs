@@ -17,10 +17,17 @@ impl Face {
         if self.width(&shown) <= width {
             return shown;
         }
-        let others = others.iter().map(AsRef::as_ref).take(MOST_OTHERS).filter(|other| *other != name);
+        let others = others
+            .iter()
+            .map(AsRef::as_ref)
+            .take(MOST_OTHERS)
+            .filter(|other| *other != name);
         let name = LongName {
             letters: shown.chars().collect(),
-            ends: [0.0].into_iter().chain(self.glyphs(&shown).map(|(_, _, right)| right)).collect(),
+            ends: [0.0]
+                .into_iter()
+                .chain(self.glyphs(&shown).map(|(_, _, right)| right))
+                .collect(),
             others: others.map(|other| clean(other).chars().collect()).collect(),
         };
         let short = name.shortened(width, self.width("…"));
@@ -48,38 +55,77 @@ impl LongName {
     /// Keeps as many letters of the beginning and the end as fit, or a part that no other name has. Empty if not even a letter fits.
     fn shortened(&self, width: f64, ellipsis: f64) -> String {
         let mut splits = self.splits(width - ellipsis);
-        splits.sort_by_key(|(head, tail)| (head.len().abs_diff(tail.len()), head.len() < tail.len()));
+        splits
+            .sort_by_key(|(head, tail)| (head.len().abs_diff(tail.len()), head.len() < tail.len()));
         let is_own = |(head, tail): &Halves<'_>| {
-            let matches =
-                |other: &Vec<char>| other.strip_prefix(*head).is_some_and(|rest| rest.ends_with(tail));
+            let matches = |other: &Vec<char>| {
+                other
+                    .strip_prefix(*head)
+                    .is_some_and(|rest| rest.ends_with(tail))
+            };
             !self.others.iter().any(matches)
         };
         let is_even = |(head, tail): &Halves<'_>| head.len().min(tail.len()) >= LEAST_LETTERS;
-        let even = self.hosts(width - ellipsis).chain(splits.iter().copied().filter(is_even)).find(is_own);
+        let even = self
+            .hosts(width - ellipsis)
+            .chain(splits.iter().copied().filter(is_even))
+            .find(is_own);
         // If only a very short beginning or end fits, a part from the middle is more useful.
-        let middle = || Some(format!("…{}…", trimmed(self.middle(width - 2.0 * ellipsis)?)));
+        let middle = || {
+            Some(format!(
+                "…{}…",
+                trimmed(self.middle(width - 2.0 * ellipsis)?)
+            ))
+        };
         let joined = |(head, tail): Halves<'_>| format!("{}…{}", trimmed(head), trimmed(tail));
-        let uneven = || splits.iter().copied().find(is_own).or(splits.first().copied()).map(joined);
-        even.map(joined).or_else(middle).or_else(uneven).unwrap_or_default()
+        let uneven = || {
+            splits
+                .iter()
+                .copied()
+                .find(is_own)
+                .or(splits.first().copied())
+                .map(joined)
+        };
+        even.map(joined)
+            .or_else(middle)
+            .or_else(uneven)
+            .unwrap_or_default()
     }
 
     /// The name before its first dot, and with it, if another name continues in the same way.
     fn hosts(&self, room: f64) -> impl Iterator<Item = Halves<'_>> {
-        let dot = self.letters.iter().position(|letter| *letter == '.').filter(|dot| *dot > 0);
-        let is_shared = |dot: &usize| self.others.iter().any(|other| other.ends_with(&self.letters[*dot..]));
-        let ends = dot.filter(is_shared).into_iter().flat_map(|dot| [dot, dot + 1]);
-        ends.filter(move |end| self.ends[*end] <= room).map(|end| (&self.letters[..end], &self.letters[..0]))
+        let dot = self
+            .letters
+            .iter()
+            .position(|letter| *letter == '.')
+            .filter(|dot| *dot > 0);
+        let is_shared = |dot: &usize| {
+            self.others
+                .iter()
+                .any(|other| other.ends_with(&self.letters[*dot..]))
+        };
+        let ends = dot
+            .filter(is_shared)
+            .into_iter()
+            .flat_map(|dot| [dot, dot + 1]);
+        ends.filter(move |end| self.ends[*end] <= room)
+            .map(|end| (&self.letters[..end], &self.letters[..0]))
     }
 
     /// All beginnings and ends that fit together.
     fn splits(&self, room: f64) -> Vec<Halves<'_>> {
         let whole = self.ends[self.letters.len()];
         let split = |head: usize| {
-            let from = self.ends.partition_point(|end| whole - end > room - self.ends[head]);
+            let from = self
+                .ends
+                .partition_point(|end| whole - end > room - self.ends[head]);
             (&self.letters[..head], &self.letters[from.max(head + 1)..])
         };
         let heads = (0..self.letters.len()).take_while(|head| self.ends[*head] <= room);
-        heads.map(split).filter(|(head, tail)| head.len() + tail.len() > 0).collect()
+        heads
+            .map(split)
+            .filter(|(head, tail)| head.len() + tail.len() > 0)
+            .collect()
     }
 
     /// A part from the middle that no other name has. It is as wide as possible, and ends or begins with the first or the last letter
@@ -87,24 +133,50 @@ impl LongName {
     fn middle(&self, room: f64) -> Option<&[char]> {
         let (letters, ends, others) = (&self.letters, &self.ends, self.others.iter());
         let is_same = |(one, other): &(&char, &char)| one == other;
-        let before = others.clone().map(|other| letters.iter().zip(other).take_while(is_same).count());
-        let after =
-            others.map(|other| letters.iter().rev().zip(other.iter().rev()).take_while(is_same).count());
-        let (first, last) =
-            (before.max()?.min(letters.len() - 1), (letters.len() - 1).saturating_sub(after.max()?));
+        let before = others
+            .clone()
+            .map(|other| letters.iter().zip(other).take_while(is_same).count());
+        let after = others.map(|other| {
+            letters
+                .iter()
+                .rev()
+                .zip(other.iter().rev())
+                .take_while(is_same)
+                .count()
+        });
+        let (first, last) = (
+            before.max()?.min(letters.len() - 1),
+            (letters.len() - 1).saturating_sub(after.max()?),
+        );
         let ending = |until: usize| ends.partition_point(|end| ends[until] - end > room)..until;
-        let beginning =
-            |from: usize| from..ends.partition_point(|end| end - ends[from] <= room).saturating_sub(1);
-        let parts = [ending(first.max(last) + 1), ending(first + 1), beginning(first.min(last))];
-        let mut parts = parts.into_iter().filter(|part| !part.is_empty()).map(|part| &letters[part]);
-        parts
-            .find(|part| !self.others.iter().any(|other| other.windows(part.len()).any(|same| same == *part)))
+        let beginning = |from: usize| {
+            from..ends
+                .partition_point(|end| end - ends[from] <= room)
+                .saturating_sub(1)
+        };
+        let parts = [
+            ending(first.max(last) + 1),
+            ending(first + 1),
+            beginning(first.min(last)),
+        ];
+        let mut parts = parts
+            .into_iter()
+            .filter(|part| !part.is_empty())
+            .map(|part| &letters[part]);
+        parts.find(|part| {
+            !self
+                .others
+                .iter()
+                .any(|other| other.windows(part.len()).any(|same| same == *part))
+        })
     }
 }
 
 /// Letters as they stand beside an ellipsis: without a space or a second ellipsis.
 fn trimmed(letters: &[char]) -> String {
-    String::from_iter(letters).trim_matches([' ', '…']).to_owned()
+    String::from_iter(letters)
+        .trim_matches([' ', '…'])
+        .to_owned()
 }
 
 #[cfg(test)]
@@ -115,36 +187,64 @@ mod tests {
     #[test]
     fn a_shortened_name_keeps_its_beginning_and_its_end() {
         let short = Face::new(11.0).shorten("shop-checkout-frontend-service-blue", 110.0);
-        assert!(short.starts_with("shop-") && short.ends_with("-blue") && short.contains('…'), "{short}");
+        assert!(
+            short.starts_with("shop-") && short.ends_with("-blue") && short.contains('…'),
+            "{short}"
+        );
         assert!(Face::new(11.0).width(&short) <= 110.0, "{short}");
     }
 
     #[test]
     fn names_that_differ_in_the_middle_stay_distinct() {
-        let hosts: Vec<String> =
-            (0..24).map(|host| format!("prod-eu-central-worker-{host:02}.fra1.example.net")).collect();
+        let hosts: Vec<String> = (0..24)
+            .map(|host| format!("prod-eu-central-worker-{host:02}.fra1.example.net"))
+            .collect();
         let others: Vec<&str> = hosts.iter().map(String::as_str).collect();
         for width in [40.0, 60.0, 74.0, 110.0, 150.0, 180.0] {
-            let shorts = hosts.iter().map(|host| Face::new(11.0).shorten_among(host, &others, width));
+            let shorts = hosts
+                .iter()
+                .map(|host| Face::new(11.0).shorten_among(host, &others, width));
             let shorts: BTreeSet<String> = shorts.collect();
             assert_eq!(shorts.len(), hosts.len(), "{width}: {shorts:?}");
-            assert!(shorts.iter().all(|short| Face::new(11.0).width(short) <= width), "{width}: {shorts:?}");
+            assert!(
+                shorts
+                    .iter()
+                    .all(|short| Face::new(11.0).width(short) <= width),
+                "{width}: {shorts:?}"
+            );
         }
     }
 
     #[test]
     fn a_shared_domain_is_left_out_first() {
-        let hosts = ["ip-10-0-1-1.eu-west.internal", "ip-10-0-1-14.eu-west.internal"];
-        assert_eq!(Face::new(11.0).shorten_among(hosts[0], &hosts, 110.0), "ip-10-0-1-1.…");
-        assert_eq!(Face::new(11.0).shorten_among(hosts[1], &hosts, 110.0), "ip-10-0-1-14…");
-        assert!(Face::new(11.0).shorten_among(hosts[0], &["other.net"], 110.0).ends_with("nal"));
+        let hosts = [
+            "ip-10-0-1-1.eu-west.internal",
+            "ip-10-0-1-14.eu-west.internal",
+        ];
+        assert_eq!(
+            Face::new(11.0).shorten_among(hosts[0], &hosts, 110.0),
+            "ip-10-0-1-1.…"
+        );
+        assert_eq!(
+            Face::new(11.0).shorten_among(hosts[1], &hosts, 110.0),
+            "ip-10-0-1-14…"
+        );
+        assert!(
+            Face::new(11.0)
+                .shorten_among(hosts[0], &["other.net"], 110.0)
+                .ends_with("nal")
+        );
     }
 
     #[test]
     fn without_room_nothing_is_kept() {
         for width in [-5.0, 0.0, 3.0, 12.0, 20.0] {
-            let short = Face::new(11.0).shorten_among("worker-07", &["worker-08", "worker-17", "x"], width);
-            assert!(short.is_empty() || Face::new(11.0).width(&short) <= width, "{width}: {short}");
+            let short =
+                Face::new(11.0).shorten_among("worker-07", &["worker-08", "worker-17", "x"], width);
+            assert!(
+                short.is_empty() || Face::new(11.0).width(&short) <= width,
+                "{width}: {short}"
+            );
         }
     }
 

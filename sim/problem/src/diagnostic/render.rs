@@ -13,9 +13,16 @@ const CUT: &str = "...";
 /// A finding, with the text around its place if its line is given.
 pub(super) fn render(renderer: &Renderer, finding: &Finding, line: Option<&str>) -> String {
     let file = escaped(&finding.file.to_string_lossy());
-    let help = finding.hint.as_ref().map(|hint| Level::HELP.message(escaped(hint)));
+    let help = finding
+        .hint
+        .as_ref()
+        .map(|hint| Level::HELP.message(escaped(hint)));
     let titled = |title: String| Group::with_title(Level::ERROR.primary_title(title));
-    let Some(TextPosition { line: number, column }) = finding.place else {
+    let Some(TextPosition {
+        line: number,
+        column,
+    }) = finding.place
+    else {
         return renderer.render(&[titled(format!("{file}: {}", finding.title())).elements(help)]);
     };
     let group = titled(finding.title());
@@ -24,20 +31,35 @@ pub(super) fn render(renderer: &Renderer, finding: &Finding, line: Option<&str>)
         return renderer.render(&[group.element(origin).elements(help)]);
     };
     let (shown, at) = excerpt(line, before);
-    let bytes = |to: usize| shown.iter().take(to).map(|character| character.len_utf8()).sum();
-    let marked = AnnotationKind::Primary.span(bytes(at)..bytes(at + token_length(&shown[at..]).max(1)));
-    let snippet =
-        Snippet::source(String::from_iter(&shown)).path(&file).line_start(number).annotation(marked);
+    let bytes = |to: usize| {
+        shown
+            .iter()
+            .take(to)
+            .map(|character| character.len_utf8())
+            .sum()
+    };
+    let marked =
+        AnnotationKind::Primary.span(bytes(at)..bytes(at + token_length(&shown[at..]).max(1)));
+    let snippet = Snippet::source(String::from_iter(&shown))
+        .path(&file)
+        .line_start(number)
+        .annotation(marked);
     // The renderer counts columns in the excerpt, not in the line.
     let [counted, right] = [at + 1, column].map(|column| format!("{file}:{number}:{column}"));
-    renderer.render(&[group.element(snippet).elements(help)]).replacen(&counted, &right, 1)
+    renderer
+        .render(&[group.element(snippet).elements(help)])
+        .replacen(&counted, &right, 1)
 }
 
 /// The characters of a line around the one at a position, and the position of that one among them.
 fn excerpt(line: &str, position: usize) -> (Vec<char>, usize) {
     let first = position.saturating_sub(SURROUNDINGS);
     let mark = if first > 0 { CUT } else { "" };
-    let kept = line.chars().skip(first).take(2 * SURROUNDINGS).map(printable);
+    let kept = line
+        .chars()
+        .skip(first)
+        .take(2 * SURROUNDINGS)
+        .map(printable);
     let shown: Vec<char> = mark.chars().chain(kept).collect();
     let position = (position - first + mark.len()).min(shown.len());
     (shown, position)
@@ -54,11 +76,13 @@ fn printable(character: char) -> char {
 /// The length of the key or value at the start, in characters.
 fn token_length(rest: &[char]) -> usize {
     match rest.first() {
-        Some(quote @ ('"' | '\'')) => {
-            rest[1..].iter().position(|character| character == quote).map_or(rest.len(), |end| end + 2)
-        }
+        Some(quote @ ('"' | '\'')) => rest[1..]
+            .iter()
+            .position(|character| character == quote)
+            .map_or(rest.len(), |end| end + 2),
         _ => {
-            let ends = |character: &char| character.is_whitespace() || ",:[]{}".contains(*character);
+            let ends =
+                |character: &char| character.is_whitespace() || ",:[]{}".contains(*character);
             rest.iter().position(ends).unwrap_or(rest.len())
         }
     }

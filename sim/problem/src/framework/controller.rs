@@ -131,7 +131,14 @@ impl Default for Pid {
     /// The settings of "Controlling a Mesos framework", except that the integral does not stop for ever.
     fn default() -> Self {
         let (ratio, windup) = Default::default();
-        Self { target: 0.3, ratio, interval: SECOND, gains: [1.0, 0.2, 0.01], maximum: 100, windup }
+        Self {
+            target: 0.3,
+            ratio,
+            interval: SECOND,
+            gains: [1.0, 0.2, 0.01],
+            maximum: 100,
+            windup,
+        }
     }
 }
 
@@ -153,7 +160,8 @@ impl Pid {
         };
         if counts {
             // Below 0, the next jobs would have to wait until the sum is back.
-            let is_too_far = self.windup == Windup::Outward && error < 0.0 && output(*sum + error) < 0.0;
+            let is_too_far =
+                self.windup == Windup::Outward && error < 0.0 && output(*sum + error) < 0.0;
             *sum += if is_too_far { -output(*sum) / i } else { error };
         }
         let output = output(*sum);
@@ -166,7 +174,10 @@ impl Pid {
 
 impl Controller for Pid {
     fn hosts(&self, queue: &Queue, memory: &mut Vec<f64>) -> u32 {
-        let error = self.ratio.of(queue).map_or(0.0, |ratio| self.target - ratio);
+        let error = self
+            .ratio
+            .of(queue)
+            .map_or(0.0, |ratio| self.target - ratio);
         // The conversion turns everything below 0 into 0.
         (self.step(error, memory).floor() as u32).min(self.maximum)
     }
@@ -225,7 +236,11 @@ pub struct Greedy;
 
 impl Controller for Greedy {
     fn hosts(&self, queue: &Queue, _: &mut Vec<f64>) -> u32 {
-        if queue.waiting > 0 { queue.all } else { queue.busy }
+        if queue.waiting > 0 {
+            queue.all
+        } else {
+            queue.busy
+        }
     }
 }
 
@@ -252,7 +267,10 @@ mod tests {
     use super::*;
 
     fn pid(gains: [f64; 3]) -> Pid {
-        Pid { gains, ..Pid::default() }
+        Pid {
+            gains,
+            ..Pid::default()
+        }
     }
 
     /// The outputs of a plant y' = y/2 + u/2 that should reach 1.
@@ -269,7 +287,10 @@ mod tests {
     #[test]
     fn gains_of_1_and_a_constant_error_of_1_give_3_3_4_5() {
         let (pid, mut memory) = (pid([1.0; 3]), Vec::new());
-        assert_eq!([1.0; 4].map(|error| pid.step(error, &mut memory)), [3.0, 3.0, 4.0, 5.0]);
+        assert_eq!(
+            [1.0; 4].map(|error| pid.step(error, &mut memory)),
+            [3.0, 3.0, 4.0, 5.0]
+        );
     }
 
     #[test]
@@ -282,8 +303,19 @@ mod tests {
     fn a_constant_error_of_0_29_first_gives_1_2_and_10_hosts_at_steps_13_30_and_168() {
         for windup in Windup::ALL {
             // Of 100 jobs, 1 runs: the ratio to all is 0.01.
-            let (pid, mut memory) = (Pid { windup, ratio: Ratio::ToAll, ..Pid::default() }, Vec::new());
-            let queue = Queue { waiting: 99, running: 1, ..Queue::default() };
+            let (pid, mut memory) = (
+                Pid {
+                    windup,
+                    ratio: Ratio::ToAll,
+                    ..Pid::default()
+                },
+                Vec::new(),
+            );
+            let queue = Queue {
+                waiting: 99,
+                running: 1,
+                ..Queue::default()
+            };
             let hosts: Vec<u32> = (0..200).map(|_| pid.hosts(&queue, &mut memory)).collect();
             let first = |wanted| 1 + hosts.iter().position(|hosts| *hosts == wanted).unwrap();
             assert_eq!([1, 2, 10].map(first), [13, 30, 168], "{windup:?}");
@@ -293,9 +325,22 @@ mod tests {
     #[test]
     fn after_one_large_error_the_published_rule_stops_for_ever_and_the_default_does_not() {
         let hosts_after = |windup| {
-            let (pid, mut memory) = (Pid { windup, ..Pid::default() }, Vec::new());
-            let crowded = Queue { waiting: 1, running: 30, ..Queue::default() };
-            let starved = Queue { waiting: 31, ..Queue::default() };
+            let (pid, mut memory) = (
+                Pid {
+                    windup,
+                    ..Pid::default()
+                },
+                Vec::new(),
+            );
+            let crowded = Queue {
+                waiting: 1,
+                running: 30,
+                ..Queue::default()
+            };
+            let starved = Queue {
+                waiting: 31,
+                ..Queue::default()
+            };
             (0..100).for_each(|_| _ = pid.hosts(&starved, &mut memory));
             pid.hosts(&crowded, &mut memory);
             pid.hosts(&crowded, &mut memory);
@@ -308,33 +353,73 @@ mod tests {
     #[test]
     fn zero_is_reached_also_in_steps_of_several_hosts_and_left_at_once() {
         let (pid, mut memory) = (pid([0.0, 1.0, 0.0]), Vec::new());
-        assert_eq!([6.0, -9.0, -9.0, 1.0].map(|error| pid.step(error, &mut memory)), [6.0, 0.0, 0.0, 1.0]);
+        assert_eq!(
+            [6.0, -9.0, -9.0, 1.0].map(|error| pid.step(error, &mut memory)),
+            [6.0, 0.0, 0.0, 1.0]
+        );
     }
 
     #[test]
     fn the_maximum_is_reached_also_in_steps_of_several_hosts() {
-        let (pid, mut memory) = (Pid { target: 3.0, maximum: 5, ..pid([1.0, 1.0, 0.0]) }, Vec::new());
-        let queue = Queue { waiting: 1, ..Queue::default() };
-        assert_eq!((0..10).map(|_| pid.hosts(&queue, &mut memory)).last(), Some(5));
+        let (pid, mut memory) = (
+            Pid {
+                target: 3.0,
+                maximum: 5,
+                ..pid([1.0, 1.0, 0.0])
+            },
+            Vec::new(),
+        );
+        let queue = Queue {
+            waiting: 1,
+            ..Queue::default()
+        };
+        assert_eq!(
+            (0..10).map(|_| pid.hosts(&queue, &mut memory)).last(),
+            Some(5)
+        );
     }
 
     #[test]
     fn with_nothing_pending_the_error_is_0() {
         let (pid, mut memory) = (pid([10.0; 3]), Vec::new());
-        assert_eq!(pid.hosts(&Queue { running: 5, ..Queue::default() }, &mut memory), 0);
+        assert_eq!(
+            pid.hosts(
+                &Queue {
+                    running: 5,
+                    ..Queue::default()
+                },
+                &mut memory
+            ),
+            0
+        );
         assert_eq!(memory, [0.0; 3]);
     }
 
     #[test]
     fn simple_controllers_follow_what_jobs_need() {
         let memory = &mut Vec::new();
-        let queue = Queue { waiting: 3, running: 2, busy: 10, next: 4, needed: 12, all: 50 };
+        let queue = Queue {
+            waiting: 3,
+            running: 2,
+            busy: 10,
+            next: 4,
+            needed: 12,
+            all: 50,
+        };
         assert_eq!(Greedy.hosts(&queue, memory), 50);
         assert_eq!(Fixed(7).hosts(&queue, memory), 7);
         assert_eq!(Proportional { gain: 0.5 }.hosts(&queue, memory), 16);
-        assert_eq!(Proportional { gain: 0.1 }.hosts(&queue, memory), 14, "the first job must fit");
+        assert_eq!(
+            Proportional { gain: 0.1 }.hosts(&queue, memory),
+            14,
+            "the first job must fit"
+        );
         assert_eq!(Backlog { maximum: 40 }.hosts(&queue, memory), 22);
         assert_eq!(Backlog { maximum: 15 }.hosts(&queue, memory), 15);
-        assert_eq!(Backlog { maximum: 5 }.hosts(&queue, memory), 10, "busy hosts are not taken away");
+        assert_eq!(
+            Backlog { maximum: 5 }.hosts(&queue, memory),
+            10,
+            "busy hosts are not taken away"
+        );
     }
 }

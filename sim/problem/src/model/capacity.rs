@@ -33,9 +33,10 @@ impl Capacity {
         let is_less = |most: u32| (most as usize) < requests;
         match self {
             Self::Uniform(most) => is_less(*most),
-            Self::Attribute(name) => {
-                container.values(name).filter_map(|(_, value)| Self::read(value)).any(is_less)
-            }
+            Self::Attribute(name) => container
+                .values(name)
+                .filter_map(|(_, value)| Self::read(value))
+                .any(is_less),
         }
     }
 }
@@ -54,7 +55,12 @@ mod tests {
 
     #[test]
     fn other_values_are_not_capacities() {
-        for value in [Value::Integer(-1), Value::Float(0.5), Value::text("3"), Value::Boolean(true)] {
+        for value in [
+            Value::Integer(-1),
+            Value::Float(0.5),
+            Value::text("3"),
+            Value::Boolean(true),
+        ] {
             assert_eq!(Capacity::read(&value), None, "{value:?}");
         }
     }

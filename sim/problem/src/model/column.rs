@@ -18,7 +18,10 @@ const LACKING: u32 = u32::MAX;
 impl Column {
     /// A column in which all nodes lack the attribute.
     pub(super) fn lacking(nodes: usize) -> Self {
-        Self { values: Vec::new(), positions: vec![LACKING; nodes] }
+        Self {
+            values: Vec::new(),
+            positions: vec![LACKING; nodes],
+        }
     }
 
     /// A node's value, if it has one.
@@ -28,7 +31,9 @@ impl Column {
 
     /// The values by node.
     pub fn iter(&self) -> impl Iterator<Item = Option<&Value>> {
-        self.positions.iter().map(|position| self.values.get(*position as usize))
+        self.positions
+            .iter()
+            .map(|position| self.values.get(*position as usize))
     }
 
     /// Sets or removes the value of a node.
@@ -112,8 +117,9 @@ mod tests {
 
     #[test]
     fn values_that_many_nodes_share_are_stored_once() {
-        let cells: Vec<Option<Value>> =
-            (0..100).map(|node| Some(Value::text(["a", "b"][node % 2]))).collect();
+        let cells: Vec<Option<Value>> = (0..100)
+            .map(|node| Some(Value::text(["a", "b"][node % 2])))
+            .collect();
         assert_eq!(of(&cells).compact().values.len(), 2);
     }
 }

@@ -88,9 +88,13 @@ impl AttributeCondition {
     /// value (`lt` and `lte`), other tests nothing; a soft condition that is met also adds its weight.
     pub fn term(&self, value: Option<&Value>) -> f64 {
         let difference = match (&self.test, value.and_then(Value::number)) {
-            (Test::Compare { ordering: Ordering::Gt | Ordering::Gte, threshold }, Some(number)) => {
-                number - threshold
-            }
+            (
+                Test::Compare {
+                    ordering: Ordering::Gt | Ordering::Gte,
+                    threshold,
+                },
+                Some(number),
+            ) => number - threshold,
             (Test::Compare { threshold, .. }, Some(number)) => threshold - number,
             _ => 0.0,
         };
@@ -103,7 +107,11 @@ impl AttributeCondition {
 
 impl fmt::Display for AttributeCondition {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} {}{}", self.attribute, self.test, self.enforce)
+        write!(
+            formatter,
+            "{} {}{}",
+            self.attribute, self.test, self.enforce
+        )
     }
 }
 
@@ -137,10 +145,18 @@ impl Test {
             (Self::NotExists, value) => value.is_none(),
             (_, None) => false,
             (Self::Eq(wanted), Some(value)) => value == wanted,
-            (Self::Compare { ordering, threshold }, Some(value)) => {
-                value.number().is_some_and(|number| ordering.holds(number, *threshold))
+            (
+                Self::Compare {
+                    ordering,
+                    threshold,
+                },
+                Some(value),
+            ) => value
+                .number()
+                .is_some_and(|number| ordering.holds(number, *threshold)),
+            (Self::Regex(pattern), Some(value)) => {
+                value.as_text().is_some_and(|text| pattern.is_match(text))
             }
-            (Self::Regex(pattern), Some(value)) => value.as_text().is_some_and(|text| pattern.is_match(text)),
             (Self::In(wanted), Some(value)) => wanted.contains(value),
             (Self::Exists, Some(_)) => true,
         }
@@ -258,7 +274,11 @@ impl Composition {
     }
 
     /// What it looks at on a container node; `None` if the node lacks the attribute.
-    pub fn location<'c>(&self, container: &'c Container, node: ContainerId) -> Option<Location<'c>> {
+    pub fn location<'c>(
+        &self,
+        container: &'c Container,
+        node: ContainerId,
+    ) -> Option<Location<'c>> {
         match self.attribute() {
             None => Some(Location::Node(node)),
             Some(attribute) => container.attribute(node, attribute).map(Location::Value),
@@ -267,7 +287,10 @@ impl Composition {
 
     /// Whether it limits how many are in one place.
     pub fn counts_places(&self) -> bool {
-        matches!(self, Self::Diff | Self::Nshare(_) | Self::AtMost { .. } | Self::Spread { .. })
+        matches!(
+            self,
+            Self::Diff | Self::Nshare(_) | Self::AtMost { .. } | Self::Spread { .. }
+        )
     }
 
     /// Whether either all request nodes must be stitched or none, if it is hard.
@@ -290,11 +313,21 @@ impl Composition {
     pub fn breaches(&self, held: &[ContainerId], container: &Container) -> usize {
         if let Self::Near(most) = self {
             let far = |left: ContainerId, right: &&ContainerId| {
-                container.latency(left, **right).is_none_or(|latency| latency > *most)
+                container
+                    .latency(left, **right)
+                    .is_none_or(|latency| latency > *most)
             };
-            let later =
-                |position: usize, left| held[position + 1..].iter().filter(|right| far(left, right)).count();
-            return held.iter().enumerate().map(|(position, left)| later(position, *left)).sum();
+            let later = |position: usize, left| {
+                held[position + 1..]
+                    .iter()
+                    .filter(|right| far(left, right))
+                    .count()
+            };
+            return held
+                .iter()
+                .enumerate()
+                .map(|(position, left)| later(position, *left))
+                .sum();
         }
         let mut counts: FxHashMap<Location, usize> = FxHashMap::default();
         let mut lacking = 0;
@@ -305,14 +338,23 @@ impl Composition {
                 (Some(place), _) => *counts.entry(place).or_default() += 1,
             }
         }
-        let beyond = |most: usize| counts.values().map(|count| count.saturating_sub(most)).sum::<usize>();
+        let beyond = |most: usize| {
+            counts
+                .values()
+                .map(|count| count.saturating_sub(most))
+                .sum::<usize>()
+        };
         lacking
             + match self {
                 Self::Same | Self::Share(_) => counts.len().saturating_sub(1),
                 Self::Diff | Self::Nshare(_) => beyond(1),
                 Self::AtMost { count, .. } => beyond(*count as usize),
                 Self::Spread { skew, among, .. } => {
-                    let least = counts.values().copied().min().filter(|_| counts.len() == among.count);
+                    let least = counts
+                        .values()
+                        .copied()
+                        .min()
+                        .filter(|_| counts.len() == among.count);
                     beyond(least.unwrap_or(0) + *skew as usize)
                 }
                 Self::Together | Self::Near(_) => 0,
@@ -327,19 +369,27 @@ impl Composition {
         if self.breaches(held, container) == 0 {
             return Ok(());
         }
-        let lacks =
-            |attribute: &&str| held.iter().any(|node| container.attribute(*node, attribute).is_none());
+        let lacks = |attribute: &&str| {
+            held.iter()
+                .any(|node| container.attribute(*node, attribute).is_none())
+        };
         if let Some(attribute) = self.attribute().filter(lacks) {
             return Err(format!("a container node lacks `{attribute}`"));
         }
-        let place = self.attribute().map_or("container node".to_owned(), |name| format!("value of `{name}`"));
+        let place = self
+            .attribute()
+            .map_or("container node".to_owned(), |name| {
+                format!("value of `{name}`")
+            });
         Err(match self {
             Self::Same => "stitched to more than one container node".to_owned(),
             Self::Diff => "two are stitched to one container node".to_owned(),
             Self::Share(attribute) => format!("their values of `{attribute}` differ"),
             Self::Nshare(attribute) => format!("two have an equal value of `{attribute}`"),
             Self::AtMost { count, .. } => format!("one {place} has more than {count} of them"),
-            Self::Spread { skew, .. } => format!("one {place} has over {skew} more of them than another"),
+            Self::Spread { skew, .. } => {
+                format!("one {place} has over {skew} more of them than another")
+            }
             Self::Near(most) => format!("two are more than {} apart", in_words(*most)),
             Self::Together => unreachable!("it has no breaches"),
         })
@@ -353,7 +403,8 @@ impl fmt::Display for Composition {
             Self::AtMost { count, .. } => write!(formatter, "{} {count}", self.key())?,
             _ => write!(formatter, "{}", self.key())?,
         }
-        self.attribute().map_or(Ok(()), |attribute| write!(formatter, " {attribute}"))
+        self.attribute()
+            .map_or(Ok(()), |attribute| write!(formatter, " {attribute}"))
     }
 }
 
@@ -381,7 +432,9 @@ impl CompositionCondition {
         }
         if self.composition.all_or_none() && held.len() < self.nodes.len() {
             let (held, all) = (held.len(), self.nodes.len());
-            return Some(format!("{held} of {all} request nodes are stitched, all or none must be"));
+            return Some(format!(
+                "{held} of {all} request nodes are stitched, all or none must be"
+            ));
         }
         self.composition.check(&held, container).err()
     }
@@ -400,7 +453,10 @@ impl CompositionCondition {
     }
 
     fn held(&self, stitching: &Stitching) -> Vec<ContainerId> {
-        self.nodes.iter().filter_map(|request| stitching.get(*request)).collect()
+        self.nodes
+            .iter()
+            .filter_map(|request| stitching.get(*request))
+            .collect()
     }
 }
 
@@ -416,12 +472,20 @@ pub enum Condition {
 impl Condition {
     /// The condition, if it is on an attribute of one node.
     pub fn as_attribute(&self) -> Option<&AttributeCondition> {
-        if let Self::Attribute(condition) = self { Some(condition) } else { None }
+        if let Self::Attribute(condition) = self {
+            Some(condition)
+        } else {
+            None
+        }
     }
 
     /// The condition, if it is over several nodes.
     pub fn as_composition(&self) -> Option<&CompositionCondition> {
-        if let Self::Composition(condition) = self { Some(condition) } else { None }
+        if let Self::Composition(condition) = self {
+            Some(condition)
+        } else {
+            None
+        }
     }
 
     /// Finds where each `spread` counts: on container nodes with one of its values or, without a list of them, on those that one of
@@ -432,8 +496,15 @@ impl Condition {
         fits: impl Fn(ContainerId, RequestId) -> bool,
     ) {
         for position in 0..conditions.len() {
-            let Self::Composition(condition) = &conditions[position] else { continue };
-            let Composition::Spread { attribute, values, .. } = &condition.composition else { continue };
+            let Self::Composition(condition) = &conditions[position] else {
+                continue;
+            };
+            let Composition::Spread {
+                attribute, values, ..
+            } = &condition.composition
+            else {
+                continue;
+            };
             let value_of = |node| container.attribute(node, attribute.as_ref()?);
             let counts = |node: &ContainerId| match values.is_empty() {
                 false => value_of(*node).is_some_and(|value| values.contains(value)),
@@ -447,12 +518,20 @@ impl Condition {
             let count = match attribute {
                 None => nodes.len(),
                 Some(_) if !values.is_empty() => values.len(),
-                Some(_) => nodes.iter().map(|node| value_of(*node)).collect::<FxHashSet<_>>().len(),
+                Some(_) => nodes
+                    .iter()
+                    .map(|node| value_of(*node))
+                    .collect::<FxHashSet<_>>()
+                    .len(),
             };
             if let Self::Composition(condition) = &mut conditions[position]
                 && let Composition::Spread { among, .. } = &mut condition.composition
             {
-                *among = Places { nodes, count, ..Places::default() };
+                *among = Places {
+                    nodes,
+                    count,
+                    ..Places::default()
+                };
             }
         }
     }
@@ -464,18 +543,26 @@ impl Condition {
         container: &'a Container,
         request: RequestId,
     ) -> impl Fn(ContainerId, f64) -> Result<f64, usize> + 'a {
-        let own = conditions.iter().enumerate().filter_map(|(position, condition)| match condition {
-            Self::Attribute(it) if it.node == request => {
-                Some((position, it, container.column(&it.attribute)))
-            }
-            _ => None,
-        });
+        let own =
+            conditions
+                .iter()
+                .enumerate()
+                .filter_map(|(position, condition)| match condition {
+                    Self::Attribute(it) if it.node == request => {
+                        Some((position, it, container.column(&it.attribute)))
+                    }
+                    _ => None,
+                });
         let own: SmallVec<[_; 4]> = own.collect();
         move |node, score| {
-            own.iter().try_fold(score, |base, (position, condition, column)| {
-                let value = column.and_then(|column| column.get(node));
-                condition.admits(value).then(|| base + condition.term(value)).ok_or(*position)
-            })
+            own.iter()
+                .try_fold(score, |base, (position, condition, column)| {
+                    let value = column.and_then(|column| column.get(node));
+                    condition
+                        .admits(value)
+                        .then(|| base + condition.term(value))
+                        .ok_or(*position)
+                })
         }
     }
 }

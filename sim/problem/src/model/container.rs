@@ -50,7 +50,10 @@ pub struct Edge {
 
 /// The attributes of an edge, by name.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[expect(clippy::box_collection, reason = "most edges have no attributes, and should be small")]
+#[expect(
+    clippy::box_collection,
+    reason = "most edges have no attributes, and should be small"
+)]
 pub struct EdgeAttributes(Option<Box<BTreeMap<String, Value>>>);
 
 static NO_ATTRIBUTES: BTreeMap<String, Value> = BTreeMap::new();
@@ -116,12 +119,29 @@ impl fmt::Debug for Container {
             incoming: _,
         } = self;
         write!(formatter, "nodes {names:?} {columns:?}, edges")?;
-        for Edge { from, to, directed, attributes } in edges {
-            write!(formatter, " {}{}{}", from.0, if *directed { '>' } else { '-' }, to.0)?;
-            attributes.0.iter().try_for_each(|attributes| attributes.fmt(formatter))?;
+        for Edge {
+            from,
+            to,
+            directed,
+            attributes,
+        } in edges
+        {
+            write!(
+                formatter,
+                " {}{}{}",
+                from.0,
+                if *directed { '>' } else { '-' },
+                to.0
+            )?;
+            attributes
+                .0
+                .iter()
+                .try_for_each(|attributes| attributes.fmt(formatter))?;
         }
-        let (shortcuts, latencies) =
-            (Vec::from_iter(self.shortcuts()), latencies.as_ref().map(|it| &it.links));
+        let (shortcuts, latencies) = (
+            Vec::from_iter(self.shortcuts()),
+            latencies.as_ref().map(|it| &it.links),
+        );
         write!(
             formatter,
             ", shortcuts {shortcuts:?}, latencies {latencies:?}, components {:?}",
@@ -179,7 +199,9 @@ impl Container {
     /// The nodes that have an attribute, each with its value.
     pub fn values(&self, attribute: &str) -> impl Iterator<Item = (ContainerId, &Value)> + use<'_> {
         let values = self.column(attribute).into_iter().flat_map(Column::iter);
-        self.nodes().zip(values).filter_map(|(node, value)| Some((node, value?)))
+        self.nodes()
+            .zip(values)
+            .filter_map(|(node, value)| Some((node, value?)))
     }
 
     /// A node's type, if it has one.
@@ -190,7 +212,9 @@ impl Container {
     /// Sets or removes an attribute of a node.
     pub fn set_attribute(&mut self, node: ContainerId, attribute: &str, value: Option<Value>) {
         let position = self.columns.get_index_of(attribute).unwrap_or_else(|| {
-            self.columns.insert_full(attribute.to_owned(), Column::lacking(self.names.len())).0
+            self.columns
+                .insert_full(attribute.to_owned(), Column::lacking(self.names.len()))
+                .0
         });
         self.columns[position].set(node, value);
     }
@@ -259,11 +283,18 @@ impl Container {
     ///
     /// # Panics
     /// When a pair belongs to different components.
-    pub fn with_shortcuts(mut self, pairs: impl IntoIterator<Item = (ContainerId, ContainerId)>) -> Self {
+    pub fn with_shortcuts(
+        mut self,
+        pairs: impl IntoIterator<Item = (ContainerId, ContainerId)>,
+    ) -> Self {
         let shortcuts: Vec<(ContainerId, ContainerId)> = self.shortcuts().chain(pairs).collect();
-        let within =
-            |(from, to): &(ContainerId, ContainerId)| self.component_of(*from) == self.component_of(*to);
-        assert!(shortcuts.iter().all(within), "a shortcut joins nodes of one component");
+        let within = |(from, to): &(ContainerId, ContainerId)| {
+            self.component_of(*from) == self.component_of(*to)
+        };
+        assert!(
+            shortcuts.iter().all(within),
+            "a shortcut joins nodes of one component"
+        );
         self.lay_links(shortcuts);
         self
     }
@@ -274,7 +305,9 @@ impl Container {
         let pairs = edges.chain(shortcuts.iter().map(|(from, to)| (*from, *to, true)));
         let links = pairs
             .filter(|(from, to, _)| from != to)
-            .flat_map(|(from, to, is_shortcut)| [(from.0, (to, is_shortcut)), (to.0, (from, is_shortcut))]);
+            .flat_map(|(from, to, is_shortcut)| {
+                [(from.0, (to, is_shortcut)), (to.0, (from, is_shortcut))]
+            });
         let (starts, mut ends) = in_groups(self.len(), links);
         (self.offsets, self.neighbours, self.shortcut) = (vec![0], Vec::new(), Vec::new());
         for range in starts.windows(2) {
@@ -300,7 +333,10 @@ impl Container {
     fn follow_edges(&mut self) {
         let mut components = UnionFind::<u32>::new(self.len());
         self.incoming = vec![0; self.len()];
-        for Edge { from, to, directed, .. } in &self.edges {
+        for Edge {
+            from, to, directed, ..
+        } in &self.edges
+        {
             components.union(from.0, to.0);
             self.incoming[to.index()] += 1;
             self.incoming[from.index()] += u32::from(!directed && from != to);
@@ -318,7 +354,9 @@ impl Container {
     pub fn set_latencies(&mut self, of_link: impl Fn(LinkId) -> Nanos) {
         let links = 0..self.directed_links() as LinkId;
         let longer = |link| of_link(link).max(of_link(self.reverse(link)));
-        let links = links.map(|link| (!self.is_shortcut(link)).then(|| longer(link))).collect();
+        let links = links
+            .map(|link| (!self.is_shortcut(link)).then(|| longer(link)))
+            .collect();
         let from = self.nodes().map(|_| OnceLock::new()).collect();
         self.latencies = Some(Arc::new(Latencies { links, from }));
     }
@@ -331,8 +369,12 @@ impl Container {
     /// Lets ways for [`Container::latency`] take only the links that are left.
     pub fn retain_latencies(&mut self, is_left: impl Fn(LinkId) -> bool) {
         let Some(all) = &self.latencies else { return };
-        let links =
-            all.links.iter().zip(0..).map(|(latency, link)| latency.filter(|_| is_left(link))).collect();
+        let links = all
+            .links
+            .iter()
+            .zip(0..)
+            .map(|(latency, link)| latency.filter(|_| is_left(link)))
+            .collect();
         let from = self.nodes().map(|_| OnceLock::new()).collect();
         self.latencies = Some(Arc::new(Latencies { links, from }));
     }
@@ -344,7 +386,8 @@ impl Container {
             return Some(0);
         }
         let latencies = self.latencies.as_ref()?;
-        let found = latencies.from[from.index()].get_or_init(|| self.latencies_from(from, &latencies.links));
+        let found = latencies.from[from.index()]
+            .get_or_init(|| self.latencies_from(from, &latencies.links));
         Some(found[to.index()]).filter(|latency| *latency < Nanos::MAX)
     }
 
@@ -359,8 +402,8 @@ impl Container {
             }
             for link in self.links(node) {
                 let target = self.target(link);
-                let through =
-                    links[link as usize].map_or(Nanos::MAX, |of_link| latency.saturating_add(of_link));
+                let through = links[link as usize]
+                    .map_or(Nanos::MAX, |of_link| latency.saturating_add(of_link));
                 if through < least[target.index()] {
                     least[target.index()] = through;
                     next.push(Reverse((through, target)));
@@ -395,8 +438,15 @@ impl Container {
         let mut next = std::collections::VecDeque::from([(from, 0)]);
         std::iter::from_fn(move || {
             let (node, hops) = next.pop_front()?;
-            let targets = self.links(node).filter(|link| is_open(*link)).map(|link| self.target(link));
-            next.extend(targets.filter(|target| known.insert(*target)).map(|target| (target, hops + 1)));
+            let targets = self
+                .links(node)
+                .filter(|link| is_open(*link))
+                .map(|link| self.target(link));
+            next.extend(
+                targets
+                    .filter(|target| known.insert(*target))
+                    .map(|target| (target, hops + 1)),
+            );
             Some((node, hops))
         })
     }
@@ -431,14 +481,22 @@ impl ContainerBuilder {
 
     /// Adds an undirected edge without attributes.
     pub fn undirected(&mut self, from: ContainerId, to: ContainerId) {
-        self.edge(Edge { from, to, directed: false, attributes: EdgeAttributes::default() });
+        self.edge(Edge {
+            from,
+            to,
+            directed: false,
+            attributes: EdgeAttributes::default(),
+        });
     }
 
     /// Builds the container, with its links and connected components.
     pub fn build(self) -> Container {
         let Self(mut container) = self;
         container.edges.shrink_to_fit();
-        container.columns.values_mut().for_each(|column| *column = column.compact());
+        container
+            .columns
+            .values_mut()
+            .for_each(|column| *column = column.compact());
         container.lay_links(Vec::new());
         container.follow_edges();
         container

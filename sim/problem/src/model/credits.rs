@@ -16,7 +16,9 @@ use serde::{Deserialize, Serialize};
 /// ```
 ///
 /// Sums are exact. They saturate at the range of 64 bits, which takes more than 9,000 bids at [`Credits::LIMIT`].
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
+)]
 pub struct Credits(i64);
 
 impl Credits {
@@ -83,6 +85,10 @@ impl fmt::Display for Credits {
         if fraction == 0 {
             return write!(formatter, "{sign}{whole}");
         }
-        write!(formatter, "{sign}{whole}.{}", format!("{fraction:06}").trim_end_matches('0'))
+        write!(
+            formatter,
+            "{sign}{whole}.{}",
+            format!("{fraction:06}").trim_end_matches('0')
+        )
     }
 }

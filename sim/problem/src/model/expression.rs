@@ -88,28 +88,34 @@ impl Expression {
 
     /// Whether it uses `base`.
     pub fn uses_base(&self) -> bool {
-        self.instructions.iter().any(|instruction| matches!(instruction, Instruction::Base))
+        self.instructions
+            .iter()
+            .any(|instruction| matches!(instruction, Instruction::Base))
     }
 
     /// Its value for a container node, in credits; `None` if a necessary attribute is missing or not a number.
     ///
     /// The value may be infinite or NaN, for example after a division by zero.
     pub fn evaluate(&self, container: &Container, node: ContainerId, base: f64) -> Option<f64> {
-        self.evaluate_with(base, |name| container.attribute(node, name).and_then(Value::in_formula))
+        self.evaluate_with(base, |name| {
+            container.attribute(node, name).and_then(Value::in_formula)
+        })
     }
 
     /// The value of the formula, where `value` says what each name stands for. `None` as in [`evaluate`](Self::evaluate).
     pub fn evaluate_with(&self, base: f64, value: impl Fn(&str) -> Option<f64>) -> Option<f64> {
         // The values of the attributes stay at the bottom.
-        let mut stack: SmallVec<[Option<f64>; 16]> = self.attributes.iter().map(|name| value(name)).collect();
+        let mut stack: SmallVec<[Option<f64>; 16]> =
+            self.attributes.iter().map(|name| value(name)).collect();
         for instruction in &self.instructions {
             let (result, first) = match *instruction {
                 Instruction::Number(number) => (Some(number), stack.len()),
                 Instruction::Base => (Some(base), stack.len()),
                 Instruction::Attribute(position) => (stack[position], stack.len()),
-                Instruction::Apply(operation, count) => {
-                    (operation.apply(&stack[stack.len() - count..]), stack.len() - count)
-                }
+                Instruction::Apply(operation, count) => (
+                    operation.apply(&stack[stack.len() - count..]),
+                    stack.len() - count,
+                ),
             };
             stack.truncate(first);
             stack.push(result);
@@ -120,6 +126,9 @@ impl Expression {
 
 impl fmt::Debug for Expression {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_tuple("Expression").field(&self.source).finish()
+        formatter
+            .debug_tuple("Expression")
+            .field(&self.source)
+            .finish()
     }
 }

@@ -27,7 +27,10 @@ macro_rules! position {
             /// When `index` does not fit into 32 bits. Graphs are never that large.
             #[inline]
             pub fn at(index: usize) -> Self {
-                Self(u32::try_from(index).expect("graphs are limited to 2^32 nodes when they are built"))
+                Self(
+                    u32::try_from(index)
+                        .expect("graphs are limited to 2^32 nodes when they are built"),
+                )
             }
         }
 

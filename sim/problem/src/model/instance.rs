@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::{
-    AttributeCondition, Capacity, CompositionCondition, Condition, Container, ContainerId, Credits, Demand,
-    Expression, Request, RequestId, RequestNode, Resource, Room, Stitching, TYPE_ATTRIBUTE, Validator, WHOLE,
-    amount,
+    AttributeCondition, Capacity, CompositionCondition, Condition, Container, ContainerId, Credits,
+    Demand, Expression, Request, RequestId, RequestNode, Resource, Room, Stitching, TYPE_ATTRIBUTE,
+    Validator, WHOLE, amount,
 };
 
 /// The name of the capacity rule in violations.
@@ -65,18 +65,31 @@ pub struct Violation {
 impl Instance {
     /// The attribute conditions with their positions in [`Instance::conditions`].
     pub fn attribute_conditions(&self) -> impl Iterator<Item = (usize, &AttributeCondition)> {
-        self.conditions.iter().enumerate().filter_map(|(position, it)| Some((position, it.as_attribute()?)))
+        self.conditions
+            .iter()
+            .enumerate()
+            .filter_map(|(position, it)| Some((position, it.as_attribute()?)))
     }
 
     /// The composition conditions with their positions in [`Instance::conditions`].
     pub fn composition_conditions(&self) -> impl Iterator<Item = (usize, &CompositionCondition)> {
-        self.conditions.iter().enumerate().filter_map(|(position, it)| Some((position, it.as_composition()?)))
+        self.conditions
+            .iter()
+            .enumerate()
+            .filter_map(|(position, it)| Some((position, it.as_composition()?)))
     }
 
     /// Finds where each `spread` counts ([`Condition::find_places`]). To be called when the container or the conditions change.
     pub fn find_places(&mut self) {
-        let Self { container, request, conditions, .. } = self;
-        Condition::find_places(conditions, container, |node, part| request.fits(container, node, part));
+        let Self {
+            container,
+            request,
+            conditions,
+            ..
+        } = self;
+        Condition::find_places(conditions, container, |node, part| {
+            request.fits(container, node, part)
+        });
     }
 
     /// What a container node bids on a request node: its score, or 1 credit without one, plus the term of each ordered comparison
@@ -96,14 +109,17 @@ impl Instance {
         &self,
         request: RequestId,
     ) -> impl Fn(ContainerId) -> Result<Credits, NoBid> + '_ {
-        let (wanted, kinds) = (&self.request.nodes[request.index()], self.container.column(TYPE_ATTRIBUTE));
+        let (wanted, kinds) = (
+            &self.request.nodes[request.index()],
+            self.container.column(TYPE_ATTRIBUTE),
+        );
         let base = Condition::base_credits(&self.conditions, &self.container, request);
         move |node| {
             if !wanted.fits_type(kinds.and_then(|kinds| kinds.get(node))) {
                 return Err(NoBid::Type);
             }
-            let base =
-                base(node, wanted.scores.get(&node).copied().unwrap_or(1.0)).map_err(NoBid::Condition)?;
+            let base = base(node, wanted.scores.get(&node).copied().unwrap_or(1.0))
+                .map_err(NoBid::Condition)?;
             let resources = self.resources.iter().zip(&wanted.demand);
             let mut lacks = resources.map(|(resource, wanted)| {
                 // What a node has comes in whole units, so this also tells whether it has a unit of which a part is wanted.
@@ -118,10 +134,9 @@ impl Instance {
             if self.promoted_room(node) == Some(0) {
                 return Err(NoBid::NoRoom);
             }
-            let credits = self
-                .credits
-                .as_ref()
-                .map_or(Some(base), |formula| formula.evaluate(&self.container, node, base));
+            let credits = self.credits.as_ref().map_or(Some(base), |formula| {
+                formula.evaluate(&self.container, node, base)
+            });
             Credits::from_f64(credits.ok_or(NoBid::MissingInExpression)?).ok_or(NoBid::OutOfRange)
         }
     }
@@ -130,7 +145,10 @@ impl Instance {
     /// promoted validators allow, like one more resource of which each request node takes 1.
     pub fn room(&self, node: ContainerId) -> Room {
         let mut room = Room::of(&self.resources, &self.container, node);
-        room.push(self.slots(node).map_or(u64::MAX, |slots| u64::from(slots) * WHOLE));
+        room.push(
+            self.slots(node)
+                .map_or(u64::MAX, |slots| u64::from(slots) * WHOLE),
+        );
         room
     }
 
@@ -144,14 +162,20 @@ impl Instance {
 
     /// Whether a container node has room for all these request nodes together.
     pub fn holds(&self, node: ContainerId, requests: impl IntoIterator<Item = RequestId>) -> bool {
-        let demands: Vec<Demand> = requests.into_iter().map(|request| self.demand(request)).collect();
+        let demands: Vec<Demand> = requests
+            .into_iter()
+            .map(|request| self.demand(request))
+            .collect();
         self.room(node).holds(demands.iter())
     }
 
     /// The number of request nodes that a container node may hold by its capacity and the promoted validators; `None` without
     /// a limit.
     pub fn slots(&self, node: ContainerId) -> Option<u32> {
-        self.capacity_of(node).into_iter().chain(self.promoted_room(node)).min()
+        self.capacity_of(node)
+            .into_iter()
+            .chain(self.promoted_room(node))
+            .min()
     }
 
     fn capacity_of(&self, node: ContainerId) -> Option<u32> {
@@ -160,7 +184,9 @@ impl Instance {
 
     fn promoted_room(&self, node: ContainerId) -> Option<u32> {
         let promoted = self.validators.iter().filter(|validator| validator.promote);
-        promoted.filter_map(|validator| validator.room(&self.container, node)).min()
+        promoted
+            .filter_map(|validator| validator.room(&self.container, node))
+            .min()
     }
 
     /// Whether any container node may be unable to hold all request nodes: because of a promoted validator, a capacity below
@@ -171,28 +197,47 @@ impl Instance {
         self.validators.iter().any(|validator| validator.promote)
             || capacity.is_some_and(|capacity| capacity.binds(&self.container, self.request.len()))
             || self.request.nodes.iter().any(is_wanted)
-                && self.container.nodes().any(|node| !self.holds(node, self.request.ids()))
+                && self
+                    .container
+                    .nodes()
+                    .any(|node| !self.holds(node, self.request.ids()))
     }
 
     /// The sum of the base credits of all stitches, less what breaches of soft compositions cost. Stitches without a bid count 0.
     pub fn welfare(&self, stitching: &Stitching) -> Credits {
-        let bids = stitching.stitches().filter_map(|(request, node)| self.base_credits(node, request).ok());
-        let costs =
-            self.composition_conditions().map(|(_, condition)| condition.cost(stitching, &self.container));
+        let bids = stitching
+            .stitches()
+            .filter_map(|(request, node)| self.base_credits(node, request).ok());
+        let costs = self
+            .composition_conditions()
+            .map(|(_, condition)| condition.cost(stitching, &self.container));
         bids.sum::<Credits>() - costs.sum()
     }
 
     /// The rules that a stitching breaks: stitches without a bid, then compositions, then hard limits. Empty if it is valid.
     pub fn violations(&self, stitching: &Stitching) -> Vec<Violation> {
-        let without_bid = stitching.stitches().filter_map(|(request, node)| self.missing_bid(request, node));
-        let compositions = self.composition_conditions().filter_map(|(position, condition)| {
-            let message = condition.broken_by(stitching, &self.container)?;
-            let (rule, nodes) = (self.describe_condition(position), condition.nodes.clone());
-            Some(Violation { condition: Some(position), rule, nodes, message })
-        });
+        let without_bid = stitching
+            .stitches()
+            .filter_map(|(request, node)| self.missing_bid(request, node));
+        let compositions = self
+            .composition_conditions()
+            .filter_map(|(position, condition)| {
+                let message = condition.broken_by(stitching, &self.container)?;
+                let (rule, nodes) = (self.describe_condition(position), condition.nodes.clone());
+                Some(Violation {
+                    condition: Some(position),
+                    rule,
+                    nodes,
+                    message,
+                })
+            });
         let mut held: BTreeMap<ContainerId, Vec<RequestId>> = BTreeMap::new();
-        stitching.stitches().for_each(|(request, node)| held.entry(node).or_default().push(request));
-        let limits = held.into_iter().flat_map(|(node, requests)| self.limits_broken(node, &requests));
+        stitching
+            .stitches()
+            .for_each(|(request, node)| held.entry(node).or_default().push(request));
+        let limits = held
+            .into_iter()
+            .flat_map(|(node, requests)| self.limits_broken(node, &requests));
         without_bid.chain(compositions).chain(limits).collect()
     }
 
@@ -205,7 +250,9 @@ impl Instance {
     pub fn describe_condition(&self, position: usize) -> String {
         match &self.conditions[position] {
             Condition::Attribute(condition) => condition.to_string(),
-            Condition::Composition(condition) => format!("{}{}", condition.composition, condition.enforce),
+            Condition::Composition(condition) => {
+                format!("{}{}", condition.composition, condition.enforce)
+            }
         }
     }
 
@@ -213,41 +260,79 @@ impl Instance {
     fn missing_bid(&self, request: RequestId, node: ContainerId) -> Option<Violation> {
         let name = self.container.name(node);
         let (condition, rule, message) = match self.base_credits(node, request).err()? {
-            NoBid::Type => (None, "mapping".into(), format!("the type of {name} does not fit")),
+            NoBid::Type => (
+                None,
+                "mapping".into(),
+                format!("the type of {name} does not fit"),
+            ),
             NoBid::Condition(position) => (
                 Some(position),
                 self.describe_condition(position),
                 format!("{name} does not meet the condition"),
             ),
-            NoBid::MissingInExpression => {
-                (None, "credits".into(), format!("{name} lacks a number that `credits` needs"))
-            }
-            NoBid::OutOfRange => (None, "credits".into(), format!("the credits of {name} are out of range")),
+            NoBid::MissingInExpression => (
+                None,
+                "credits".into(),
+                format!("{name} lacks a number that `credits` needs"),
+            ),
+            NoBid::OutOfRange => (
+                None,
+                "credits".into(),
+                format!("the credits of {name} are out of range"),
+            ),
             // All that a node holds is judged together.
             NoBid::TooLittle(_) | NoBid::NoCapacity | NoBid::NoRoom => return None,
         };
-        Some(Violation { condition, rule, nodes: vec![request], message })
+        Some(Violation {
+            condition,
+            rule,
+            nodes: vec![request],
+            message,
+        })
     }
 
     /// A violation for each limit that a container node exceeds.
     fn limits_broken(&self, node: ContainerId, requests: &[RequestId]) -> Vec<Violation> {
         let name = self.container.name(node);
-        let demands: Vec<Demand> = requests.iter().map(|request| self.demand(*request)).collect();
+        let demands: Vec<Demand> = requests
+            .iter()
+            .map(|request| self.demand(*request))
+            .collect();
         let room = self.room(node);
-        let lacking = room.lacking(demands.iter()).filter(|position| *position < self.resources.len());
+        let lacking = room
+            .lacking(demands.iter())
+            .filter(|position| *position < self.resources.len());
         let is_over = |most: &u32| requests.len() > *most as usize;
         let violation = |rule: &str, message| {
             let nodes = requests.to_vec();
-            Violation { condition: None, rule: rule.to_owned(), nodes, message }
+            Violation {
+                condition: None,
+                rule: rule.to_owned(),
+                nodes,
+                message,
+            }
         };
         let capacity = self.capacity_of(node).filter(is_over).map(|most| {
-            violation(CAPACITY, format!("{name} takes {} stitches, its capacity is {most}", requests.len()))
+            violation(
+                CAPACITY,
+                format!(
+                    "{name} takes {} stitches, its capacity is {most}",
+                    requests.len()
+                ),
+            )
         });
         let promoted = self.promoted_room(node).filter(is_over).map(|_| {
-            violation("promoted validator", format!("{name} takes more stitches than its limit allows"))
+            violation(
+                "promoted validator",
+                format!("{name} takes more stitches than its limit allows"),
+            )
         });
-        let resources = lacking
-            .map(|position| violation(&self.resources[position].name, self.excess(position, node, requests)));
+        let resources = lacking.map(|position| {
+            violation(
+                &self.resources[position].name,
+                self.excess(position, node, requests),
+            )
+        });
         resources.chain(capacity).chain(promoted).collect()
     }
 
@@ -255,15 +340,23 @@ impl Instance {
     fn excess(&self, resource: usize, node: ContainerId, requests: &[RequestId]) -> String {
         let name = &self.resources[resource].name;
         let has = amount(&self.container, node, name);
-        let wanted = requests.iter().map(|request| self.demand(*request)[resource]);
+        let wanted = requests
+            .iter()
+            .map(|request| self.demand(*request)[resource]);
         let wanted: Vec<u64> = wanted.filter(|wanted| *wanted > 0).collect();
         let all = wanted.iter().copied().fold(0, u64::saturating_add);
         let in_words = |amount: u64| (amount as f64 / WHOLE as f64).to_string();
         let (node, has_in_words) = (self.container.name(node), in_words(has));
         if all > has {
-            return format!("{node} has {has_in_words} {name}, its stitches need {}", in_words(all));
+            return format!(
+                "{node} has {has_in_words} {name}, its stitches need {}",
+                in_words(all)
+            );
         }
         let wanted: Vec<String> = wanted.into_iter().map(in_words).collect();
-        format!("{node} has {has_in_words} units of {name}, too few for {}", wanted.join(" + "))
+        format!(
+            "{node} has {has_in_words} units of {name}, too few for {}",
+            wanted.join(" + ")
+        )
     }
 }

@@ -22,20 +22,30 @@ pub fn linked_order<'c, K: Ord>(
 ) -> Vec<usize> {
     let (mut links, mut apart, mut close) = (Vec::new(), vec![0_u32; count], vec![0_u32; count]);
     for condition in conditions.filter(|condition| condition.enforce == Enforce::Hard) {
-        let mut items: Vec<usize> = condition.nodes.iter().map(|node| item_of(*node)).ordered().collect();
+        let mut items: Vec<usize> = condition
+            .nodes
+            .iter()
+            .map(|node| item_of(*node))
+            .ordered()
+            .collect();
         items.dedup();
         match condition.composition {
-            Composition::Share(_) | Composition::Together | Composition::Near(_) => links.push(items),
+            Composition::Share(_) | Composition::Together | Composition::Near(_) => {
+                links.push(items)
+            }
             Composition::Nshare(_) | Composition::Spread { .. } => {
                 items.iter().for_each(|item| apart[*item] += 1)
             }
             Composition::Same | Composition::Diff | Composition::AtMost { .. } => {}
         }
     }
-    let mut order: Vec<usize> =
-        (0..count).ordered_by_key(|item| Reverse((apart[*item], size(*item)))).collect();
+    let mut order: Vec<usize> = (0..count)
+        .ordered_by_key(|item| Reverse((apart[*item], size(*item))))
+        .collect();
     for step in 0..count {
-        let next = (step..count).min_by_key(|position| Reverse(close[order[*position]])).unwrap_or(step);
+        let next = (step..count)
+            .min_by_key(|position| Reverse(close[order[*position]]))
+            .unwrap_or(step);
         order[step..=next].rotate_right(1);
         let reached = links.extract_if(.., |items| items.binary_search(&order[step]).is_ok());
         reached.flatten().for_each(|item| close[item] += 1);

@@ -28,7 +28,10 @@ impl NodeNames {
     }
 
     pub(super) fn of(&self, node: ContainerId) -> &str {
-        let start = node.index().checked_sub(1).map_or(0, |before| self.ends[before]);
+        let start = node
+            .index()
+            .checked_sub(1)
+            .map_or(0, |before| self.ends[before]);
         &self.text[start..self.ends[node.index()]]
     }
 
@@ -45,7 +48,10 @@ impl NodeNames {
             nodes
         });
         let first = sorted.partition_point(|node| self.of(*node) < name);
-        sorted.get(first).copied().filter(|node| self.of(*node) == name)
+        sorted
+            .get(first)
+            .copied()
+            .filter(|node| self.of(*node) == name)
     }
 }
 

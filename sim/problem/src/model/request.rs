@@ -62,7 +62,8 @@ impl Request {
 
     /// The request nodes that are requested now, in order.
     pub fn requested(&self) -> impl Iterator<Item = RequestId> {
-        self.ids().filter(|id| self.nodes[id.index()].is_requested())
+        self.ids()
+            .filter(|id| self.nodes[id.index()].is_requested())
     }
 
     /// Whether a container node has a type that fits a request node.
@@ -82,6 +83,9 @@ impl Request {
 
     /// The request node with this name.
     pub fn find(&self, name: &str) -> Option<RequestId> {
-        self.nodes.iter().position(|node| &*node.name == name).map(RequestId::at)
+        self.nodes
+            .iter()
+            .position(|node| &*node.name == name)
+            .map(RequestId::at)
     }
 }

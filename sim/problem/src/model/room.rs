@@ -46,7 +46,8 @@ pub struct Room(SmallVec<[Free; 2]>);
 impl Clone for Room {
     #[inline]
     fn clone(&self) -> Self {
-        let amounts = |both: [u64; 2]| SmallVec::from_buf_and_len(both.map(Free::Amount), self.0.len());
+        let amounts =
+            |both: [u64; 2]| SmallVec::from_buf_and_len(both.map(Free::Amount), self.0.len());
         Self(match self.0[..] {
             [Free::Amount(only)] => amounts([only, 0]),
             [Free::Amount(first), Free::Amount(second)] => amounts([first, second]),
@@ -60,7 +61,10 @@ pub type Held = SmallVec<[(u8, u16); 1]>;
 
 /// The amount of a resource that a node has, in millionths. Values that are no amounts count as 0; scenarios are checked for them.
 pub(crate) fn amount(container: &Container, node: ContainerId, resource: &str) -> u64 {
-    let amount = container.attribute(node, resource).and_then(Value::number).unwrap_or(0.0);
+    let amount = container
+        .attribute(node, resource)
+        .and_then(Value::number)
+        .unwrap_or(0.0);
     (amount * WHOLE as f64).round() as u64
 }
 
@@ -98,7 +102,9 @@ impl Room {
         self.0.iter().zip(demand).all(|(free, wanted)| match free {
             _ if *wanted == 0 => true,
             Free::Amount(amount) => wanted <= amount,
-            Free::Units(units) if *wanted < WHOLE => units.iter().any(|rest| u64::from(*rest) >= *wanted),
+            Free::Units(units) if *wanted < WHOLE => {
+                units.iter().any(|rest| u64::from(*rest) >= *wanted)
+            }
             Free::Units(units) => whole_units(units).count() as u64 * WHOLE >= *wanted,
         })
     }
@@ -108,7 +114,9 @@ impl Room {
         let slots = self.0.iter().zip(demand).map(|(free, wanted)| match free {
             _ if *wanted == 0 => u64::MAX,
             Free::Amount(amount) => amount / wanted,
-            Free::Units(units) if *wanted < WHOLE => units.iter().map(|rest| u64::from(*rest) / wanted).sum(),
+            Free::Units(units) if *wanted < WHOLE => {
+                units.iter().map(|rest| u64::from(*rest) / wanted).sum()
+            }
             Free::Units(units) => whole_units(units).count() as u64 * WHOLE / wanted,
         });
         slots.min().unwrap_or(u64::MAX)
@@ -140,15 +148,19 @@ impl Room {
         demands: impl Iterator<Item = &'a Demand> + Clone + 'a,
     ) -> impl Iterator<Item = usize> + 'a {
         let wanted = move |resource: usize| {
-            demands
-                .clone()
-                .filter_map(move |demand| demand.get(resource).copied().filter(|wanted| *wanted > 0))
+            demands.clone().filter_map(move |demand| {
+                demand.get(resource).copied().filter(|wanted| *wanted > 0)
+            })
         };
         let holds = move |(resource, free): &(usize, &Free)| match free {
             Free::Amount(amount) => wanted(*resource).fold(0, u64::saturating_add) <= *amount,
             Free::Units(units) => packing::holds(units, wanted(*resource)),
         };
-        self.0.iter().enumerate().filter(move |free| !holds(free)).map(|(resource, _)| resource)
+        self.0
+            .iter()
+            .enumerate()
+            .filter(move |free| !holds(free))
+            .map(|(resource, _)| resource)
     }
 
     /// Whether there is room for all these demands together.
@@ -170,7 +182,10 @@ impl Room {
                 held.extend(taken.into_iter().map(|unit| (resource as u8, unit as u16)));
             }
         }
-        demands.iter().zip(&held).for_each(|(demand, held)| self.take_held(demand, held));
+        demands
+            .iter()
+            .zip(&held)
+            .for_each(|(demand, held)| self.take_held(demand, held));
         Some(held)
     }
 
@@ -184,7 +199,11 @@ impl Room {
                 Free::Amount(amount) => *amount -= wanted,
                 Free::Units(units) if *wanted < WHOLE => {
                     let fits = |unit: &usize| u64::from(units[*unit]) >= *wanted;
-                    let fullest = || (0..units.len()).filter(fits).min_by_key(|unit| units[*unit]);
+                    let fullest = || {
+                        (0..units.len())
+                            .filter(fits)
+                            .min_by_key(|unit| units[*unit])
+                    };
                     let preferred = preferred.filter(|(of, _)| *of == resource);
                     let unit = preferred
                         .map(|(_, unit)| usize::from(unit))
@@ -194,8 +213,9 @@ impl Room {
                     held.push((resource as u8, unit as u16));
                 }
                 Free::Units(units) => {
-                    let taken: SmallVec<[usize; 8]> =
-                        whole_units(units).take((*wanted / WHOLE) as usize).collect();
+                    let taken: SmallVec<[usize; 8]> = whole_units(units)
+                        .take((*wanted / WHOLE) as usize)
+                        .collect();
                     for unit in taken {
                         units[unit] = 0;
                         held.push((resource as u8, unit as u16));
@@ -213,12 +233,13 @@ impl Room {
             let has_unit = |(resource, unit): &(u8, u16)| match &rest.0[usize::from(*resource)] {
                 Free::Units(units) => {
                     let wanted = demand[usize::from(*resource)].min(WHOLE);
-                    units.get(usize::from(*unit)).is_some_and(|rest| u64::from(*rest) >= wanted)
+                    units
+                        .get(usize::from(*unit))
+                        .is_some_and(|rest| u64::from(*rest) >= wanted)
                 }
                 Free::Amount(_) => false,
             };
-            let has_amount =
-                |(free, wanted): (&Free, &u64)| !matches!(free, Free::Amount(amount) if amount < wanted);
+            let has_amount = |(free, wanted): (&Free, &u64)| !matches!(free, Free::Amount(amount) if amount < wanted);
             if !rest.0.iter().zip(demand).all(has_amount) || !held.iter().all(has_unit) {
                 return false;
             }
@@ -235,7 +256,9 @@ impl Room {
         T: Iterator<Item = (&'d Demand, &'d Held)>,
     {
         let by_priority = jobs.ordered_by_key(|(_, priority, _)| Reverse(*priority));
-        by_priority.filter_map(|(job, _, tasks)| (!self.keep(tasks)).then_some(job)).collect()
+        by_priority
+            .filter_map(|(job, _, tasks)| (!self.keep(tasks)).then_some(job))
+            .collect()
     }
 
     /// Takes what a task needs, from these units.
@@ -269,7 +292,11 @@ impl Room {
 
 /// The positions of units that are free as a whole.
 fn whole_units(units: &[u32]) -> impl Iterator<Item = usize> {
-    units.iter().enumerate().filter(|(_, rest)| u64::from(**rest) == WHOLE).map(|(unit, _)| unit)
+    units
+        .iter()
+        .enumerate()
+        .filter(|(_, rest)| u64::from(**rest) == WHOLE)
+        .map(|(unit, _)| unit)
 }
 
 #[cfg(test)]
@@ -279,7 +306,10 @@ mod tests {
     use super::*;
 
     fn room(cpu: u64, units: &[u32]) -> Room {
-        Room(smallvec![Free::Amount(cpu), Free::Units(SmallVec::from_slice(units))])
+        Room(smallvec![
+            Free::Amount(cpu),
+            Free::Units(SmallVec::from_slice(units))
+        ])
     }
 
     #[test]
@@ -296,7 +326,10 @@ mod tests {
         let task: Demand = smallvec![1, 600_000];
         assert_eq!(room.take(&task, None).as_slice(), [(1, 0)]);
         assert_eq!(room.take(&task, None).as_slice(), [(1, 1)]);
-        assert!(!room.fits(&smallvec![0, 500_000]), "two rests of 0.4 cannot hold 0.5");
+        assert!(
+            !room.fits(&smallvec![0, 500_000]),
+            "two rests of 0.4 cannot hold 0.5"
+        );
         assert!(room.fits(&smallvec![0, 400_000]) && !room.fits(&smallvec![0, 1_000_000]));
     }
 
@@ -315,7 +348,9 @@ mod tests {
     #[test]
     fn a_room_has_as_many_slots_as_tasks_can_take_from_it() {
         let start = room(12, &[1_000_000, 300_000, 1_000_000, 999_999, 1_000_000]);
-        for (cpu, gpu) in itertools::iproduct!([1, 5, 13], [0, 300_000, 400_000, 500_000, WHOLE, 2 * WHOLE]) {
+        for (cpu, gpu) in
+            itertools::iproduct!([1, 5, 13], [0, 300_000, 400_000, 500_000, WHOLE, 2 * WHOLE])
+        {
             let (mut room, task) = (start.clone(), smallvec![cpu, gpu]);
             let taken = std::iter::from_fn(|| room.fits(&task).then(|| room.take(&task, None)));
             assert_eq!(start.slots(&task), taken.count() as u64, "{task:?}");

@@ -41,14 +41,32 @@ impl Stitching {
 
     /// Each stitched request node with its container node.
     pub fn stitches(&self) -> impl Iterator<Item = (RequestId, ContainerId)> + '_ {
-        self.0.iter().enumerate().filter_map(|(position, node)| Some((RequestId::at(position), (*node)?)))
+        self.0
+            .iter()
+            .enumerate()
+            .filter_map(|(position, node)| Some((RequestId::at(position), (*node)?)))
     }
 
     /// A key by which the best stitching is the *smallest*: most request nodes stitched, then most welfare, then the lowest
     /// container positions in the order of request nodes, where unstitched counts as highest.
-    pub fn rank(&self, welfare: Credits) -> (std::cmp::Reverse<usize>, std::cmp::Reverse<Credits>, Vec<u32>) {
-        let positions = self.0.iter().map(|node| node.map_or(u32::MAX, |node| node.0)).collect();
-        (std::cmp::Reverse(self.stitched()), std::cmp::Reverse(welfare), positions)
+    pub fn rank(
+        &self,
+        welfare: Credits,
+    ) -> (
+        std::cmp::Reverse<usize>,
+        std::cmp::Reverse<Credits>,
+        Vec<u32>,
+    ) {
+        let positions = self
+            .0
+            .iter()
+            .map(|node| node.map_or(u32::MAX, |node| node.0))
+            .collect();
+        (
+            std::cmp::Reverse(self.stitched()),
+            std::cmp::Reverse(welfare),
+            positions,
+        )
     }
 }
 

@@ -31,26 +31,41 @@ impl Validator {
     pub fn applies_to(&self, container: &Container, node: ContainerId) -> bool {
         container.kind(node) == Some(&self.kind)
             && self.rank.is_none_or(|limit| {
-                container.attribute(node, "rank").and_then(Value::number).is_some_and(|rank| rank >= limit)
+                container
+                    .attribute(node, "rank")
+                    .and_then(Value::number)
+                    .is_some_and(|rank| rank >= limit)
             })
     }
 
     /// The number of request nodes that a container node may hold; `None` if it is not limited.
     pub fn room(&self, container: &Container, node: ContainerId) -> Option<u32> {
-        self.applies_to(container, node).then(|| self.edges.saturating_sub(container.incoming(node)))
+        self.applies_to(container, node)
+            .then(|| self.edges.saturating_sub(container.incoming(node)))
     }
 
     /// The first container node over its limit, in a sentence; `None` if the stitching passes. Nodes that are gone for good do not count.
     pub fn broken_by(&self, stitching: &Stitching, container: &Container) -> Option<String> {
-        let mut incoming: Vec<u32> = container.nodes().map(|node| container.incoming(node)).collect();
+        let mut incoming: Vec<u32> = container
+            .nodes()
+            .map(|node| container.incoming(node))
+            .collect();
         for (_, node) in stitching.stitches() {
             incoming[node.index()] += 1;
         }
-        let is_over =
-            |node: &ContainerId| incoming[node.index()] > self.edges && self.applies_to(container, *node);
-        let over = container.nodes().filter(|node| container.component_of(*node).is_some()).find(is_over)?;
+        let is_over = |node: &ContainerId| {
+            incoming[node.index()] > self.edges && self.applies_to(container, *node)
+        };
+        let over = container
+            .nodes()
+            .filter(|node| container.component_of(*node).is_some())
+            .find(is_over)?;
         let (name, count, most) = (container.name(over), incoming[over.index()], self.edges);
-        let rank = self.rank.map_or(String::new(), |rank| format!(" while its rank is at least {rank}"));
-        Some(format!("node {name} has {count} incoming edges, at most {most} are allowed{rank}"))
+        let rank = self.rank.map_or(String::new(), |rank| {
+            format!(" while its rank is at least {rank}")
+        });
+        Some(format!(
+            "node {name} has {count} incoming edges, at most {most} are allowed{rank}"
+        ))
     }
 }

@@ -39,7 +39,11 @@ impl Value {
 
     /// The value as a formula reads it: true is 1 and false is 0; `None` for strings.
     pub fn in_formula(&self) -> Option<f64> {
-        if let Self::Boolean(is) = self { Some(f64::from(*is)) } else { self.number() }
+        if let Self::Boolean(is) = self {
+            Some(f64::from(*is))
+        } else {
+            self.number()
+        }
     }
 
     /// The value as text; `None` if it is not a string.
@@ -84,8 +88,12 @@ impl PartialEq for Value {
         match (self, other) {
             (Self::Text(left), Self::Text(right)) => left == right,
             (Self::Boolean(left), Self::Boolean(right)) => left == right,
-            (Self::Float(left), Self::Float(right)) => left == right || (left.is_nan() && right.is_nan()),
-            _ => matches!((self.whole(), other.whole()), (Some(left), Some(right)) if left == right),
+            (Self::Float(left), Self::Float(right)) => {
+                left == right || (left.is_nan() && right.is_nan())
+            }
+            _ => {
+                matches!((self.whole(), other.whole()), (Some(left), Some(right)) if left == right)
+            }
         }
     }
 }

@@ -22,7 +22,11 @@ pub struct Expectations {
 impl Expectations {
     /// Number of expectations of each run.
     pub fn len(&self) -> usize {
-        let given = [self.verdict.is_some(), self.stitching.is_some(), self.validators.is_some()];
+        let given = [
+            self.verdict.is_some(),
+            self.stitching.is_some(),
+            self.validators.is_some(),
+        ];
         given.into_iter().filter(|given| *given).count() + self.metrics.len()
     }
 
@@ -38,7 +42,9 @@ pub type ExpectedStitching = BTreeMap<RequestId, Option<ContainerId>>;
 /// Expects exactly this stitching.
 pub fn expect_exactly(stitching: &Stitching) -> ExpectedStitching {
     let entries = stitching.entries().iter().enumerate();
-    entries.map(|(position, node)| (RequestId::at(position), *node)).collect()
+    entries
+        .map(|(position, node)| (RequestId::at(position), *node))
+        .collect()
 }
 
 /// The expected verdicts of validators.
@@ -84,7 +90,8 @@ pub struct Range {
 impl Range {
     /// Whether a number is within the bounds.
     pub fn contains(&self, number: f64) -> bool {
-        self.at_least.is_none_or(|least| number >= least) && self.at_most.is_none_or(|most| number <= most)
+        self.at_least.is_none_or(|least| number >= least)
+            && self.at_most.is_none_or(|most| number <= most)
     }
 }
 
@@ -120,14 +127,26 @@ mod tests {
     fn ninety_five_per_cent_of_twenty_runs_are_nineteen() {
         let quota = Quota::Share(950_000);
         assert!(quota.is_met(19, 20) && !quota.is_met(18, 20));
-        assert!(!quota.is_met(0, 1) && quota.is_met(1, 1), "a single run must be as expected");
+        assert!(
+            !quota.is_met(0, 1) && quota.is_met(1, 1),
+            "a single run must be as expected"
+        );
         assert!(Quota::All.is_met(20, 20) && !Quota::All.is_met(19, 20));
     }
 
     #[test]
     fn a_quota_alone_expects_nothing() {
-        let quota = Expectations { runs: Quota::Share(1), ..Expectations::default() };
+        let quota = Expectations {
+            runs: Quota::Share(1),
+            ..Expectations::default()
+        };
         assert!(quota.is_empty());
-        assert!(!Expectations { metrics: vec![("flips".to_owned(), Expected::Absent)], ..quota }.is_empty());
+        assert!(
+            !Expectations {
+                metrics: vec![("flips".to_owned(), Expected::Absent)],
+                ..quota
+            }
+            .is_empty()
+        );
     }
 }

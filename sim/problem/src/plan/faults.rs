@@ -46,22 +46,35 @@ pub struct LinkImpairment {
 impl Impairment {
     /// The probability that a message is lost on a link.
     pub fn loss_on(&self, link: LinkId) -> f64 {
-        self.links.get(&link).and_then(|differs| differs.loss).unwrap_or(self.loss)
+        self.links
+            .get(&link)
+            .and_then(|differs| differs.loss)
+            .unwrap_or(self.loss)
     }
 
     /// Bytes per second on a link.
     pub fn bandwidth_on(&self, link: LinkId) -> Option<u64> {
-        self.links.get(&link).and_then(|differs| differs.bandwidth).or(self.bandwidth)
+        self.links
+            .get(&link)
+            .and_then(|differs| differs.bandwidth)
+            .or(self.bandwidth)
     }
 
     /// The fewest bytes per second on any link; `None` if no bandwidth is limited.
     pub fn least_bandwidth(&self) -> Option<u64> {
-        self.links.values().filter_map(|differs| differs.bandwidth).chain(self.bandwidth).min()
+        self.links
+            .values()
+            .filter_map(|differs| differs.bandwidth)
+            .chain(self.bandwidth)
+            .min()
     }
 
     /// The highest probability of loss on any link.
     pub fn worst_loss(&self) -> f64 {
-        self.links.values().filter_map(|differs| differs.loss).fold(self.loss, f64::max)
+        self.links
+            .values()
+            .filter_map(|differs| differs.loss)
+            .fold(self.loss, f64::max)
     }
 
     /// Whether messages only have latency.
@@ -71,7 +84,9 @@ impl Impairment {
 
     /// For how long messages are held back, if any are.
     pub fn held_back(&self) -> Option<Distribution> {
-        self.reordering.filter(|it| it.share > 0.0).map(|it| it.delay)
+        self.reordering
+            .filter(|it| it.share > 0.0)
+            .map(|it| it.delay)
     }
 
     /// Whether a message can be lost or arrive twice, so that gossip needs acknowledgements.
@@ -97,7 +112,9 @@ impl Faults {
         use Fault::{Crash, Join, Leave, Pause, Restart};
         let mut first = BTreeMap::new();
         for event in &self.events {
-            if let Join(node) | Crash(node) | Pause(node) | Leave(node) | Restart { node, .. } = event.fault {
+            if let Join(node) | Crash(node) | Pause(node) | Leave(node) | Restart { node, .. } =
+                event.fault
+            {
                 let known: &mut &FaultEvent = first.entry(node).or_insert(event);
                 *known = std::cmp::min_by_key(*known, event, |event| event.at);
             }
@@ -121,14 +138,20 @@ impl Faults {
 
     /// The values that events set for an attribute, of any node.
     pub fn values_set<'a>(&'a self, attribute: &'a str) -> impl Iterator<Item = &'a Value> {
-        let of_events = self.events.iter().filter_map(move |event| match &event.fault {
-            Fault::Attributes { values, .. } => values.get(attribute)?.as_ref(),
-            _ => None,
-        });
-        let of_churn = self.churn.iter().filter_map(move |churn| match &churn.kind {
-            ChurnKind::Attribute { name, values } if name == attribute => Some(values.iter()),
-            _ => None,
-        });
+        let of_events = self
+            .events
+            .iter()
+            .filter_map(move |event| match &event.fault {
+                Fault::Attributes { values, .. } => values.get(attribute)?.as_ref(),
+                _ => None,
+            });
+        let of_churn = self
+            .churn
+            .iter()
+            .filter_map(move |churn| match &churn.kind {
+                ChurnKind::Attribute { name, values } if name == attribute => Some(values.iter()),
+                _ => None,
+            });
         of_events.chain(of_churn.flatten())
     }
 }

@@ -44,7 +44,11 @@ fn normal_quantile(probability: f64) -> f64 {
         return fraction(centred, &CENTRE, 0.180625 - centred * centred);
     }
     let depth = (-libm::log(probability.min(1.0 - probability))).sqrt();
-    let (coefficients, start) = if depth <= 5.0 { (&MIDDLE, 1.6) } else { (&TAIL, 5.0) };
+    let (coefficients, start) = if depth <= 5.0 {
+        (&MIDDLE, 1.6)
+    } else {
+        (&TAIL, 5.0)
+    };
     fraction(centred.signum(), coefficients, depth - start)
 }
 
@@ -101,12 +105,22 @@ pub fn sample_distribution(distribution: &Distribution, bits: u64) -> Nanos {
             Some(width) => least + below(width + 1, bits),
             None => least,
         },
-        Distribution::Normal { mean, deviation, least } => {
-            tailed(mean as f64 + deviation as f64 * standard_normal(bits), least)
-        }
-        Distribution::LogNormal { median, sigma, least } => {
-            tailed(median as f64 * libm::exp(sigma * standard_normal(bits)), least)
-        }
+        Distribution::Normal {
+            mean,
+            deviation,
+            least,
+        } => tailed(
+            mean as f64 + deviation as f64 * standard_normal(bits),
+            least,
+        ),
+        Distribution::LogNormal {
+            median,
+            sigma,
+            least,
+        } => tailed(
+            median as f64 * libm::exp(sigma * standard_normal(bits)),
+            least,
+        ),
         Distribution::Exponential { mean, least } => {
             least.saturating_add(tailed(mean as f64 * exponential(bits), 0))
         }
@@ -151,7 +165,10 @@ mod tests {
             (1e-20, -9.262_340_089_798_408),
         ];
         for (probability, quantile) in table {
-            assert!((normal_quantile(probability) - quantile).abs() < 1e-13, "at {probability}");
+            assert!(
+                (normal_quantile(probability) - quantile).abs() < 1e-13,
+                "at {probability}"
+            );
         }
     }
 
@@ -160,7 +177,10 @@ mod tests {
         for step in 1..2_000 {
             let quantile = f64::from(step) * 0.004 - 4.0;
             let probability = 0.5 * libm::erfc(-quantile / std::f64::consts::SQRT_2);
-            assert!((normal_quantile(probability) - quantile).abs() < 1e-11, "at {quantile}");
+            assert!(
+                (normal_quantile(probability) - quantile).abs() < 1e-11,
+                "at {quantile}"
+            );
         }
     }
 
@@ -178,7 +198,8 @@ mod tests {
 
     #[test]
     fn uniform_integers_include_both_ends_and_nothing_beyond() {
-        let drawn: std::collections::BTreeSet<_> = words().map(|bits| uniform_integer(-1, 2, bits)).collect();
+        let drawn: std::collections::BTreeSet<_> =
+            words().map(|bits| uniform_integer(-1, 2, bits)).collect();
         assert_eq!(drawn.into_iter().collect::<Vec<_>>(), [-1, 0, 1, 2]);
         assert_eq!(uniform_integer(i64::MIN, i64::MAX, 0), i64::MIN);
         assert_eq!(uniform_integer(i64::MIN, i64::MAX, u64::MAX), i64::MAX);
@@ -187,13 +208,34 @@ mod tests {
 
     #[test]
     fn durations_have_the_means_of_their_distributions() {
-        let near = |found: f64, expected: f64| assert!((found / expected - 1.0).abs() < 0.02, "{found}");
+        let near =
+            |found: f64, expected: f64| assert!((found / expected - 1.0).abs() < 0.02, "{found}");
         let (mean, least) = (10 * MILLISECOND, MILLISECOND);
-        near(mean_duration(Distribution::Uniform(MILLISECOND, 19 * MILLISECOND)), 1e7);
-        near(mean_duration(Distribution::Normal { mean, deviation: 2 * MILLISECOND, least }), 1e7);
-        near(mean_duration(Distribution::Exponential { mean, least }), 1.1e7);
+        near(
+            mean_duration(Distribution::Uniform(MILLISECOND, 19 * MILLISECOND)),
+            1e7,
+        );
+        near(
+            mean_duration(Distribution::Normal {
+                mean,
+                deviation: 2 * MILLISECOND,
+                least,
+            }),
+            1e7,
+        );
+        near(
+            mean_duration(Distribution::Exponential { mean, least }),
+            1.1e7,
+        );
         let sigma = 0.5;
-        near(mean_duration(Distribution::LogNormal { median: mean, sigma, least: 0 }), 1e7 * 0.125_f64.exp());
+        near(
+            mean_duration(Distribution::LogNormal {
+                median: mean,
+                sigma,
+                least: 0,
+            }),
+            1e7 * 0.125_f64.exp(),
+        );
     }
 
     #[test]
@@ -202,8 +244,22 @@ mod tests {
         let (mean, least) = (10 * MILLISECOND, MILLISECOND);
         let drawn = [
             sample_distribution(&Distribution::Uniform(0, mean), bits),
-            sample_distribution(&Distribution::Normal { mean, deviation: mean, least }, bits),
-            sample_distribution(&Distribution::LogNormal { median: mean, sigma: 1.0, least }, bits),
+            sample_distribution(
+                &Distribution::Normal {
+                    mean,
+                    deviation: mean,
+                    least,
+                },
+                bits,
+            ),
+            sample_distribution(
+                &Distribution::LogNormal {
+                    median: mean,
+                    sigma: 1.0,
+                    least,
+                },
+                bits,
+            ),
             sample_distribution(&Distribution::Exponential { mean, least }, bits),
         ];
         insta::assert_debug_snapshot!(drawn);
@@ -213,14 +269,22 @@ mod tests {
         prop_oneof![
             any::<Nanos>().prop_map(Distribution::Constant),
             any::<(Nanos, Nanos)>().prop_map(|(least, most)| Distribution::Uniform(least, most)),
-            any::<(Nanos, Nanos, Nanos)>().prop_map(|(mean, deviation, least)| Distribution::Normal {
-                mean,
-                deviation,
-                least
+            any::<(Nanos, Nanos, Nanos)>().prop_map(|(mean, deviation, least)| {
+                Distribution::Normal {
+                    mean,
+                    deviation,
+                    least,
+                }
             }),
-            (any::<Nanos>(), 0.0..100.0_f64, any::<Nanos>())
-                .prop_map(|(median, sigma, least)| Distribution::LogNormal { median, sigma, least }),
-            any::<(Nanos, Nanos)>().prop_map(|(mean, least)| Distribution::Exponential { mean, least }),
+            (any::<Nanos>(), 0.0..100.0_f64, any::<Nanos>()).prop_map(|(median, sigma, least)| {
+                Distribution::LogNormal {
+                    median,
+                    sigma,
+                    least,
+                }
+            }),
+            any::<(Nanos, Nanos)>()
+                .prop_map(|(mean, least)| Distribution::Exponential { mean, least }),
         ]
     }
 

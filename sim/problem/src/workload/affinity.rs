@@ -44,7 +44,10 @@ pub struct Ties(pub Option<u64>);
 impl Ties {
     /// The node with the greatest rank wins.
     pub fn rank(self, node: ContainerId) -> (u64, Reverse<ContainerId>) {
-        (self.0.map_or(0, |bits| combine(bits, node.0.into())), Reverse(node))
+        (
+            self.0.map_or(0, |bits| combine(bits, node.0.into())),
+            Reverse(node),
+        )
     }
 }
 
@@ -115,18 +118,39 @@ impl Affinities {
         let has_points = workload.rule.is_of_kubernetes();
         let mut known: FxHashMap<Option<&str>, Arc<Places>> = FxHashMap::default();
         let mut kinds: Vec<Vec<Affinity>> = Vec::with_capacity(workload.kinds.len());
-        let mirrored = if has_points { points::mirrored(&workload.kinds) } else { Vec::new() };
+        let mirrored = if has_points {
+            points::mirrored(&workload.kinds)
+        } else {
+            Vec::new()
+        };
         for (number, kind) in workload.kinds.iter().enumerate() {
-            let all = kind.relations.iter().chain(mirrored.get(number).into_iter().flatten());
+            let all = kind
+                .relations
+                .iter()
+                .chain(mirrored.get(number).into_iter().flatten());
             let mut prepared: Vec<Affinity> = Vec::new();
             let mut near: Vec<&[u32]> = Vec::new();
-            for Relation { kinds: others, composition, enforce } in all {
-                let Some(sort) = Sort::of(composition) else { continue };
+            for Relation {
+                kinds: others,
+                composition,
+                enforce,
+            } in all
+            {
+                let Some(sort) = Sort::of(composition) else {
+                    continue;
+                };
                 let attribute = composition.attribute();
-                let places =
-                    known.entry(attribute).or_insert_with(|| Places::new(container, attribute).into());
-                let asks = if sort == Sort::Near && *enforce == Enforce::Hard { &others[..] } else { &[] };
-                let alike = near.iter().position(|asked| !asks.is_empty() && *asked == asks);
+                let places = known
+                    .entry(attribute)
+                    .or_insert_with(|| Places::new(container, attribute).into());
+                let asks = if sort == Sort::Near && *enforce == Enforce::Hard {
+                    &others[..]
+                } else {
+                    &[]
+                };
+                let alike = near
+                    .iter()
+                    .position(|asked| !asks.is_empty() && *asked == asks);
                 let mut affinity = Affinity {
                     sort,
                     enforce: *enforce,
@@ -139,13 +163,19 @@ impl Affinities {
                     alike: alike.unwrap_or(prepared.len()),
                 };
                 if let Composition::Spread { values, among, .. } = composition {
-                    let value =
-                        |node| composition.attribute().and_then(|name| container.attribute(node, name));
+                    let value = |node| {
+                        composition
+                            .attribute()
+                            .and_then(|name| container.attribute(node, name))
+                    };
                     let has_value = |node| value(node).is_some_and(|value| values.contains(value));
                     affinity.counted = match (among.nodes.is_empty(), values.is_empty()) {
                         (false, _) => {
                             let mut counted = vec![false; container.len()];
-                            among.nodes.iter().for_each(|node| counted[node.index()] = true);
+                            among
+                                .nodes
+                                .iter()
+                                .for_each(|node| counted[node.index()] = true);
                             Some(counted.into())
                         }
                         (_, false) => Some(container.nodes().map(has_value).collect()),
@@ -162,7 +192,10 @@ impl Affinities {
         }
         let mut watching = vec![Vec::new(); kinds.len()];
         for (number, kind) in workload.kinds.iter().enumerate() {
-            let all = kind.relations.iter().chain(mirrored.get(number).into_iter().flatten());
+            let all = kind
+                .relations
+                .iter()
+                .chain(mirrored.get(number).into_iter().flatten());
             let all = all.filter(|relation| Sort::of(&relation.composition).is_some());
             for (position, relation) in all.enumerate() {
                 for other in &relation.kinds {
@@ -174,7 +207,12 @@ impl Affinities {
             true => points::wishes(kind, container),
             false => None,
         });
-        Self { kinds, watching, wishes, has_points }
+        Self {
+            kinds,
+            watching,
+            wishes,
+            has_points,
+        }
     }
 
     /// Whether the best node for a kind is simply the one that bids most.
@@ -184,12 +222,17 @@ impl Affinities {
 
     /// The kinds whose jobs may find room once a job of this kind has started.
     pub fn watchers(&self, kind: usize) -> impl Iterator<Item = usize> {
-        self.watching[kind].iter().map(|(watcher, _)| *watcher as usize)
+        self.watching[kind]
+            .iter()
+            .map(|(watcher, _)| *watcher as usize)
     }
 
     /// A tally for each kind, without any job.
     pub fn tallies(&self) -> Vec<Tally> {
-        self.kinds.iter().map(|kind| vec![FxHashMap::default(); kind.len()]).collect()
+        self.kinds
+            .iter()
+            .map(|kind| vec![FxHashMap::default(); kind.len()])
+            .collect()
     }
 
     /// Counts a job that starts on a node, or no longer one that leaves it, in the tallies of all kinds.
@@ -214,32 +257,57 @@ impl Affinities {
     }
 
     /// Whether jobs on these nodes keep one of a kind away from a node.
-    pub fn keeps_away(&self, kind: usize, node: ContainerId, others: &[(u32, ContainerId)]) -> bool {
+    pub fn keeps_away(
+        &self,
+        kind: usize,
+        node: ContainerId,
+        others: &[(u32, ContainerId)],
+    ) -> bool {
         let view = self.view(kind, &self.tally(kind, others), |_| true);
         let keeps_away = |position: usize| {
-            matches!(view.affinities[position].sort, Sort::Apart | Sort::AtMost(_))
-                && view.closes(position, node)
+            matches!(
+                view.affinities[position].sort,
+                Sort::Apart | Sort::AtMost(_)
+            ) && view.closes(position, node)
         };
         (0..view.affinities.len()).any(keeps_away)
     }
 
     /// What a node is to a kind: nodes that are the same differ in their bids only.
     pub fn sort_of_node(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = u32> {
-        let wish = self.wishes[kind].as_ref().map(|wishes| wishes[node.index()]);
-        let places = self.kinds[kind].iter().map(move |affinity| affinity.places.of(node));
+        let wish = self.wishes[kind]
+            .as_ref()
+            .map(|wishes| wishes[node.index()]);
+        let places = self.kinds[kind]
+            .iter()
+            .map(move |affinity| affinity.places.of(node));
         let places = places.chain(self.spreads_over(kind, node).map(u32::from));
-        places.chain(wish.into_iter().flat_map(|Wish { avoided, met }| [avoided, met]))
+        places.chain(
+            wish.into_iter()
+                .flat_map(|Wish { avoided, met }| [avoided, met]),
+        )
     }
 
     /// For each `spread` of a kind, whether it counts the place of a node. That node need not be one that may run its jobs.
     pub fn spreads_over(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = bool> {
-        let spreads = self.kinds[kind].iter().filter(|affinity| matches!(affinity.sort, Sort::Spread(_)));
-        spreads.map(move |affinity| affinity.counted.as_ref().is_none_or(|counted| counted[node.index()]))
+        let spreads = self.kinds[kind]
+            .iter()
+            .filter(|affinity| matches!(affinity.sort, Sort::Spread(_)));
+        spreads.map(move |affinity| {
+            affinity
+                .counted
+                .as_ref()
+                .is_none_or(|counted| counted[node.index()])
+        })
     }
 
     /// Of so many nodes that may run a job, the best one is taken. In large clusters, the scheduler of Kubernetes looks at no others.
     pub fn most_compared(&self, nodes: usize) -> usize {
-        if self.has_points { points::most_compared(nodes) } else { nodes }
+        if self.has_points {
+            points::most_compared(nodes)
+        } else {
+            nodes
+        }
     }
 
     /// The best node for a job of one task, given the bids of nodes that are [open](View::is_open) to it. `is_there` leaves out nodes that are
@@ -255,7 +323,8 @@ impl Affinities {
         self.add_wishes(kind, view, is_there, &mut open);
         let highest = open.iter().map(|(_, credits)| *credits).max()?;
         let best = open.into_iter().filter(|(_, credits)| *credits == highest);
-        best.map(|(node, _)| node).max_by_key(|node| ties.rank(*node))
+        best.map(|(node, _)| node)
+            .max_by_key(|node| ties.rank(*node))
     }
 
     /// Adds to the bids of the nodes that may take a job what its soft conditions make them worth. Drops those that are then out of range.
@@ -275,16 +344,25 @@ impl Affinities {
         }
         let worth = view.worth(is_there);
         bids.retain_mut(|(node, credits)| {
-            Credits::from_f64(credits.to_f64() + worth(*node)).map(|sum| *credits = sum).is_some()
+            Credits::from_f64(credits.to_f64() + worth(*node))
+                .map(|sum| *credits = sum)
+                .is_some()
         });
     }
 
     /// What the conditions of a kind allow now.
-    pub fn view(&self, kind: usize, tally: &Tally, is_there: impl Fn(ContainerId) -> bool) -> View<'_> {
+    pub fn view(
+        &self,
+        kind: usize,
+        tally: &Tally,
+        is_there: impl Fn(ContainerId) -> bool,
+    ) -> View<'_> {
         let affinities = &self.kinds[kind][..];
         let count = |(affinity, tally): (&Affinity, &FxHashMap<u32, u32>)| {
             let mut counts = vec![0; affinity.places.count];
-            tally.iter().for_each(|(place, count)| counts[*place as usize] = *count);
+            tally
+                .iter()
+                .for_each(|(place, count)| counts[*place as usize] = *count);
             counts
         };
         let counts: Vec<Vec<u32>> = affinities.iter().zip(tally).map(count).collect();
@@ -296,15 +374,22 @@ impl Affinities {
                 Sort::AtMost(count) => count.saturating_sub(own),
                 Sort::Spread(skew) => affinity.least(counts, &is_there).saturating_add(skew) - own,
                 Sort::Near => {
-                    let of_like =
-                        affinities.iter().zip(tally).filter(|(other, _)| other.alike == affinity.alike);
-                    let is_first = own > 0 && of_like.into_iter().all(|(_, counts)| counts.is_empty());
+                    let of_like = affinities
+                        .iter()
+                        .zip(tally)
+                        .filter(|(other, _)| other.alike == affinity.alike);
+                    let is_first =
+                        own > 0 && of_like.into_iter().all(|(_, counts)| counts.is_empty());
                     u32::from(!is_first)
                 }
             }
         };
         let gates = affinities.iter().zip(&counts).map(gate).collect();
-        View { affinities, counts, gates }
+        View {
+            affinities,
+            counts,
+            gates,
+        }
     }
 }
 
@@ -342,31 +427,50 @@ impl View<'_> {
     /// How many jobs a condition counts in the place of a node.
     fn count(&self, position: usize, node: ContainerId) -> u32 {
         let place = self.affinities[position].places.of(node);
-        self.counts[position].get(place as usize).copied().unwrap_or(0)
+        self.counts[position]
+            .get(place as usize)
+            .copied()
+            .unwrap_or(0)
     }
 
     /// What soft conditions add to the bid of a node. For `spread`, only what a place has more than the emptiest one counts, so that a node
     /// without the attribute is worse than places that all have the same.
     fn worth(&self, is_there: impl Fn(ContainerId) -> bool) -> impl Fn(ContainerId) -> f64 {
-        let soft = self.affinities.iter().enumerate().filter_map(|(position, affinity)| {
-            let Enforce::Soft(weight) = affinity.enforce else { return None };
-            let counts = &self.counts[position];
-            let most = counts.iter().copied().max().unwrap_or(0).max(1);
-            let is_spread = matches!(affinity.sort, Sort::Spread(_));
-            let fewest = if is_spread { affinity.least(counts, &is_there) } else { 0 };
-            let sign = if affinity.sort == Sort::Near { 1.0 } else { -1.0 };
-            Some((position, is_spread, fewest, most, sign * weight.to_f64()))
-        });
+        let soft = self
+            .affinities
+            .iter()
+            .enumerate()
+            .filter_map(|(position, affinity)| {
+                let Enforce::Soft(weight) = affinity.enforce else {
+                    return None;
+                };
+                let counts = &self.counts[position];
+                let most = counts.iter().copied().max().unwrap_or(0).max(1);
+                let is_spread = matches!(affinity.sort, Sort::Spread(_));
+                let fewest = if is_spread {
+                    affinity.least(counts, &is_there)
+                } else {
+                    0
+                };
+                let sign = if affinity.sort == Sort::Near {
+                    1.0
+                } else {
+                    -1.0
+                };
+                Some((position, is_spread, fewest, most, sign * weight.to_f64()))
+            });
         let soft: Vec<_> = soft.collect();
         move |node| {
-            let worth = |(position, is_spread, fewest, most, weight): &(usize, bool, u32, u32, f64)| {
-                let is_passed_over = *is_spread && self.affinities[*position].places.of(node) == NOWHERE;
-                let count = match is_passed_over {
-                    true => *most,
-                    false => self.count(*position, node).saturating_sub(*fewest),
+            let worth =
+                |(position, is_spread, fewest, most, weight): &(usize, bool, u32, u32, f64)| {
+                    let is_passed_over =
+                        *is_spread && self.affinities[*position].places.of(node) == NOWHERE;
+                    let count = match is_passed_over {
+                        true => *most,
+                        false => self.count(*position, node).saturating_sub(*fewest),
+                    };
+                    weight * f64::from(count) / f64::from(*most)
                 };
-                weight * f64::from(count) / f64::from(*most)
-            };
             soft.iter().map(worth).sum()
         }
     }
@@ -375,7 +479,12 @@ impl View<'_> {
 impl Affinity {
     fn count(&self, counts: &mut FxHashMap<u32, u32>, node: ContainerId, starts: bool) {
         let place = self.places.of(node);
-        if place == NOWHERE || self.counted.as_ref().is_some_and(|counted| !counted[node.index()]) {
+        if place == NOWHERE
+            || self
+                .counted
+                .as_ref()
+                .is_some_and(|counted| !counted[node.index()])
+        {
             return;
         }
         let count = counts.entry(place).or_insert(0);
@@ -387,11 +496,16 @@ impl Affinity {
 
     /// The smallest number of jobs in any place that counts.
     fn least(&self, counts: &[u32], is_there: impl Fn(ContainerId) -> bool) -> u32 {
-        let places = self.places.of_nodes.iter().enumerate().filter(|(node, place)| {
-            **place != NOWHERE
-                && self.counted.as_ref().is_none_or(|counted| counted[*node])
-                && (self.while_down || is_there(ContainerId::at(*node)))
-        });
+        let places = self
+            .places
+            .of_nodes
+            .iter()
+            .enumerate()
+            .filter(|(node, place)| {
+                **place != NOWHERE
+                    && self.counted.as_ref().is_none_or(|counted| counted[*node])
+                    && (self.while_down || is_there(ContainerId::at(*node)))
+            });
         let places = places.map(|(_, place)| *place);
         if self.places_min > 1 {
             let places: FxHashSet<u32> = places.clone().collect();
@@ -413,7 +527,10 @@ impl Affinity {
 impl Places {
     fn new(container: &Container, attribute: Option<&str>) -> Self {
         let Some(attribute) = attribute else {
-            return Self { of_nodes: (0..container.len() as u32).collect(), count: container.len() };
+            return Self {
+                of_nodes: (0..container.len() as u32).collect(),
+                count: container.len(),
+            };
         };
         let mut numbers = FxHashMap::default();
         let place = |node| match container.attribute(node, attribute) {
@@ -423,7 +540,10 @@ impl Places {
             }
             None => NOWHERE,
         };
-        Self { of_nodes: container.nodes().map(place).collect(), count: numbers.len() }
+        Self {
+            of_nodes: container.nodes().map(place).collect(),
+            count: numbers.len(),
+        }
     }
 
     fn of(&self, node: ContainerId) -> u32 {

@@ -43,7 +43,11 @@ const ENTRIES_PER_NODE: usize = 64;
 
 impl Bids {
     /// For so many kinds of jobs. `rooms` is what each node has free, in the order of the nodes.
-    pub fn new<'r>(scorer: &Scorer, kinds: usize, rooms: impl ExactSizeIterator<Item = &'r Room>) -> Self {
+    pub fn new<'r>(
+        scorer: &Scorer,
+        kinds: usize,
+        rooms: impl ExactSizeIterator<Item = &'r Room>,
+    ) -> Self {
         let mut bids = Self {
             classes: scorer.classes(),
             numbers: IndexSet::default(),
@@ -62,13 +66,22 @@ impl Bids {
 
     /// Forgets all bids. Nodes keep their turn.
     pub fn forget(&mut self, scorer: &Scorer) {
-        let rooms = self.states.iter().map(|state| &self.numbers[*state as usize].1);
-        *self = Self { next: self.next, ..Self::new(scorer, self.known.len(), rooms) };
+        let rooms = self
+            .states
+            .iter()
+            .map(|state| &self.numbers[*state as usize].1);
+        *self = Self {
+            next: self.next,
+            ..Self::new(scorer, self.known.len(), rooms)
+        };
     }
 
     /// Notes what a node has free now.
     pub fn changed(&mut self, node: ContainerId, room: &Room) {
-        let state = self.numbers.insert_full((self.classes[node.index()], room.clone())).0 as u32;
+        let state = self
+            .numbers
+            .insert_full((self.classes[node.index()], room.clone()))
+            .0 as u32;
         let former = std::mem::replace(&mut self.states[node.index()], state);
         if let Entry::Occupied(mut others) = self.nodes.entry(former) {
             others.get_mut().remove(&node);
@@ -132,12 +145,20 @@ impl Bids {
         view: &View,
         most: usize,
     ) -> Vec<(ContainerId, Credits)> {
-        let Self { numbers, states, shared, known, next, .. } = self;
+        let Self {
+            numbers,
+            states,
+            shared,
+            known,
+            next,
+            ..
+        } = self;
         let (known, states) = (&mut known[scorer.alike(kind)][..], &states[..]);
         let mut bids = Vec::with_capacity(most);
         for node in (*next..states.len()).chain(0..*next) {
             let (id, state) = (ContainerId::at(node), states[node] as usize);
-            let ask = || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &numbers[state].1);
+            let ask =
+                || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &numbers[state].1);
             if is_up(id)
                 && scorer.may_run(kind, 0, id)
                 && let Some(bid) = *known[state].get_or_insert_with(ask)
@@ -164,21 +185,36 @@ impl Bids {
         let known = &mut self.known[scorer.alike(kind)];
         let mut best = None;
         // Ranking all nodes of a state would take too long, so the first from here on stands for them.
-        let from = ContainerId::at(ties.0.map_or(0, |bits| below(self.states.len() as u64, bits) as usize));
+        let from = ContainerId::at(
+            ties.0
+                .map_or(0, |bits| below(self.states.len() as u64, bits) as usize),
+        );
         for (state, nodes) in &self.nodes {
             let state = *state as usize;
             if known[state].is_some_and(|bid| bid < best.map(|(most, _)| most) || bid.is_none()) {
                 continue;
             }
             let is_up = |node: &&ContainerId| is_up(**node);
-            let first = nodes.range(from..).find(is_up).or_else(|| nodes.range(..from).find(is_up));
+            let first = nodes
+                .range(from..)
+                .find(is_up)
+                .or_else(|| nodes.range(..from).find(is_up));
             let Some(&node) = first else { continue };
             if !scorer.may_run(kind, 0, node) {
                 continue;
             }
-            let ask =
-                || scorer.bid_again(job, kind, &[0], (node, &mut self.shared[state]), &self.numbers[state].1);
-            let bid = known[state].get_or_insert_with(ask).map(|credits| (credits, ties.rank(node)));
+            let ask = || {
+                scorer.bid_again(
+                    job,
+                    kind,
+                    &[0],
+                    (node, &mut self.shared[state]),
+                    &self.numbers[state].1,
+                )
+            };
+            let bid = known[state]
+                .get_or_insert_with(ask)
+                .map(|credits| (credits, ties.rank(node)));
             best = best.max(bid);
         }
         best.map(|(_, (_, Reverse(node)))| node)

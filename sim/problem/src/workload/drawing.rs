@@ -21,20 +21,27 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
     let mut kinds = Kinds::new(workload, seed);
     let until = &workload.until;
     let most = until.requested.map(|(resource, share)| {
-        let most = u128::from(workload.total(resource, container)) * u128::from(share) / u128::from(WHOLE);
+        let most =
+            u128::from(workload.total(resource, container)) * u128::from(share) / u128::from(WHOLE);
         (resource, most)
     });
     let groups = workload.groups();
     let (mut jobs, mut requested, mut now) = (Vec::new(), 0_u128, 0);
     // Kinds of which some jobs run already arrive with these.
-    let mut run_already: Vec<bool> = workload.kinds.iter().map(|kind| !kind.running.is_empty()).collect();
+    let mut run_already: Vec<bool> = workload
+        .kinds
+        .iter()
+        .map(|kind| !kind.running.is_empty())
+        .collect();
     let (is_drawn, mut is_over) = (workload.kinds.iter().any(|kind| kind.weight > 0.0), false);
     'all: for number in 0.. {
         // What runs already is there whatever the limits are.
         if is_over && !run_already.contains(&true) {
             break;
         }
-        let Some(listed) = kinds.next(number, random(number, Of::Kind)) else { break };
+        let Some(listed) = kinds.next(number, random(number, Of::Kind)) else {
+            break;
+        };
         let kind = &workload.kinds[listed.kind as usize];
         let runs_already = std::mem::take(&mut run_already[listed.kind as usize]);
         if kind.weight == 0.0 && !kind.running.is_empty() && !runs_already {
@@ -44,7 +51,9 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
         let arrives = match &workload.arrivals {
             Some(_) if number == 0 || runs_already => 0,
             // No run lasts until the bound, which is almost 300 years.
-            Some(interval) => (now + sample_distribution(interval, random(number, Of::Arrival))).min(1 << 63),
+            Some(interval) => {
+                (now + sample_distribution(interval, random(number, Of::Arrival))).min(1 << 63)
+            }
             None => listed.arrives,
         };
         for copy in 0..u64::from(kind.replicas) {
@@ -63,16 +72,31 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
             now = now.max(arrives);
             let number = copy << 32 | number;
             let lifetime = kind.lifetime.as_ref().or(workload.lifetime.as_ref());
-            let drawn =
-                || lifetime.map(|lifetime| sample_distribution(lifetime, random(number, Of::Lifetime)));
+            let drawn = || {
+                lifetime.map(|lifetime| sample_distribution(lifetime, random(number, Of::Lifetime)))
+            };
             let bits = match groups[listed.kind as usize] {
                 Some(group) => random(group.into(), Of::Home),
                 // Copies arrive at one node.
                 None => random(number & u64::from(u32::MAX), Of::Entry),
             };
             let entry = ContainerId(below(container.len() as u64, bits) as u32);
-            let Listed { kind, runs, estimate, .. } = listed;
-            jobs.push((runs_there, Job { arrives, runs: runs.or_else(drawn), estimate, entry, kind }));
+            let Listed {
+                kind,
+                runs,
+                estimate,
+                ..
+            } = listed;
+            jobs.push((
+                runs_there,
+                Job {
+                    arrives,
+                    runs: runs.or_else(drawn),
+                    estimate,
+                    entry,
+                    kind,
+                },
+            ));
         }
     }
     // What runs already comes before what arrives at the same time, since that depends on it.
@@ -102,7 +126,13 @@ impl<'w> Kinds<'w> {
         let once = kinds
             .filter(|(_, kind)| kind.weight == 0.0 || !kind.running.is_empty())
             .map(|(number, _)| number as u32);
-        Self { source: &workload.source, seed, sums: sums.collect(), once: once.collect(), order: Vec::new() }
+        Self {
+            source: &workload.source,
+            seed,
+            sums: sums.collect(),
+            once: once.collect(),
+            order: Vec::new(),
+        }
     }
 
     fn next(&mut self, number: u64, bits: u64) -> Option<Listed> {
@@ -112,10 +142,17 @@ impl<'w> Kinds<'w> {
                     Some(kind) => *kind,
                     None => {
                         let drawn = unit(bits) * self.sums.last().filter(|sum| **sum > 0.0)?;
-                        self.sums.partition_point(|sum| *sum <= drawn).min(self.sums.len() - 1) as u32
+                        self.sums
+                            .partition_point(|sum| *sum <= drawn)
+                            .min(self.sums.len() - 1) as u32
                     }
                 };
-                Some(Listed { kind, arrives: 0, runs: None, estimate: None })
+                Some(Listed {
+                    kind,
+                    arrives: 0,
+                    runs: None,
+                    estimate: None,
+                })
             }
             Source::Listed(jobs) => jobs.get(number as usize).copied(),
             Source::Shuffled(jobs) if jobs.is_empty() => None,
@@ -161,17 +198,28 @@ mod tests {
             ..Kind::single("k", [(position as u64 + 1) * WHOLE])
         };
         Workload {
-            resources: vec![Resource { name: "cpu".into(), in_units: false }],
+            resources: vec![Resource {
+                name: "cpu".into(),
+                in_units: false,
+            }],
             kinds: weights.iter().enumerate().map(kind).collect(),
-            arrivals: Some(Distribution::Exponential { mean: SECOND, least: 0 }),
+            arrivals: Some(Distribution::Exponential {
+                mean: SECOND,
+                least: 0,
+            }),
             ..Workload::default()
         }
     }
 
     #[test]
     fn kinds_come_as_often_as_their_weights_say_and_at_the_given_rate() {
-        let workload =
-            Workload { until: Until { jobs: Some(40_000), ..Until::default() }, ..workload(&[1.0, 3.0]) };
+        let workload = Workload {
+            until: Until {
+                jobs: Some(40_000),
+                ..Until::default()
+            },
+            ..workload(&[1.0, 3.0])
+        };
         let jobs = workload.jobs(&container(7), 3);
         let second = jobs.iter().filter(|job| job.kind == 1).count() as f64 / jobs.len() as f64;
         assert!((second - 0.75).abs() < 0.01, "{second}");
@@ -186,7 +234,10 @@ mod tests {
         workload.kinds[1].running = vec![ContainerId(3)];
         workload.until.jobs = Some(100);
         let jobs = workload.jobs(&container(7), 1);
-        assert_eq!(jobs.iter().map(|job| job.kind).collect::<Vec<_>>(), [[1].as_slice(), &[0; 99]].concat());
+        assert_eq!(
+            jobs.iter().map(|job| job.kind).collect::<Vec<_>>(),
+            [[1].as_slice(), &[0; 99]].concat()
+        );
         assert_eq!(jobs[0].arrives, 0);
     }
 
@@ -202,7 +253,12 @@ mod tests {
     fn the_job_that_would_exceed_the_requested_share_does_not_arrive() {
         // 130 % of 20 cores are 26; jobs ask for 3 cores each.
         let mut workload = workload(&[1.0, 1.0, 1.0]);
-        workload.source = Source::Shuffled(vec![Listed { kind: 2, arrives: 0, runs: None, estimate: None }]);
+        workload.source = Source::Shuffled(vec![Listed {
+            kind: 2,
+            arrives: 0,
+            runs: None,
+            estimate: None,
+        }]);
         workload.until.requested = Some((0, 1_300_000));
         assert_eq!(workload.jobs(&container(2), 1).len(), 8);
     }
@@ -210,10 +266,19 @@ mod tests {
     #[test]
     fn a_shuffled_list_gives_each_job_once_before_it_begins_again() {
         let mut workload = workload(&[1.0; 5]);
-        let listed = |kind| Listed { kind, arrives: 0, runs: None, estimate: None };
+        let listed = |kind| Listed {
+            kind,
+            arrives: 0,
+            runs: None,
+            estimate: None,
+        };
         workload.source = Source::Shuffled((0..5).map(listed).collect());
         workload.until.jobs = Some(10);
-        let kinds: Vec<u32> = workload.jobs(&container(1), 9).iter().map(|job| job.kind).collect();
+        let kinds: Vec<u32> = workload
+            .jobs(&container(1), 9)
+            .iter()
+            .map(|job| job.kind)
+            .collect();
         for lap in kinds.chunks(5) {
             let mut sorted = lap.to_vec();
             sorted.sort_unstable();

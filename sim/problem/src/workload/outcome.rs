@@ -238,18 +238,27 @@ pub struct LinkTraffic {
 impl JobsOutcome {
     /// For each node, the most that it has of each resource at any time, in millionths.
     pub fn most_amounts(&self, workload: &Workload, container: &Container) -> Vec<Demand> {
-        let at_start =
-            |node| (0..workload.resources.len()).map(|it| workload.amount(it, container, node)).collect();
+        let at_start = |node| {
+            (0..workload.resources.len())
+                .map(|it| workload.amount(it, container, node))
+                .collect()
+        };
         let mut most: Vec<Demand> = container.nodes().map(at_start).collect();
         for (_, node, amounts) in &self.amounts {
-            most[node.index()].iter_mut().zip(amounts).for_each(|(most, amount)| *most = *amount.max(most));
+            most[node.index()]
+                .iter_mut()
+                .zip(amounts)
+                .for_each(|(most, amount)| *most = *amount.max(most));
         }
         most
     }
 
     /// Whether some job that ran has a run time. Then the mean over time tells how full nodes were, and otherwise the end does.
     pub fn has_run_times(&self) -> bool {
-        let interrupted = self.interrupted.iter().map(|stay| &self.jobs[stay.job as usize]);
+        let interrupted = self
+            .interrupted
+            .iter()
+            .map(|stay| &self.jobs[stay.job as usize]);
         self.jobs
             .iter()
             .filter(|job| job.started.is_some())
@@ -280,10 +289,23 @@ impl JobsOutcome {
             return Cow::Borrowed(&self.reservations);
         }
         let mut all = Vec::new();
-        for Stay { job, started, ended, places, .. } in self.stays().ordered_by_key(|stay| stay.started) {
+        for Stay {
+            job,
+            started,
+            ended,
+            places,
+            ..
+        } in self.stays().ordered_by_key(|stay| stay.started)
+        {
             for (place, task) in places.into_iter().zip(0..) {
                 let tasks = vec![(task, place.held)];
-                all.push(Reservation { job, node: place.node, tasks, from: started, to: Some(ended) });
+                all.push(Reservation {
+                    job,
+                    node: place.node,
+                    tasks,
+                    from: started,
+                    to: Some(ended),
+                });
             }
         }
         Cow::Owned(all)
@@ -312,7 +334,10 @@ impl JobsOutcome {
             record.state,
             JobState::Waiting | JobState::Lost | JobState::NoRoom | JobState::TooLarge
         );
-        self.refusals.get(record.job.kind as usize)?.as_ref().filter(|_| has_no_place)
+        self.refusals
+            .get(record.job.kind as usize)?
+            .as_ref()
+            .filter(|_| has_no_place)
     }
 
     /// The share of the worth of all jobs that those had which ran.

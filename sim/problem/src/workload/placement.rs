@@ -15,8 +15,8 @@ use smallvec::SmallVec;
 
 use super::{Held, Kind, Room, Scorer};
 use crate::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId, Credits,
-    Enforce, RequestId, Value, linked_order,
+    AttributeCondition, Composition, CompositionCondition, Condition, Container, ContainerId,
+    Credits, Enforce, RequestId, Value, linked_order,
 };
 use crate::order::{Order, Ordered};
 
@@ -79,12 +79,22 @@ impl Shape {
             condition.composition == Composition::Same && condition.enforce == Enforce::Hard
         };
         for condition in kind.between_tasks().filter(is_same) {
-            let joined: Vec<usize> = condition.nodes.iter().map(|task| item_of[task.index()]).collect();
+            let joined: Vec<usize> = condition
+                .nodes
+                .iter()
+                .map(|task| item_of[task.index()])
+                .collect();
             let first = joined.iter().copied().min().unwrap_or(0);
-            item_of.iter_mut().filter(|item| joined.contains(item)).for_each(|item| *item = first);
+            item_of
+                .iter_mut()
+                .filter(|item| joined.contains(item))
+                .for_each(|item| *item = first);
         }
         let mut items = vec![Item::new(); count];
-        item_of.iter().zip(0..count as u16).for_each(|(item, task)| items[*item].push(task));
+        item_of
+            .iter()
+            .zip(0..count as u16)
+            .for_each(|(item, task)| items[*item].push(task));
         items.retain(|item| !item.is_empty());
         let relates = |condition: &CompositionCondition, task: u16| {
             condition.nodes.iter().any(|node| node.0 == u32::from(task))
@@ -92,13 +102,21 @@ impl Shape {
         // Tests are compared as text, since regular expressions have no equality.
         let mut tests = vec![Vec::new(); count];
         for condition in &kind.conditions {
-            if let Condition::Attribute(AttributeCondition { node, attribute, test, enforce }) = condition {
+            if let Condition::Attribute(AttributeCondition {
+                node,
+                attribute,
+                test,
+                enforce,
+            }) = condition
+            {
                 tests[node.index()].push((attribute, format!("{test:?}"), enforce));
             }
         }
         let alike = |item: &Item, other: &Item| {
             let [one, another] = [item, other].map(|item| item.as_slice());
-            let ([one], [another]) = (one, another) else { return false };
+            let ([one], [another]) = (one, another) else {
+                return false;
+            };
             let fits = |task: u16| &kind.request.nodes[usize::from(task)].fits;
             kind.demands[usize::from(*one)] == kind.demands[usize::from(*another)]
                 && fits(*one) == fits(*another)
@@ -108,11 +126,18 @@ impl Shape {
                 && tests[usize::from(*one)] == tests[usize::from(*another)]
         };
         let first_alike = |(position, item): (usize, &Item)| {
-            items[..position].iter().position(|other| alike(item, other)).unwrap_or(position)
+            items[..position]
+                .iter()
+                .position(|other| alike(item, other))
+                .unwrap_or(position)
         };
         let alike: Vec<usize> = items.iter().enumerate().map(first_alike).collect();
         let is_plain = alike.iter().all(|first| *first == 0) && kind.between_tasks().all(is_diff);
-        Self { items, alike, is_plain }
+        Self {
+            items,
+            alike,
+            is_plain,
+        }
     }
 }
 
@@ -123,8 +148,15 @@ fn is_diff(condition: &CompositionCondition) -> bool {
 /// Whether one job of each of these kinds needs more of some resource than all rooms have together. A search takes much longer than this sum.
 pub fn is_too_much(kinds: &[&Kind], rooms: &[Room]) -> bool {
     (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
-        let needed = kinds.iter().map(|kind| kind.total(resource)).fold(0, u64::saturating_add);
-        needed > rooms.iter().map(|room| room.amount(resource)).fold(0, u64::saturating_add)
+        let needed = kinds
+            .iter()
+            .map(|kind| kind.total(resource))
+            .fold(0, u64::saturating_add);
+        needed
+            > rooms
+                .iter()
+                .map(|room| room.amount(resource))
+                .fold(0, u64::saturating_add)
     })
 }
 
@@ -146,9 +178,14 @@ pub fn best_of_all(
             candidates.push(Vec::new());
             continue;
         }
-        let may_run = |node| item.iter().all(|task| scorer.may_run(kind, usize::from(*task), node));
-        let bids =
-            container.nodes().filter(|node| is_up[node.index()] && may_run(*node)).filter_map(|node| {
+        let may_run = |node| {
+            item.iter()
+                .all(|task| scorer.may_run(kind, usize::from(*task), node))
+        };
+        let bids = container
+            .nodes()
+            .filter(|node| is_up[node.index()] && may_run(*node))
+            .filter_map(|node| {
                 let credits = scorer.bid(job, kind, item, node, &rooms[node.index()])?;
                 Some(Candidate { node, credits })
             });
@@ -156,9 +193,14 @@ pub fn best_of_all(
         bids.sort_by_key(|bid| (Reverse(bid.credits), bid.node));
         candidates.push(bids);
     }
-    let candidates: Vec<&[Candidate]> =
-        shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
-    best((kind, shape), scorer, container, &candidates, |node| &rooms[node.index()])
+    let candidates: Vec<&[Candidate]> = shape
+        .alike
+        .iter()
+        .map(|first| candidates[*first].as_slice())
+        .collect();
+    best((kind, shape), scorer, container, &candidates, |node| {
+        &rooms[node.index()]
+    })
 }
 
 /// Finds the best placement of a job of a kind. `candidates` has the nodes that can take each item, best first. `room` says what a node has
@@ -178,7 +220,9 @@ pub fn best<'r>(
         let mut step_of = vec![0; kind.demands.len()];
         let mut most = vec![Credits::ZERO; order.len() + 1];
         for (step, item) in order.iter().enumerate().rev() {
-            shape.items[*item].iter().for_each(|task| step_of[usize::from(*task)] = step);
+            shape.items[*item]
+                .iter()
+                .for_each(|task| step_of[usize::from(*task)] = step);
             most[step] = most[step + 1] + candidates[*item][0].credits;
         }
         PlacementSearch {
@@ -201,10 +245,16 @@ pub fn best<'r>(
     let items = 0..shape.items.len();
     // Each set of equal items must fit by itself. This is quick to see, and spares most searches that would find nothing.
     for first in items.clone().filter(|item| shape.alike[*item] == *item) {
-        let equal = items.clone().filter(|item| shape.alike[*item] == first).collect();
+        let equal = items
+            .clone()
+            .filter(|item| shape.alike[*item] == first)
+            .collect();
         let places = in_order(equal).in_turn();
         if places.is_none() || shape.is_plain {
-            return Best { places, is_cut_short: false };
+            return Best {
+                places,
+                is_cut_short: false,
+            };
         }
     }
     let all_placements = |tries| {
@@ -213,25 +263,46 @@ pub fn best<'r>(
     };
     let (has_given_up, found) = all_placements(MOST_TRIES * FEW_ITEMS / items.len().max(FEW_ITEMS));
     if !has_given_up {
-        return Best { places: found.map(|(_, places)| places), is_cut_short: false };
+        return Best {
+            places: found.map(|(_, places)| places),
+            is_cut_short: false,
+        };
     }
     let need = |item: &usize| &kind.demands[usize::from(shape.items[*item][0])];
-    let scarcity = |item: &usize| (candidates[*item].len(), Reverse(need(item)), shape.alike[*item]);
+    let scarcity = |item: &usize| {
+        (
+            candidates[*item].len(),
+            Reverse(need(item)),
+            shape.alike[*item],
+        )
+    };
     let scarce_first: Vec<usize> = items.clone().ordered_by_key(scarcity).collect();
-    let mut greedy = PlacementSearch { found, ..in_order(scarce_first.clone()) };
+    let mut greedy = PlacementSearch {
+        found,
+        ..in_order(scarce_first.clone())
+    };
     greedy.one_by_one();
     if greedy.found.is_none() && items.len() <= MOST_ITEMS {
         let item_of = |task: RequestId| greedy.step_of[task.index()];
-        let linked =
-            linked_order(items.len(), item_of, kind.between_tasks(), |step| need(&scarce_first[step]));
+        let linked = linked_order(items.len(), item_of, kind.between_tasks(), |step| {
+            need(&scarce_first[step])
+        });
         greedy = in_order(linked.into_iter().map(|step| scarce_first[step]).collect());
         greedy.one_by_one();
     }
     let (is_cut_short, found) = match greedy.found {
         None if items.len() > FEW_ITEMS => all_placements(MOST_TRIES),
-        found => (found.as_ref().is_none_or(|(worth, _)| *worth < greedy.most[0]), found),
+        found => (
+            found
+                .as_ref()
+                .is_none_or(|(worth, _)| *worth < greedy.most[0]),
+            found,
+        ),
     };
-    Best { places: found.map(|(_, places)| places), is_cut_short }
+    Best {
+        places: found.map(|(_, places)| places),
+        is_cut_short,
+    }
 }
 
 /// Places items in some order, one in each step. Lists of items are in this order.
@@ -264,10 +335,14 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     /// Gives each of some equal items the best node that is left. Of their conditions, only `diff` counts.
     fn in_turn(&mut self) -> Option<Vec<Place>> {
         let first = RequestId(self.items[0][0].into());
-        let is_apart = self.kind.between_tasks().any(|it| is_diff(it) && it.nodes.contains(&first));
+        let is_apart = self
+            .kind
+            .between_tasks()
+            .any(|it| is_diff(it) && it.nodes.contains(&first));
         let mut start = 0;
         for item in 0..self.items.len() {
-            let position = (start..self.candidates[item].len()).find(|position| self.choose(*position))?;
+            let position =
+                (start..self.candidates[item].len()).find(|position| self.choose(*position))?;
             start = position + usize::from(is_apart);
         }
         Some(self.places())
@@ -281,11 +356,17 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
             return false;
         }
         // Of two items that are alike, the later one takes no better candidate: the other order was tried.
-        let earlier = (0..item).rev().find(|other| self.alike[*other] == self.alike[item]);
+        let earlier = (0..item)
+            .rev()
+            .find(|other| self.alike[*other] == self.alike[item]);
         let start = earlier.map_or(0, |other| self.chosen[other].0);
         for (position, candidate) in self.candidates[item].iter().enumerate().skip(start) {
             let could_be = sum + candidate.credits + self.most[item + 1];
-            if self.found.as_ref().is_some_and(|(best, _)| could_be <= *best) {
+            if self
+                .found
+                .as_ref()
+                .is_some_and(|(best, _)| could_be <= *best)
+            {
                 break;
             }
             self.tries += 1;
@@ -293,7 +374,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 return true;
             }
             if self.choose(position) {
-                let has_given_up = self.keeps_conditions() && self.place(sum + candidate.credits, most_tries);
+                let has_given_up =
+                    self.keeps_conditions() && self.place(sum + candidate.credits, most_tries);
                 self.undo();
                 if has_given_up {
                     return true;
@@ -322,7 +404,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 if item == 1 || self.alike[item] != self.alike[item - 1] {
                     is_closed = vec![false; self.candidates[item].len()];
                 }
-                let Some(position) = self.best_next(&mut is_closed).filter(|it| self.choose(*it)) else {
+                let Some(position) = self.best_next(&mut is_closed).filter(|it| self.choose(*it))
+                else {
                     break;
                 };
                 sum = sum + self.candidates[item][position].credits;
@@ -346,7 +429,9 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     fn best_next(&mut self, is_closed: &mut [bool]) -> Option<usize> {
         let (mut best, mut seen, costs) = (None, Vec::new(), self.costs());
         for (position, candidate) in self.candidates[self.chosen.len()].iter().enumerate() {
-            if best.is_some_and(|(breaches, Reverse(gain), _)| breaches == 0 && gain >= candidate.credits) {
+            if best.is_some_and(|(breaches, Reverse(gain), _)| {
+                breaches == 0 && gain >= candidate.credits
+            }) {
                 break;
             }
             if is_closed[position] {
@@ -364,7 +449,11 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
             is_closed[position] = !self.keeps_conditions();
             if !is_closed[position] {
                 let breaches: usize = self.hard().map(|condition| self.breaches(condition)).sum();
-                let own = (breaches, Reverse(candidate.credits + costs - self.costs()), position);
+                let own = (
+                    breaches,
+                    Reverse(candidate.credits + costs - self.costs()),
+                    position,
+                );
                 best = best.into_iter().chain([own]).min();
             }
             self.undo();
@@ -390,7 +479,10 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
 
     /// The nodes of the items placed so far.
     fn nodes(&self) -> impl Iterator<Item = ContainerId> {
-        self.chosen.iter().zip(&self.candidates).map(|((position, _), all)| all[*position].node)
+        self.chosen
+            .iter()
+            .zip(&self.candidates)
+            .map(|((position, _), all)| all[*position].node)
     }
 
     fn keep_if_best(&mut self, sum: Credits) {
@@ -404,7 +496,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     fn choose(&mut self, position: usize) -> bool {
         let item = self.chosen.len();
         let held = self.take(item, self.candidates[item][position].node);
-        held.map(|held| self.chosen.push((position, held))).is_some()
+        held.map(|held| self.chosen.push((position, held)))
+            .is_some()
     }
 
     /// Takes back the last choice.
@@ -420,7 +513,10 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
 
     fn take(&mut self, item: usize, node: ContainerId) -> Option<Vec<Held>> {
         let tasks = self.items[item];
-        let room = self.rooms.entry(node).or_insert_with(|| (self.room)(node).clone());
+        let room = self
+            .rooms
+            .entry(node)
+            .or_insert_with(|| (self.room)(node).clone());
         if let Some(held) = self.scorer.take_all(self.kind_number, tasks, node, room) {
             return Some(held);
         }
@@ -428,13 +524,27 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         let is_here = |(earlier, (position, _)): &(usize, &(usize, _))| {
             self.candidates[*earlier][*position].node == node
         };
-        let here: Vec<usize> = self.chosen.iter().enumerate().filter(is_here).map(|(one, _)| one).collect();
+        let here: Vec<usize> = self
+            .chosen
+            .iter()
+            .enumerate()
+            .filter(is_here)
+            .map(|(one, _)| one)
+            .collect();
         if here.is_empty() {
             return None;
         }
-        let all: Vec<u16> = here.iter().chain([&item]).flat_map(|one| self.items[*one]).copied().collect();
+        let all: Vec<u16> = here
+            .iter()
+            .chain([&item])
+            .flat_map(|one| self.items[*one])
+            .copied()
+            .collect();
         let mut whole = (self.room)(node).clone();
-        let mut held = self.scorer.take_all(self.kind_number, &all, node, &mut whole)?.into_iter();
+        let mut held = self
+            .scorer
+            .take_all(self.kind_number, &all, node, &mut whole)?
+            .into_iter();
         for earlier in here {
             let count = self.items[earlier].len();
             self.chosen[earlier].1 = held.by_ref().take(count).collect();
@@ -447,23 +557,37 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     fn keeps_conditions(&self) -> bool {
         let (last, is_complete) = (self.chosen.len() - 1, self.chosen.len() == self.items.len());
         let is_due = |it: &CompositionCondition| {
-            it.composition.stays_broken() && it.nodes.iter().any(|task| self.step_of[task.index()] == last)
+            it.composition.stays_broken()
+                && it
+                    .nodes
+                    .iter()
+                    .any(|task| self.step_of[task.index()] == last)
         };
-        self.hard().filter(|it| is_complete || is_due(it)).all(|it| self.breaches(it) == 0)
+        self.hard()
+            .filter(|it| is_complete || is_due(it))
+            .all(|it| self.breaches(it) == 0)
     }
 
     fn hard(&self) -> impl Iterator<Item = &CompositionCondition> {
-        self.kind.between_tasks().filter(|condition| condition.enforce == Enforce::Hard)
+        self.kind
+            .between_tasks()
+            .filter(|condition| condition.enforce == Enforce::Hard)
     }
 
     fn breaches(&self, condition: &CompositionCondition) -> usize {
-        condition.composition.breaches(&self.held(condition), self.container)
+        condition
+            .composition
+            .breaches(&self.held(condition), self.container)
     }
 
     /// What the placement loses by soft conditions.
     fn costs(&self) -> Credits {
-        let soft = self.kind.between_tasks().filter(|condition| condition.enforce != Enforce::Hard);
-        soft.map(|condition| condition.cost_of(&self.held(condition), self.container)).sum()
+        let soft = self
+            .kind
+            .between_tasks()
+            .filter(|condition| condition.enforce != Enforce::Hard);
+        soft.map(|condition| condition.cost_of(&self.held(condition), self.container))
+            .sum()
     }
 
     /// The nodes of those tasks of a condition that are placed so far.
@@ -481,7 +605,13 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         for (item, (position, held)) in self.chosen.iter().enumerate() {
             let node = self.candidates[item][*position].node;
             for (task, held) in self.items[item].iter().zip(held) {
-                places.push((*task, Place { node, held: held.clone() }));
+                places.push((
+                    *task,
+                    Place {
+                        node,
+                        held: held.clone(),
+                    },
+                ));
             }
         }
         places.order_by_key(|(task, _)| *task);

@@ -49,8 +49,10 @@ impl Victims {
             let spare = spare.entry(kind).or_insert_with(can_go);
             std::mem::replace(spare, spare.saturating_sub(1)) == 0
         };
-        let (missed, others): (Vec<(u32, usize)>, Vec<_>) =
-            lower.iter().copied().partition(|(_, kind)| is_missed(*kind));
+        let (missed, others): (Vec<(u32, usize)>, Vec<_>) = lower
+            .iter()
+            .copied()
+            .partition(|(_, kind)| is_missed(*kind));
         lower.iter().for_each(|(job, _)| node.set_aside(*job, true));
         let helps = node.has_place();
         let (mut jobs, mut missing) = (Vec::new(), 0);
@@ -64,13 +66,25 @@ impl Victims {
         }
         jobs.iter().for_each(|job| node.set_aside(*job, false));
         jobs.order_by_key(|job| lower.iter().position(|(other, _)| other == job));
-        helps.then_some(Self { jobs, missed: missing })
+        helps.then_some(Self {
+            jobs,
+            missed: missing,
+        })
     }
 
     /// What is lost if they leave. `priority` is that of a job.
     pub fn cost(&self, priority: impl Fn(u32) -> i64) -> Cost {
-        let sum = self.jobs.iter().map(|job| i128::from(priority(*job)) + (1 << 31)).sum();
-        (self.missed, self.jobs.first().map(|job| priority(*job)), sum, self.jobs.len())
+        let sum = self
+            .jobs
+            .iter()
+            .map(|job| i128::from(priority(*job)) + (1 << 31))
+            .sum();
+        (
+            self.missed,
+            self.jobs.first().map(|job| priority(*job)),
+            sum,
+            self.jobs.len(),
+        )
     }
 }
 
@@ -89,7 +103,11 @@ mod tests {
     impl Tenants for Machine {
         fn set_aside(&mut self, job: u32, is_aside: bool) {
             let cores = self.jobs[job as usize];
-            self.free = if is_aside { self.free + cores } else { self.free - cores };
+            self.free = if is_aside {
+                self.free + cores
+            } else {
+                self.free - cores
+            };
         }
 
         fn has_place(&self) -> bool {
@@ -100,9 +118,19 @@ mod tests {
     /// The jobs that leave a full node for one that needs so many cores. Each of them is of a kind of its own; `kept` says which kinds must keep
     /// their only job.
     fn leaving(jobs: [u64; 3], needed: u64, kept: [u32; 3]) -> Option<(Vec<u32>, usize)> {
-        let kind = |available| Kind { available, ..Kind::single("web", [WHOLE]) };
-        let workload = Workload { kinds: kept.map(kind).into(), ..Workload::default() };
-        let mut node = Machine { jobs: jobs.into(), free: 0, needed };
+        let kind = |available| Kind {
+            available,
+            ..Kind::single("web", [WHOLE])
+        };
+        let workload = Workload {
+            kinds: kept.map(kind).into(),
+            ..Workload::default()
+        };
+        let mut node = Machine {
+            jobs: jobs.into(),
+            free: 0,
+            needed,
+        };
         let lower = [(0, 0), (1, 1), (2, 2)];
         let victims = Victims::among(&mut node, &lower, &workload, |_| 1);
         assert_eq!(node.free, 0, "nothing has changed");

@@ -12,7 +12,9 @@ use rustc_hash::FxBuildHasher;
 use super::affinity::Tally;
 use super::placement::Shape;
 use super::{Kind, Relation, Room, Rule, Scorer, WHOLE, Workload};
-use crate::model::{Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value};
+use crate::model::{
+    Composition, Condition, Container, ContainerId, Enforce, RequestId, Test, Value,
+};
 use crate::order::{Order, Ordered};
 
 /// The beginning of attributes that stand for volumes. Conditions on them are checked after those on resources.
@@ -96,16 +98,28 @@ impl Refusal {
     pub const MOST_MISSES: usize = 3;
 
     /// Finds out why no node takes a job of a kind; of several tasks, for the one that fits the fewest nodes.
-    pub fn new(workload: &Workload, scorer: &Scorer, kind: usize, nodes: &Nodes, tally: &Tally) -> Self {
+    pub fn new(
+        workload: &Workload,
+        scorer: &Scorer,
+        kind: usize,
+        nodes: &Nodes,
+        tally: &Tally,
+    ) -> Self {
         let number = kind;
         let kind = &workload.kinds[number];
         if let Some(held) = &kind.held {
             let nodes = nodes.container.len() as u64;
-            return Self { held: Some(held.to_string()), nodes, ..Self::default() };
+            return Self {
+                held: Some(held.to_string()),
+                nodes,
+                ..Self::default()
+            };
         }
         let view = scorer.affinities().view(number, tally, nodes.is_up);
         let without_bid = match &workload.rule {
-            Rule::Learned(table) if table.price.is_some() => Some("with room that is kept for better jobs"),
+            Rule::Learned(table) if table.price.is_some() => {
+                Some("with room that is kept for better jobs")
+            }
             Rule::Formula(_) => Some("for which `credits` gives no number, or one beyond ±10⁹"),
             _ => None,
         };
@@ -114,25 +128,47 @@ impl Refusal {
                 if let Some(relation) = view.closed_by(node).and_then(|it| kind.relations.get(it)) {
                     return Some(relation_text(relation, workload, nodes.container, node));
                 }
-                let bid = || scorer.bid(0, number, &[task as u16], node, &nodes.rooms[node.index()]);
+                let bid =
+                    || scorer.bid(0, number, &[task as u16], node, &nodes.rooms[node.index()]);
                 without_bid.filter(|_| bid().is_none()).map(str::to_owned)
             };
             let obstacle = |node| obstacle((workload, kind, task), nodes, node, &related);
             nodes.container.nodes().map(obstacle).collect()
         };
-        let open = |misses: &Vec<Miss>| misses.iter().filter(|it| it.obstacle.check == Check::Passed).count();
+        let open = |misses: &Vec<Miss>| {
+            misses
+                .iter()
+                .filter(|it| it.obstacle.check == Check::Passed)
+                .count()
+        };
         let Shape { items, alike, .. } = Shape::of(kind);
-        let unlike = items.iter().enumerate().filter(|(item, _)| alike[*item] == *item);
-        let tasks = unlike.flat_map(|(_, tasks)| tasks).map(|task| usize::from(*task));
+        let unlike = items
+            .iter()
+            .enumerate()
+            .filter(|(item, _)| alike[*item] == *item);
+        let tasks = unlike
+            .flat_map(|(_, tasks)| tasks)
+            .map(|task| usize::from(*task));
         let misses = tasks.map(of_task).min_by_key(open).unwrap_or_default();
         let mut obstacles: IndexMap<&Obstacle, u64, FxBuildHasher> = IndexMap::default();
-        misses.iter().for_each(|miss| *obstacles.entry(&miss.obstacle).or_default() += 1);
-        let obstacles =
-            obstacles.into_iter().ordered_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
-        let obstacles = obstacles.map(|(obstacle, count)| (obstacle.clone(), count)).collect();
+        misses
+            .iter()
+            .for_each(|miss| *obstacles.entry(&miss.obstacle).or_default() += 1);
+        let obstacles = obstacles
+            .into_iter()
+            .ordered_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
+        let obstacles = obstacles
+            .map(|(obstacle, count)| (obstacle.clone(), count))
+            .collect();
         let lack = |miss: &Miss| -> u64 {
             let share = |(resource, amount): &(usize, u64)| {
-                let needed = kind.demands.iter().map(|demand| demand[*resource]).max().unwrap_or(0).max(1);
+                let needed = kind
+                    .demands
+                    .iter()
+                    .map(|demand| demand[*resource])
+                    .max()
+                    .unwrap_or(0)
+                    .max(1);
                 u128::from(*amount) * u128::from(WHOLE) / u128::from(needed)
             };
             miss.lacks.iter().map(share).sum::<u128>() as u64
@@ -150,16 +186,29 @@ impl Refusal {
             nearest.truncate(Self::MOST_MISSES);
         }
         nearest.order();
-        let nearest = nearest.into_iter().map(|(.., position)| misses[position].clone()).collect();
-        Self { held: None, nodes: nodes.container.len() as u64, obstacles, nearest }
+        let nearest = nearest
+            .into_iter()
+            .map(|(.., position)| misses[position].clone())
+            .collect();
+        Self {
+            held: None,
+            nodes: nodes.container.len() as u64,
+            obstacles,
+            nearest,
+        }
     }
 
     /// The same with other words for the nodes that pass all checks, where it is known why they took no job.
     #[must_use]
     pub fn with_open_nodes(mut self, what: &str) -> Self {
         let nearest = self.nearest.iter_mut().map(|miss| &mut miss.obstacle);
-        let all = self.obstacles.iter_mut().map(|(obstacle, _)| obstacle).chain(nearest);
-        all.filter(|it| it.check == Check::Passed).for_each(|it| what.clone_into(&mut it.what));
+        let all = self
+            .obstacles
+            .iter_mut()
+            .map(|(obstacle, _)| obstacle)
+            .chain(nearest);
+        all.filter(|it| it.check == Check::Passed)
+            .for_each(|it| what.clone_into(&mut it.what));
         self
     }
 }
@@ -171,10 +220,20 @@ impl std::fmt::Display for Refusal {
             return formatter.write_str(held);
         }
         let open = |(obstacle, _): &&(Obstacle, u64)| obstacle.check == Check::Passed;
-        let open: u64 = self.obstacles.iter().filter(open).map(|(_, count)| count).sum();
+        let open: u64 = self
+            .obstacles
+            .iter()
+            .filter(open)
+            .map(|(_, count)| count)
+            .sum();
         write!(formatter, "{open} of {} nodes", self.nodes)?;
         for (position, (obstacle, count)) in self.obstacles.iter().enumerate() {
-            write!(formatter, "{} {count} {}", if position == 0 { ":" } else { "," }, obstacle.what)?;
+            write!(
+                formatter,
+                "{} {count} {}",
+                if position == 0 { ":" } else { "," },
+                obstacle.what
+            )?;
         }
         Ok(())
     }
@@ -188,20 +247,35 @@ fn obstacle(
     related: &dyn Fn(ContainerId) -> Option<String>,
 ) -> Miss {
     let (container, room) = (nodes.container, &nodes.rooms[node.index()]);
-    let miss = |check, what: String, lacks| Miss { node, obstacle: Obstacle { check, what }, lacks };
+    let miss = |check, what: String, lacks| Miss {
+        node,
+        obstacle: Obstacle { check, what },
+        lacks,
+    };
     if !(nodes.is_up)(node) {
         return miss(Check::Up, "down".to_owned(), Vec::new());
     }
-    if !kind.request.fits_task(container, node, RequestId(task as u32)) {
+    if !kind
+        .request
+        .fits_task(container, node, RequestId(task as u32))
+    {
         return miss(Check::Attributes, "of another type".to_owned(), Vec::new());
     }
     let unmet = |of_volumes: bool| {
-        let conditions =
-            kind.conditions.iter().filter_map(Condition::as_attribute).filter(|it| it.node.index() == task);
-        let mut conditions = conditions.filter(|it| it.attribute.starts_with(VOLUMES) == of_volumes);
+        let conditions = kind
+            .conditions
+            .iter()
+            .filter_map(Condition::as_attribute)
+            .filter(|it| it.node.index() == task);
+        let mut conditions =
+            conditions.filter(|it| it.attribute.starts_with(VOLUMES) == of_volumes);
         let value = |attribute: &str| container.attribute(node, attribute);
         let unmet = conditions.find(|condition| !condition.admits(value(&condition.attribute)))?;
-        Some(attribute_text(&unmet.attribute, &unmet.test, value(&unmet.attribute)))
+        Some(attribute_text(
+            &unmet.attribute,
+            &unmet.test,
+            value(&unmet.attribute),
+        ))
     };
     if let Some(what) = unmet(false) {
         return miss(Check::Attributes, what, Vec::new());
@@ -210,8 +284,12 @@ fn obstacle(
     let lacking: Vec<usize> = room.lacking(std::iter::once(demand)).collect();
     if !lacking.is_empty() {
         let lacks = |resource: &usize| (*resource, room.shortage(*resource, demand[*resource]));
-        let names: Vec<&str> = lacking.iter().map(|resource| &*workload.resources[*resource].name).collect();
-        let what = match !workload.has_any(container, node) && workload.has_any(nodes.before, node) {
+        let names: Vec<&str> = lacking
+            .iter()
+            .map(|resource| &*workload.resources[*resource].name)
+            .collect();
+        let what = match !workload.has_any(container, node) && workload.has_any(nodes.before, node)
+        {
             true => "drained".to_owned(),
             false => format!("with too little {}", names.join(" and ")),
         };
@@ -249,7 +327,10 @@ fn attribute_text(attribute: &str, test: &Test, found: Option<&Value>) -> String
             None => format!("with the taint {taint}"),
         };
     }
-    if let Some((_, what)) = ALLOWED.iter().find(|(beginning, _)| attribute.starts_with(beginning)) {
+    if let Some((_, what)) = ALLOWED
+        .iter()
+        .find(|(beginning, _)| attribute.starts_with(beginning))
+    {
         return (*what).to_owned();
     }
     match test {
@@ -274,9 +355,17 @@ fn relation_text(
     container: &Container,
     node: ContainerId,
 ) -> String {
-    let Relation { kinds, composition, enforce } = relation;
+    let Relation {
+        kinds,
+        composition,
+        enforce,
+    } = relation;
     assert!(*enforce == Enforce::Hard, "soft conditions close no node");
-    let others: Vec<&str> = kinds.iter().take(3).map(|kind| &*workload.kinds[*kind as usize].name).collect();
+    let others: Vec<&str> = kinds
+        .iter()
+        .take(3)
+        .map(|kind| &*workload.kinds[*kind as usize].name)
+        .collect();
     let others = match kinds.len() {
         0 => "the jobs that it needs nearby".to_owned(),
         1..=3 => others.join(", "),
@@ -287,7 +376,9 @@ fn relation_text(
     {
         return format!("without the label {attribute}");
     }
-    let place = composition.attribute().map_or(String::new(), |attribute| format!(" in their {attribute}"));
+    let place = composition
+        .attribute()
+        .map_or(String::new(), |attribute| format!(" in their {attribute}"));
     match composition {
         Composition::Same | Composition::Share(_) => format!("without {others}{place}"),
         Composition::Diff | Composition::Nshare(_) => format!("beside {others}{place}"),

@@ -42,15 +42,25 @@ pub fn settled(
     container: &Container,
     scorer: &Scorer,
 ) -> impl Iterator<Item = (u32, placement::Place)> {
-    let mut nodes: Vec<&[ContainerId]> = workload.kinds.iter().map(|kind| &kind.running[..]).collect();
+    let mut nodes: Vec<&[ContainerId]> = workload
+        .kinds
+        .iter()
+        .map(|kind| &kind.running[..])
+        .collect();
     let mut rooms: Vec<Option<Room>> = vec![None; container.len()];
-    let mut at_start: Vec<_> = jobs.iter().enumerate().take_while(|(_, job)| job.arrives == 0).collect();
+    let mut at_start: Vec<_> = jobs
+        .iter()
+        .enumerate()
+        .take_while(|(_, job)| job.arrives == 0)
+        .collect();
     // Which units jobs share must not depend on their order.
     at_start.order_by_key(|(number, job)| (job.kind, *number));
     let mut settled = Vec::new();
     for (job, Job { kind, .. }) in at_start {
         let kind = *kind as usize;
-        let Some((node, others)) = nodes[kind].split_first() else { continue };
+        let Some((node, others)) = nodes[kind].split_first() else {
+            continue;
+        };
         nodes[kind] = others;
         let room = rooms[node.index()].get_or_insert_with(|| workload.room(container, *node));
         if room.fits(&workload.kinds[kind].demands[0]) {
@@ -67,10 +77,14 @@ pub(super) fn groups(kinds: &[Kind]) -> Vec<Option<u32>> {
     let mut groups: Vec<Option<u32>> = vec![None; kinds.len()];
     for (number, kind) in kinds.iter().enumerate() {
         for other in kind.relations.iter().flat_map(|relation| &relation.kinds) {
-            let [one, other] = [number, *other as usize].map(|kind| groups[kind].unwrap_or(kind as u32));
+            let [one, other] =
+                [number, *other as usize].map(|kind| groups[kind].unwrap_or(kind as u32));
             let first = one.min(other);
             let joined = [one, other].map(Some);
-            groups.iter_mut().filter(|group| joined.contains(group)).for_each(|group| *group = Some(first));
+            groups
+                .iter_mut()
+                .filter(|group| joined.contains(group))
+                .for_each(|group| *group = Some(first));
             groups[one as usize] = Some(first);
             groups[other as usize] = Some(first);
         }

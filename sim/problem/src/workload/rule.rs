@@ -24,8 +24,8 @@ pub use learned::{Learned, Loss, Row};
 
 use super::{Affinities, Demand, Free, Held, Room, WHOLE, Workload};
 use crate::model::{
-    AttributeCondition, Condition, Container, ContainerId, Credits, Enforce, Expression, Instance, RequestId,
-    Value, amount,
+    AttributeCondition, Condition, Container, ContainerId, Credits, Enforce, Expression, Instance,
+    RequestId, Value, amount,
 };
 use crate::random::{Purpose, draw, unit};
 
@@ -63,15 +63,28 @@ impl Rule {
     }
 
     /// The names of the rules that have one.
-    pub const NAMES: [&str; 6] =
-        ["random", "best_fit", "spread", "least_allocated", "most_allocated", "fragmentation"];
+    pub const NAMES: [&str; 6] = [
+        "random",
+        "best_fit",
+        "spread",
+        "least_allocated",
+        "most_allocated",
+        "fragmentation",
+    ];
 
     /// The rule of that name.
     pub fn named(name: &str) -> Option<Self> {
         let [random, best_fit, spread] = [Self::Random, Self::BestFit, Self::Spread];
-        [random, best_fit, spread, Self::LeastAllocated, Self::MostAllocated, Self::Fragmentation]
-            .into_iter()
-            .find(|rule| rule.name() == Some(name))
+        [
+            random,
+            best_fit,
+            spread,
+            Self::LeastAllocated,
+            Self::MostAllocated,
+            Self::Fragmentation,
+        ]
+        .into_iter()
+        .find(|rule| rule.name() == Some(name))
     }
 
     /// Its name; `None` for tables and formulas.
@@ -120,11 +133,21 @@ impl Scorer {
         let amounts: Vec<Demand> = container
             .nodes()
             .map(|node| {
-                workload.resources.iter().map(|resource| amount(container, node, &resource.name)).collect()
+                workload
+                    .resources
+                    .iter()
+                    .map(|resource| amount(container, node, &resource.name))
+                    .collect()
             })
             .collect();
-        let largest = (0..workload.resources.len())
-            .map(|resource| amounts.iter().map(|amount| amount[resource]).max().unwrap_or(0).max(1) as f64);
+        let largest = (0..workload.resources.len()).map(|resource| {
+            amounts
+                .iter()
+                .map(|amount| amount[resource])
+                .max()
+                .unwrap_or(0)
+                .max(1) as f64
+        });
         let sharing = Sharing::new(&workload.kinds);
         let may_run = sharing.map(|kind| may_run(kind, container));
         let allocated = Allocated::new(workload);
@@ -134,13 +157,21 @@ impl Scorer {
             true => worth(kind, container),
             false => vec![None],
         });
-        let affinities = Affinities::new(workload, container, &sharing, |kind| may_run[kind][0].clone());
+        let affinities = Affinities::new(workload, container, &sharing, |kind| {
+            may_run[kind][0].clone()
+        });
         let fragments = matches!(workload.rule, Rule::Fragmentation)
             .then(|| Fragments::new(workload, &may_run, &amounts))
             .flatten();
         let largest: Vec<f64> = largest.collect();
         let valuer = match &workload.rule {
-            Rule::Learned(table) => Some(Valuer::new(table, workload, &may_run, &largest, amounts.len())),
+            Rule::Learned(table) => Some(Valuer::new(
+                table,
+                workload,
+                &may_run,
+                &largest,
+                amounts.len(),
+            )),
             _ => None,
         };
         Self {
@@ -162,7 +193,9 @@ impl Scorer {
     /// Whether a node may run a task, however full it is.
     #[inline]
     pub fn may_run(&self, kind: usize, task: usize, node: ContainerId) -> bool {
-        self.may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node.index()])
+        self.may_run[kind][task]
+            .as_ref()
+            .is_none_or(|nodes| nodes[node.index()])
     }
 
     /// A kind, with the places that its conditions count on these nodes.
@@ -183,31 +216,60 @@ impl Scorer {
     /// For each node, the number of its class. Nodes of one class bid the same if they have the same room.
     pub fn classes(&self) -> Vec<u32> {
         // Kinds of one group have the same lists: see `Sharing`.
-        let sets = Vec::from_iter(self.may_run.iter().flatten().flatten().unique_by(|set| set.as_ptr()));
-        let worth = Vec::from_iter(self.worth.iter().flatten().flatten().unique_by(|worth| worth.as_ptr()));
+        let sets = Vec::from_iter(
+            self.may_run
+                .iter()
+                .flatten()
+                .flatten()
+                .unique_by(|set| set.as_ptr()),
+        );
+        let worth = Vec::from_iter(
+            self.worth
+                .iter()
+                .flatten()
+                .flatten()
+                .unique_by(|worth| worth.as_ptr()),
+        );
         let key = |node: usize| -> Vec<u64> {
             let runs = sets.iter().map(|nodes| u64::from(nodes[node]));
             let worth = worth.iter().map(|nodes| nodes[node].to_bits());
             let others = match &self.workload.rule {
                 Rule::Random => vec![node as u64],
                 Rule::Formula(formula) => self.inputs(formula, ContainerId::at(node)),
-                Rule::Spread | Rule::LeastAllocated | Rule::MostAllocated => self.amounts[node].to_vec(),
+                Rule::Spread | Rule::LeastAllocated | Rule::MostAllocated => {
+                    self.amounts[node].to_vec()
+                }
                 _ => Vec::new(),
             };
             runs.chain(worth).chain(others).collect()
         };
         let mut keys = IndexSet::new();
-        (0..self.amounts.len()).map(|node| keys.insert_full(key(node)).0 as u32).collect()
+        (0..self.amounts.len())
+            .map(|node| keys.insert_full(key(node)).0 as u32)
+            .collect()
     }
 
     /// The bits of all numbers that a formula can read from a node, apart from what is free.
     fn inputs(&self, formula: &Expression, node: ContainerId) -> Vec<u64> {
         let container = &self.instance.container;
-        let attributes =
-            formula.attributes().iter().map(|name| container.attribute(node, name)?.in_formula());
-        let kinds = self.workload.kinds.iter().filter(|kind| !kind.conditions.is_empty());
-        let bases = kinds.flat_map(|kind| kind.request.ids().map(|task| kind.base(container, node, task)));
-        attributes.chain(bases).map(|number| number.map_or(u64::MAX, f64::to_bits)).collect()
+        let attributes = formula
+            .attributes()
+            .iter()
+            .map(|name| container.attribute(node, name)?.in_formula());
+        let kinds = self
+            .workload
+            .kinds
+            .iter()
+            .filter(|kind| !kind.conditions.is_empty());
+        let bases = kinds.flat_map(|kind| {
+            kind.request
+                .ids()
+                .map(|task| kind.base(container, node, task))
+        });
+        attributes
+            .chain(bases)
+            .map(|number| number.map_or(u64::MAX, f64::to_bits))
+            .collect()
     }
 
     /// Whether bids depend on the job, and not only on its kind and on what is free.
@@ -246,7 +308,10 @@ impl Scorer {
         room: &Room,
     ) -> Option<Credits> {
         let demands = &self.workload.kinds[kind].demands;
-        if !tasks.iter().all(|task| room.fits(&demands[usize::from(*task)])) {
+        if !tasks
+            .iter()
+            .all(|task| room.fits(&demands[usize::from(*task)]))
+        {
             return None;
         }
         let worth = &self.worth[kind];
@@ -257,8 +322,16 @@ impl Scorer {
                 .sum::<f64>()
         };
         // A soft condition rules no node out, however much it is worth.
-        let with_wishes = |credits: f64| Credits::from_f64((credits + worth()).min(Credits::LIMIT.to_f64()));
-        let random = || unit(draw(self.seed, Purpose::JobCredits, job as u64, node.0.into()));
+        let with_wishes =
+            |credits: f64| Credits::from_f64((credits + worth()).min(Credits::LIMIT.to_f64()));
+        let random = || {
+            unit(draw(
+                self.seed,
+                Purpose::JobCredits,
+                job as u64,
+                node.0.into(),
+            ))
+        };
         if let (Rule::Random, [_]) = (&self.workload.rule, tasks) {
             return with_wishes(random());
         }
@@ -278,18 +351,26 @@ impl Scorer {
             Rule::Random => random(),
             Rule::BestFit => {
                 let rests = self.largest.iter().enumerate();
-                -rests.map(|(resource, most)| after.amount(resource) as f64 / most).sum::<f64>()
+                -rests
+                    .map(|(resource, most)| after.amount(resource) as f64 / most)
+                    .sum::<f64>()
             }
             Rule::Spread => {
-                let amounts =
-                    self.amounts[node.index()].iter().enumerate().filter(|(_, amount)| **amount > 0);
-                let rests = amounts.map(|(resource, amount)| after.amount(resource) as f64 / *amount as f64);
-                let (count, sum) = rests.fold((0, 0.0), |(count, sum), rest| (count + 1, sum + rest));
+                let amounts = self.amounts[node.index()]
+                    .iter()
+                    .enumerate()
+                    .filter(|(_, amount)| **amount > 0);
+                let rests = amounts
+                    .map(|(resource, amount)| after.amount(resource) as f64 / *amount as f64);
+                let (count, sum) =
+                    rests.fold((0, 0.0), |(count, sum), rest| (count + 1, sum + rest));
                 sum / f64::from(count.max(1))
             }
             Rule::LeastAllocated | Rule::MostAllocated => {
                 let demands = tasks.iter().map(|task| &demands[usize::from(*task)]);
-                self.allocated.as_ref()?.points(&self.amounts[node.index()], &after, demands)
+                self.allocated
+                    .as_ref()?
+                    .points(&self.amounts[node.index()], &after, demands)
             }
             Rule::Fragmentation => {
                 let fragments = self.fragments.as_ref()?;
@@ -317,7 +398,10 @@ impl Scorer {
     pub fn losses(&self, kind: usize, node: ContainerId, room: &Room) -> Vec<Loss> {
         let mut after = room.clone();
         self.take(kind, 0, node, &mut after);
-        self.valuer.as_ref().map(|valuer| valuer.losses(node, room, &after)).unwrap_or_default()
+        self.valuer
+            .as_ref()
+            .map(|valuer| valuer.losses(node, room, &after))
+            .unwrap_or_default()
     }
 
     /// Takes what several tasks need from a node, each from the unit that suits the rule best. If that leaves too little for one of them, they
@@ -332,10 +416,15 @@ impl Scorer {
         let demand = |task: &u16| &self.workload.kinds[kind].demands[usize::from(*task)];
         // A single task needs no copy of the room.
         if let [task] = tasks {
-            return room.fits(demand(task)).then(|| vec![self.take(kind, *task, node, room)]);
+            return room
+                .fits(demand(task))
+                .then(|| vec![self.take(kind, *task, node, room)]);
         }
         let mut rest = room.clone();
-        let take = |task| rest.fits(demand(task)).then(|| self.take(kind, *task, node, &mut rest));
+        let take = |task| {
+            rest.fits(demand(task))
+                .then(|| self.take(kind, *task, node, &mut rest))
+        };
         let held: Option<Vec<Held>> = tasks.iter().map(take).collect();
         if held.is_some() {
             *room = rest;
@@ -366,10 +455,16 @@ impl Scorer {
         let resources = &self.workload.resources;
         let value = |name: &str| match name.strip_prefix(FREE) {
             Some(free) => {
-                let resource = resources.iter().position(|resource| *resource.name == *free)?;
+                let resource = resources
+                    .iter()
+                    .position(|resource| *resource.name == *free)?;
                 Some(room.amount(resource) as f64 / WHOLE as f64)
             }
-            None => self.instance.container.attribute(node, name).and_then(Value::in_formula),
+            None => self
+                .instance
+                .container
+                .attribute(node, name)
+                .and_then(Value::in_formula),
         };
         let credits = tasks.iter().map(|task| {
             let base = self.workload.kinds[kind].base(
@@ -398,33 +493,50 @@ impl<'k> Sharing<'k> {
         let (mut keys, mut firsts) = (IndexSet::new(), Vec::new());
         let group = |kind: &'k super::Kind| {
             // Patterns and thresholds cannot be hashed, but their text can.
-            let tests =
-                kind.conditions.iter().filter_map(Condition::as_attribute).map(|it| format!("{it:?}"));
+            let tests = kind
+                .conditions
+                .iter()
+                .filter_map(Condition::as_attribute)
+                .map(|it| format!("{it:?}"));
             let types = kind.request.nodes.iter().map(|task| &task.fits);
-            let (group, is_new) =
-                keys.insert_full((kind.held.is_some(), types.collect_vec(), tests.collect_vec()));
+            let (group, is_new) = keys.insert_full((
+                kind.held.is_some(),
+                types.collect_vec(),
+                tests.collect_vec(),
+            ));
             firsts.extend(is_new.then_some(kind));
             group
         };
-        Self { groups: kinds.iter().map(group).collect(), firsts }
+        Self {
+            groups: kinds.iter().map(group).collect(),
+            firsts,
+        }
     }
 
     /// For each kind, what `compute` gives for the first one of its group.
     pub fn map<T: Clone>(&self, compute: impl Fn(&super::Kind) -> T) -> Vec<T> {
         let computed = self.firsts.iter().copied().map(compute).collect_vec();
-        self.groups.iter().map(|group| computed[*group].clone()).collect()
+        self.groups
+            .iter()
+            .map(|group| computed[*group].clone())
+            .collect()
     }
 }
 
 /// For each task of a kind, which nodes it may run on; `None` for all.
 fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[bool]>>> {
-    let has_tests = kind.conditions.iter().any(|condition| matches!(condition, Condition::Attribute(_)));
+    let has_tests = kind
+        .conditions
+        .iter()
+        .any(|condition| matches!(condition, Condition::Attribute(_)));
     let of_task = |task: RequestId| {
         if kind.held.is_some() {
             return Some(vec![false; container.len()].into());
         }
-        let (is_free, base) =
-            (kind.request.nodes[task.index()].fits.is_empty() && !has_tests, kind.bases(container, task));
+        let (is_free, base) = (
+            kind.request.nodes[task.index()].fits.is_empty() && !has_tests,
+            kind.bases(container, task),
+        );
         (!is_free).then(|| container.nodes().map(|node| base(node).is_some()).collect())
     };
     kind.request.ids().map(of_task).collect()
@@ -433,7 +545,11 @@ fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[bool]>>
 /// For each task of a kind, the weights of the soft conditions that each node meets; `None` if there are none.
 fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[f64]>>> {
     let of_task = |task: RequestId| {
-        let own = kind.conditions.iter().filter_map(Condition::as_attribute).filter(|it| it.node == task);
+        let own = kind
+            .conditions
+            .iter()
+            .filter_map(Condition::as_attribute)
+            .filter(|it| it.node == task);
         let soft = own.filter_map(|condition| match condition.enforce {
             Enforce::Soft(weight) if weight != Credits::ZERO => Some((condition, weight.to_f64())),
             _ => None,
@@ -481,7 +597,9 @@ fn best_unit(
         after.take(demand, unit);
         worth(&after)
     };
-    let Some(resource) = divided else { return (worth(None), None) };
+    let Some(resource) = divided else {
+        return (worth(None), None);
+    };
     let rests = units(room, resource);
     let mut best: Option<(f64, u32, u16)> = None;
     for (unit, rest) in rests.iter().enumerate() {
@@ -489,11 +607,16 @@ fn best_unit(
             continue;
         }
         let found = (worth(Some((resource, unit as u16))), *rest, unit as u16);
-        if best.is_none_or(|(most, fullest, _)| found.0 > most || found.0 == most && *rest < fullest) {
+        if best
+            .is_none_or(|(most, fullest, _)| found.0 > most || found.0 == most && *rest < fullest)
+        {
             best = Some(found);
         }
     }
-    best.map_or_else(|| (worth(None), None), |(worth, _, unit)| (worth, Some((resource, unit))))
+    best.map_or_else(
+        || (worth(None), None),
+        |(worth, _, unit)| (worth, Some((resource, unit))),
+    )
 }
 
 /// The rests of the units of a resource.

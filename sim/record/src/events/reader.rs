@@ -94,12 +94,18 @@ pub fn read_events(folder: &Path, take: Receiver) -> Result<Option<PathBuf>, Rea
 
 fn event_kind(name: &[u8]) -> Result<&'static str, String> {
     let known = KINDS.iter().find(|kind| kind.as_bytes() == name);
-    known.copied().ok_or_else(|| format!("unknown kind `{}`", name.escape_ascii()))
+    known
+        .copied()
+        .ok_or_else(|| format!("unknown kind `{}`", name.escape_ascii()))
 }
 
 fn message_kind(name: &[u8]) -> Result<MessageKind, String> {
-    let known = MessageKind::ALL.iter().find(|kind| kind.name().as_bytes() == name);
-    known.copied().ok_or_else(|| format!("unknown kind of message `{}`", name.escape_ascii()))
+    let known = MessageKind::ALL
+        .iter()
+        .find(|kind| kind.name().as_bytes() == name);
+    known
+        .copied()
+        .ok_or_else(|| format!("unknown kind of message `{}`", name.escape_ascii()))
 }
 
 fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
@@ -117,7 +123,10 @@ fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
             request: row.optional(4)?,
             credits: credits.map(|credits| Credits::from_micros((credits * 1e6).round() as i64)),
             bytes: row.optional(7)?,
-            message: row.text(10).map(|name| message_kind(name.as_bytes())).transpose()?,
+            message: row
+                .text(10)
+                .map(|name| message_kind(name.as_bytes()))
+                .transpose()?,
         })
     })
 }
@@ -152,7 +161,10 @@ fn read_group(group: &dyn RowGroupReader, take: Receiver) -> Result<(), Damage> 
             request: request.next()?.map(i32::cast_unsigned),
             credits: credits.next()?.map(Credits::from_micros),
             bytes: bytes.next()?.map(i32::cast_unsigned),
-            message: message.next()?.map(|name| message_kind(name.data())).transpose()?,
+            message: message
+                .next()?
+                .map(|name| message_kind(name.data()))
+                .transpose()?,
         })?;
     }
     Ok(())
@@ -168,16 +180,25 @@ struct Column<T: DataType> {
 
 impl<T: DataType> Column<T> {
     fn open(group: &dyn RowGroupReader, name: &str, nullable: bool) -> Result<Self, Damage> {
-        let found = group.metadata().schema_descr().columns().iter().find_position(|column| {
-            column.path().string() == name
-                && column.physical_type() == T::get_physical_type()
-                && (column.max_def_level(), column.max_rep_level()) == (nullable.into(), 0)
-        });
+        let found = group
+            .metadata()
+            .schema_descr()
+            .columns()
+            .iter()
+            .find_position(|column| {
+                column.path().string() == name
+                    && column.physical_type() == T::get_physical_type()
+                    && (column.max_def_level(), column.max_rep_level()) == (nullable.into(), 0)
+            });
         let (position, column) =
             found.ok_or_else(|| format!("column `{name}` is missing or has another type"))?;
         let pages = GuardedPages(group.get_column_page_reader(position)?);
         let reader = ColumnReaderImpl::new(column.clone(), Box::new(pages));
-        Ok(Self { reader, levels: IntoIter::default(), values: IntoIter::default() })
+        Ok(Self {
+            reader,
+            levels: IntoIter::default(),
+            values: IntoIter::default(),
+        })
     }
 
     /// The next cell; `None` if it is empty.
@@ -191,11 +212,17 @@ impl<T: DataType> Column<T> {
 
     fn read_batch(&mut self) -> Result<(), Damage> {
         let (mut levels, mut values) = (Vec::new(), Vec::new());
-        let (rows, ..) = self.reader.read_records(BATCH_ROWS, Some(&mut levels), None, &mut values)?;
+        let (rows, ..) =
+            self.reader
+                .read_records(BATCH_ROWS, Some(&mut levels), None, &mut values)?;
         // A column that cannot be empty has no levels in the file.
         levels.resize(rows, 1);
         (self.levels, self.values) = (levels.into_iter(), values.into_iter());
-        if rows == 0 { Err("rows are missing".into()) } else { Ok(()) }
+        if rows == 0 {
+            Err("rows are missing".into())
+        } else {
+            Ok(())
+        }
     }
 
     fn required(&mut self) -> Result<T::T, Damage> {
@@ -216,10 +243,19 @@ impl Iterator for GuardedPages {
 
 impl PageReader for GuardedPages {
     fn get_next_page(&mut self) -> Result<Option<Page>> {
-        let Some(page) = self.0.get_next_page()? else { return Ok(None) };
-        let most = if page.is_dictionary_page() { MOST_DICTIONARY_VALUES } else { MOST_PAGE_VALUES };
+        let Some(page) = self.0.get_next_page()? else {
+            return Ok(None);
+        };
+        let most = if page.is_dictionary_page() {
+            MOST_DICTIONARY_VALUES
+        } else {
+            MOST_PAGE_VALUES
+        };
         if page.num_values() > most {
-            return Err(ParquetError::General(format!("a page claims {} values", page.num_values())));
+            return Err(ParquetError::General(format!(
+                "a page claims {} values",
+                page.num_values()
+            )));
         }
         Ok(Some(page))
     }

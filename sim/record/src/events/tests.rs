@@ -15,17 +15,26 @@ const REQUESTS: u32 = 4;
 fn kind() -> impl Strategy<Value = EventKind> {
     let node = || (0..NODES).prop_map(ContainerId);
     let request = || (0..REQUESTS).prop_map(RequestId);
-    let credits = || (-1_000_000_000_000_000_i64..=1_000_000_000_000_000).prop_map(Credits::from_micros);
+    let credits =
+        || (-1_000_000_000_000_000_i64..=1_000_000_000_000_000).prop_map(Credits::from_micros);
     prop_oneof![
         Just(EventKind::Started),
-        (request(), credits(), any::<u32>()).prop_map(|(request, credits, version)| EventKind::Bid {
-            request,
-            credits,
-            version
+        (request(), credits(), any::<u32>()).prop_map(|(request, credits, version)| {
+            EventKind::Bid {
+                request,
+                credits,
+                version,
+            }
         }),
-        (request(), any::<u32>()).prop_map(|(request, version)| EventKind::BidWithdrawn { request, version }),
-        (request(), prop::option::of(node()), credits())
-            .prop_map(|(request, holder, credits)| EventKind::Assigned { request, holder, credits }),
+        (request(), any::<u32>())
+            .prop_map(|(request, version)| EventKind::BidWithdrawn { request, version }),
+        (request(), prop::option::of(node()), credits()).prop_map(|(request, holder, credits)| {
+            EventKind::Assigned {
+                request,
+                holder,
+                credits,
+            }
+        }),
         (node(), any::<u32>()).prop_map(|(to, bytes)| EventKind::Sent { to, bytes }),
         (node(), any::<u32>(), any::<u32>()).prop_map(|(from, bytes, hops)| EventKind::Delivered {
             from,
@@ -42,7 +51,13 @@ fn events(most: usize) -> impl Strategy<Value = Vec<Event>> {
     prop::collection::vec(event, 0..most).prop_map(|mut events| {
         events.sort_by_key(|(at, _, _)| *at);
         let events = events.into_iter();
-        events.map(|(at, node, kind)| Event { at, node: ContainerId(node), kind }).collect()
+        events
+            .map(|(at, node, kind)| Event {
+                at,
+                node: ContainerId(node),
+                kind,
+            })
+            .collect()
     })
 }
 
@@ -58,9 +73,16 @@ fn many_events() -> Vec<Event> {
                     version: 1,
                 },
                 1 => EventKind::StateChanged { fingerprint: bits },
-                _ => EventKind::Sent { to: ContainerId((bits >> 8) as u32 % NODES), bytes: 60 },
+                _ => EventKind::Sent {
+                    to: ContainerId((bits >> 8) as u32 % NODES),
+                    bytes: 60,
+                },
             };
-            Event { at, node: ContainerId((bits >> 40) as u32 % NODES), kind }
+            Event {
+                at,
+                node: ContainerId((bits >> 40) as u32 % NODES),
+                kind,
+            }
         })
         .collect()
 }
@@ -83,14 +105,24 @@ fn bids_of(events: &[Event]) -> BidRecord {
         .iter()
         .filter_map(|event| {
             let (request, credits) = match event.kind {
-                EventKind::Bid { request, credits, .. } => (request, Some(credits.to_f64())),
+                EventKind::Bid {
+                    request, credits, ..
+                } => (request, Some(credits.to_f64())),
                 EventKind::BidWithdrawn { request, .. } => (request, None),
                 _ => return None,
             };
-            Some(RecordedBid { at: event.at, bidder: event.node.to_string(), request: request.0, credits })
+            Some(RecordedBid {
+                at: event.at,
+                bidder: event.node.to_string(),
+                request: request.0,
+                credits,
+            })
         })
         .collect();
-    BidRecord { total: bids.len() as u64, bids }
+    BidRecord {
+        total: bids.len() as u64,
+        bids,
+    }
 }
 
 proptest! {
@@ -119,20 +151,59 @@ fn the_same_events_give_the_same_bytes_over_several_row_groups() {
 #[test]
 fn the_table_as_csv_is_as_documented() {
     let folder = tempfile::tempdir().unwrap();
-    let (node, request, credits) = (ContainerId(1), RequestId(2), Credits::from_micros(5_250_000));
-    let topic = Topic { kind: MessageKind::Bids, about: Some(2) };
+    let (node, request, credits) = (
+        ContainerId(1),
+        RequestId(2),
+        Credits::from_micros(5_250_000),
+    );
+    let topic = Topic {
+        kind: MessageKind::Bids,
+        about: Some(2),
+    };
     let kinds = [
         EventKind::Started,
-        EventKind::Bid { request, credits, version: 3 },
-        EventKind::BidWithdrawn { request, version: 4 },
-        EventKind::Assigned { request, holder: Some(node), credits },
-        EventKind::Assigned { request, holder: None, credits: Credits::ZERO },
-        EventKind::Sent { to: node, bytes: 60 },
-        EventKind::Delivered { from: node, bytes: 60, hops: 7, topic },
-        EventKind::StateChanged { fingerprint: u64::MAX },
+        EventKind::Bid {
+            request,
+            credits,
+            version: 3,
+        },
+        EventKind::BidWithdrawn {
+            request,
+            version: 4,
+        },
+        EventKind::Assigned {
+            request,
+            holder: Some(node),
+            credits,
+        },
+        EventKind::Assigned {
+            request,
+            holder: None,
+            credits: Credits::ZERO,
+        },
+        EventKind::Sent {
+            to: node,
+            bytes: 60,
+        },
+        EventKind::Delivered {
+            from: node,
+            bytes: 60,
+            hops: 7,
+            topic,
+        },
+        EventKind::StateChanged {
+            fingerprint: u64::MAX,
+        },
     ];
-    let events: Vec<Event> =
-        kinds.into_iter().zip(0..).map(|(kind, at)| Event { at, node: ContainerId(0), kind }).collect();
+    let events: Vec<Event> = kinds
+        .into_iter()
+        .zip(0..)
+        .map(|(kind, at)| Event {
+            at,
+            node: ContainerId(0),
+            kind,
+        })
+        .collect();
     let table = write(folder.path(), EventFormat::Csv, &events);
     insta::assert_snapshot!(String::from_utf8(table).unwrap());
 }
@@ -144,7 +215,10 @@ fn a_file_cut_off_anywhere_is_an_error_that_names_it() {
     for format in EventFormat::ALL {
         let bytes = write(folder.path(), format, &events);
         let path = folder.path().join(format.file_name());
-        for length in (0..bytes.len()).step_by(7).filter(|length| bytes[..*length].last() != Some(&b'\n')) {
+        for length in (0..bytes.len())
+            .step_by(7)
+            .filter(|length| bytes[..*length].last() != Some(&b'\n'))
+        {
             fs::write(&path, &bytes[..length]).unwrap();
             let error = read(folder.path()).unwrap_err();
             assert_eq!(error.path, path, "{length}");
@@ -183,7 +257,9 @@ fn a_full_disk_is_an_error_that_names_the_file() {
         let folder = tempfile::tempdir().unwrap();
         std::os::unix::fs::symlink("/dev/full", folder.path().join(format.file_name())).unwrap();
         let written = EventLog::create(folder.path(), format).and_then(|mut log| {
-            many_events().iter().try_for_each(|event| log.observe(event))?;
+            many_events()
+                .iter()
+                .try_for_each(|event| log.observe(event))?;
             log.finish()
         });
         let error = written.unwrap_err();
@@ -197,13 +273,29 @@ fn every_kind_of_event_reads_back_with_its_name() {
     let (node, request, credits) = (ContainerId(1), RequestId(2), Credits::ONE);
     let others = [
         EventKind::Started,
-        EventKind::Bid { request, credits, version: 3 },
-        EventKind::BidWithdrawn { request, version: 4 },
-        EventKind::Assigned { request, holder: None, credits },
+        EventKind::Bid {
+            request,
+            credits,
+            version: 3,
+        },
+        EventKind::BidWithdrawn {
+            request,
+            version: 4,
+        },
+        EventKind::Assigned {
+            request,
+            holder: None,
+            credits,
+        },
         EventKind::Sent { to: node, bytes: 5 },
         EventKind::Doubled { to: node, bytes: 5 },
         EventKind::Lost { to: node, bytes: 5 },
-        EventKind::Delivered { from: node, bytes: 6, hops: 7, topic: Topic::default() },
+        EventKind::Delivered {
+            from: node,
+            bytes: 6,
+            hops: 7,
+            topic: Topic::default(),
+        },
         EventKind::StateChanged { fingerprint: 8 },
         EventKind::Stopped,
         EventKind::Restarted { incarnation: 1 },
@@ -215,7 +307,9 @@ fn every_kind_of_event_reads_back_with_its_name() {
         JobChange::Finished,
         JobChange::Refused,
     ];
-    let kinds = others.into_iter().chain(changes.map(|change| EventKind::Job { job: 9, change }));
+    let kinds = others
+        .into_iter()
+        .chain(changes.map(|change| EventKind::Job { job: 9, change }));
     let events: Vec<Event> = kinds.map(|kind| Event { at: 0, node, kind }).collect();
     for format in EventFormat::ALL {
         let folder = tempfile::tempdir().unwrap();
@@ -226,6 +320,12 @@ fn every_kind_of_event_reads_back_with_its_name() {
             Ok(())
         })
         .unwrap();
-        assert_eq!(names, events.iter().map(|event| event.kind.name()).collect::<Vec<_>>());
+        assert_eq!(
+            names,
+            events
+                .iter()
+                .map(|event| event.kind.name())
+                .collect::<Vec<_>>()
+        );
     }
 }

@@ -113,7 +113,8 @@ impl Replay {
     pub const MOST_LETTERS: usize = 1_200_000;
 
     /// The letters of levels, from empty to full.
-    pub const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    pub const LETTERS: &[u8; 64] =
+        b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
     /// The letter of a share from 0 to 1. Only 0 is empty, and only 1 is full.
     pub fn letter(share: f64) -> char {

@@ -45,29 +45,65 @@ pub fn compose(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     let reading = "Each graph is a candidate: every request node stitched to a container node of a fitting type. \
                    Squares: request nodes.";
     let mut scene = heading::begin(&title(candidates), &which(summary), reading);
-    let shown: Vec<_> =
-        candidates.shown.iter().map(|one| (one, Stitches::of(graph, &one.stitching))).collect();
-    let holders = shown.iter().flat_map(|(_, stitches)| stitches.holders()).collect();
+    let shown: Vec<_> = candidates
+        .shown
+        .iter()
+        .map(|one| (one, Stitches::of(graph, &one.stitching)))
+        .collect();
+    let holders = shown
+        .iter()
+        .flat_map(|(_, stitches)| stitches.holders())
+        .collect();
     let drawing = Drawing::new(graph, &holders, &FORMAT, LAYOUT_SEED);
     // Room for names above and below, and more for each request node beyond two on one node.
-    let most_held =
-        shown.iter().flat_map(|(_, stitches)| stitches.0.iter().flatten().counts().into_values()).max();
+    let most_held = shown
+        .iter()
+        .flat_map(|(_, stitches)| stitches.0.iter().flatten().counts().into_values())
+        .max();
     let room = 16.0 + 9.0 * most_held.unwrap_or(0).clamp(2, 8) as f64;
     let height = VERDICT_HEIGHT + drawing.height + 2.0 * room + 12.0;
-    scene.grid(&shown, COLUMNS, height, |scene, (candidate, stitches), cell| {
-        let Area { left, top, right, bottom } = cell;
-        let frame = [(left, top), (right, top), (right, bottom), (left, bottom), (left, top)];
-        scene.line(frame.map(|(x, y)| point(x, y)), 0.5, style::GRID);
-        write_verdict(scene, cell, candidate);
-        let area = Area { top: top + VERDICT_HEIGHT, ..cell };
-        draw_stitched(scene, graph, &drawing.stitched(stitches, area, room), stitches, area);
-    });
+    scene.grid(
+        &shown,
+        COLUMNS,
+        height,
+        |scene, (candidate, stitches), cell| {
+            let Area {
+                left,
+                top,
+                right,
+                bottom,
+            } = cell;
+            let frame = [
+                (left, top),
+                (right, top),
+                (right, bottom),
+                (left, bottom),
+                (left, top),
+            ];
+            scene.line(frame.map(|(x, y)| point(x, y)), 0.5, style::GRID);
+            write_verdict(scene, cell, candidate);
+            let area = Area {
+                top: top + VERDICT_HEIGHT,
+                ..cell
+            };
+            draw_stitched(
+                scene,
+                graph,
+                &drawing.stitched(stitches, area, room),
+                stitches,
+                area,
+            );
+        },
+    );
     drawing.draw_legend(&mut scene);
     let excerpt = (drawing.nodes.len() < graph.container.len()).then(|| {
         let (drawn, all) = (count(drawing.nodes.len()), counted(graph.container.len(), "container node"));
         format!("An excerpt of {drawn} of {all}: the holders in the candidates shown, and some of their neighbours.")
     });
-    Some(heading::end(scene, notes(candidates).into_iter().chain(excerpt)))
+    Some(heading::end(
+        scene,
+        notes(candidates).into_iter().chain(excerpt),
+    ))
 }
 
 /// The layers of the best candidate, or, if none is valid, of the one with the highest welfare; `None` without candidates.
@@ -75,38 +111,72 @@ pub fn layers(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     let candidates = listed(summary)?;
     let best = &candidates.shown[0];
     let stitches = Stitches::of(graph, &best.stitching);
-    let (on, worth) = (counted(stitches.holders().len(), "container node"), credits(best.welfare));
-    let title = match (best.passes(), best.is_valid(), counted(best.violations.len(), "rule")) {
+    let (on, worth) = (
+        counted(stitches.holders().len(), "container node"),
+        credits(best.welfare),
+    );
+    let title = match (
+        best.passes(),
+        best.is_valid(),
+        counted(best.violations.len(), "rule"),
+    ) {
         (true, ..) if candidates.all == 1 => {
             format!("The only candidate stitches to {on} and is worth {worth}")
         }
-        (true, ..) => format!("The best of {} stitches to {on} and is worth {worth}", judged(candidates)),
-        (_, true, _) => format!("No candidate passes the validators; the best valid one is worth {worth}"),
-        (.., broken) => format!("No candidate is valid; the one with the highest welfare violates {broken}"),
+        (true, ..) => format!(
+            "The best of {} stitches to {on} and is worth {worth}",
+            judged(candidates)
+        ),
+        (_, true, _) => {
+            format!("No candidate passes the validators; the best valid one is worth {worth}")
+        }
+        (.., broken) => {
+            format!("No candidate is valid; the one with the highest welfare violates {broken}")
+        }
     };
     let reading = "Request nodes above, the container graph below; dotted lines are stitches.";
     let mut scene = heading::begin(&title, &which(summary), reading);
-    let mut notes =
-        stitching::draw(&mut scene, graph, &stitches, LAYOUT_SEED, (&BTreeSet::new(), &BTreeSet::new()));
+    let mut notes = stitching::draw(
+        &mut scene,
+        graph,
+        &stitches,
+        LAYOUT_SEED,
+        (&BTreeSet::new(), &BTreeSet::new()),
+    );
     notes.push(format!("The candidate is {}.", verdict(best)));
     Some(heading::end(scene, notes.into_iter().chain(faults(best))))
 }
 
 /// The candidates, if any are shown.
 fn listed(summary: &StudySummary) -> Option<&CandidatesSummary> {
-    summary.problem.as_ref()?.candidates.as_ref().filter(|candidates| !candidates.shown.is_empty())
+    summary
+        .problem
+        .as_ref()?
+        .candidates
+        .as_ref()
+        .filter(|candidates| !candidates.shown.is_empty())
 }
 
 fn which(summary: &StudySummary) -> String {
-    let (nodes, edges) = (counted(summary.about.nodes, "node"), counted(summary.about.edges, "edge"));
-    format!("{} · exhaustive · {nodes}, {edges}", heading::SUBTITLE.shorten(&summary.name, 350.0))
+    let (nodes, edges) = (
+        counted(summary.about.nodes, "node"),
+        counted(summary.about.edges, "edge"),
+    );
+    format!(
+        "{} · exhaustive · {nodes}, {edges}",
+        heading::SUBTITLE.shorten(&summary.name, 350.0)
+    )
 }
 
 /// The candidates that were judged: `24 candidates`, `the first 10 of 24 candidates`.
 fn judged(candidates: &CandidatesSummary) -> String {
     match candidates.judged {
         all if all == candidates.all => counted(all, "candidate"),
-        judged => format!("the first {} of {} candidates", count(judged), count(candidates.all)),
+        judged => format!(
+            "the first {} of {} candidates",
+            count(judged),
+            count(candidates.all)
+        ),
     }
 }
 
@@ -121,15 +191,29 @@ fn title(candidates: &CandidatesSummary) -> String {
         (valid, all) if valid == all => format!("All {judged} are valid"),
         (valid, _) => format!("{} of {judged} are valid", count(valid)),
     };
-    let has_validators = candidates.shown.iter().any(|candidate| !candidate.validators.is_empty());
+    let has_validators = candidates
+        .shown
+        .iter()
+        .any(|candidate| !candidate.validators.is_empty());
     let passing = match candidates.passing {
         passing if !has_validators || passing == candidates.valid => String::new(),
         0 => ", none passes the validators".to_owned(),
         passing => format!(", {} pass the validators", count(passing)),
     };
-    let these = if candidates.judged < candidates.all { " of these" } else { "" };
-    match candidates.shown.iter().find(|candidate| candidate.is_valid()) {
-        Some(best) => format!("{valid}{passing}; the best{these} is worth {}", credits(best.welfare)),
+    let these = if candidates.judged < candidates.all {
+        " of these"
+    } else {
+        ""
+    };
+    match candidates
+        .shown
+        .iter()
+        .find(|candidate| candidate.is_valid())
+    {
+        Some(best) => format!(
+            "{valid}{passing}; the best{these} is worth {}",
+            credits(best.welfare)
+        ),
         None => format!("{valid}{passing}"),
     }
 }
@@ -146,28 +230,48 @@ fn verdict(candidate: &CandidateSummary) -> String {
 
 /// A sentence for each violation, and for each validator that fails.
 fn faults(candidate: &CandidateSummary) -> Vec<String> {
-    let broken = candidate
-        .violations
+    let broken = candidate.violations.iter().map(|one| {
+        format!(
+            "{} on {}: {}",
+            one.condition,
+            one.nodes.join(", "),
+            one.message
+        )
+    });
+    let failed = candidate
+        .validators
         .iter()
-        .map(|one| format!("{} on {}: {}", one.condition, one.nodes.join(", "), one.message));
-    let failed = candidate.validators.iter().filter(|validator| !validator.ok);
-    broken.chain(failed.map(|validator| format!("{}: {}", validator.name, validator.message))).collect()
+        .filter(|validator| !validator.ok);
+    broken
+        .chain(failed.map(|validator| format!("{}: {}", validator.name, validator.message)))
+        .collect()
 }
 
 /// Writes the verdict above a graph: a sign, a few words, and the first fault.
 fn write_verdict(scene: &mut Scene, cell: Area, candidate: &CandidateSummary) {
-    let (sign, color) =
-        if candidate.passes() { ("✓", style::DARK_GREEN) } else { ("✗", style::VERMILLION) };
+    let (sign, color) = if candidate.passes() {
+        ("✓", style::DARK_GREEN)
+    } else {
+        ("✗", style::VERMILLION)
+    };
     let at = point(cell.left + 8.0, cell.top + 13.0);
     scene.text(sign, at, HEADING.color(color));
-    scene.text(&HEADING.cut(&verdict(candidate), cell.width() - 30.0), at + point(15.0, 0.0), HEADING);
+    scene.text(
+        &HEADING.cut(&verdict(candidate), cell.width() - 30.0),
+        at + point(15.0, 0.0),
+        HEADING,
+    );
     let explanation = match faults(candidate).as_slice() {
         [] => return,
         [only] => only.clone(),
         [first, more @ ..] => format!("{first} (and {} more)", more.len()),
     };
     let face = Face::new(10.0).color(style::MUTED);
-    for (line, down) in face.wrap(&explanation, cell.width() - 16.0, 2).iter().zip([16.0, 29.0]) {
+    for (line, down) in face
+        .wrap(&explanation, cell.width() - 16.0, 2)
+        .iter()
+        .zip([16.0, 29.0])
+    {
         scene.text(line, at + point(0.0, down), face);
     }
 }
@@ -183,13 +287,21 @@ fn draw_stitched(
     let (mut labels, mut placed) = (drawing.labels(area), BTreeMap::new());
     let names: Vec<&String> = graph.request.iter().map(|node| &node.name).collect();
     for (request, holder) in stitches.0.iter().enumerate() {
-        let Some(holder) = holder.and_then(|holder| drawing.node(holder)) else { continue };
+        let Some(holder) = holder.and_then(|holder| drawing.node(holder)) else {
+            continue;
+        };
         let name = REQUEST_NAME.shorten_among(names[request], &names, 80.0);
         let size = point(REQUEST_NAME.width(&name) + 2.0 * SQUARE + 6.0, 13.0);
-        let Some(label) = labels.find(holder.at, holder.radius + 11.0, size, true) else { continue };
+        let Some(label) = labels.find(holder.at, holder.radius + 11.0, size, true) else {
+            continue;
+        };
         let is_left = label.area.centre().x < holder.at.x - 1.0;
         let square = point(
-            if is_left { label.area.right - SQUARE } else { label.area.left + SQUARE },
+            if is_left {
+                label.area.right - SQUARE
+            } else {
+                label.area.left + SQUARE
+            },
             label.area.centre().y,
         );
         labels.taken.push(label.area);
@@ -197,7 +309,10 @@ fn draw_stitched(
         placed.insert(request as u32, (square, holder, name, is_left));
     }
     drawing.draw_edges(scene);
-    for (from, to) in graph.request_edges.iter().filter_map(|(from, to)| placed.get(from).zip(placed.get(to)))
+    for (from, to) in graph
+        .request_edges
+        .iter()
+        .filter_map(|(from, to)| placed.get(from).zip(placed.get(to)))
     {
         scene.line([from.0, to.0], 1.2, style::VERMILLION.mix(0.35));
     }
@@ -206,7 +321,11 @@ fn draw_stitched(
     }
     drawing.draw_nodes(scene);
     for (square, _, name, is_left) in placed.into_values() {
-        let (face, side) = if is_left { (REQUEST_NAME.right_aligned(), -1.0) } else { (REQUEST_NAME, 1.0) };
+        let (face, side) = if is_left {
+            (REQUEST_NAME.right_aligned(), -1.0)
+        } else {
+            (REQUEST_NAME, 1.0)
+        };
         let at = square + point(side * (SQUARE + 4.0), 0.0);
         scene.fill(face.area(&name, at).grown(0.5), style::PAPER.mix(0.8));
         scene.fill(Area::around(square, SQUARE), style::VERMILLION);
@@ -217,15 +336,25 @@ fn draw_stitched(
 
 fn notes(candidates: &CandidatesSummary) -> Vec<String> {
     let (mut notes, shown) = (Vec::new(), candidates.shown.len());
-    let good = candidates.shown.iter().filter(|candidate| candidate.passes()).count();
+    let good = candidates
+        .shown
+        .iter()
+        .filter(|candidate| candidate.passes())
+        .count();
     if candidates.judged > shown as u64 {
         let kinds = match shown - good {
             _ if good == 0 => "those with the highest welfare".to_owned(),
             0 => "the best".to_owned(),
-            others => format!("the best {good} and, of the others, the {others} with the highest welfare"),
+            others => {
+                format!("the best {good} and, of the others, the {others} with the highest welfare")
+            }
         };
         let rest = count(candidates.judged - shown as u64);
-        notes.push(format!("{} of {} drawn, {kinds}; {rest} left out.", count(shown), judged(candidates)));
+        notes.push(format!(
+            "{} of {} drawn, {kinds}; {rest} left out.",
+            count(shown),
+            judged(candidates)
+        ));
     }
     if candidates.judged < candidates.all {
         let first = count(candidates.judged);

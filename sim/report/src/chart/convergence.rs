@@ -20,26 +20,51 @@ const MOMENT_ROW: f64 = 18.0;
 
 /// The chart; `None` without a course.
 pub fn compose(recording: &Recording) -> Option<Scene> {
-    let course = recording.course.as_ref().filter(|course| !course.time_ms.is_empty())?;
+    let course = recording
+        .course
+        .as_ref()
+        .filter(|course| !course.time_ms.is_empty())?;
     let summary = &recording.summary;
     let mut scene = heading::begin_run(summary, &title(summary), &stitched(summary));
-    let (end_ms, captions, moments) =
-        (course.end_ms(summary.ended_at_ms), Captions::of(&[summary]), moments(summary));
+    let (end_ms, captions, moments) = (
+        course.end_ms(summary.ended_at_ms),
+        Captions::of(&[summary]),
+        moments(summary),
+    );
     let labels = scene.row(MOMENT_ROW * moments.len() as f64);
     let mut panel = |(name, meaning), height, upwards: Axis| {
-        let from =
-            if upwards.low == 0.0 { String::new() } else { format!(" (axis from {})", amount(upwards.low)) };
+        let from = if upwards.low == 0.0 {
+            String::new()
+        } else {
+            format!(" (axis from {})", amount(upwards.low))
+        };
         let area = wide_panel(&mut scene, &format!("{name}: {meaning}{from}"), height);
         Plot::new(&mut scene, area, Axis::time(end_ms), upwards)
     };
     let agreement = panel(captions.agreement, 170.0, Axis::shares());
-    let welfare = panel(captions.welfare, 120.0, Axis::rounded(course.welfare.iter().copied(), 3));
-    let in_flight = panel(captions.in_flight, 80.0, Axis::counts(course.in_flight.iter().copied()));
-    let curves =
-        [(&agreement, &course.agreement, style::BLUE), (&welfare, &course.welfare, style::VERMILLION)];
+    let welfare = panel(
+        captions.welfare,
+        120.0,
+        Axis::rounded(course.welfare.iter().copied(), 3),
+    );
+    let in_flight = panel(
+        captions.in_flight,
+        80.0,
+        Axis::counts(course.in_flight.iter().copied()),
+    );
+    let curves = [
+        (&agreement, &course.agreement, style::BLUE),
+        (&welfare, &course.welfare, style::VERMILLION),
+    ];
     for (plot, values, color) in curves {
-        let corners = plot.steps(course.time_ms.iter().copied().zip(values.iter().copied()), end_ms);
-        corners.last().into_iter().for_each(|last| scene.disc(*last, 3.0, color));
+        let corners = plot.steps(
+            course.time_ms.iter().copied().zip(values.iter().copied()),
+            end_ms,
+        );
+        corners
+            .last()
+            .into_iter()
+            .for_each(|last| scene.disc(*last, 3.0, color));
         scene.line(corners, 2.0, color);
     }
     match summary.watches_all_in_flight() {
@@ -47,15 +72,21 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         // Nothing is known of the time between two samples.
         false => {
             let samples = course.time_ms.iter().zip(&course.in_flight);
-            for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0) {
+            for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0)
+            {
                 let (x, top) = (in_flight.x(*at), in_flight.y(*messages as f64));
-                scene.fill(Area::new(x - 1.0, top, x + 1.0, in_flight.area.bottom), style::SKY);
+                scene.fill(
+                    Area::new(x - 1.0, top, x + 1.0, in_flight.area.bottom),
+                    style::SKY,
+                );
             }
         }
     }
     in_flight.draw_axis_below(&mut scene);
     let plots = [agreement, welfare, in_flight];
-    plots.iter().for_each(|plot| disturbances::mark(&mut scene, plot, &summary.disturbances));
+    plots
+        .iter()
+        .for_each(|plot| disturbances::mark(&mut scene, plot, &summary.disturbances));
     mark_moments(&mut scene, &plots, &moments, labels);
     Some(heading::end(scene, notes(summary)))
 }
@@ -64,7 +95,11 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
 fn title(summary: &Summary) -> String {
     let (request, ended) = (summary.request(), time(summary.ended_at_ms));
     let share = percent(request.agreement);
-    match (summary.verdict.as_str(), request.converged_at_ms.map(time), request.quiescent_at_ms.map(time)) {
+    match (
+        summary.verdict.as_str(),
+        request.converged_at_ms.map(time),
+        request.quiescent_at_ms.map(time),
+    ) {
         _ if summary.partial => format!("Interrupted after {ended}, at an agreement of {share}"),
         _ if summary.components == 0 => super::NO_NODE_LEFT.to_owned(),
         ("converged", Some(agreed), Some(silent)) => {
@@ -75,7 +110,9 @@ fn title(summary: &Summary) -> String {
             format!("No agreement: silent after {silent}, but only {share} hold the final view")
         }
         ("oscillating", ..) => format!("No agreement: oscillating until the end at {ended}"),
-        ("exhausted", ..) => format!("No verdict: still busy at the limit of {ended}, agreement {share}"),
+        ("exhausted", ..) => {
+            format!("No verdict: still busy at the limit of {ended}, agreement {share}")
+        }
         (verdict, ..) => format!("Run ended as {verdict} after {ended}, agreement {share}"),
     }
 }
@@ -87,10 +124,20 @@ fn stitched(summary: &Summary) -> String {
         (_, 0) => "Nothing was requested".to_owned(),
         (1, 1) => "The request node is stitched".to_owned(),
         (2, 2) => "Both request nodes stitched".to_owned(),
-        (stitched, all) if stitched == all => format!("All {} stitched", counted(all, "request node")),
-        (stitched, all) => format!("{} of {} stitched", count(stitched), counted(all, "request node")),
+        (stitched, all) if stitched == all => {
+            format!("All {} stitched", counted(all, "request node"))
+        }
+        (stitched, all) => format!(
+            "{} of {} stitched",
+            count(stitched),
+            counted(all, "request node")
+        ),
     };
-    let valid = if request.valid { "" } else { ", but the stitching is not valid" };
+    let valid = if request.valid {
+        ""
+    } else {
+        ", but the stitching is not valid"
+    };
     format!("{how_many}, welfare {}{valid}.", credits(request.welfare))
 }
 
@@ -123,10 +170,19 @@ fn notes(summary: &Summary) -> Vec<String> {
 /// Bars narrower than a point are merged, with the greatest height.
 fn draw_in_flight(scene: &mut Scene, plot: &Plot, course: &CourseRecord) {
     let mut bars = vec![plot.between((0.0, 0.0), (0.0, 0.0))];
-    for (at, messages) in course.time_ms.iter().zip(&course.in_flight).filter(|(at, _)| at.is_finite()) {
+    for (at, messages) in course
+        .time_ms
+        .iter()
+        .zip(&course.in_flight)
+        .filter(|(at, _)| at.is_finite())
+    {
         let last = bars.last_mut().expect("there is a first bar");
         // Times only fall in damaged recordings.
-        let (left, right, top) = (last.right, plot.x(*at).max(last.right), plot.y(*messages as f64));
+        let (left, right, top) = (
+            last.right,
+            plot.x(*at).max(last.right),
+            plot.y(*messages as f64),
+        );
         match last.width() < 1.0 {
             true => (last.right, last.top) = (right, last.top.min(top)),
             false => bars.push(Area::new(left, top, right, plot.area.bottom)),
@@ -147,27 +203,65 @@ struct Moment {
 
 fn moments(summary: &Summary) -> Vec<Moment> {
     let moment = |at: Option<f64>, name, color, dash| {
-        at.filter(|at| at.is_finite()).map(|at_ms| Moment { at_ms, name, color, dash })
+        at.filter(|at| at.is_finite()).map(|at_ms| Moment {
+            at_ms,
+            name,
+            color,
+            dash,
+        })
     };
-    let converged = moment(summary.request().converged_at_ms, "converged", style::DARK_GREEN, 9.0);
+    let converged = moment(
+        summary.request().converged_at_ms,
+        "converged",
+        style::DARK_GREEN,
+        9.0,
+    );
     converged
         .into_iter()
-        .chain(moment(summary.request().quiescent_at_ms, "silent", style::INK, 2.5))
+        .chain(moment(
+            summary.request().quiescent_at_ms,
+            "silent",
+            style::INK,
+            2.5,
+        ))
         .collect()
 }
 
 /// Marks each moment by a dashed line through the plots, but not through their headings. The labels above are in separate rows,
 /// in an order in which no line crosses a label.
 fn mark_moments(scene: &mut Scene, plots: &[Plot], moments: &[Moment], labels: Area) {
-    let leftwards = moments.iter().any(|moment| plots[0].across.share(moment.at_ms) > 0.5);
-    for (position, Moment { at_ms, name, color, dash }) in moments.iter().enumerate() {
-        let row = if leftwards { moments.len() - 1 - position } else { position };
-        let at = point(plots[0].x(*at_ms), labels.top + (row as f64 + 0.5) * MOMENT_ROW);
-        let through = plots.iter().map(|plot| [plot.area.top - 4.0, plot.area.bottom]);
+    let leftwards = moments
+        .iter()
+        .any(|moment| plots[0].across.share(moment.at_ms) > 0.5);
+    for (
+        position,
+        Moment {
+            at_ms,
+            name,
+            color,
+            dash,
+        },
+    ) in moments.iter().enumerate()
+    {
+        let row = if leftwards {
+            moments.len() - 1 - position
+        } else {
+            position
+        };
+        let at = point(
+            plots[0].x(*at_ms),
+            labels.top + (row as f64 + 0.5) * MOMENT_ROW,
+        );
+        let through = plots
+            .iter()
+            .map(|plot| [plot.area.top - 4.0, plot.area.bottom]);
         for ends in through.chain([[at.y - 5.0, labels.bottom + 8.0]]) {
             scene.dashes(ends.map(|y| point(at.x, y)), *dash, 1.5, *color);
         }
-        let (label, face) = (format!("{name} {}", time(*at_ms)), Face::new(12.0).color(*color));
+        let (label, face) = (
+            format!("{name} {}", time(*at_ms)),
+            Face::new(12.0).color(*color),
+        );
         match leftwards && at.x - face.width(&label) > style::MARGIN {
             true => scene.text(&label, at - point(4.0, 0.0), face.right_aligned()),
             false => scene.text(&label, at + point(4.0, 0.0), face),

@@ -17,8 +17,10 @@ const MOST_NAMED: usize = 6;
 /// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if it returns.
 pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
     for is_loss in [true, false] {
-        let places =
-            disturbances.iter().filter(|one| one.what.is_loss() == is_loss).map(|one| plot.x(one.at_ms));
+        let places = disturbances
+            .iter()
+            .filter(|one| one.what.is_loss() == is_loss)
+            .map(|one| plot.x(one.at_ms));
         // Lines that would touch are one line.
         for x in places.dedup_by(|last, next| next - last < 1.5) {
             let ends = [point(x, plot.area.top - 3.0), point(x, plot.area.bottom)];
@@ -33,13 +35,20 @@ pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
 /// Says what the lines are; `None` without disturbances.
 pub fn note(summary: &Summary) -> Option<String> {
     let all = &summary.disturbances;
-    let named = all.iter().take(MOST_NAMED).map(|one| format!("{one} at {}", time(one.at_ms)));
+    let named = all
+        .iter()
+        .take(MOST_NAMED)
+        .map(|one| format!("{one} at {}", time(one.at_ms)));
     let more = (all.len() > MOST_NAMED).then(|| match is_whole(all) {
         true => format!("and {} more", count(all.len() - MOST_NAMED)),
         false => format!("and more; only the first {} are drawn", count(all.len())),
     });
-    (!all.is_empty())
-        .then(|| format!("Vertical grey lines (dashed: a return): {}.", named.chain(more).join(", ")))
+    (!all.is_empty()).then(|| {
+        format!(
+            "Vertical grey lines (dashed: a return): {}.",
+            named.chain(more).join(", ")
+        )
+    })
 }
 
 /// Whether a list is too short to have been cut.
@@ -49,9 +58,15 @@ fn is_whole(disturbances: &[Disturbance]) -> bool {
 
 /// The nodes that are down in the end; none if the list does not reach that far.
 pub fn stopped(disturbances: &[Disturbance]) -> BTreeSet<&str> {
-    let latest =
-        disturbances.iter().rev().filter(|_| is_whole(disturbances)).unique_by(|one| one.node.as_deref());
-    latest.filter(|one| one.what.is_loss()).filter_map(|one| one.node.as_deref()).collect()
+    let latest = disturbances
+        .iter()
+        .rev()
+        .filter(|_| is_whole(disturbances))
+        .unique_by(|one| one.node.as_deref());
+    latest
+        .filter(|one| one.what.is_loss())
+        .filter_map(|one| one.node.as_deref())
+        .collect()
 }
 
 #[cfg(test)]

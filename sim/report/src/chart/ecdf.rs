@@ -32,12 +32,14 @@ pub struct Curve {
 
 /// The chart of at most [`style::MOST_SERIES`] curves. `title` is the result, and `which` says which runs these are.
 pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -> Scene {
-    let reading =
-        "Each curve is the share of all runs that converged within a time, or within a number of messages.";
+    let reading = "Each curve is the share of all runs that converged within a time, or within a number of messages.";
     let mut scene = heading::begin(title, which, reading);
     let names: Vec<&str> = curves.iter().map(|curve| curve.name.as_str()).collect();
     let labels = curves.iter().map(|curve| {
-        match (LABEL.shorten_among(&curve.name, &names, NAME_WIDTH), curve.converged.len()) {
+        match (
+            LABEL.shorten_among(&curve.name, &names, NAME_WIDTH),
+            curve.converged.len(),
+        ) {
             (name, converged) if converged == curve.runs => name,
             (name, converged) => format!("{name}, {} of {}", count(converged), count(curve.runs)),
         }
@@ -46,20 +48,49 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
     let mut panel = |heading: &str, metric: fn(&(f64, f64)) -> f64, unit, title: &str, in_words| {
         let of = |curve: &Curve| Distribution::new(curve.converged.iter().map(metric), curve.runs);
         let distributions: Vec<Distribution> = curves.iter().map(of).collect();
-        let across = Axis::amounts(distributions.iter().flat_map(|one| one.values.iter().copied()), unit);
-        let area = wide_panel(&mut scene, &format!("{heading}, % of all runs of each"), 190.0);
-        let area = Area { right: style::RIGHT - KEY_WIDTH - LABEL.widest(&labels), ..area };
+        let across = Axis::amounts(
+            distributions
+                .iter()
+                .flat_map(|one| one.values.iter().copied()),
+            unit,
+        );
+        let area = wide_panel(
+            &mut scene,
+            &format!("{heading}, % of all runs of each"),
+            190.0,
+        );
+        let area = Area {
+            right: style::RIGHT - KEY_WIDTH - LABEL.widest(&labels),
+            ..area
+        };
         let plot = Plot::new(&mut scene, area, across.titled(title), Axis::shares());
         draw(&mut scene, &plot, &distributions, &labels, in_words);
     };
-    let (sign, unit) = time_unit(greatest(curves.iter().flat_map(|curve| &curve.converged).map(|run| run.0)));
+    let (sign, unit) = time_unit(greatest(
+        curves
+            .iter()
+            .flat_map(|curve| &curve.converged)
+            .map(|run| run.0),
+    ));
     let title = format!("simulated time since the start of the run, {sign}");
     panel("Time to converge", |run| run.0, unit, &title, time);
     let in_words = |messages: f64| counted(messages as u64, "message");
-    panel("Messages until silent", |run| run.1, 1.0, "messages sent until the run was silent", in_words);
-    let cut =
-        names.iter().filter(|name| LABEL.width(name) > NAME_WIDTH).map(|name| format!("In full: {name}."));
-    heading::end(scene, cut.chain((curves.len() == 1).then(|| BAND.to_owned())).chain(notes))
+    panel(
+        "Messages until silent",
+        |run| run.1,
+        1.0,
+        "messages sent until the run was silent",
+        in_words,
+    );
+    let cut = names
+        .iter()
+        .filter(|name| LABEL.width(name) > NAME_WIDTH)
+        .map(|name| format!("In full: {name}."));
+    heading::end(
+        scene,
+        cut.chain((curves.len() == 1).then(|| BAND.to_owned()))
+            .chain(notes),
+    )
 }
 
 /// Draws the curves of one panel. If there are several, each has the mark of its series on its rise.
@@ -75,11 +106,19 @@ fn draw(
     if let [curve] = curves {
         if let Some(reach) = curve.reach() {
             let lower = corners(curve, -reach).into_iter().rev();
-            scene.polygon(corners(curve, reach).into_iter().chain(lower), style::SKY.mix(0.22));
+            scene.polygon(
+                corners(curve, reach).into_iter().chain(lower),
+                style::SKY.mix(0.22),
+            );
         }
-        for (share, value) in [0.5, 0.9].into_iter().filter_map(|share| Some((share, curve.within(share)?))) {
-            let (label, at) =
-                (format!("{} % within {}", share * 100.0, in_words(value)), plot.at(value, share));
+        for (share, value) in [0.5, 0.9]
+            .into_iter()
+            .filter_map(|share| Some((share, curve.within(share)?)))
+        {
+            let (label, at) = (
+                format!("{} % within {}", share * 100.0, in_words(value)),
+                plot.at(value, share),
+            );
             scene.disc(at, 3.5, style::BLUE);
             // A label is below and right of the curve, or above and left of it, so that the curve does not cross it.
             match at.x + 10.0 + LABEL.width(&label) <= plot.area.right {
@@ -112,8 +151,14 @@ struct Distribution {
 
 impl Distribution {
     fn new(values: impl Iterator<Item = f64>, runs: usize) -> Self {
-        let values: Vec<f64> = values.filter(|value| value.is_finite()).sorted_by(f64::total_cmp).collect();
-        Self { runs: runs.max(values.len()).max(1), values }
+        let values: Vec<f64> = values
+            .filter(|value| value.is_finite())
+            .sorted_by(f64::total_cmp)
+            .collect();
+        Self {
+            runs: runs.max(values.len()).max(1),
+            values,
+        }
     }
 
     /// The share of all runs that do not exceed a value.
@@ -137,7 +182,10 @@ impl Distribution {
 
     /// The values from 0 on at which the share rises, each with that share plus `raised`.
     fn steps(&self, raised: f64) -> impl Iterator<Item = (f64, f64)> {
-        [0.0].iter().chain(&self.values).map(move |value| (*value, self.share(*value) + raised))
+        [0.0]
+            .iter()
+            .chain(&self.values)
+            .map(move |value| (*value, self.share(*value) + raised))
     }
 }
 
@@ -180,10 +228,21 @@ mod tests {
     fn the_band_of_a_curve_narrows_with_the_root_of_the_runs() {
         let spread = |runs: usize| Distribution::new((0..runs).map(|run| run as f64), runs);
         let (few, many) = (spread(25).reach().unwrap(), spread(100).reach().unwrap());
-        assert!((few / many - 2.0).abs() < 1e-9 && (many - 0.1358).abs() < 1e-4, "{few} {many}");
+        assert!(
+            (few / many - 2.0).abs() < 1e-9 && (many - 0.1358).abs() < 1e-4,
+            "{few} {many}"
+        );
         assert_eq!(spread(5).reach(), None, "it would span everything");
-        assert_eq!(Distribution::new([3.0; 30].into_iter(), 30).reach(), None, "nothing was drawn");
+        assert_eq!(
+            Distribution::new([3.0; 30].into_iter(), 30).reach(),
+            None,
+            "nothing was drawn"
+        );
         assert_eq!(Distribution::new(std::iter::empty(), 30).reach(), None);
-        assert!(Distribution::new([3.0; 29].into_iter(), 30).reach().is_some());
+        assert!(
+            Distribution::new([3.0; 29].into_iter(), 30)
+                .reach()
+                .is_some()
+        );
     }
 }

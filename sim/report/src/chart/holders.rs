@@ -21,7 +21,11 @@ pub struct Band<'a> {
 /// The bands of a request node in time order, up to the end of the run. A holder keeps it until the next sample.
 pub fn bands<'a>(request: &'a RequestCourse, time_ms: &[f64], end_ms: f64) -> Vec<Band<'a>> {
     let (mut bands, mut latest) = (Vec::<Band<'a>>::new(), 0.0_f64);
-    for (at, holder) in time_ms.iter().zip(&request.holder).filter(|(at, _)| at.is_finite()) {
+    for (at, holder) in time_ms
+        .iter()
+        .zip(&request.holder)
+        .filter(|(at, _)| at.is_finite())
+    {
         // Times rise in every recording that was not damaged.
         latest = latest.max(*at);
         match bands.last_mut() {
@@ -29,7 +33,11 @@ pub fn bands<'a>(request: &'a RequestCourse, time_ms: &[f64], end_ms: f64) -> Ve
             Some(band) => band.end_ms = latest,
             None => {}
         }
-        bands.push(Band { holder: holder.as_deref(), start_ms: latest, end_ms: end_ms.max(latest) });
+        bands.push(Band {
+            holder: holder.as_deref(),
+            start_ms: latest,
+            end_ms: end_ms.max(latest),
+        });
     }
     bands
 }
@@ -40,11 +48,18 @@ pub fn shares<'a, 'b: 'a>(
     (start_ms, end_ms): (f64, f64),
 ) -> Vec<(Option<&'b str>, f64)> {
     let mut held: BTreeMap<Option<&str>, f64> = BTreeMap::new();
-    for band in bands.into_iter().filter(|band| band.start_ms <= end_ms && start_ms <= band.end_ms) {
-        *held.entry(band.holder).or_default() += band.end_ms.min(end_ms) - band.start_ms.max(start_ms);
+    for band in bands
+        .into_iter()
+        .filter(|band| band.start_ms <= end_ms && start_ms <= band.end_ms)
+    {
+        *held.entry(band.holder).or_default() +=
+            band.end_ms.min(end_ms) - band.start_ms.max(start_ms);
     }
     let all = held.values().sum::<f64>().max(1e-300);
-    let mut shares: Vec<_> = held.into_iter().map(|(holder, time)| (holder, time / all)).collect();
+    let mut shares: Vec<_> = held
+        .into_iter()
+        .map(|(holder, time)| (holder, time / all))
+        .collect();
     shares.sort_by(|one, other| other.1.total_cmp(&one.1));
     shares
 }
@@ -57,9 +72,15 @@ pub fn is_reassigned(request: &RequestCourse, sample: usize) -> bool {
 
 /// The reassignments that the samples do not show: how many there were between each sample and the next.
 pub fn unseen_reassignments(request: &RequestCourse) -> impl Iterator<Item = u64> {
-    request.flips.windows(2).zip(request.holder.windows(2)).map(|(flips, holders)| {
-        flips[1].saturating_sub(flips[0]).saturating_sub(u64::from(holders[0] != holders[1]))
-    })
+    request
+        .flips
+        .windows(2)
+        .zip(request.holder.windows(2))
+        .map(|(flips, holders)| {
+            flips[1]
+                .saturating_sub(flips[0])
+                .saturating_sub(u64::from(holders[0] != holders[1]))
+        })
 }
 
 #[cfg(test)]
@@ -67,18 +88,33 @@ mod tests {
     use super::*;
 
     fn course(holders: &[&str], flips: &[u64]) -> RequestCourse {
-        let holder = holders.iter().map(|holder| Some((*holder).to_owned())).collect();
-        RequestCourse { name: "x".to_owned(), holder, flips: flips.to_vec() }
+        let holder = holders
+            .iter()
+            .map(|holder| Some((*holder).to_owned()))
+            .collect();
+        RequestCourse {
+            name: "x".to_owned(),
+            holder,
+            flips: flips.to_vec(),
+        }
     }
 
     #[test]
     fn the_shares_of_a_stretch_match_its_time() {
-        let holders: Vec<&str> = (0..400).map(|sample| if sample % 4 == 0 { "A" } else { "B" }).collect();
+        let holders: Vec<&str> = (0..400)
+            .map(|sample| if sample % 4 == 0 { "A" } else { "B" })
+            .collect();
         let times: Vec<f64> = (0..400).map(f64::from).collect();
         let course = course(&holders, &[]);
         let bands = bands(&course, &times, 400.0);
-        assert_eq!(shares(&bands, (0.0, 400.0)), [(Some("B"), 0.75), (Some("A"), 0.25)]);
-        assert_eq!(shares(&bands, (3.5, 4.5)), [(Some("A"), 0.5), (Some("B"), 0.5)]);
+        assert_eq!(
+            shares(&bands, (0.0, 400.0)),
+            [(Some("B"), 0.75), (Some("A"), 0.25)]
+        );
+        assert_eq!(
+            shares(&bands, (3.5, 4.5)),
+            [(Some("A"), 0.5), (Some("B"), 0.5)]
+        );
     }
 
     #[test]

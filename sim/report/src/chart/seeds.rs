@@ -38,27 +38,46 @@ struct Seed<'a> {
 /// The chart; `None` if no complete run has samples. `courses` has them by seed.
 pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Option<Scene> {
     let seeds = results.runs.iter().filter_map(|run| {
-        let course = courses.get(&run.seed).filter(|course| !course.time_ms.is_empty())?;
+        let course = courses
+            .get(&run.seed)
+            .filter(|course| !course.time_ms.is_empty())?;
         let value = |metric| results.study.value(run, metric);
         let end_ms = course.end_ms(value("ended_at_ms").unwrap_or_default());
-        Some(Seed { run, course, converged_at_ms: value("converged_at_ms"), end_ms, flips: value("flips") })
+        Some(Seed {
+            run,
+            course,
+            converged_at_ms: value("converged_at_ms"),
+            end_ms,
+            flips: value("flips"),
+        })
     });
     let seeds: Vec<Seed<'_>> = seeds.take(MOST_PANELS).collect();
     let (_, longest_ms) = range(seeds.iter().map(|seed| seed.end_ms))?;
-    let needed = seeds.iter().filter_map(|seed| Some(seed.end_ms.max(TIMES_LONGEST * seed.converged_at_ms?)));
-    let end_ms =
-        Some(greatest(needed)).filter(|needed| *needed > 0.0).map_or(longest_ms, |end| end.min(longest_ms));
+    let needed = seeds
+        .iter()
+        .filter_map(|seed| Some(seed.end_ms.max(TIMES_LONGEST * seed.converged_at_ms?)));
+    let end_ms = Some(greatest(needed))
+        .filter(|needed| *needed > 0.0)
+        .map_or(longest_ms, |end| end.min(longest_ms));
     let reading = "Each panel is a seed. Curve: agreement, the share of live nodes that hold what their component settles on. \
                    Ticks: changes of holder.";
     let mut scene = heading::begin(&title(results), &which(&results.summary), reading);
-    scene.grid(&seeds, COLUMNS.min(seeds.len()), 112.0, |scene, seed, cell| seed.draw(scene, cell, end_ms));
+    scene.grid(
+        &seeds,
+        COLUMNS.min(seeds.len()),
+        112.0,
+        |scene, seed, cell| seed.draw(scene, cell, end_ms),
+    );
     let below = scene.row(8.0).centre();
     scene.text(&Axis::time(end_ms).title, below, NOTE.centred());
 
-    let (mut notes, runs, interrupted) = (Vec::new(), results.runs.len(), results.summary.interrupted);
+    let (mut notes, runs, interrupted) =
+        (Vec::new(), results.runs.len(), results.summary.interrupted);
     if seeds.len() < runs {
         let (drawn, all, rest) = (seeds.len(), counted(runs, "run"), count(runs - seeds.len()));
-        notes.push(format!("{drawn} of {all} drawn: those with the lowest seeds; {rest} left out."));
+        notes.push(format!(
+            "{drawn} of {all} drawn: those with the lowest seeds; {rest} left out."
+        ));
     }
     if longest_ms > end_ms {
         notes.push(format!(
@@ -67,14 +86,20 @@ pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Opti
         ));
     }
     if interrupted > 0 {
-        notes.push(format!("The command was interrupted before {} more had ended.", count(interrupted)));
+        notes.push(format!(
+            "The command was interrupted before {} more had ended.",
+            count(interrupted)
+        ));
     }
     Some(heading::end(scene, notes))
 }
 
 /// How many runs converge and how long that takes, in one sentence.
 fn title(results: &Results) -> String {
-    let times = results.runs.iter().filter_map(|run| results.study.value(run, "converged_at_ms"));
+    let times = results
+        .runs
+        .iter()
+        .filter_map(|run| results.study.value(run, "converged_at_ms"));
     let (least, most) = range(times.clone()).unwrap_or_default();
     let when = [time(least), time(most)].iter().dedup().join(" to ");
     let outcomes = match results.summary.outcomes.len() {
@@ -96,10 +121,19 @@ impl Seed<'_> {
     /// Draws its panel, with a time axis that ends at `end_ms`.
     fn draw(&self, scene: &mut Scene, cell: Area, end_ms: f64) {
         self.write_heading(scene, cell, end_ms);
-        let area = Area::new(cell.left + 42.0, cell.top + 28.0, cell.right, cell.bottom - STRIP);
+        let area = Area::new(
+            cell.left + 42.0,
+            cell.top + 28.0,
+            cell.right,
+            cell.bottom - STRIP,
+        );
         let plot = Plot::new(scene, area, Axis::time(end_ms).titled(""), Axis::shares());
         let (course, until) = (self.course, self.end_ms.min(end_ms));
-        let samples = course.time_ms.iter().copied().zip(course.agreement.iter().copied());
+        let samples = course
+            .time_ms
+            .iter()
+            .copied()
+            .zip(course.agreement.iter().copied());
         let corners = plot.steps(samples.filter(|(at, _)| *at <= until), until);
         // A thin line keeps fast oscillations legible.
         let width = if corners.len() > 300 { 0.7 } else { 1.8 };
@@ -108,27 +142,59 @@ impl Seed<'_> {
             scene.disc(plot.at(converged, 1.0), 3.2, style::DARK_GREEN);
         }
         let is_change = |(sample, at): &(usize, &f64)| {
-            **at <= end_ms && course.requests.iter().any(|request| is_reassigned(request, *sample))
+            **at <= end_ms
+                && course
+                    .requests
+                    .iter()
+                    .any(|request| is_reassigned(request, *sample))
         };
-        let changes = course.time_ms.iter().enumerate().skip(1).filter(is_change).map(|(_, at)| plot.x(*at));
+        let changes = course
+            .time_ms
+            .iter()
+            .enumerate()
+            .skip(1)
+            .filter(is_change)
+            .map(|(_, at)| plot.x(*at));
         for x in changes.dedup_by(|last, next| next - last < 1.0) {
-            scene.line([point(x, area.bottom + 4.0), point(x, cell.bottom)], 1.0, style::VERMILLION);
+            scene.line(
+                [point(x, area.bottom + 4.0), point(x, cell.bottom)],
+                1.0,
+                style::VERMILLION,
+            );
         }
-        Plot { area: Area { bottom: cell.bottom, ..area }, ..plot }.draw_axis_below(scene);
+        Plot {
+            area: Area {
+                bottom: cell.bottom,
+                ..area
+            },
+            ..plot
+        }
+        .draw_axis_below(scene);
     }
 
     /// Writes the seed and the result of its run.
     fn write_heading(&self, scene: &mut Scene, cell: Area, end_ms: f64) {
-        let (name, at) = (format!("seed {}", self.run.seed), point(cell.left, cell.top + 12.0));
+        let (name, at) = (
+            format!("seed {}", self.run.seed),
+            point(cell.left, cell.top + 12.0),
+        );
         scene.text(&name, at, LABEL.bold());
         let ended = match self.converged_at_ms {
             Some(converged) => format!("converged {}", time(converged)),
-            None if self.end_ms > end_ms => format!("{}, until {}", self.run.verdict, time(self.end_ms)),
+            None if self.end_ms > end_ms => {
+                format!("{}, until {}", self.run.verdict, time(self.end_ms))
+            }
             None => self.run.verdict.clone(),
         };
-        let result =
-            [ended].into_iter().chain(self.flips.map(|flips| counted(flips as u64, "change"))).join(", ");
+        let result = [ended]
+            .into_iter()
+            .chain(self.flips.map(|flips| counted(flips as u64, "change")))
+            .join(", ");
         let at = at + point(LABEL.bold().width(&name) + 8.0, 0.0);
-        scene.text(&NOTE.cut(&result, cell.right + style::GAP / 2.0 - at.x), at, NOTE);
+        scene.text(
+            &NOTE.cut(&result, cell.right + style::GAP / 2.0 - at.x),
+            at,
+            NOTE,
+        );
     }
 }

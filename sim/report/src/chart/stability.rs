@@ -37,11 +37,13 @@ struct Row<'a> {
 
 /// The chart; `None` without a course.
 pub fn compose(recording: &Recording) -> Option<Scene> {
-    let course = recording.course.as_ref().filter(|course| !course.time_ms.is_empty())?;
+    let course = recording
+        .course
+        .as_ref()
+        .filter(|course| !course.time_ms.is_empty())?;
     let summary = &recording.summary;
     let end_ms = course.end_ms(summary.ended_at_ms);
-    let reading =
-        "Each band is a request node, coloured by the container node that most nodes name as its holder.";
+    let reading = "Each band is a request node, coloured by the container node that most nodes name as its holder.";
     let mut scene = heading::begin_run(summary, &title(summary, course), reading);
     let rows = rows(course, end_ms);
     // The position of a holder is that of its colour.
@@ -51,7 +53,12 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let names: Vec<&str> = rows.iter().map(|row| row.request.name.as_str()).collect();
     let left = style::MARGIN + 8.0 + LABEL.widest(&names).clamp(118.0, 320.0);
     let plot = |area: Area| Plot {
-        area: Area { left, right: area.right - 12.0, bottom: area.bottom - 4.0, ..area },
+        area: Area {
+            left,
+            right: area.right - 12.0,
+            bottom: area.bottom - 4.0,
+            ..area
+        },
         across: Axis::time(end_ms),
         upwards: Axis::shares(),
     };
@@ -66,11 +73,18 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         row.write_name(&mut scene, plot.area, &names, &holders);
         match row.is_sliced() {
             true => row.draw_slices(&mut scene, &plot, &holders),
-            false => row.bands.iter().for_each(|band| draw_band(&mut scene, &plot, band, &holders)),
+            false => row
+                .bands
+                .iter()
+                .for_each(|band| draw_band(&mut scene, &plot, band, &holders)),
         }
         row.underline(&mut scene, &plot, &course.time_ms);
     }
-    let all_rows = plot(Area { top: above.bottom, bottom: scene.height, ..above });
+    let all_rows = plot(Area {
+        top: above.bottom,
+        bottom: scene.height,
+        ..above
+    });
     disturbances::mark(&mut scene, &all_rows, &summary.disturbances);
     draw_changes(&mut scene, course, summary, left);
     Some(heading::end(scene, notes(course, summary, &rows)))
@@ -84,14 +98,22 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
     if summary.components == 0 {
         return super::NO_NODE_LEFT.to_owned();
     }
-    if requests.iter().all(|request| request.holder.iter().all(Option::is_none)) {
+    if requests
+        .iter()
+        .all(|request| request.holder.iter().all(Option::is_none))
+    {
         return "No request node ever had a holder".to_owned();
     }
     let Some(flips) = summary.request().flips else {
         return "The request nodes never all had a holder at the same time".to_owned();
     };
-    let changed = requests.iter().filter(|request| request.flips.last() > Some(&0)).count();
-    let last = changes(course, summary).map(|(at_ms, _)| at_ms).max_by(f64::total_cmp);
+    let changed = requests
+        .iter()
+        .filter(|request| request.flips.last() > Some(&0))
+        .count();
+    let last = changes(course, summary)
+        .map(|(at_ms, _)| at_ms)
+        .max_by(f64::total_cmp);
     let (times, at) = match flips {
         1 => ("once".to_owned(), "at"),
         _ => (format!("{} times", count(flips)), "the last at"),
@@ -99,7 +121,9 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
     let when = last.map_or(String::new(), |last| format!(", {at} {}", time(last)));
     let who = match (if flips == 0 { 0 } else { changed }, requests.len()) {
         (0, 1) => return "The request node was never reassigned".to_owned(),
-        (0, _) => return "No request node was reassigned after the first full placement".to_owned(),
+        (0, _) => {
+            return "No request node was reassigned after the first full placement".to_owned();
+        }
         (_, 1) => return format!("The request node was reassigned {times}{when}"),
         (2, 2) => "Both".to_owned(),
         (changed, all) if changed == all => format!("All {}", count(all)),
@@ -110,49 +134,76 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
 
 fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
     let all = counted(course.requests.len(), "request node");
-    let left_out =
-        format!("{MOST_ROWS} of {all} drawn: those with the most reassignments. The bars below count all.");
+    let left_out = format!(
+        "{MOST_ROWS} of {all} drawn: those with the most reassignments. The bars below count all."
+    );
     let sliced = "If holders change too fast to be drawn one by one, the height of a colour is the holder's share of \
                   the time, as sampled.";
-    let unseen =
-        "Underlined: there were more reassignments between samples than the band shows. The bars count all.";
+    let unseen = "Underlined: there were more reassignments between samples than the band shows. The bars count all.";
     let never_placed =
         "There was never a full placement, so the bars count the reassignments between samples.";
-    let placed =
-        "Reassignments are counted after the first full placement, when every request node had a holder.";
+    let placed = "Reassignments are counted after the first full placement, when every request node had a holder.";
     let apart = "The container ends with several components. Each has its own holders; the bands show those that most nodes name.";
     let notes = [
         (summary.components > 1, apart),
         (course.requests.len() > MOST_ROWS, left_out.as_str()),
         (rows.iter().any(Row::is_sliced), sliced),
-        (rows.iter().flat_map(|row| unseen_reassignments(row.request)).any(|unseen| unseen > 0), unseen),
+        (
+            rows.iter()
+                .flat_map(|row| unseen_reassignments(row.request))
+                .any(|unseen| unseen > 0),
+            unseen,
+        ),
         (summary.request().flips.is_none(), never_placed),
-        (summary.request().flips.is_some() && !rows.is_empty(), placed),
+        (
+            summary.request().flips.is_some() && !rows.is_empty(),
+            placed,
+        ),
     ];
-    let notes = notes.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-    disturbances::note(summary).into_iter().chain(notes).collect()
+    let notes = notes
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, note)| note.to_owned());
+    disturbances::note(summary)
+        .into_iter()
+        .chain(notes)
+        .collect()
 }
 
 /// The request nodes to draw: all, or those with the most reassignments, in request order.
 fn rows(course: &CourseRecord, end_ms: f64) -> Vec<Row<'_>> {
-    let rows =
-        course.requests.iter().map(|request| Row { request, bands: bands(request, &course.time_ms, end_ms) });
-    let most = rows.enumerate().sorted_by_key(|(_, row)| Reverse(row.bands.len())).take(MOST_ROWS);
-    most.sorted_by_key(|(position, _)| *position).map(|(_, row)| row).collect()
+    let rows = course.requests.iter().map(|request| Row {
+        request,
+        bands: bands(request, &course.time_ms, end_ms),
+    });
+    let most = rows
+        .enumerate()
+        .sorted_by_key(|(_, row)| Reverse(row.bands.len()))
+        .take(MOST_ROWS);
+    most.sorted_by_key(|(position, _)| *position)
+        .map(|(_, row)| row)
+        .collect()
 }
 
 fn draw_legend(scene: &mut Scene, holders: &[&str], has_nobody: bool) {
     let above = scene.row(0.0);
     let mut legend = Legend::below(scene, above);
     for (position, holder) in holders.iter().enumerate().take(MOST_IN_LEGEND) {
-        legend.add_color(&LABEL.shorten_among(holder, holders, 190.0), style::kind(position));
+        legend.add_color(
+            &LABEL.shorten_among(holder, holders, 190.0),
+            style::kind(position),
+        );
     }
     if has_nobody {
         legend.add("nobody", 12.0, hatch);
     }
     if holders.len() > MOST_IN_LEGEND {
         let more = counted(holders.len() - MOST_IN_LEGEND, "more holder");
-        legend.add(&format!("and {more} with colours of their own"), 0.0, |_, _| ());
+        legend.add(
+            &format!("and {more} with colours of their own"),
+            0.0,
+            |_, _| (),
+        );
     }
 }
 
@@ -163,22 +214,42 @@ impl Row<'_> {
 
     /// Writes the name beside the row and, if there is room, the main holders' shares of the time.
     fn write_name(&self, scene: &mut Scene, area: Area, names: &[&str], holders: &[&str]) {
-        let (mut at, width) = (point(area.left - 8.0, area.centre().y), area.left - style::MARGIN - 8.0);
+        let (mut at, width) = (
+            point(area.left - 8.0, area.centre().y),
+            area.left - style::MARGIN - 8.0,
+        );
         if self.is_sliced() && area.height() >= 30.0 {
-            let mut main = shares(&self.bands, ALWAYS).into_iter().take(2).map(|(holder, share)| {
-                let holder = NOTE.shorten_among(holder.unwrap_or("nobody"), holders, width * 0.3);
-                format!("{holder} {:.0} %", share * 100.0)
-            });
-            scene.text(&NOTE.cut(&main.join(", "), width), at + point(0.0, 8.0), NOTE.right_aligned());
+            let mut main =
+                shares(&self.bands, ALWAYS)
+                    .into_iter()
+                    .take(2)
+                    .map(|(holder, share)| {
+                        let holder =
+                            NOTE.shorten_among(holder.unwrap_or("nobody"), holders, width * 0.3);
+                        format!("{holder} {:.0} %", share * 100.0)
+                    });
+            scene.text(
+                &NOTE.cut(&main.join(", "), width),
+                at + point(0.0, 8.0),
+                NOTE.right_aligned(),
+            );
             at.y -= 8.0;
         }
-        scene.text(&LABEL.shorten_among(&self.request.name, names, width), at, LABEL.right_aligned());
+        scene.text(
+            &LABEL.shorten_among(&self.request.name, names, width),
+            at,
+            LABEL.right_aligned(),
+        );
     }
 
     /// Draws equal slices of time. In each, holders are stacked in the order of the legend, as high as their shares.
     fn draw_slices(&self, scene: &mut Scene, plot: &Plot, holders: &[&str]) {
-        let (start_ms, end_ms) = (self.bands[0].start_ms, self.bands[self.bands.len() - 1].end_ms);
-        let edges = (0..=SLICES).map(|edge| start_ms + (end_ms - start_ms) * edge as f64 / SLICES as f64);
+        let (start_ms, end_ms) = (
+            self.bands[0].start_ms,
+            self.bands[self.bands.len() - 1].end_ms,
+        );
+        let edges =
+            (0..=SLICES).map(|edge| start_ms + (end_ms - start_ms) * edge as f64 / SLICES as f64);
         for slice in edges.tuple_windows() {
             let stack = shares(&self.bands, slice)
                 .into_iter()
@@ -197,14 +268,23 @@ impl Row<'_> {
 
     /// Underlines the row where samples miss reassignments; merges lines with narrow gaps.
     fn underline(&self, scene: &mut Scene, plot: &Plot, time_ms: &[f64]) {
-        let stretches =
-            time_ms.windows(2).zip(unseen_reassignments(self.request)).filter(|(_, unseen)| *unseen > 0);
+        let stretches = time_ms
+            .windows(2)
+            .zip(unseen_reassignments(self.request))
+            .filter(|(_, unseen)| *unseen > 0);
         let lines = stretches.map(|(times, _)| (plot.x(times[0]), plot.x(times[1])));
         let merge = |last: (f64, f64), next: (f64, f64)| {
-            if next.0 - last.1 < 2.0 { Ok((last.0, next.1)) } else { Err((last, next)) }
+            if next.0 - last.1 < 2.0 {
+                Ok((last.0, next.1))
+            } else {
+                Err((last, next))
+            }
         };
         for (left, right) in lines.coalesce(merge) {
-            scene.fill(Area::new(left, plot.area.bottom, right, plot.area.bottom + 2.0), style::INK);
+            scene.fill(
+                Area::new(left, plot.area.bottom, right, plot.area.bottom + 2.0),
+                style::INK,
+            );
         }
     }
 }
@@ -215,10 +295,21 @@ fn position(holder: Option<&str>, holders: &[&str]) -> Option<usize> {
 
 fn draw_band(scene: &mut Scene, plot: &Plot, band: &Band<'_>, holders: &[&str]) {
     let area = plot.between((band.start_ms, band.end_ms), (0.0, 1.0));
-    let Some(holder) = position(band.holder, holders) else { return hatch(scene, area) };
+    let Some(holder) = position(band.holder, holders) else {
+        return hatch(scene, area);
+    };
     // A thin gap separates neighbours of similar colours.
-    let (color, gap) = (style::kind(holder), if area.width() > 3.0 { 0.5 } else { 0.0 });
-    scene.fill(Area { right: area.right - gap, ..area }, color);
+    let (color, gap) = (
+        style::kind(holder),
+        if area.width() > 3.0 { 0.5 } else { 0.0 },
+    );
+    scene.fill(
+        Area {
+            right: area.right - gap,
+            ..area
+        },
+        color,
+    );
     let face = Face::new(LABEL.size.min(area.height() - 2.0)).color(style::readable_on(color));
     let name = face.shorten_among(holders[holder], holders, (area.width() - 8.0).min(260.0));
     if !name.contains('…') || area.width() > 60.0 {
@@ -229,28 +320,57 @@ fn draw_band(scene: &mut Scene, plot: &Plot, band: &Band<'_>, holders: &[&str]) 
 /// Hatches an area: no holder.
 fn hatch(scene: &mut Scene, area: Area) {
     const PITCH: f64 = 5.0;
-    scene.fill(Area { top: area.bottom - 0.5, ..area }, style::FRAME);
-    scene.fill(Area { bottom: area.top + 0.5, ..area }, style::FRAME);
+    scene.fill(
+        Area {
+            top: area.bottom - 0.5,
+            ..area
+        },
+        style::FRAME,
+    );
+    scene.fill(
+        Area {
+            bottom: area.top + 0.5,
+            ..area
+        },
+        style::FRAME,
+    );
     for line in (area.left / PITCH) as i64..=((area.right + area.height()) / PITCH) as i64 {
         // The line falls from (x, top) to (x - height, bottom), clipped to the area.
         let x = line as f64 * PITCH;
-        let (above, below) = ((x - area.right).max(0.0), (x - area.left).min(area.height()));
+        let (above, below) = (
+            (x - area.right).max(0.0),
+            (x - area.left).min(area.height()),
+        );
         if above < below {
-            scene.line([above, below].map(|down| point(x - down, area.top + down)), 0.5, style::FRAME);
+            scene.line(
+                [above, below].map(|down| point(x - down, area.top + down)),
+                0.5,
+                style::FRAME,
+            );
         }
     }
 }
 
 /// Times and numbers of reassignments: as recorded or, if there was never a full placement, those between samples.
 fn changes(course: &CourseRecord, summary: &Summary) -> impl Iterator<Item = (f64, u64)> {
-    let samples = course.time_ms.iter().enumerate().skip(1).filter(|(_, at)| at.is_finite());
-    let changes = course.requests.iter().cartesian_product(samples).map(|(request, (sample, at))| {
-        let flips = |sample: usize| request.flips.get(sample).copied().unwrap_or(0);
-        match summary.request().flips {
-            Some(_) => (*at, flips(sample).saturating_sub(flips(sample - 1))),
-            None => (*at, u64::from(is_reassigned(request, sample))),
-        }
-    });
+    let samples = course
+        .time_ms
+        .iter()
+        .enumerate()
+        .skip(1)
+        .filter(|(_, at)| at.is_finite());
+    let changes =
+        course
+            .requests
+            .iter()
+            .cartesian_product(samples)
+            .map(|(request, (sample, at))| {
+                let flips = |sample: usize| request.flips.get(sample).copied().unwrap_or(0);
+                match summary.request().flips {
+                    Some(_) => (*at, flips(sample).saturating_sub(flips(sample - 1))),
+                    None => (*at, u64::from(is_reassigned(request, sample))),
+                }
+            });
     changes.filter(|(_, changes)| *changes > 0)
 }
 
@@ -267,12 +387,21 @@ fn draw_changes(scene: &mut Scene, course: &CourseRecord, summary: &Summary, lef
         true => "Reassignments: none".to_owned(),
         false => format!("Reassignments per {} {}", number(step, step), across.sign),
     };
-    let area = Area { left, ..wide_panel(scene, &heading, 80.0) };
+    let area = Area {
+        left,
+        ..wide_panel(scene, &heading, 80.0)
+    };
     let plot = Plot::new(scene, area, across, Axis::counts(counts.values().copied()));
     for (interval, changes) in counts {
         let from = interval as f64 * interval_ms;
         let bar = plot.between((from, from + interval_ms), (0.0, changes as f64));
-        scene.fill(Area { right: bar.right - if bar.width() > 4.0 { 1.0 } else { 0.0 }, ..bar }, style::BLUE);
+        scene.fill(
+            Area {
+                right: bar.right - if bar.width() > 4.0 { 1.0 } else { 0.0 },
+                ..bar
+            },
+            style::BLUE,
+        );
     }
     disturbances::mark(scene, &plot, &summary.disturbances);
     plot.draw_axis_below(scene);

@@ -39,7 +39,13 @@ impl Stitches {
     pub fn of(graph: &GraphRecord, stitching: &IndexMap<String, String>) -> Self {
         let positions = positions(graph);
         let holder = |name: &String| positions.get(stitching.get(name)?.as_str()).copied();
-        Self(graph.request.iter().map(|node| holder(&node.name)).collect())
+        Self(
+            graph
+                .request
+                .iter()
+                .map(|node| holder(&node.name))
+                .collect(),
+        )
     }
 
     /// All container nodes that hold a request node.
@@ -50,7 +56,13 @@ impl Stitches {
 
 /// The position of each container node by its name.
 pub fn positions(graph: &GraphRecord) -> BTreeMap<&str, usize> {
-    graph.container.iter().enumerate().rev().map(|(position, node)| (node.name.as_str(), position)).collect()
+    graph
+        .container
+        .iter()
+        .enumerate()
+        .rev()
+        .map(|(position, node)| (node.name.as_str(), position))
+        .collect()
 }
 
 /// The chart; `None` if the graphs were not recorded.
@@ -59,14 +71,28 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let stitches = Stitches::of(graph, &summary.request().stitching);
     let which = match summary.components {
         0 | 1 => "stitches".to_owned(),
-        components => format!("the stitches of the best of its {} components", count(components)),
+        components => format!(
+            "the stitches of the best of its {} components",
+            count(components)
+        ),
     };
-    let reading = format!("Request nodes above, the container graph below; dotted lines are {which}.");
+    let reading =
+        format!("Request nodes above, the container graph below; dotted lines are {which}.");
     let mut scene = heading::begin_run(summary, &title(summary, &stitches), &reading);
     let withdrawn = BTreeSet::from_iter(&summary.request().withdrawn);
-    let withdrawn = graph.request.iter().positions(|node| withdrawn.contains(&node.name)).collect();
+    let withdrawn = graph
+        .request
+        .iter()
+        .positions(|node| withdrawn.contains(&node.name))
+        .collect();
     let stopped = disturbances::stopped(&summary.disturbances);
-    let notes = draw(&mut scene, graph, &stitches, summary.seed, (&stopped, &withdrawn));
+    let notes = draw(
+        &mut scene,
+        graph,
+        &stitches,
+        summary.seed,
+        (&stopped, &withdrawn),
+    );
     Some(heading::end(scene, notes))
 }
 
@@ -84,7 +110,10 @@ pub fn draw(
     // Leave room for labels below, more if nodes are large.
     let area = scene.row(drawing.height + if drawing.is_small() { 66.0 } else { 50.0 });
     let mut drawing = drawing.stitched(stitches, area, 20.0);
-    drawing.nodes.iter_mut().for_each(|node| node.is_stopped = stopped.contains(node.record.name.as_str()));
+    drawing
+        .nodes
+        .iter_mut()
+        .for_each(|node| node.is_stopped = stopped.contains(node.record.name.as_str()));
     rows.arrange(&drawing);
     let mut labels = drawing.labels(area);
     drawing.draw_edges(scene);
@@ -107,14 +136,23 @@ pub fn draw(
         notes.push(format!("Of {all_edges}, {edges} are drawn."));
     }
     let down = graph.links_down().len();
-    notes.extend((down > 0).then(|| format!("{} failed and did not return.", counted(down, "link"))));
+    notes.extend(
+        (down > 0).then(|| format!("{} failed and did not return.", counted(down, "link"))),
+    );
     notes.extend(cuts_note(graph));
     let requested = graph.request.len() - withdrawn.len();
     if requested > request::MOST {
-        notes.push(format!("{} of {} are drawn.", request::MOST, counted(requested, "request node")));
+        notes.push(format!(
+            "{} of {} are drawn.",
+            request::MOST,
+            counted(requested, "request node")
+        ));
     }
     if drawing.types.others > 0 {
-        notes.push(format!("The {} rarest types share one shape.", count(drawing.types.others)));
+        notes.push(format!(
+            "The {} rarest types share one shape.",
+            count(drawing.types.others)
+        ));
     }
     notes
 }
@@ -122,15 +160,27 @@ pub fn draw(
 /// Says that not all failures of links are known; `None` if they are.
 pub fn cuts_note(graph: &GraphRecord) -> Option<String> {
     let most = GraphRecord::MOST_CUTS;
-    (graph.cuts.len() >= most)
-        .then(|| format!("Links that fail after the first {} failures are drawn as working.", count(most)))
+    (graph.cuts.len() >= most).then(|| {
+        format!(
+            "Links that fail after the first {} failures are drawn as working.",
+            count(most)
+        )
+    })
 }
 
 fn title(summary: &Summary, stitches: &Stitches) -> String {
     let all = summary.request().request_nodes;
     let requests = counted(all, "request node");
-    let valid = if summary.request().valid { "" } else { "; the stitching is not valid" };
-    let on = format!("{} of {}", count(stitches.holders().len()), counted(summary.nodes, "container node"));
+    let valid = if summary.request().valid {
+        ""
+    } else {
+        "; the stitching is not valid"
+    };
+    let on = format!(
+        "{} of {}",
+        count(stitches.holders().len()),
+        counted(summary.nodes, "container node")
+    );
     match summary.request().stitching.len() {
         _ if all == 0 => "Nothing was requested".to_owned(),
         0 => format!("None of {requests} stitched"),

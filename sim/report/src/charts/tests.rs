@@ -10,8 +10,12 @@ use crate::tests::example::{self, clash};
 
 fn texts_of(svg: &str) -> Vec<String> {
     let document = roxmltree::Document::parse(svg).expect("the SVG is XML");
-    let texts = document.descendants().filter(|node| node.tag_name().name() == "text");
-    texts.map(|node| node.text().unwrap_or("").trim().to_owned()).collect()
+    let texts = document
+        .descendants()
+        .filter(|node| node.tag_name().name() == "text");
+    texts
+        .map(|node| node.text().unwrap_or("").trim().to_owned())
+        .collect()
 }
 
 #[test]
@@ -19,10 +23,15 @@ fn every_chart_is_written_in_both_formats() {
     let folder = tempfile::tempdir().unwrap();
     let recording = example::recording(4, example::path(4), 2);
     let files = draw_all(&recording, folder.path()).unwrap();
-    let names: Vec<&str> = files.iter().map(|file| file.file_name().unwrap().to_str().unwrap()).collect();
+    let names: Vec<&str> = files
+        .iter()
+        .map(|file| file.file_name().unwrap().to_str().unwrap())
+        .collect();
     let expected = ["convergence", "stability", "stitching"];
-    let expected: Vec<String> =
-        expected.iter().flat_map(|name| [format!("{name}.svg"), format!("{name}.png")]).collect();
+    let expected: Vec<String> = expected
+        .iter()
+        .flat_map(|name| [format!("{name}.svg"), format!("{name}.png")])
+        .collect();
     assert_eq!(names, expected);
     for file in files {
         let bytes = std::fs::read(&file).unwrap();
@@ -38,8 +47,12 @@ fn size_of_svg(svg: &str) -> ([f64; 2], [f64; 2]) {
     let document = roxmltree::Document::parse(svg).expect("the SVG is XML");
     let root = document.root_element();
     let number = |name: &str| root.attribute(name).unwrap().parse().unwrap();
-    let units: Vec<f64> =
-        root.attribute("viewBox").unwrap().split(' ').map(|number| number.parse().unwrap()).collect();
+    let units: Vec<f64> = root
+        .attribute("viewBox")
+        .unwrap()
+        .split(' ')
+        .map(|number| number.parse().unwrap())
+        .collect();
     ([number("width"), number("height")], [units[2], units[3]])
 }
 
@@ -52,24 +65,41 @@ fn a_png_has_twice_the_pixels_of_its_svg_and_the_same_marks() {
         let png = std::fs::read(&files[1]).unwrap();
         // Width and height are in the first chunk of every PNG.
         let number = |at: usize| f64::from(u32::from_be_bytes(png[at..at + 4].try_into().unwrap()));
-        assert_eq!([number(16), number(20)], [2.0 * width, 2.0 * height], "{}", files[1].display());
+        assert_eq!(
+            [number(16), number(20)],
+            [2.0 * width, 2.0 * height],
+            "{}",
+            files[1].display()
+        );
     }
 }
 
 #[test]
 fn an_svg_has_real_text_within_its_edges() {
-    for recording in [example::recording(400, example::grid(20), 30), hostile(), in_parts()] {
+    for recording in [
+        example::recording(400, example::grid(20), 30),
+        hostile(),
+        in_parts(),
+    ] {
         for chart in Chart::ALL {
-            let (scene, svg) = (chart.compose(&recording).unwrap(), chart.svg(&recording).unwrap().unwrap());
+            let (scene, svg) = (
+                chart.compose(&recording).unwrap(),
+                chart.svg(&recording).unwrap().unwrap(),
+            );
             let (_, [wide, high]) = size_of_svg(&svg);
             let document = roxmltree::Document::parse(&svg).unwrap();
-            let texts = document.descendants().filter(|node| node.tag_name().name() == "text");
+            let texts = document
+                .descendants()
+                .filter(|node| node.tag_name().name() == "text");
             let texts: Vec<_> = texts.collect();
             assert_eq!(texts.len(), scene.texts().count(), "{chart:?}");
             for text in texts {
                 let number = |name: &str| text.attribute(name).unwrap().parse::<f64>().unwrap();
                 let (x, y, size) = (number("x"), number("y"), number("font-size"));
-                assert!((0.0..=wide).contains(&x) && y >= 0.0 && y + size <= high, "{chart:?}: {text:?}");
+                assert!(
+                    (0.0..=wide).contains(&x) && y >= 0.0 && y + size <= high,
+                    "{chart:?}: {text:?}"
+                );
             }
         }
     }
@@ -82,14 +112,24 @@ fn charts_without_data_are_not_drawn() {
     (recording.bids, recording.graph) = (None, None);
     assert_eq!(draw_all(&recording, folder.path()).unwrap().len(), 4);
     recording.course = None;
-    assert_eq!(draw_all(&recording, folder.path()).unwrap(), Vec::<PathBuf>::new());
+    assert_eq!(
+        draw_all(&recording, folder.path()).unwrap(),
+        Vec::<PathBuf>::new()
+    );
 }
 
 #[test]
 fn an_error_names_the_file_that_could_not_be_written() {
     let recording = example::recording(4, example::path(4), 2);
-    let error = Chart::Convergence.draw(&recording, Path::new("/nonexistent/folder")).unwrap_err();
-    assert!(error.to_string().contains("/nonexistent/folder/convergence.svg"), "{error}");
+    let error = Chart::Convergence
+        .draw(&recording, Path::new("/nonexistent/folder"))
+        .unwrap_err();
+    assert!(
+        error
+            .to_string()
+            .contains("/nonexistent/folder/convergence.svg"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -98,7 +138,10 @@ fn the_same_recording_gives_the_same_bytes() {
         let folder = tempfile::tempdir().unwrap();
         let recording = example::recording(50, example::barabasi_albert(50, 2), 3);
         let files = draw_all(&recording, folder.path()).unwrap();
-        files.iter().map(|file| std::fs::read(file).unwrap()).collect::<Vec<_>>()
+        files
+            .iter()
+            .map(|file| std::fs::read(file).unwrap())
+            .collect::<Vec<_>>()
     };
     assert_eq!(draw(), draw());
 }
@@ -108,16 +151,32 @@ fn titles_state_the_result() {
     let recording = example::recording(4, example::path(4), 2);
     let texts = |chart: Chart| texts_of(&chart.svg(&recording).unwrap().unwrap()).join("\n");
     let convergence = texts(Chart::Convergence);
-    assert!(convergence.starts_with("Agreement after 10.99 ms, silent after 20.65 ms\n"), "{convergence}");
-    assert!(convergence.contains("100 %") && convergence.contains("time since the start of the run, ms"));
-    assert!(texts(Chart::Stability).starts_with("Both request nodes were reassigned, 4 times in all, "));
-    assert!(texts(Chart::Stitching).starts_with("2 request nodes stitched to 2 of 4 container nodes\n"));
+    assert!(
+        convergence.starts_with("Agreement after 10.99 ms, silent after 20.65 ms\n"),
+        "{convergence}"
+    );
+    assert!(
+        convergence.contains("100 %")
+            && convergence.contains("time since the start of the run, ms")
+    );
+    assert!(
+        texts(Chart::Stability).starts_with("Both request nodes were reassigned, 4 times in all, ")
+    );
+    assert!(
+        texts(Chart::Stitching).starts_with("2 request nodes stitched to 2 of 4 container nodes\n")
+    );
 }
 
 #[test]
 fn the_title_says_that_a_run_oscillates() {
-    let svg = Chart::Convergence.svg(&example::oscillation(1_024, 3)).unwrap().unwrap();
-    assert_eq!(texts_of(&svg)[0], "No agreement: oscillating until the end at 60 s");
+    let svg = Chart::Convergence
+        .svg(&example::oscillation(1_024, 3))
+        .unwrap()
+        .unwrap();
+    assert_eq!(
+        texts_of(&svg)[0],
+        "No agreement: oscillating until the end at 60 s"
+    );
 }
 
 #[test]
@@ -132,11 +191,26 @@ fn hostile_names_are_complete_and_do_not_break_the_svg() {
     for chart in Chart::ALL {
         let svg = chart.svg(&hostile()).unwrap().unwrap();
         let document = roxmltree::Document::parse(&svg).expect("the SVG is XML");
-        let known = ["svg", "title", "text", "rect", "line", "polyline", "polygon", "circle"];
+        let known = [
+            "svg", "title", "text", "rect", "line", "polyline", "polygon", "circle",
+        ];
         let elements = document.descendants().filter(|node| node.is_element());
-        assert!(elements.clone().all(|node| known.contains(&node.tag_name().name())), "{chart:?}");
-        assert!(texts_of(&svg).iter().any(|text| text.starts_with("<img")), "{chart:?}");
-        assert!(texts_of(&svg).iter().all(|text| text.chars().count() <= 200), "{chart:?}");
+        assert!(
+            elements
+                .clone()
+                .all(|node| known.contains(&node.tag_name().name())),
+            "{chart:?}"
+        );
+        assert!(
+            texts_of(&svg).iter().any(|text| text.starts_with("<img")),
+            "{chart:?}"
+        );
+        assert!(
+            texts_of(&svg)
+                .iter()
+                .all(|text| text.chars().count() <= 200),
+            "{chart:?}"
+        );
     }
 }
 
@@ -183,7 +257,11 @@ fn course() -> impl Strategy<Value = CourseRecord> {
     let counts = || prop::collection::vec(prop_oneof![0_u64..50, Just(u64::MAX)], 0..12);
     let holders = prop::collection::vec(prop::option::of(name()), 0..12);
     let request = (name(), holders, counts());
-    let request = request.prop_map(|(name, holder, flips)| RequestCourse { name, holder, flips });
+    let request = request.prop_map(|(name, holder, flips)| RequestCourse {
+        name,
+        holder,
+        flips,
+    });
     let requests = prop::collection::vec(request, 0..50);
     (floats(), floats(), floats(), counts(), requests).prop_map(
         |(time_ms, agreement, welfare, counts, requests)| CourseRecord {
@@ -198,28 +276,49 @@ fn course() -> impl Strategy<Value = CourseRecord> {
 }
 
 fn bids() -> impl Strategy<Value = BidRecord> {
-    let bid =
-        (prop_oneof![0_u64..10_000_000, Just(u64::MAX)], name(), 0_u32..20, prop::option::of(strange()));
-    let bid = bid.prop_map(|(at, bidder, request, credits)| RecordedBid { at, bidder, request, credits });
-    (prop::collection::vec(bid, 0..60), 0_u64..100).prop_map(|(bids, total)| BidRecord { bids, total })
+    let bid = (
+        prop_oneof![0_u64..10_000_000, Just(u64::MAX)],
+        name(),
+        0_u32..20,
+        prop::option::of(strange()),
+    );
+    let bid = bid.prop_map(|(at, bidder, request, credits)| RecordedBid {
+        at,
+        bidder,
+        request,
+        credits,
+    });
+    (prop::collection::vec(bid, 0..60), 0_u64..100)
+        .prop_map(|(bids, total)| BidRecord { bids, total })
 }
 
 fn graph() -> impl Strategy<Value = GraphRecord> {
     let node = || {
         let node = (name(), name(), prop::option::of(strange()));
-        node.prop_map(|(name, kind, rank)| GraphNode { name, kind, rank, ..GraphNode::default() })
+        node.prop_map(|(name, kind, rank)| GraphNode {
+            name,
+            kind,
+            rank,
+            ..GraphNode::default()
+        })
     };
     let edges = || prop::collection::vec((0_u32..40, 0_u32..40), 0..60);
-    (prop::collection::vec(node(), 0..40), edges(), prop::collection::vec(node(), 0..70), edges()).prop_map(
-        |(container, container_edges, request, request_edges)| GraphRecord {
-            container,
-            container_edges,
-            container_shortcuts: Vec::new(),
-            cuts: Vec::new(),
-            request,
-            request_edges,
-        },
+    (
+        prop::collection::vec(node(), 0..40),
+        edges(),
+        prop::collection::vec(node(), 0..70),
+        edges(),
     )
+        .prop_map(
+            |(container, container_edges, request, request_edges)| GraphRecord {
+                container,
+                container_edges,
+                container_shortcuts: Vec::new(),
+                cuts: Vec::new(),
+                request,
+                request_edges,
+            },
+        )
 }
 
 proptest! {
@@ -259,12 +358,27 @@ proptest! {
 fn the_pictures_of_examples_are_drawn() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/pictures");
     let mut examples = vec![
-        ("path-4".to_owned(), example::recording(4, example::path(4), 2)),
+        (
+            "path-4".to_owned(),
+            example::recording(4, example::path(4), 2),
+        ),
         ("lone-1".to_owned(), example::recording(1, Vec::new(), 1)),
-        ("ba-50".to_owned(), example::recording(50, example::barabasi_albert(50, 2), 5)),
-        ("ba-1000".to_owned(), example::recording(1_000, example::barabasi_albert(1_000, 2), 5)),
-        ("ba-10000".to_owned(), example::recording(10_000, example::barabasi_albert(10_000, 2), 5)),
-        ("grid-400".to_owned(), example::recording(400, example::grid(20), 30)),
+        (
+            "ba-50".to_owned(),
+            example::recording(50, example::barabasi_albert(50, 2), 5),
+        ),
+        (
+            "ba-1000".to_owned(),
+            example::recording(1_000, example::barabasi_albert(1_000, 2), 5),
+        ),
+        (
+            "ba-10000".to_owned(),
+            example::recording(10_000, example::barabasi_albert(10_000, 2), 5),
+        ),
+        (
+            "grid-400".to_owned(),
+            example::recording(400, example::grid(20), 30),
+        ),
         ("oscillation".to_owned(), example::oscillation(1_024, 3)),
         ("hostile".to_owned(), hostile()),
         ("parts".to_owned(), in_parts()),
@@ -295,7 +409,10 @@ fn topology(path: &Path) -> (String, Recording) {
         "" => format!("node {node}"),
         name => name.to_owned(),
     });
-    (path.file_stem().unwrap().to_string_lossy().into_owned(), recording)
+    (
+        path.file_stem().unwrap().to_string_lossy().into_owned(),
+        recording,
+    )
 }
 
 /// Renames the container nodes `n0`, `n1`, ... everywhere.
@@ -307,8 +424,13 @@ fn rename(recording: &mut Recording, name: impl Fn(usize) -> String) {
     for holder in recording.summary.request_mut().stitching.values_mut() {
         *holder = renamed(holder);
     }
-    for holder in
-        recording.course.as_mut().unwrap().requests.iter_mut().flat_map(|request| &mut request.holder)
+    for holder in recording
+        .course
+        .as_mut()
+        .unwrap()
+        .requests
+        .iter_mut()
+        .flat_map(|request| &mut request.holder)
     {
         *holder = holder.as_deref().map(renamed);
     }
@@ -330,9 +452,14 @@ const HOSTILE: [&str; 7] = [
 /// A run whose names try to break the picture.
 fn hostile() -> Recording {
     let mut recording = example::recording(9, example::path(9), 4);
-    let name =
-        |node: usize| HOSTILE.get(node).map_or_else(|| "long-name-".repeat(50), |name| (*name).to_owned());
-    rename(&mut recording, |node| format!("{}{}", name(node), if node == 8 { "2" } else { "" }));
+    let name = |node: usize| {
+        HOSTILE
+            .get(node)
+            .map_or_else(|| "long-name-".repeat(50), |name| (*name).to_owned())
+    };
+    rename(&mut recording, |node| {
+        format!("{}{}", name(node), if node == 8 { "2" } else { "" })
+    });
     let summary = &mut recording.summary;
     summary.scenario = HOSTILE.join("; ");
     let requested = |request: usize| format!("{}{request}", name(8 - request));
@@ -343,13 +470,34 @@ fn hostile() -> Recording {
         .enumerate()
         .map(|(at, to)| (requested(at), to.clone()))
         .collect();
-    for (at, request) in recording.course.as_mut().unwrap().requests.iter_mut().enumerate() {
+    for (at, request) in recording
+        .course
+        .as_mut()
+        .unwrap()
+        .requests
+        .iter_mut()
+        .enumerate()
+    {
         request.name = requested(at);
     }
-    for (at, request) in recording.graph.as_mut().unwrap().request.iter_mut().enumerate() {
+    for (at, request) in recording
+        .graph
+        .as_mut()
+        .unwrap()
+        .request
+        .iter_mut()
+        .enumerate()
+    {
         request.name = requested(at);
     }
-    for (at, node) in recording.graph.as_mut().unwrap().container.iter_mut().enumerate() {
+    for (at, node) in recording
+        .graph
+        .as_mut()
+        .unwrap()
+        .container
+        .iter_mut()
+        .enumerate()
+    {
         node.kind = name(at);
     }
     recording
@@ -357,14 +505,25 @@ fn hostile() -> Recording {
 
 /// A run over a container of several parts, with self-loops, parallel edges and isolated nodes.
 fn in_parts() -> Recording {
-    let ring = |start: u32, size: u32| (0..size).map(move |node| (start + node, start + (node + 1) % size));
-    let edges: Vec<(u32, u32)> =
-        ring(0, 12).chain(ring(12, 5)).chain([(17, 18), (17, 18), (3, 3), (19, 20), (20, 21)]).collect();
+    let ring = |start: u32, size: u32| {
+        (0..size).map(move |node| (start + node, start + (node + 1) % size))
+    };
+    let edges: Vec<(u32, u32)> = ring(0, 12)
+        .chain(ring(12, 5))
+        .chain([(17, 18), (17, 18), (3, 3), (19, 20), (20, 21)])
+        .collect();
     let mut recording = example::recording(30, edges, 3);
     recording.summary.components = 12;
     recording.summary.request_mut().stitching.shift_remove("r2");
     recording.summary.request_mut().unstitched = vec!["r2".to_owned()];
-    for (at, node) in recording.graph.as_mut().unwrap().container.iter_mut().enumerate() {
+    for (at, node) in recording
+        .graph
+        .as_mut()
+        .unwrap()
+        .container
+        .iter_mut()
+        .enumerate()
+    {
         node.kind = format!("kind {}", at % 11);
         node.rank = node.rank.filter(|_| at % 4 != 0);
     }

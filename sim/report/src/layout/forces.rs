@@ -22,13 +22,19 @@ pub fn relax(graph: &Adjacency, mut places: Vec<Point>, seed: u64) -> Vec<Point>
         let aside = |axis| 0.5 * (unit(draw(seed, Purpose::Layout, node as u64, axis)) - 0.5);
         *place = *place + point(aside(0), aside(1));
     }
-    let (pairs, steps) = (graph.pairs(), (60_000 / places.len()).clamp(FEWEST_STEPS, MOST_STEPS));
+    let (pairs, steps) = (
+        graph.pairs(),
+        (60_000 / places.len()).clamp(FEWEST_STEPS, MOST_STEPS),
+    );
     let hottest = 0.3 + 0.05 * (places.len() as f64).sqrt();
     for step in 0..steps {
         let area = Area::of(&places);
         let side = area.width().max(area.height()) * 1.000_001;
         let tree = Quadtree::of(&places, point(area.left, area.top), side);
-        let mut pushes: Vec<Point> = places.iter().map(|place| tree.push(*place, Point::default())).collect();
+        let mut pushes: Vec<Point> = places
+            .iter()
+            .map(|place| tree.push(*place, Point::default()))
+            .collect();
         for &(from, to) in &pairs {
             let way = places[to] - places[from];
             let pull = way * way.length();
@@ -63,11 +69,20 @@ impl Quadtree {
                 divided[is_right as usize + 2 * is_below as usize].push(*place);
             }
         }
-        let quarters = divided.iter().zip([(0.0, 0.0), (half, 0.0), (0.0, half), (half, half)]).rev();
+        let quarters = divided
+            .iter()
+            .zip([(0.0, 0.0), (half, 0.0), (0.0, half), (half, half)])
+            .rev();
         let quarters = quarters.filter(|(within, _)| !within.is_empty());
-        let quarters =
-            quarters.map(|(within, (x, y))| Self::of(within, corner + point(x, y), half)).collect();
-        Self { side, nodes, centre: point(sum.x / nodes, sum.y / nodes), quarters }
+        let quarters = quarters
+            .map(|(within, (x, y))| Self::of(within, corner + point(x, y), half))
+            .collect();
+        Self {
+            side,
+            nodes,
+            centre: point(sum.x / nodes, sum.y / nodes),
+            quarters,
+        }
     }
 
     /// Adds to a force the push of these nodes on a place.
@@ -77,7 +92,10 @@ impl Quadtree {
         if self.side * self.side < FAR * FAR * distance_squared || self.quarters.is_empty() {
             // The node itself has distance 0 and pushes nothing.
             let strength = self.nodes / distance_squared.max(1e-4);
-            return Point { x: force.x + dx * strength, y: force.y + dy * strength };
+            return Point {
+                x: force.x + dx * strength,
+                y: force.y + dy * strength,
+            };
         }
         for quarter in &self.quarters {
             force = quarter.push(place, force);

@@ -7,8 +7,12 @@ use super::Layout;
 use crate::geometry::{Area, Point, point};
 
 /// The attributes that hold coordinates: to the right, and upwards. Degrees come after the first pair.
-const COORDINATES: [[&str; 2]; 4] =
-    [["x", "y"], ["Longitude", "Latitude"], ["longitude", "latitude"], ["lon", "lat"]];
+const COORDINATES: [[&str; 2]; 4] = [
+    ["x", "y"],
+    ["Longitude", "Latitude"],
+    ["longitude", "latitude"],
+    ["lon", "lat"],
+];
 /// The least distance between nodes, relative to that in a square grid of as many nodes.
 const LEAST_DISTANCE: f64 = 0.5;
 /// The most rounds in which close nodes are pushed apart.
@@ -19,12 +23,19 @@ const ROUNDS: usize = 60;
 pub fn coordinates(nodes: &[&GraphNode]) -> Option<([&'static str; 2], Vec<Point>)> {
     COORDINATES.into_iter().find_map(|names| {
         let place = |node: &&GraphNode| {
-            let [right, up] =
-                names.map(|name| node.attributes.get(name)?.as_f64().filter(|number| number.abs() < 1e12));
+            let [right, up] = names.map(|name| {
+                node.attributes
+                    .get(name)?
+                    .as_f64()
+                    .filter(|number| number.abs() < 1e12)
+            });
             Some(point(right?, -up?))
         };
         let places: Vec<Point> = nodes.iter().map(place).collect::<Option<_>>()?;
-        let different = places.iter().unique_by(|place| (place.x.to_bits(), place.y.to_bits())).count();
+        let different = places
+            .iter()
+            .unique_by(|place| (place.x.to_bits(), place.y.to_bits()))
+            .count();
         (different > 1 && different * 2 >= places.len()).then_some((names, places))
     })
 }
@@ -35,19 +46,27 @@ pub fn arrange(nodes: &[&GraphNode]) -> Option<Layout> {
     if names != COORDINATES[0] {
         // A degree to the east is shorter, the further it is from the equator.
         let latitude = places.iter().map(|place| place.y).sum::<f64>() / count;
-        places.iter_mut().for_each(|place| place.x *= libm::cos(latitude.to_radians()).max(0.1));
+        places
+            .iter_mut()
+            .for_each(|place| place.x *= libm::cos(latitude.to_radians()).max(0.1));
     }
     let area = Area::of(&places);
-    let (width, height) = (area.width().max(area.height() / 20.0), area.height().max(area.width() / 20.0));
-    places.iter_mut().for_each(|place| *place = *place * (count / (width * height).max(1e-300)).sqrt());
+    let (width, height) = (
+        area.width().max(area.height() / 20.0),
+        area.height().max(area.width() / 20.0),
+    );
+    places
+        .iter_mut()
+        .for_each(|place| *place = *place * (count / (width * height).max(1e-300)).sqrt());
     (0..ROUNDS).find(|_| !push_apart(&mut places));
     Some(Layout::shifted(&places))
 }
 
 /// Moves nodes apart that are too close; returns whether there were any.
 fn push_apart(places: &mut [Point]) -> bool {
-    let order =
-        (0..places.len()).sorted_by(|one, other| places[*one].x.total_cmp(&places[*other].x)).collect_vec();
+    let order = (0..places.len())
+        .sorted_by(|one, other| places[*one].x.total_cmp(&places[*other].x))
+        .collect_vec();
     let mut some = false;
     for (position, &one) in order.iter().enumerate() {
         for &other in &order[position + 1..] {
@@ -56,10 +75,14 @@ fn push_apart(places: &mut [Point]) -> bool {
             if way.x > LEAST_DISTANCE {
                 break;
             } else if distance <= LEAST_DISTANCE - 1e-3 {
-                let direction =
-                    if distance > 0.0 { point(way.x / distance, way.y / distance) } else { point(0.8, 0.6) };
+                let direction = if distance > 0.0 {
+                    point(way.x / distance, way.y / distance)
+                } else {
+                    point(0.8, 0.6)
+                };
                 let push = direction * ((LEAST_DISTANCE - distance) / 2.0);
-                (places[one], places[other], some) = (places[one] - push, places[other] + push, true);
+                (places[one], places[other], some) =
+                    (places[one] - push, places[other] + push, true);
             }
         }
     }
@@ -75,7 +98,11 @@ mod tests {
             name: String::new(),
             kind: String::new(),
             rank: None,
-            attributes: [(names[0].to_owned(), (*right).into()), (names[1].to_owned(), (*up).into())].into(),
+            attributes: [
+                (names[0].to_owned(), (*right).into()),
+                (names[1].to_owned(), (*up).into()),
+            ]
+            .into(),
         };
         places.iter().map(node).collect()
     }
@@ -83,8 +110,16 @@ mod tests {
     #[test]
     fn the_north_is_above_and_degrees_are_shorter_away_from_the_equator() {
         let corners = [(10.0, 59.0), (12.0, 59.0), (10.0, 61.0), (12.0, 61.0)];
-        let Layout { places, width, height } =
-            arrange(&nodes(["Longitude", "Latitude"], &corners).iter().collect_vec()).unwrap();
+        let Layout {
+            places,
+            width,
+            height,
+        } = arrange(
+            &nodes(["Longitude", "Latitude"], &corners)
+                .iter()
+                .collect_vec(),
+        )
+        .unwrap();
         assert!(places[0].y > places[2].y && places[1].x > places[0].x);
         // The cosine of 60 degrees is a half.
         assert!((width / height - 0.5).abs() < 1e-9, "{width} by {height}");
@@ -93,10 +128,18 @@ mod tests {
     #[test]
     fn nodes_that_share_a_place_are_pushed_apart_unless_most_do() {
         let some = [(0.0, 0.0), (0.0, 0.0), (3.0, 0.0), (0.0, 3.0)];
-        let places = arrange(&nodes(["x", "y"], &some).iter().collect_vec()).unwrap().places;
+        let places = arrange(&nodes(["x", "y"], &some).iter().collect_vec())
+            .unwrap()
+            .places;
         let (dx, dy) = (places[0].x - places[1].x, places[0].y - places[1].y);
         assert!((dx * dx + dy * dy).sqrt() > LEAST_DISTANCE - 0.01);
-        assert_eq!(arrange(&nodes(["x", "y"], &[(1.0, 1.0); 5]).iter().collect_vec()), None);
-        assert_eq!(arrange(&nodes(["x", "z"], &some).iter().collect_vec()), None);
+        assert_eq!(
+            arrange(&nodes(["x", "y"], &[(1.0, 1.0); 5]).iter().collect_vec()),
+            None
+        );
+        assert_eq!(
+            arrange(&nodes(["x", "z"], &some).iter().collect_vec()),
+            None
+        );
     }
 }

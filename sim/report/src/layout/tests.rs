@@ -8,17 +8,32 @@ fn distance(left: Point, right: Point) -> f64 {
 #[test]
 fn a_path_is_almost_straight() {
     let layout = arrange(40, &example::path(40), 1.5, 1);
-    assert!(layout.height < layout.width / 4.0, "{} by {}", layout.width, layout.height);
+    assert!(
+        layout.height < layout.width / 4.0,
+        "{} by {}",
+        layout.width,
+        layout.height
+    );
 }
 
 #[test]
 fn no_two_nodes_of_a_graph_share_a_place() {
     let star: Vec<(u32, u32)> = (1..60).map(|leaf| (0, leaf)).collect();
-    let complete: Vec<(u32, u32)> = (0..30).flat_map(|to| (0..to).map(move |from| (from, to))).collect();
-    for (nodes, edges) in [(60, star), (30, complete), (100, example::grid(10)), (9, Vec::new())] {
+    let complete: Vec<(u32, u32)> = (0..30)
+        .flat_map(|to| (0..to).map(move |from| (from, to)))
+        .collect();
+    for (nodes, edges) in [
+        (60, star),
+        (30, complete),
+        (100, example::grid(10)),
+        (9, Vec::new()),
+    ] {
         let places = arrange(nodes, &edges, 1.5, 1).places;
         for (position, place) in places.iter().enumerate() {
-            let nearest = places[..position].iter().map(|other| distance(*place, *other)).fold(9.0, f64::min);
+            let nearest = places[..position]
+                .iter()
+                .map(|other| distance(*place, *other))
+                .fold(9.0, f64::min);
             assert!(nearest > 0.05, "node {position} of {nodes}: {nearest}");
         }
     }
@@ -50,7 +65,10 @@ fn parts_do_not_overlap() {
     };
     let areas = [area(0..6), area(6..12), area(12..14), area(14..17)];
     for (position, left) in areas.iter().enumerate() {
-        assert!(areas[..position].iter().all(|right| !left.overlaps(right)), "{areas:?}");
+        assert!(
+            areas[..position].iter().all(|right| !left.overlaps(right)),
+            "{areas:?}"
+        );
     }
 }
 

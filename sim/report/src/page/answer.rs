@@ -29,5 +29,15 @@ struct Data<'a> {
 /// `notes` how sure this one is.
 pub fn html(answer: &Answer, maps: &[[Map; 2]], changes: &[String], notes: &[String]) -> String {
     let colors = style::sequential_steps(STEPS).map(style::css).collect();
-    composed(&SHEET, &Data { answer, maps, changes, notes, colors }, "")
+    composed(
+        &SHEET,
+        &Data {
+            answer,
+            maps,
+            changes,
+            notes,
+            colors,
+        },
+        "",
+    )
 }

@@ -58,14 +58,22 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
     // A condition is met, not met, `null` if it does not apply, or absent from the run.
     let conditions = requests().map(|run| {
         let all = run.summary.request().conditions.iter();
-        all.map(|one| (format!("{}: {}", one.condition, one.nodes.join(", ")), json!(one.ok))).collect()
+        all.map(|one| {
+            (
+                format!("{}: {}", one.condition, one.nodes.join(", ")),
+                json!(one.ok),
+            )
+        })
+        .collect()
     });
     let mut conditions = side_by_side(conditions.collect(), &json!("absent"));
     conditions.retain(|(_, values)| !values.iter().all_equal());
     let settings = settings.map(|Differing { fields, more }| {
         json!({"rows": fields.iter().map(|field| (&field.field, &field.values)).collect_vec(), "more": more})
     });
-    let with_course = recordings().filter(|run| run.course.is_some()).map(|run| &run.summary);
+    let with_course = recordings()
+        .filter(|run| run.course.is_some())
+        .map(|run| &run.summary);
     let data = json!({
         "runs": runs.iter().map(run).collect_vec(),
         "has_jobs": has_jobs,
@@ -75,7 +83,16 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
         "conditions": bounded(conditions),
         "panes": recordings().take(PANES).map(super::html).collect_vec(),
     });
-    composed(&Sheet { title: "Huddle comparison", body: BODY, style: "", scripts: &SCRIPTS }, &data, "")
+    composed(
+        &Sheet {
+            title: "Huddle comparison",
+            body: BODY,
+            style: "",
+            scripts: &SCRIPTS,
+        },
+        &data,
+        "",
+    )
 }
 
 /// What the page shows of one run. Times are in microseconds since its start.
@@ -98,11 +115,23 @@ type Row = (String, Vec<Value>);
 
 /// One row for each name in any run, in order of appearance.
 fn side_by_side(columns: Vec<Vec<(String, Value)>>, absent: &Value) -> Vec<Row> {
-    let names = columns.iter().flatten().map(|(name, _)| name.clone()).unique().collect_vec();
+    let names = columns
+        .iter()
+        .flatten()
+        .map(|(name, _)| name.clone())
+        .unique()
+        .collect_vec();
     let columns = columns.into_iter().map(BTreeMap::from_iter).collect_vec();
-    let values =
-        |name: &String| columns.iter().map(|column| column.get(name).unwrap_or(absent).clone()).collect();
-    names.iter().map(|name| (name.clone(), values(name))).collect()
+    let values = |name: &String| {
+        columns
+            .iter()
+            .map(|column| column.get(name).unwrap_or(absent).clone())
+            .collect()
+    };
+    names
+        .iter()
+        .map(|name| (name.clone(), values(name)))
+        .collect()
 }
 
 /// A table with the number of rows left out; those that differ are kept.
@@ -133,7 +162,11 @@ pub fn html_of_folders(folders: &[PathBuf], names: Vec<String>) -> Result<String
     let read = |(folder, name): (&PathBuf, String)| {
         Recording::read_outline(folder).map(|recording| Compared { name, recording })
     };
-    let runs: Vec<Compared> = folders.iter().zip(names).map(read).collect::<Result<_, _>>()?;
+    let runs: Vec<Compared> = folders
+        .iter()
+        .zip(names)
+        .map(read)
+        .collect::<Result<_, _>>()?;
     Ok(html(&runs, settings.as_ref()))
 }
 
@@ -148,6 +181,9 @@ fn settings(folders: &[PathBuf]) -> Result<Option<Differing>, Diagnostics> {
         let text = source::read_text(&file).map_err(|finding| Diagnostics::new(vec![finding]))?;
         texts.push((file, text));
     }
-    let documents: Vec<_> = texts.iter().map(|(file, text)| (file.as_path(), text.as_str())).collect();
+    let documents: Vec<_> = texts
+        .iter()
+        .map(|(file, text)| (file.as_path(), text.as_str()))
+        .collect();
     differing(&documents).map(Some)
 }

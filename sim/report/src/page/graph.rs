@@ -42,36 +42,58 @@ pub(super) struct Graph<'r> {
 impl<'r> Graph<'r> {
     /// Lays the graphs out.
     pub(super) fn of(graph: &'r GraphRecord, summary: &Summary) -> Self {
-        let (nodes, positions, holders) =
-            (&graph.container, positions(graph), summary.request().stitching.values());
+        let (nodes, positions, holders) = (
+            &graph.container,
+            positions(graph),
+            summary.request().stitching.values(),
+        );
         let position = |name: &String| positions.get(name.as_str()).copied();
         let is_grouped = nodes.len() > MOST_NODES;
         let (place_of, centres) = match is_grouped {
-            true => groups::divide(graph, holders.clone().filter_map(position).collect(), summary.seed),
-            false => ((0..nodes.len() as u32).collect(), (0..nodes.len()).collect()),
+            true => groups::divide(
+                graph,
+                holders.clone().filter_map(position).collect(),
+                summary.seed,
+            ),
+            false => (
+                (0..nodes.len() as u32).collect(),
+                (0..nodes.len()).collect(),
+            ),
         };
         let centres: Vec<&GraphNode> = centres.into_iter().map(|centre| &nodes[centre]).collect();
         let [edges, shortcuts] = [&graph.container_edges, &graph.container_shortcuts]
             .map(|edges| renumbered(edges, |node| place_of.get(node as usize).copied()));
         let layout = layout::of(&centres, &edges, ASPECT, summary.seed);
         let types = Types::of(nodes.iter().map(|node| node.kind.as_str()));
-        let recorded =
-            summary.event_nodes.iter().flatten().filter_map(position).counts_by(|node| place_of[node]);
-        let (sizes, mut joined) =
-            (place_of.iter().counts(), is_grouped.then(|| joined_attributes(nodes, &place_of)));
-        let places = centres.iter().zip(&layout.places).zip(0_u32..).map(|((node, at), place)| {
-            let of_group = joined.as_mut().map(|joined| joined.remove(&place).unwrap_or_default());
-            json!({
-                "name": node.name,
-                "kind": types.shape(&node.kind),
-                "x": rounded(at.x),
-                "y": rounded(at.y),
-                "nodes": sizes[&place],
-                // How many of its nodes had their events recorded, if not all nodes had.
-                "recorded": recorded.get(&place).unwrap_or(&0),
-                "attributes": of_group.unwrap_or_else(|| attributes(node)),
-            })
-        });
+        let recorded = summary
+            .event_nodes
+            .iter()
+            .flatten()
+            .filter_map(position)
+            .counts_by(|node| place_of[node]);
+        let (sizes, mut joined) = (
+            place_of.iter().counts(),
+            is_grouped.then(|| joined_attributes(nodes, &place_of)),
+        );
+        let places = centres
+            .iter()
+            .zip(&layout.places)
+            .zip(0_u32..)
+            .map(|((node, at), place)| {
+                let of_group = joined
+                    .as_mut()
+                    .map(|joined| joined.remove(&place).unwrap_or_default());
+                json!({
+                    "name": node.name,
+                    "kind": types.shape(&node.kind),
+                    "x": rounded(at.x),
+                    "y": rounded(at.y),
+                    "nodes": sizes[&place],
+                    // How many of its nodes had their events recorded, if not all nodes had.
+                    "recorded": recorded.get(&place).unwrap_or(&0),
+                    "attributes": of_group.unwrap_or_else(|| attributes(node)),
+                })
+            });
         let picture = json!({
             "grouped": is_grouped,
             "places": places.collect_vec(),
@@ -87,9 +109,19 @@ impl<'r> Graph<'r> {
             "kinds": types.own,
             "other_kinds": types.others,
         });
-        let mut shown = Self { picture, named: IndexMap::new(), place_of, positions };
+        let mut shown = Self {
+            picture,
+            named: IndexMap::new(),
+            place_of,
+            positions,
+        };
         // The final holders are named even without samples.
-        for name in nodes.iter().filter(|_| !is_grouped).map(|node| &node.name).chain(holders) {
+        for name in nodes
+            .iter()
+            .filter(|_| !is_grouped)
+            .map(|node| &node.name)
+            .chain(holders)
+        {
             shown.named(name);
         }
         shown
@@ -110,8 +142,13 @@ impl<'r> Graph<'r> {
 /// The attributes of a node without its type, `rank` first. They are text as in conditions, since JavaScript numbers are not exact
 /// enough.
 fn attributes(node: &GraphNode) -> Vec<(String, String)> {
-    let rank = node.rank.map(|rank| ("rank".to_owned(), value_text(&rank.into())));
-    let others = node.attributes.iter().map(|(name, value)| (name.clone(), value_text(value)));
+    let rank = node
+        .rank
+        .map(|rank| ("rank".to_owned(), value_text(&rank.into())));
+    let others = node
+        .attributes
+        .iter()
+        .map(|(name, value)| (name.clone(), value_text(value)));
     rank.into_iter().chain(others).collect()
 }
 
@@ -119,7 +156,9 @@ fn value_text(value: &Value) -> String {
     match (value.as_i64(), value.as_f64(), value) {
         (Some(number), ..) => model::Value::Integer(number).to_string(),
         // Avoid numbers with hundreds of digits.
-        (None, Some(number), _) if !PLAIN.contains(&number.abs()) && number != 0.0 => format!("{number:e}"),
+        (None, Some(number), _) if !PLAIN.contains(&number.abs()) && number != 0.0 => {
+            format!("{number:e}")
+        }
         (None, Some(number), _) => model::Value::Float(number).to_string(),
         (None, None, Value::String(text)) => text.clone(),
         (None, None, value) => value.to_string(),
@@ -127,24 +166,39 @@ fn value_text(value: &Value) -> String {
 }
 
 /// The attributes of groups: the mean of each one whose values are all numbers, and the most common value of the others.
-fn joined_attributes(nodes: &[GraphNode], place_of: &[u32]) -> BTreeMap<u32, Vec<(String, String)>> {
+fn joined_attributes(
+    nodes: &[GraphNode],
+    place_of: &[u32],
+) -> BTreeMap<u32, Vec<(String, String)>> {
     let mut columns: BTreeMap<String, BTreeMap<u32, Vec<String>>> = BTreeMap::new();
     for (node, place) in nodes.iter().zip(place_of) {
         for (name, value) in attributes(node) {
-            columns.entry(name).or_default().entry(*place).or_default().push(value);
+            columns
+                .entry(name)
+                .or_default()
+                .entry(*place)
+                .or_default()
+                .push(value);
         }
     }
     let number = |value: &String| value.parse::<f64>().ok().filter(|value| value.is_finite());
     let mut joined: BTreeMap<u32, Vec<_>> = BTreeMap::new();
     for (name, groups) in columns {
-        let is_number = groups.values().flatten().all(|value| number(value).is_some());
+        let is_number = groups
+            .values()
+            .flatten()
+            .all(|value| number(value).is_some());
         for (place, values) in groups {
             joined.entry(place).or_default().push(if is_number {
                 let mean = values.iter().filter_map(number).sum::<f64>() / values.len() as f64;
                 (format!("mean {name}"), value_text(&rounded(mean).into()))
             } else {
-                let (_, most_common) =
-                    values.into_iter().sorted().dedup_with_count().max().unwrap_or_default();
+                let (_, most_common) = values
+                    .into_iter()
+                    .sorted()
+                    .dedup_with_count()
+                    .max()
+                    .unwrap_or_default();
                 (format!("most common {name}"), most_common)
             });
         }

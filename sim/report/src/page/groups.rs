@@ -19,12 +19,25 @@ const MOST_HELD: usize = 200;
 const MOST: usize = 600;
 
 /// The group of each node, and the central node of each group.
-pub(super) fn divide(graph: &GraphRecord, holders: BTreeSet<usize>, seed: u64) -> (Vec<u32>, Vec<usize>) {
+pub(super) fn divide(
+    graph: &GraphRecord,
+    holders: BTreeSet<usize>,
+    seed: u64,
+) -> (Vec<u32>, Vec<usize>) {
     let nodes = graph.container.len();
     let random = (0..4 * WANTED as u64)
         .map(|attempt| (draw(seed, Purpose::Layout, u64::MAX, attempt) % nodes as u64) as usize);
-    let starts = holders.into_iter().take(MOST_HELD).chain(random).unique().take(WANTED).collect_vec();
-    let (adjacency, mut reached) = (Adjacency::of(nodes, &graph.container_edges), vec![false; nodes]);
+    let starts = holders
+        .into_iter()
+        .take(MOST_HELD)
+        .chain(random)
+        .unique()
+        .take(WANTED)
+        .collect_vec();
+    let (adjacency, mut reached) = (
+        Adjacency::of(nodes, &graph.container_edges),
+        vec![false; nodes],
+    );
     let mut found = adjacency.search(&starts, &mut reached);
     // Components without a central node get their lowest node.
     found.extend((0..nodes).flat_map(|start| adjacency.search(&[start], &mut reached)));
@@ -33,7 +46,11 @@ pub(super) fn divide(graph: &GraphRecord, holders: BTreeSet<usize>, seed: u64) -
         if node == from && centres.len() <= MOST {
             centres.push(node);
         }
-        groups[node] = if node == from { centres.len() as u32 - 1 } else { groups[from] };
+        groups[node] = if node == from {
+            centres.len() as u32 - 1
+        } else {
+            groups[from]
+        };
     }
     (groups, centres)
 }

@@ -44,19 +44,34 @@ struct Moved<'r> {
 impl<'r> Data<'r> {
     pub(super) fn of(recording: &'r Recording) -> Self {
         let (summary, jobs) = (recording.summary.jobs(), &recording.jobs);
-        let scarcest = summary.scarcest().and_then(|name| summary.allocated.get_index_of(name));
-        let hits = summary.disturbed.iter().flat_map(|it| &it.events).filter(|event| event.interrupted > 0);
+        let scarcest = summary
+            .scarcest()
+            .and_then(|name| summary.allocated.get_index_of(name));
+        let hits = summary
+            .disturbed
+            .iter()
+            .flat_map(|it| &it.events)
+            .filter(|event| event.interrupted > 0);
         // A job can be lost long after the event, when its lease ends.
-        let lost =
-            jobs.replay.jobs.iter().filter(|job| JobState::ALL.get(job.3 as usize) == Some(&JobState::Lost));
+        let lost = jobs
+            .replay
+            .jobs
+            .iter()
+            .filter(|job| JobState::ALL.get(job.3 as usize) == Some(&JobState::Lost));
         let lost_ms = lost.filter_map(|(.., stays)| Some(stays.last()?.1? as f64 / 1e3));
-        let last_hit_ms = hits.map(|event| event.at_ms).chain(lost_ms).fold(0.0, f64::max);
+        let last_hit_ms = hits
+            .map(|event| event.at_ms)
+            .chain(lost_ms)
+            .fold(0.0, f64::max);
         let fullest = |resource: usize| {
-            jobs.course.iter().filter(|load| load.at_ms >= last_hit_ms).max_by(|one, other| {
-                one.allocated[resource]
-                    .total_cmp(&other.allocated[resource])
-                    .then(one.waiting.total_cmp(&other.waiting))
-            })
+            jobs.course
+                .iter()
+                .filter(|load| load.at_ms >= last_hit_ms)
+                .max_by(|one, other| {
+                    one.allocated[resource]
+                        .total_cmp(&other.allocated[resource])
+                        .then(one.waiting.total_cmp(&other.waiting))
+                })
         };
         // A run is best seen at the end if jobs run on or wait. Otherwise it is when nodes are fullest, but not before jobs lost their nodes.
         // Of equally full moments, the one with the longest queue counts, and then the last.
@@ -75,8 +90,17 @@ impl<'r> Data<'r> {
             "auctions": jobs.auctions,
             "waits": waits(&jobs.waits_ms),
         });
-        let frameworks = jobs.frameworks.iter().map(|(name, course)| (name, queue(course))).collect();
-        Self { replay: &jobs.replay, frameworks, moved: jobs.mobility.as_ref().map(Moved::of), rest }
+        let frameworks = jobs
+            .frameworks
+            .iter()
+            .map(|(name, course)| (name, queue(course)))
+            .collect();
+        Self {
+            replay: &jobs.replay,
+            frameworks,
+            moved: jobs.mobility.as_ref().map(Moved::of),
+            rest,
+        }
     }
 }
 
@@ -89,11 +113,20 @@ fn rounded(share: f64) -> f64 {
 fn load(jobs: &JobsRecording, resources: usize) -> Value {
     let column = |of: fn(&LoadRecord) -> f64| jobs.course.iter().map(of).collect_vec();
     let by_resource = |of: fn(&LoadRecord) -> &[f64]| {
-        let shares =
-            |resource: usize| jobs.course.iter().map(|load| rounded(of(load)[resource])).collect_vec();
+        let shares = |resource: usize| {
+            jobs.course
+                .iter()
+                .map(|load| rounded(of(load)[resource]))
+                .collect_vec()
+        };
         (0..resources).map(shares).collect_vec()
     };
-    let mean = |position: usize| jobs.course.iter().map(|load| rounded(load.means[position])).collect_vec();
+    let mean = |position: usize| {
+        jobs.course
+            .iter()
+            .map(|load| rounded(load.means[position]))
+            .collect_vec()
+    };
     json!({
         "at": jobs.course.iter().map(|load| micros(load.at_ms)).collect_vec(),
         "arrived": column(|load| load.arrived),
@@ -129,20 +162,39 @@ fn queue(course: &[MomentRecord]) -> Value {
 /// Times from arrival to start, each with the share of jobs that had started by then.
 fn waits(sorted_ms: &[f64]) -> Vec<(u64, f64)> {
     let all = sorted_ms.len();
-    let ranks = (0..all).step_by(all.div_ceil(MOST_WAITS).max(1)).chain(all.checked_sub(1));
-    ranks.map(|rank| (micros(sorted_ms[rank]), (rank + 1) as f64 / all as f64)).collect()
+    let ranks = (0..all)
+        .step_by(all.div_ceil(MOST_WAITS).max(1))
+        .chain(all.checked_sub(1));
+    ranks
+        .map(|rank| (micros(sorted_ms[rank]), (rank + 1) as f64 / all as f64))
+        .collect()
 }
 
 impl<'r> Moved<'r> {
     fn of(moved: &'r MobilityRecording) -> Self {
-        let MapRecord { nodes, links, ways, leaders, .. } = &moved.map;
+        let MapRecord {
+            nodes,
+            links,
+            ways,
+            leaders,
+            ..
+        } = &moved.map;
         let entities: HashMap<&str, usize> = ways.iter().map(|way| &*way.name).zip(0..).collect();
-        let positions: HashMap<&str, usize> = nodes.iter().map(|node| &*node.name).zip(0..).collect();
+        let positions: HashMap<&str, usize> =
+            nodes.iter().map(|node| &*node.name).zip(0..).collect();
         let terms = moved.terms.iter().filter_map(|term| {
             let (entity, leader) = (entities.get(&*term.entity)?, positions.get(&*term.leader)?);
             Some((*entity, *leader, micros(term.from_ms), micros(term.to_ms)))
         });
         let (drawn_every, colors) = (moved.map.drawn_every, leaders::colors(moved));
-        Self { nodes, links, ways, drawn_every, leaders, terms: terms.collect(), colors }
+        Self {
+            nodes,
+            links,
+            ways,
+            drawn_every,
+            leaders,
+            terms: terms.collect(),
+            colors,
+        }
     }
 }

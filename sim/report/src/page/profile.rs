@@ -98,7 +98,16 @@ struct View {
 /// When there are no profiles, or more than two.
 pub fn html(profiles: &[Shown<'_>]) -> String {
     let scripts = &[SCRIPT, "beginProfilePage();"];
-    composed(&Sheet { title: "Huddle profile", body: BODY, style: "", scripts }, &Views::of(profiles), "")
+    composed(
+        &Sheet {
+            title: "Huddle profile",
+            body: BODY,
+            style: "",
+            scripts,
+        },
+        &Views::of(profiles),
+        "",
+    )
 }
 
 impl<'a> Shown<'a> {
@@ -110,14 +119,24 @@ impl<'a> Shown<'a> {
         };
         let period = cycle.map(|cycle| (cycle.period_ms * MILLISECOND as f64) as Nanos);
         let endless = cycle.map(|cycle| {
-            format!("Repeats itself every {} ms for ever; only the beginning is recorded.", cycle.period_ms)
+            format!(
+                "Repeats itself every {} ms for ever; only the beginning is recorded.",
+                cycle.period_ms
+            )
         });
         let partial = summary.event_nodes.as_ref().map(|nodes| {
             let (some, all) = (nodes.len(), summary.nodes);
             format!("Only messages from and to {some} of {all} nodes were recorded.")
         });
         let notes = partial.into_iter().chain(endless).collect();
-        Self { name, profile, unit: "deliveries".to_owned(), is_run: true, period, notes }
+        Self {
+            name,
+            profile,
+            unit: "deliveries".to_owned(),
+            is_run: true,
+            period,
+            notes,
+        }
     }
 
     /// The samples of a real program.
@@ -125,13 +144,24 @@ impl<'a> Shown<'a> {
         let named = Some(&*trace.event).filter(|event| !event.is_empty());
         let mut notes = Vec::from_iter(named.map(|event| format!("Events {event}.")));
         if trace.idle > 0 {
-            notes.push(format!("{} more while a CPU was idle are left out.", trace.idle));
+            notes.push(format!(
+                "{} more while a CPU was idle are left out.",
+                trace.idle
+            ));
         }
         if trace.lost > 0 {
-            notes.push(format!("perf lost {} while it recorded.", counted(trace.lost, "event")));
+            notes.push(format!(
+                "perf lost {} while it recorded.",
+                counted(trace.lost, "event")
+            ));
         }
         if !trace.others.is_empty() {
-            let others: Vec<&str> = trace.others.keys().take(KINDS_LISTED_MAX).map(String::as_str).collect();
+            let others: Vec<&str> = trace
+                .others
+                .keys()
+                .take(KINDS_LISTED_MAX)
+                .map(String::as_str)
+                .collect();
             notes.push(format!("Other events are left out: {}.", others.join(", ")));
         }
         let profile = &trace.profile;
@@ -139,26 +169,57 @@ impl<'a> Shown<'a> {
             notes.push("The trace has no times, so there is no heat map.".to_owned());
         }
         let is_plain = profile.samples().iter().all(|sample| sample.weight == 1);
-        let unit = if is_plain { "samples" } else { named.unwrap_or("events") };
-        Self { name, profile, unit: unit.to_owned(), is_run: false, period: None, notes }
+        let unit = if is_plain {
+            "samples"
+        } else {
+            named.unwrap_or("events")
+        };
+        Self {
+            name,
+            profile,
+            unit: unit.to_owned(),
+            is_run: false,
+            period: None,
+            notes,
+        }
     }
 }
 
 impl Views {
     /// The views of a run; `None` without deliveries.
     pub(super) fn of_run(recording: &Recording) -> Option<Self> {
-        let profile = recording.deliveries.as_ref().filter(|profile| !profile.samples().is_empty())?;
+        let profile = recording
+            .deliveries
+            .as_ref()
+            .filter(|profile| !profile.samples().is_empty())?;
         let summary = &recording.summary;
-        Some(Self::of(&[Shown::of_run(summary.scenario.clone(), summary, profile)]))
+        Some(Self::of(&[Shown::of_run(
+            summary.scenario.clone(),
+            summary,
+            profile,
+        )]))
     }
 
     fn of(profiles: &[Shown<'_>]) -> Self {
-        assert!((1..=2).contains(&profiles.len()), "one profile is shown, or two are compared");
-        let longest = profiles.iter().map(|shown| length(shown.profile)).max().unwrap_or(0);
-        let period = profiles.iter().find_map(|shown| shown.period).filter(|period| *period > 0);
+        assert!(
+            (1..=2).contains(&profiles.len()),
+            "one profile is shown, or two are compared"
+        );
+        let longest = profiles
+            .iter()
+            .map(|shown| length(shown.profile))
+            .max()
+            .unwrap_or(0);
+        let period = profiles
+            .iter()
+            .find_map(|shown| shown.period)
+            .filter(|period| *period > 0);
         let column = column(longest, profiles.iter().all(|shown| shown.is_run), period);
         Self {
-            profiles: profiles.iter().map(|shown| View::of(shown, column, longest / column + 1)).collect(),
+            profiles: profiles
+                .iter()
+                .map(|shown| View::of(shown, column, longest / column + 1))
+                .collect(),
             column: column as f64 / MICROSECOND as f64,
         }
     }
@@ -166,14 +227,20 @@ impl Views {
 
 /// Time from the start of a profile to its last sample.
 fn length(profile: &Profile) -> Nanos {
-    let last = profile.samples().iter().map(|sample| sample.at).max().unwrap_or(0);
+    let last = profile
+        .samples()
+        .iter()
+        .map(|sample| sample.at)
+        .max()
+        .unwrap_or(0);
     last.saturating_sub(profile.start())
 }
 
 /// The length of a column: a period, or a second, or a power of ten times that.
 fn column(length: Nanos, is_run: bool, period: Option<Nanos>) -> Nanos {
     let mut column = period.unwrap_or(SECOND);
-    while is_run && period.is_none() && length / column < COLUMNS_MIN && column > 100 * MICROSECOND {
+    while is_run && period.is_none() && length / column < COLUMNS_MIN && column > 100 * MICROSECOND
+    {
         column /= 10;
     }
     while length / column >= COLUMNS_MAX {
@@ -215,10 +282,12 @@ impl View {
         for stack in kept.keys() {
             let stack = profile.stacks()[*stack as usize];
             let name = *names.entry(stack.name).or_insert_with(|| {
-                view.names.push(all[stack.name as usize].chars().take(NAME_MAX).collect());
+                view.names
+                    .push(all[stack.name as usize].chars().take(NAME_MAX).collect());
                 view.names.len() as u32 - 1
             });
-            view.callers.push(stack.caller.map_or(0, |caller| kept[&caller]));
+            view.callers
+                .push(stack.caller.map_or(0, |caller| kept[&caller]));
             view.frames.push(name);
         }
         let mut before = 0;
@@ -244,14 +313,21 @@ fn heaviest(profile: &Profile) -> Vec<u32> {
         }
     }
     let rank = |stack: &u32| (Reverse(weights[*stack as usize]), *stack);
-    (0..stacks.len() as u32).k_smallest_by_key(STACKS_MAX, rank).collect()
+    (0..stacks.len() as u32)
+        .k_smallest_by_key(STACKS_MAX, rank)
+        .collect()
 }
 
 /// Weights of samples by cell and stack, in that order. Samples of stacks that are not kept count for the nearest caller that is.
 /// `None` if there are more than [`ENTRIES_MAX`], and fewer stacks could be kept.
-fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> Option<BTreeMap<(u64, u32), u64>> {
+fn entries(
+    profile: &Profile,
+    kept: &BTreeMap<u32, u32>,
+    column: Nanos,
+) -> Option<BTreeMap<(u64, u32), u64>> {
     let mut shown = vec![0; profile.stacks().len()];
-    kept.iter().for_each(|(stack, position)| shown[*stack as usize] = *position);
+    kept.iter()
+        .for_each(|(stack, position)| shown[*stack as usize] = *position);
     for (position, stack) in profile.stacks().iter().enumerate() {
         if let (0, Some(caller)) = (shown[position], stack.caller) {
             shown[position] = shown[caller as usize];
@@ -261,7 +337,9 @@ fn entries(profile: &Profile, kept: &BTreeMap<u32, u32>, column: Nanos) -> Optio
     for sample in profile.samples() {
         let since = u128::from(sample.at.saturating_sub(profile.start()));
         let at = (since * u128::from(ROWS) / u128::from(column)) as u64;
-        let sum: &mut u64 = entries.entry((at, shown[sample.stack as usize])).or_default();
+        let sum: &mut u64 = entries
+            .entry((at, shown[sample.stack as usize]))
+            .or_default();
         *sum = sum.saturating_add(sample.weight);
         if entries.len() > ENTRIES_MAX && kept.len() > 3 {
             return None;
@@ -277,14 +355,27 @@ mod tests {
     /// A profile with these samples, and what is shown of it.
     fn views(samples: &[(Nanos, &[&str])], is_run: bool, period: Option<Nanos>) -> Views {
         let mut profile = Profile::default();
-        samples.iter().for_each(|(at, frames)| profile.add(*at, frames.iter().copied(), 1));
-        Views::of(&[Shown { is_run, period, ..shown(&profile) }])
+        samples
+            .iter()
+            .for_each(|(at, frames)| profile.add(*at, frames.iter().copied(), 1));
+        Views::of(&[Shown {
+            is_run,
+            period,
+            ..shown(&profile)
+        }])
     }
 
     /// Deliveries of a run without a name.
     fn shown(profile: &Profile) -> Shown<'_> {
         let (name, unit) = (String::new(), "deliveries".to_owned());
-        Shown { name, profile, unit, is_run: true, period: None, notes: Vec::new() }
+        Shown {
+            name,
+            profile,
+            unit,
+            is_run: true,
+            period: None,
+            notes: Vec::new(),
+        }
     }
 
     #[test]
@@ -297,7 +388,10 @@ mod tests {
         // A whole run in one column would show nothing.
         assert_eq!(column(465 * MILLISECOND, true, None), (10.0, 47));
         assert_eq!(column(465 * MILLISECOND, false, None), (1_000.0, 1));
-        assert_eq!(column(465 * MILLISECOND, true, Some(105 * MILLISECOND)), (105.0, 5));
+        assert_eq!(
+            column(465 * MILLISECOND, true, Some(105 * MILLISECOND)),
+            (105.0, 5)
+        );
         assert_eq!(column(5_000 * SECOND, false, None), (10_000.0, 501));
         assert!(column(Nanos::MAX, false, None).1 <= COLUMNS_MAX);
     }
@@ -313,8 +407,15 @@ mod tests {
         }
         let view = View::of(&shown(&profile), SECOND, 1);
         assert_eq!((view.callers.len(), view.more), (STACKS_MAX + 1, 12));
-        assert_eq!(view.weights.iter().sum::<u64>(), profile.samples().len() as u64);
-        assert_eq!((view.stacks[0], view.weights[0]), (1, 12), "those that are left out count for `main`");
+        assert_eq!(
+            view.weights.iter().sum::<u64>(),
+            profile.samples().len() as u64
+        );
+        assert_eq!(
+            (view.stacks[0], view.weights[0]),
+            (1, 12),
+            "those that are left out count for `main`"
+        );
         assert_eq!(view.weights[1], names.len() as u64 + 1);
     }
 }

@@ -16,12 +16,20 @@ const STEPS: usize = 33;
 
 /// The data for the scripts.
 pub(super) fn data(recording: &Recording) -> Value {
-    let mut graph = recording.graph.as_ref().map(|graph| Graph::of(graph, &recording.summary));
-    let requests =
-        recording.course.iter().flat_map(|course| course.requests.iter().map(move |one| (course, one)));
-    let holders =
-        requests.map(|(course, request)| holders(request, &course.time_ms, graph.as_mut())).collect_vec();
-    let traffic = graph.as_mut().and_then(|graph| traffic::data(recording, graph));
+    let mut graph = recording
+        .graph
+        .as_ref()
+        .map(|graph| Graph::of(graph, &recording.summary));
+    let requests = recording
+        .course
+        .iter()
+        .flat_map(|course| course.requests.iter().map(move |one| (course, one)));
+    let holders = requests
+        .map(|(course, request)| holders(request, &course.time_ms, graph.as_mut()))
+        .collect_vec();
+    let traffic = graph
+        .as_mut()
+        .and_then(|graph| traffic::data(recording, graph));
     json!({
         "stitching": stitching(recording),
         "graph": graph,
@@ -42,10 +50,14 @@ pub(super) fn data(recording: &Recording) -> Value {
 /// because JavaScript objects sort keys that are numbers.
 pub(super) fn stitching(recording: &Recording) -> Vec<(&String, Option<&String>)> {
     let summary = recording.summary.request();
-    let held = summary.stitching.iter().map(|(request, holder)| (request, Some(holder)));
+    let held = summary
+        .stitching
+        .iter()
+        .map(|(request, holder)| (request, Some(holder)));
     let free = summary.unstitched.iter().map(|request| (request, None));
     let requests = recording.graph.iter().flat_map(|graph| &graph.request);
-    let positions: std::collections::BTreeMap<_, _> = requests.map(|node| &node.name).zip(0..).collect();
+    let positions: std::collections::BTreeMap<_, _> =
+        requests.map(|node| &node.name).zip(0..).collect();
     held.chain(free)
         .sorted_by_key(|(request, _)| positions.get(request).copied().unwrap_or(usize::MAX))
         .collect()
@@ -69,11 +81,19 @@ pub(super) fn course(recording: &Recording) -> Option<Value> {
 /// The reassignments of a request node, and the number of those that no sample shows. Each has its time and the new holder: a
 /// position among the named nodes, a name that the graph does not have, or `null`.
 fn holders(request: &RequestCourse, time_ms: &[f64], mut graph: Option<&mut Graph<'_>>) -> Value {
-    let held = bands(request, time_ms, f64::INFINITY).into_iter().skip_while(|band| band.holder.is_none());
+    let held = bands(request, time_ms, f64::INFINITY)
+        .into_iter()
+        .skip_while(|band| band.holder.is_none());
     let changes = held.map(|band| {
         let named = band.holder.and_then(|name| graph.as_mut()?.named(name));
-        (micros(band.start_ms), named.map_or_else(|| json!(band.holder), Value::from))
+        (
+            micros(band.start_ms),
+            named.map_or_else(|| json!(band.holder), Value::from),
+        )
     });
-    let (changes, between) = (changes.collect_vec(), unseen_reassignments(request).sum::<u64>());
+    let (changes, between) = (
+        changes.collect_vec(),
+        unseen_reassignments(request).sum::<u64>(),
+    );
     json!({"request": request.name, "changes": changes, "between": between})
 }

@@ -5,7 +5,9 @@ use crate::tests::example;
 
 /// The JSON in the page, exactly as between its tags.
 fn data_of(page: &str) -> serde_json::Value {
-    let (_, rest) = page.split_once("<script type=\"application/json\" id=\"run\">").unwrap();
+    let (_, rest) = page
+        .split_once("<script type=\"application/json\" id=\"run\">")
+        .unwrap();
     let (json, _) = rest.split_once("</script>").unwrap();
     serde_json::from_str(json).unwrap()
 }
@@ -28,8 +30,21 @@ fn hostile_names_are_complete_and_add_no_element() {
 fn the_stitching_is_in_request_order() {
     let mut recording = example::recording(5, example::path(5), 3);
     let names = ["z", "10", "9"];
-    let holders: Vec<String> = recording.summary.request().stitching.values().cloned().collect();
-    for (node, name) in recording.graph.as_mut().unwrap().request.iter_mut().zip(names) {
+    let holders: Vec<String> = recording
+        .summary
+        .request()
+        .stitching
+        .values()
+        .cloned()
+        .collect();
+    for (node, name) in recording
+        .graph
+        .as_mut()
+        .unwrap()
+        .request
+        .iter_mut()
+        .zip(names)
+    {
         node.name = name.to_owned();
     }
     recording.summary.request_mut().stitching = [("10", &holders[0]), ("9", &holders[1])]
@@ -38,7 +53,10 @@ fn the_stitching_is_in_request_order() {
         .collect();
     recording.summary.request_mut().unstitched = vec!["z".to_owned()];
     let told = &data_of(&html(&recording))["stitching"];
-    assert_eq!(*told, serde_json::json!([["z", null], ["10", holders[0]], ["9", holders[1]]]));
+    assert_eq!(
+        *told,
+        serde_json::json!([["z", null], ["10", holders[0]], ["9", holders[1]]])
+    );
 }
 
 #[test]
@@ -46,8 +64,7 @@ fn attributes_are_exact_text_and_include_rank() {
     let mut recording = example::recording(3, example::path(3), 1);
     let node = &mut recording.graph.as_mut().unwrap().container[0];
     node.rank = Some(2.5);
-    let json =
-        r#"{"big": 9007199254740993, "flag": true, "huge": 1e300, "name": "7", "tiny": 1e-7, "10": 0.0}"#;
+    let json = r#"{"big": 9007199254740993, "flag": true, "huge": 1e300, "name": "7", "tiny": 1e-7, "10": 0.0}"#;
     node.attributes = serde_json::from_str(json).unwrap();
     let told = &data_of(&html(&recording))["graph"]["places"][0]["attributes"];
     let expected = [
@@ -81,12 +98,19 @@ fn a_page_of_a_thousand_nodes_with_all_that_is_ever_read_back_is_under_3_megabyt
         end: FlightEnd::Processed(number * 1_234_567 + 9_999_000),
     });
     let flights = flights.collect();
-    recording.traffic = Some(TrafficRecord { flights, messages: most, ..TrafficRecord::default() });
+    recording.traffic = Some(TrafficRecord {
+        flights,
+        messages: most,
+        ..TrafficRecord::default()
+    });
     let page = html(&recording);
     assert!(page.len() < 3_000_000, "{}", page.len());
     let data = data_of(&page);
     assert_eq!(data["graph"]["places"].as_array().unwrap().len(), 1_000);
-    assert_eq!(data["traffic"]["messages"]["at"].as_array().unwrap().len() as u64, most);
+    assert_eq!(
+        data["traffic"]["messages"]["at"].as_array().unwrap().len() as u64,
+        most
+    );
 }
 
 #[test]
@@ -95,7 +119,10 @@ fn every_node_of_a_large_container_is_in_one_group() {
     let data = data_of(&html(&recording));
     let places = data["graph"]["places"].as_array().unwrap();
     assert!(data["graph"]["grouped"].as_bool().unwrap() && places.len() <= 600);
-    let nodes: u64 = places.iter().map(|place| place["nodes"].as_u64().unwrap()).sum();
+    let nodes: u64 = places
+        .iter()
+        .map(|place| place["nodes"].as_u64().unwrap())
+        .sum();
     assert_eq!(nodes, 3_000);
 }
 
@@ -111,11 +138,19 @@ fn a_page_without_graph_samples_and_events_has_its_summary() {
 #[test]
 fn a_page_sends_no_requests() {
     // The name of the namespace of SVG looks like an address, but nothing is requested there.
-    let page = html(&example::recording(3, example::path(3), 1)).replace("http://www.w3.org/2000/svg", "");
+    let page =
+        html(&example::recording(3, example::path(3), 1)).replace("http://www.w3.org/2000/svg", "");
     assert!(page.contains("default-src 'none'"));
-    for asking in
-        ["http:", "https:", "src=\"", "@import", "url(", "fetch(", "innerHTML", "insertAdjacentHTML"]
-    {
+    for asking in [
+        "http:",
+        "https:",
+        "src=\"",
+        "@import",
+        "url(",
+        "fetch(",
+        "innerHTML",
+        "insertAdjacentHTML",
+    ] {
         assert!(!page.contains(asking), "{asking}");
     }
 }
@@ -124,7 +159,10 @@ fn a_page_sends_no_requests() {
 fn compared(name: &str, change: impl FnOnce(&mut Recording)) -> comparison::Compared {
     let mut recording = example::recording(5, example::path(5), 2);
     change(&mut recording);
-    comparison::Compared { name: name.to_owned(), recording }
+    comparison::Compared {
+        name: name.to_owned(),
+        recording,
+    }
 }
 
 #[test]
@@ -135,7 +173,10 @@ fn a_comparison_lists_the_holders_of_each_run_and_missing_request_nodes() {
             let summary = &mut recording.summary;
             summary.request_mut().stitching.shift_remove("r0");
             summary.request_mut().unstitched = vec!["r0".to_owned()];
-            summary.request_mut().stitching.insert("extra".to_owned(), "n4".to_owned());
+            summary
+                .request_mut()
+                .stitching
+                .insert("extra".to_owned(), "n4".to_owned());
         }),
     ];
     let holder = |request: &str| runs[0].recording.summary.request().stitching[request].clone();
@@ -148,7 +189,10 @@ fn a_comparison_lists_the_holders_of_each_run_and_missing_request_nodes() {
     assert_eq!(data["stitching"]["rows"], expected);
     assert!(data["settings"].is_null());
     assert_eq!(data["runs"][1]["name"], "other");
-    assert_eq!(data["runs"][0]["course"]["at"], data["runs"][1]["course"]["at"]);
+    assert_eq!(
+        data["runs"][0]["course"]["at"],
+        data["runs"][1]["course"]["at"]
+    );
 }
 
 #[test]
@@ -161,17 +205,24 @@ fn a_comparison_lists_only_conditions_on_which_runs_disagree() {
     };
     let runs = [
         compared("one", |run| {
-            run.summary.request_mut().conditions =
-                vec![condition("same", Some(true)), condition("differs", Some(true))];
+            run.summary.request_mut().conditions = vec![
+                condition("same", Some(true)),
+                condition("differs", Some(true)),
+            ];
         }),
         compared("other", |run| {
             run.summary.request_mut().conditions =
                 vec![condition("same", Some(true)), condition("differs", None)];
         }),
-        compared("third", |run| run.summary.request_mut().conditions = vec![condition("same", Some(true))]),
+        compared("third", |run| {
+            run.summary.request_mut().conditions = vec![condition("same", Some(true))]
+        }),
     ];
     let data = data_of(&comparison::html(&runs, None));
-    assert_eq!(data["conditions"]["rows"], serde_json::json!([["differs: r0", [true, null, "absent"]]]));
+    assert_eq!(
+        data["conditions"]["rows"],
+        serde_json::json!([["differs: r0", [true, null, "absent"]]])
+    );
 }
 
 #[test]
@@ -183,15 +234,25 @@ fn a_comparison_of_many_request_nodes_keeps_those_that_differ() {
             recording.summary.request_mut().stitching["r699"] = last.to_owned();
         })
     };
-    let data = data_of(&comparison::html(&[run("one", "n1"), run("other", "n2")], None));
-    assert_eq!(data["stitching"]["rows"][0], serde_json::json!(["r699", ["n1", "n2"]]));
+    let data = data_of(&comparison::html(
+        &[run("one", "n1"), run("other", "n2")],
+        None,
+    ));
+    assert_eq!(
+        data["stitching"]["rows"][0],
+        serde_json::json!(["r699", ["n1", "n2"]])
+    );
     assert_eq!(data["stitching"]["more"], 200);
 }
 
 #[test]
 fn hostile_names_of_runs_add_no_element_to_a_comparison() {
-    let page = |name: &str| comparison::html(&[compared(name, |_| ()), compared("b", |_| ())], None);
+    let page =
+        |name: &str| comparison::html(&[compared(name, |_| ()), compared("b", |_| ())], None);
     let name = "</script><img src=x onerror=alert(1)>";
-    assert_eq!(page(name).matches('<').count(), page("a").matches('<').count());
+    assert_eq!(
+        page(name).matches('<').count(),
+        page("a").matches('<').count()
+    );
     assert_eq!(data_of(&page(name))["runs"][0]["name"], name);
 }

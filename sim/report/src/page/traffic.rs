@@ -18,17 +18,26 @@ pub(super) fn data(recording: &Recording, graph: &mut Graph<'_>) -> Option<Value
         .iter()
         .filter_map(|bid| Some((bid.at, graph.named(&bid.bidder)?, bid.request, bid.credits)));
     let (at, who, request, credits): (Vec<_>, Vec<_>, Vec<_>, Vec<_>) = known.collect();
-    let bids =
-        json!({"at": gaps(at), "who": who, "request": request, "credits": credits, "total": bids.total});
-    let Some(traffic) = &recording.traffic else { return Some(json!({"bids": bids})) };
-    let states = traffic.states.iter().filter_map(|change| Some((change.at, graph.place(change.node)?)));
+    let bids = json!({"at": gaps(at), "who": who, "request": request, "credits": credits, "total": bids.total});
+    let Some(traffic) = &recording.traffic else {
+        return Some(json!({"bids": bids}));
+    };
+    let states = traffic
+        .states
+        .iter()
+        .filter_map(|change| Some((change.at, graph.place(change.node)?)));
     let (at, place): (Vec<_>, Vec<_>) = states.collect();
     let states = json!({"at": gaps(at), "place": place, "total": traffic.states_total});
-    let statuses =
-        traffic.statuses.iter().filter_map(|it| Some((it.at, graph.place(it.node)?, u8::from(it.up))));
+    let statuses = traffic
+        .statuses
+        .iter()
+        .filter_map(|it| Some((it.at, graph.place(it.node)?, u8::from(it.up))));
     let (at, place, up): (Vec<_>, Vec<_>, Vec<_>) = statuses.collect();
-    let statuses = json!({"at": gaps(at), "place": place, "up": up, "total": traffic.statuses_total});
-    Some(json!({"bids": bids, "messages": messages(traffic, graph), "states": states, "statuses": statuses}))
+    let statuses =
+        json!({"at": gaps(at), "place": place, "up": up, "total": traffic.statuses_total});
+    Some(
+        json!({"bids": bids, "messages": messages(traffic, graph), "states": states, "statuses": statuses}),
+    )
 }
 
 /// The messages between places; those `within` a group are only counted. Each `took` its delay d; -1 - d if it was lost; `null` if it
@@ -41,7 +50,12 @@ fn messages(traffic: &TrafficRecord, graph: &Graph<'_>) -> Value {
             FlightEnd::Lost(at) => Some(-1 - until(at)),
             FlightEnd::Unknown => None,
         };
-        Some((flight.sent, graph.place(flight.from)?, graph.place(flight.to)?, took))
+        Some((
+            flight.sent,
+            graph.place(flight.from)?,
+            graph.place(flight.to)?,
+            took,
+        ))
     });
     let (within, between): (Vec<_>, Vec<_>) = flights.partition(|(_, from, to, _)| from == to);
     let (at, from, to, took): (Vec<_>, Vec<_>, Vec<_>, Vec<_>) = between.into_iter().collect();
@@ -60,7 +74,9 @@ fn gaps(times: Vec<Nanos>) -> Vec<u64> {
 
 /// The time of the last event that a page shows, in microseconds; 0 if there is none.
 pub(super) fn last_event(recording: &Recording) -> u64 {
-    let (Some(bids), Some(_)) = (&recording.bids, &recording.graph) else { return 0 };
+    let (Some(bids), Some(_)) = (&recording.bids, &recording.graph) else {
+        return 0;
+    };
     let ends = recording.traffic.iter().flat_map(|traffic| {
         let flights = traffic.flights.iter().map(|flight| match flight.end {
             FlightEnd::Processed(at) | FlightEnd::Lost(at) => at,
@@ -68,5 +84,11 @@ pub(super) fn last_event(recording: &Recording) -> u64 {
         });
         flights.chain(traffic.states.iter().map(|change| change.at))
     });
-    bids.bids.iter().map(|bid| bid.at).chain(ends).max().unwrap_or(0) / NANOS_PER_MICRO
+    bids.bids
+        .iter()
+        .map(|bid| bid.at)
+        .chain(ends)
+        .max()
+        .unwrap_or(0)
+        / NANOS_PER_MICRO
 }

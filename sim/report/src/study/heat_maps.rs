@@ -48,24 +48,37 @@ pub struct HeatMaps {
 
 impl StudyChart for HeatMaps {
     fn compose(&self) -> Scene {
-        let Grid { across: (parameter, columns), upwards: (upwards_name, rows) } = &self.grid;
+        let Grid {
+            across: (parameter, columns),
+            upwards: (upwards_name, rows),
+        } = &self.grid;
         let (across, upwards) = (Axis::names(columns).titled(parameter), Axis::names(rows));
         let left = upwards.room_left(f64::INFINITY);
         let aspect = (rows.len() as f64 / columns.len().max(1) as f64).min(1.5);
-        let height = ((style::column_width(2) - left) * aspect).max(rows.len() as f64 * NOTE.size * 1.6);
+        let height =
+            ((style::column_width(2) - left) * aspect).max(rows.len() as f64 * NOTE.size * 1.6);
         self.words.around(|scene| {
-            scene.grid(&self.maps, 2, HEADING_HEIGHT + NAME_HEIGHT + height, |scene, map, cell| {
-                let top = map.draw_heading(scene, cell) + NAME_HEIGHT;
-                scene.text(upwards_name, point(cell.left, top - 13.0), NOTE);
-                let plot = Plot::new(
-                    scene,
-                    Area { left: cell.left + left, top, ..cell },
-                    across.clone(),
-                    upwards.clone(),
-                );
-                map.draw_cells(scene, &plot, columns.len());
-                plot.draw_axis_below(scene);
-            });
+            scene.grid(
+                &self.maps,
+                2,
+                HEADING_HEIGHT + NAME_HEIGHT + height,
+                |scene, map, cell| {
+                    let top = map.draw_heading(scene, cell) + NAME_HEIGHT;
+                    scene.text(upwards_name, point(cell.left, top - 13.0), NOTE);
+                    let plot = Plot::new(
+                        scene,
+                        Area {
+                            left: cell.left + left,
+                            top,
+                            ..cell
+                        },
+                        across.clone(),
+                        upwards.clone(),
+                    );
+                    map.draw_cells(scene, &plot, columns.len());
+                    plot.draw_axis_below(scene);
+                },
+            );
         })
     }
 }
@@ -73,22 +86,36 @@ impl StudyChart for HeatMaps {
 impl HeatMap {
     /// The lowest and the highest value of the scale. They differ by at least a tenth, so that values that are nearly equal look so.
     fn range(&self) -> Option<(f64, f64)> {
-        let (low, high) =
-            if self.is_share { (0.0, 1.0) } else { range(self.cells.iter().flatten().copied())? };
+        let (low, high) = if self.is_share {
+            (0.0, 1.0)
+        } else {
+            range(self.cells.iter().flatten().copied())?
+        };
         let more = (low.abs().max(high.abs()) / 10.0 - (high - low)).max(0.0) / 2.0;
         Some((low - more, high + more))
     }
 
     /// A value in a cell or at the end of the scale.
     fn text(&self, value: f64) -> String {
-        if self.is_share { whole_percent(value) } else { brief(value) }
+        if self.is_share {
+            whole_percent(value)
+        } else {
+            brief(value)
+        }
     }
 
     /// Draws the name and the scale. Returns where they end.
     fn draw_heading(&self, scene: &mut Scene, mut cell: Area) -> f64 {
         if let Some((low, high)) = self.range() {
             let ends = [self.text(low), self.text(high)];
-            legend::draw_scale(scene, Area { bottom: cell.top + 32.0, ..cell }, &ends);
+            legend::draw_scale(
+                scene,
+                Area {
+                    bottom: cell.top + 32.0,
+                    ..cell
+                },
+                &ends,
+            );
             cell.right -= legend::scale_width(&ends) + 12.0;
         }
         below_heading(scene, cell, &self.name).top
@@ -106,16 +133,30 @@ impl HeatMap {
                 None => (style::GRID, "–".to_owned()),
             };
             // Reaches slightly under the cells drawn next, as viewers that smooth edges would otherwise show seams.
-            scene.fill(Area { right: cell.right + 0.5, top: cell.top - 0.5, ..cell }, color);
-            let size = if cell.width() >= 34.0 && cell.height() >= 16.0 { 10.0 } else { 8.0 };
+            scene.fill(
+                Area {
+                    right: cell.right + 0.5,
+                    top: cell.top - 0.5,
+                    ..cell
+                },
+                color,
+            );
+            let size = if cell.width() >= 34.0 && cell.height() >= 16.0 {
+                10.0
+            } else {
+                8.0
+            };
             let face = Face::new(size).centred().color(style::readable_on(color));
             let fits = |room: f64| face.width(&text) + 2.0 <= room;
             // If neighbours have no value, a value may be wider than its cell.
-            let is_alone = column.is_multiple_of(2) && row.is_multiple_of(2) && fits(2.0 * cell.width());
+            let is_alone =
+                column.is_multiple_of(2) && row.is_multiple_of(2) && fits(2.0 * cell.width());
             if is_alone || (cell.width() >= 25.0 && fits(cell.width())) {
                 values.push((text, cell.centre(), face));
             }
         }
-        values.into_iter().for_each(|(text, at, face)| scene.text(&text, at, face));
+        values
+            .into_iter()
+            .for_each(|(text, at, face)| scene.text(&text, at, face));
     }
 }

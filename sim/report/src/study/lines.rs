@@ -88,28 +88,49 @@ impl Lines {
     /// Draws a panel with its labels into an area, and the parameter below it. Names of series have at most this width.
     pub(super) fn draw_panel(&self, scene: &mut Scene, panel: &Panel, area: Area, name_width: f64) {
         let all: Vec<&String> = panel.series.iter().map(|series| &series.name).collect();
-        let names: Vec<String> = all.iter().map(|name| LABEL.shorten_among(name, &all, name_width)).collect();
-        let left = greatest(self.panels.iter().map(|panel| panel.axis().room_left(HEIGHT)));
-        let right = if all.len() > 1 { KEY_WIDTH + LABEL.widest(&names) } else { 8.0 };
+        let names: Vec<String> = all
+            .iter()
+            .map(|name| LABEL.shorten_among(name, &all, name_width))
+            .collect();
+        let left = greatest(
+            self.panels
+                .iter()
+                .map(|panel| panel.axis().room_left(HEIGHT)),
+        );
+        let right = if all.len() > 1 {
+            KEY_WIDTH + LABEL.widest(&names)
+        } else {
+            8.0
+        };
         let (across, values) = match &self.places {
-            Places::Names(names) => {
-                (Axis::names(names), (0..names.len()).map(|position| position as f64).collect())
-            }
+            Places::Names(names) => (
+                Axis::names(names),
+                (0..names.len()).map(|position| position as f64).collect(),
+            ),
             Places::Numbers(values) => match range(values.iter().copied()).unwrap_or_default() {
-                (low, high) if is_far_apart(low, high) => (Axis::logarithmic([low, high]), values.clone()),
+                (low, high) if is_far_apart(low, high) => {
+                    (Axis::logarithmic([low, high]), values.clone())
+                }
                 (low, high) if values.iter().all(|value| value.fract() == 0.0) => {
                     (Axis::whole([low, high]), values.clone())
                 }
                 (low, high) => (Axis::over([low, high]), values.clone()),
             },
         };
-        let area = Area { left: area.left + left, right: area.right - right, ..area };
+        let area = Area {
+            left: area.left + left,
+            right: area.right - right,
+            ..area
+        };
         let plot = Plot::new(scene, area, across.titled(&self.parameter), panel.axis());
         plot.draw_axis_below(scene);
         // Unordered values are not connected; marks of series are side by side.
         let is_joined = matches!(self.places, Places::Numbers(_));
-        let beside =
-            if is_joined { 0.0 } else { BESIDE.min(area.width() / (values.len() * (all.len() + 1)) as f64) };
+        let beside = if is_joined {
+            0.0
+        } else {
+            BESIDE.min(area.width() / (values.len() * (all.len() + 1)) as f64)
+        };
         let placed = |kind: usize| -> Vec<Placed> {
             let shift = beside * (kind as f64 - (all.len() - 1) as f64 / 2.0);
             values
@@ -118,14 +139,24 @@ impl Lines {
                 .zip(panel.series[kind].points.iter().copied())
                 .collect()
         };
-        (0..all.len()).for_each(|kind| draw_intervals(scene, &plot, &placed(kind), kind, is_joined));
+        (0..all.len())
+            .for_each(|kind| draw_intervals(scene, &plot, &placed(kind), kind, is_joined));
         for kind in 0..all.len() {
-            draw_means(scene, &plot, &placed(kind), kind, is_joined.then(|| extra_width(kind, all.len())));
+            draw_means(
+                scene,
+                &plot,
+                &placed(kind),
+                kind,
+                is_joined.then(|| extra_width(kind, all.len())),
+            );
         }
         if all.len() > 1 {
-            let last = |kind: usize| Some(panel.series[kind].points.iter().flatten().next_back()?.mean);
-            let ends =
-                names.into_iter().enumerate().filter_map(|(kind, name)| Some((kind, name, last(kind)?)));
+            let last =
+                |kind: usize| Some(panel.series[kind].points.iter().flatten().next_back()?.mean);
+            let ends = names
+                .into_iter()
+                .enumerate()
+                .filter_map(|(kind, name)| Some((kind, name, last(kind)?)));
             plot.name_series(scene, ends.collect());
         }
     }
@@ -133,11 +164,22 @@ impl Lines {
 
 impl Panel {
     fn axis(&self) -> Axis {
-        let points = self.series.iter().flat_map(|series| series.points.iter().flatten());
+        let points = self
+            .series
+            .iter()
+            .flat_map(|series| series.points.iter().flatten());
         let ends = points.flat_map(|point| point.interval.map_or([point.mean; 2], Into::into));
         // Amounts start at 0, so that their heights can be compared.
-        let top = if ends.clone().all(|end| end == 0.0) { 1.0 } else { 0.0 };
-        if self.is_share { Axis::shares() } else { Axis::rounded(ends.chain([0.0, top]), 5) }
+        let top = if ends.clone().all(|end| end == 0.0) {
+            1.0
+        } else {
+            0.0
+        };
+        if self.is_share {
+            Axis::shares()
+        } else {
+            Axis::rounded(ends.chain([0.0, top]), 5)
+        }
     }
 }
 
@@ -147,13 +189,18 @@ type Placed = (f64, Option<Point>);
 /// Draws the intervals of a series: a band through neighbours that are joined, and an error bar for each other one.
 fn draw_intervals(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize, is_joined: bool) {
     let interval = |(x, found): &Placed| Some((*x, found.as_ref()?.interval?));
-    for stretch in series.chunk_by(|one, next| is_joined && interval(one).and(interval(next)).is_some()) {
+    for stretch in
+        series.chunk_by(|one, next| is_joined && interval(one).and(interval(next)).is_some())
+    {
         match Vec::from_iter(stretch.iter().filter_map(interval)).as_slice() {
             [] => {}
             [(x, ends)] => plot.error_bar(scene, *x, *ends, style::kind(kind)),
             band => {
                 let lower = band.iter().map(|(x, (low, _))| point(*x, plot.y(*low)));
-                let upper = band.iter().rev().map(|(x, (_, high))| point(*x, plot.y(*high)));
+                let upper = band
+                    .iter()
+                    .rev()
+                    .map(|(x, (_, high))| point(*x, plot.y(*high)));
                 scene.polygon(lower.chain(upper), style::kind(kind).mix(0.22));
             }
         }
@@ -164,8 +211,12 @@ fn draw_intervals(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize
 fn draw_means(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize, wider: Option<f64>) {
     let radius = if series.len() > 30 { 1.8 } else { 3.0 } + wider.unwrap_or(0.0) * 0.6;
     for stretch in series.split(|(_, found)| found.is_none()) {
-        let places = stretch.iter().filter_map(|(x, found)| Some(point(*x, plot.y(found.as_ref()?.mean))));
-        places.clone().for_each(|place| shape::mark_series(scene, kind, place, radius));
+        let places = stretch
+            .iter()
+            .filter_map(|(x, found)| Some(point(*x, plot.y(found.as_ref()?.mean))));
+        places
+            .clone()
+            .for_each(|place| shape::mark_series(scene, kind, place, radius));
         if let Some(wider) = wider {
             scene.line(Vec::from_iter(places), 1.8 + wider, style::kind(kind));
         }

@@ -4,7 +4,9 @@ use std::collections::HashMap;
 
 use huddle_problem::metric::{self, Unit};
 use huddle_problem::wording::{whole_percent, with_interval};
-use huddle_results::experiment::{Estimate, Factor, Levels, Results, Study, StudySummary, VariantSummary};
+use huddle_results::experiment::{
+    Estimate, Factor, Levels, Results, Study, StudySummary, VariantSummary,
+};
 use indexmap::IndexMap;
 use itertools::Itertools;
 use serde::Deserialize;
@@ -84,7 +86,12 @@ impl Paper {
     /// # Errors
     /// When it is no study, or lacks something that should be renamed.
     pub fn read(text: &str, names: &[String]) -> Result<Self, PaperError> {
-        let StudyFile { fields, variants_total, interrupted, variants } = serde_json::from_str(text)?;
+        let StudyFile {
+            fields,
+            variants_total,
+            interrupted,
+            variants,
+        } = serde_json::from_str(text)?;
         if variants.len() < variants_total {
             return Err(PaperError::TooLarge(variants.len(), variants_total));
         }
@@ -94,12 +101,18 @@ impl Paper {
             .map(|(field, values)| (field, serde_json::from_value(values).unwrap_or_default()))
             .collect();
         let is_known = |name: &str| {
-            fields.iter().any(|(field, values)| field == name || values.iter().any(|value| value == name))
-                || variants.iter().any(|variant| variant.metrics.contains_key(name))
+            fields
+                .iter()
+                .any(|(field, values)| field == name || values.iter().any(|value| value == name))
+                || variants
+                    .iter()
+                    .any(|variant| variant.metrics.contains_key(name))
         };
         // Both names can have an `=`, as in `classic:bid_boost=2=boost=2`.
         let split = |text: &String| {
-            let mut pairs = text.rmatch_indices('=').map(|(at, _)| (&text[..at], &text[at + 1..]));
+            let mut pairs = text
+                .rmatch_indices('=')
+                .map(|(at, _)| (&text[..at], &text[at + 1..]));
             let (old, new) = pairs.find(|(old, _)| is_known(old)).ok_or_else(|| {
                 let old = text.rsplit_once('=').map_or(&**text, |(old, _)| old);
                 PaperError::UnknownName(old.to_owned(), fields.keys().join(", "))
@@ -107,11 +120,28 @@ impl Paper {
             Ok((old.to_owned(), new.to_owned()))
         };
         let names = names.iter().map(split).collect::<Result<_, PaperError>>()?;
-        let factors =
-            fields.into_iter().map(|(field, values)| Factor { field, levels: Levels::List(values) });
-        let study = Study { factors: factors.collect(), seeds: 1, ..Study::default() };
-        let summary = StudySummary { variants, interrupted, ..StudySummary::default() };
-        Ok(Self { results: Results { study, summary, runs: Vec::new() }, names })
+        let factors = fields.into_iter().map(|(field, values)| Factor {
+            field,
+            levels: Levels::List(values),
+        });
+        let study = Study {
+            factors: factors.collect(),
+            seeds: 1,
+            ..Study::default()
+        };
+        let summary = StudySummary {
+            variants,
+            interrupted,
+            ..StudySummary::default()
+        };
+        Ok(Self {
+            results: Results {
+                study,
+                summary,
+                runs: Vec::new(),
+            },
+            names,
+        })
     }
 
     /// The name of a field or a value.
@@ -122,10 +152,18 @@ impl Paper {
     /// The metrics that some variant has, with the names asked for.
     fn columns(&self) -> impl Iterator<Item = Column<'_>> {
         let variants = &self.results.summary.variants;
-        variants.iter().flat_map(|variant| variant.metrics.keys()).unique().filter_map(|key| {
-            let column = Column::of(key, metric::find(key)?, variants);
-            Some(if let Some(name) = self.names.get(key) { column.named(name) } else { column })
-        })
+        variants
+            .iter()
+            .flat_map(|variant| variant.metrics.keys())
+            .unique()
+            .filter_map(|key| {
+                let column = Column::of(key, metric::find(key)?, variants);
+                Some(if let Some(name) = self.names.get(key) {
+                    column.named(name)
+                } else {
+                    column
+                })
+            })
     }
 
     /// The main metrics that differ between variants.
@@ -137,15 +175,22 @@ impl Paper {
 
     /// What a panel shows if no metric is asked for: the messages, unless only other main metrics differ between variants.
     pub fn usual_metric(&self) -> &str {
-        self.telling().map(|column| column.key).find_or_first(|key| *key == "messages").unwrap_or("messages")
+        self.telling()
+            .map(|column| column.key)
+            .find_or_first(|key| *key == "messages")
+            .unwrap_or("messages")
     }
 
     fn column(&self, key: &str) -> Result<Column<'_>, PaperError> {
-        self.columns().find(|column| column.key == key).ok_or_else(|| {
-            let mut main =
-                self.columns().filter(|it| self.results.study.is_main(it.metric)).map(|column| column.key);
-            PaperError::UnknownMetric(key.to_owned(), main.join(", "))
-        })
+        self.columns()
+            .find(|column| column.key == key)
+            .ok_or_else(|| {
+                let mut main = self
+                    .columns()
+                    .filter(|it| self.results.study.is_main(it.metric))
+                    .map(|column| column.key);
+                PaperError::UnknownMetric(key.to_owned(), main.join(", "))
+            })
     }
 
     /// One panel as an SVG document of this width in millimetres, with letters of this size in points.
@@ -173,7 +218,11 @@ impl Paper {
         let lines = lines(&self.results, fields, &[column], &|own| self.name(own));
         let (panel, units_per_mm) = (&lines.panels[0], UNITS_PER_MM * LABEL.size / letters);
         let width = width_mm * units_per_mm;
-        let mut scene = Scene { title: panel.name.clone(), width, ..Scene::default() };
+        let mut scene = Scene {
+            title: panel.name.clone(),
+            width,
+            ..Scene::default()
+        };
         scene.text(&panel.name, point(0.0, 7.0), LABEL);
         let mut top = 23.0;
         if let Some(field) = unnamed_field(&self.results, fields.1) {
@@ -181,7 +230,12 @@ impl Paper {
             scene.text(&field, point(width - LABEL.width(&field), top), LABEL);
             top += 14.0;
         }
-        lines.draw_panel(&mut scene, panel, Area::new(0.0, top, width, top + HEIGHT), width * 0.4 - 20.0);
+        lines.draw_panel(
+            &mut scene,
+            panel,
+            Area::new(0.0, top, width, top + HEIGHT),
+            width * 0.4 - 20.0,
+        );
         let (height, height_mm) = (scene.height.ceil(), scene.height.ceil() / units_per_mm);
         let (own, asked) = (
             format!("\"{width}\" height=\"{height}\""),
@@ -195,7 +249,10 @@ impl Paper {
     pub fn caveat(&self, metrics: &[String]) -> Option<String> {
         let summary = &self.results.summary;
         let caveats = caveats(&self.chosen(metrics).ok()?, summary);
-        caveats.into_iter().chain(summary.limits_reached()).reduce(|all, next| format!("{all} {next}"))
+        caveats
+            .into_iter()
+            .chain(summary.limits_reached())
+            .reduce(|all, next| format!("{all} {next}"))
     }
 
     /// The columns of these metrics; without any, those of the main ones that differ between variants.
@@ -213,15 +270,27 @@ impl Paper {
     pub fn table(&self, metrics: &[String], markup: Markup) -> Result<String, PaperError> {
         let (fields, variants) = (&self.results.study.factors, &self.results.summary.variants);
         let columns = self.chosen(metrics)?;
-        let heads = columns.iter().map(|column| match (column.metric.unit, column.unit) {
-            (Unit::Truth, _) => format!("{} (%)", column.name),
-            (_, "") => column.name.clone(),
-            (_, unit) => format!("{} ({unit})", column.name),
-        });
-        let mut rows = vec![fields.iter().map(|factor| self.name(&factor.field)).chain(heads).collect_vec()];
+        let heads = columns
+            .iter()
+            .map(|column| match (column.metric.unit, column.unit) {
+                (Unit::Truth, _) => format!("{} (%)", column.name),
+                (_, "") => column.name.clone(),
+                (_, unit) => format!("{} ({unit})", column.name),
+            });
+        let mut rows = vec![
+            fields
+                .iter()
+                .map(|factor| self.name(&factor.field))
+                .chain(heads)
+                .collect_vec(),
+        ];
         for variant in variants {
             let values = variant.values.iter().map(|value| self.name(value));
-            rows.push(values.chain(columns.iter().map(|column| cell(variant, column, variants))).collect());
+            rows.push(
+                values
+                    .chain(columns.iter().map(|column| cell(variant, column, variants)))
+                    .collect(),
+            );
         }
         Ok(match markup {
             Markup::Latex => latex(&rows, fields.len()),
@@ -232,31 +301,54 @@ impl Paper {
 
 /// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different halves: `90 [70–97]`.
 fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -> String {
-    let Some(found) = variant.metrics.get(column.key) else { return "–".to_owned() };
-    let Estimate { mean, low, high, .. } = found.estimate;
-    let half = low.zip(high).map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
+    let Some(found) = variant.metrics.get(column.key) else {
+        return "–".to_owned();
+    };
+    let Estimate {
+        mean, low, high, ..
+    } = found.estimate;
+    let half = low
+        .zip(high)
+        .map(|(low, high)| (column.value(high) - column.value(low)).abs() / 2.0);
     let text = match column.metric.unit {
         Unit::Truth => with_interval(mean, low.zip(high), whole_percent),
         _ => {
             let means = all.iter().filter_map(|other| other.metrics.get(column.key));
-            with_half(column.value(mean), half, means.map(|other| column.value(other.estimate.mean)))
+            with_half(
+                column.value(mean),
+                half,
+                means.map(|other| column.value(other.estimate.mean)),
+            )
         }
     };
-    let part = variant.part_with(column.key).map_or(String::new(), |part| format!(" (in {part})"));
-    format!("{}{text}{part}", if variant.has_waiting(column.key) { "≥ " } else { "" })
+    let part = variant
+        .part_with(column.key)
+        .map_or(String::new(), |part| format!(" (in {part})"));
+    format!(
+        "{}{text}{part}",
+        if variant.has_waiting(column.key) {
+            "≥ "
+        } else {
+            ""
+        }
+    )
 }
 
 /// Names that a row shares with the one above are left out.
 fn latex(rows: &[Vec<String>], names: usize) -> String {
     let row = |cells: &[String], left_out: usize| {
-        let mut written = cells[left_out..].iter().map(|cell| cell.chars().map(latex_letter).join(""));
+        let mut written = cells[left_out..]
+            .iter()
+            .map(|cell| cell.chars().map(latex_letter).join(""));
         format!("{}{} \\\\\n", " & ".repeat(left_out), written.join(" & "))
     };
     let columns = "l".repeat(names) + &"r".repeat(rows[0].len() - names);
     let (head, mut body) = (row(&rows[0], 0), String::new());
     for (above, cells) in rows.iter().tuple_windows() {
         // The last name differs in every row.
-        let alike = (0..names.saturating_sub(1)).take_while(|name| above[*name] == cells[*name]).count();
+        let alike = (0..names.saturating_sub(1))
+            .take_while(|name| above[*name] == cells[*name])
+            .count();
         if names > 1 && alike == 0 && !body.is_empty() {
             body += "\\addlinespace\n";
         }
@@ -286,8 +378,12 @@ fn latex_letter(letter: char) -> String {
 }
 
 fn markdown(rows: &[Vec<String>], names: usize) -> String {
-    let row =
-        |cells: &Vec<String>| format!("| {} |\n", cells.iter().map(|it| it.replace('|', "\\|")).join(" | "));
+    let row = |cells: &Vec<String>| {
+        format!(
+            "| {} |\n",
+            cells.iter().map(|it| it.replace('|', "\\|")).join(" | ")
+        )
+    };
     let rule = "|---".repeat(names) + &"|---:".repeat(rows[0].len() - names) + "|\n";
     row(&rows[0]) + &rule + &rows[1..].iter().map(row).join("")
 }
@@ -315,9 +411,14 @@ mod tests {
                     "expectations_met": null, "limit_reached": 0, "broken": [], "metrics": {{"messages": {metric}}}}}"#
             )
         };
-        let all = ["0", "0.1", "0.2"].into_iter().flat_map(|loss| [(loss, "coalition"), (loss, "classic")]);
+        let all = ["0", "0.1", "0.2"]
+            .into_iter()
+            .flat_map(|loss| [(loss, "coalition"), (loss, "classic")]);
         let variants: Vec<String> = all.enumerate().map(variant).collect();
-        let names = &names.iter().map(|(key, name)| format!("{key}={name}")).collect_vec();
+        let names = &names
+            .iter()
+            .map(|(key, name)| format!("{key}={name}"))
+            .collect_vec();
         Paper::read(&STUDY.replace("VARIANTS", &variants.join(",")), names).unwrap()
     }
 
@@ -327,9 +428,15 @@ mod tests {
             .svg("messages", 88.0, 8.0)
             .unwrap();
         assert!(svg.starts_with("<svg width=\"88mm\""), "{}", &svg[..80]);
-        assert!(svg.contains("lost messages") && svg.contains("published") && !svg.contains("classic"));
+        assert!(
+            svg.contains("lost messages") && svg.contains("published") && !svg.contains("classic")
+        );
         let figure = Figure::new(&svg, 88.0, true).unwrap();
-        assert!((figure.letters_min - 8.0).abs() < 0.05, "{}", figure.letters_min);
+        assert!(
+            (figure.letters_min - 8.0).abs() < 0.05,
+            "{}",
+            figure.letters_min
+        );
     }
 
     #[test]
@@ -339,8 +446,20 @@ mod tests {
         let variant = &mut paper.results.summary.variants[1];
         (variant.runs, variant.metrics["messages"].missing) = (12, 3);
         let table = paper.table(&[], Markup::Markdown).unwrap();
-        assert_eq!(table.lines().positions(|row| row.contains("(in 9 of 12)")).collect_vec(), [3], "{table}");
-        assert!(paper.caveat(&["messages".to_owned()]).unwrap().contains("9 of 12 with 0, classic"));
+        assert_eq!(
+            table
+                .lines()
+                .positions(|row| row.contains("(in 9 of 12)"))
+                .collect_vec(),
+            [3],
+            "{table}"
+        );
+        assert!(
+            paper
+                .caveat(&["messages".to_owned()])
+                .unwrap()
+                .contains("9 of 12 with 0, classic")
+        );
     }
 
     #[test]
@@ -348,17 +467,25 @@ mod tests {
         let names = [("network.loss", "loss_%"), ("messages", "messages")];
         let latex = paper(&names).table(&[], Markup::Latex).unwrap();
         assert!(
-            latex.starts_with("\\begin{tabular}{llr}\n\\toprule\nloss\\_\\% & contender & messages \\\\\n"),
+            latex.starts_with(
+                "\\begin{tabular}{llr}\n\\toprule\nloss\\_\\% & contender & messages \\\\\n"
+            ),
             "{latex}"
         );
-        let markdown = paper(&[]).table(&["messages".to_owned()], Markup::Markdown).unwrap();
+        let markdown = paper(&[])
+            .table(&["messages".to_owned()], Markup::Markdown)
+            .unwrap();
         assert!(
             markdown.starts_with(
                 "| network.loss | contender | messages |\n|---|---|---:|\n| 0 | coalition | 1,000"
             ),
             "{markdown}"
         );
-        assert!(paper(&[]).table(&["welfare".to_owned()], Markup::Latex).is_err());
+        assert!(
+            paper(&[])
+                .table(&["welfare".to_owned()], Markup::Latex)
+                .is_err()
+        );
     }
 
     /// A study of two fields in which the metric `optimality` has these means.
@@ -369,9 +496,14 @@ mod tests {
                     {{"mean": {mean}, "first_decile": 1, "median": 1, "ninth_decile": 1, "least": 1, "most": 1, "runs": 1, "missing": 0}}}}}}"#
             )
         };
-        let text =
-            format!(r#"{{"fields": {fields}, "variants": [{}]}}"#, means.iter().map(variant).join(","));
-        let names = &names.iter().map(|(key, name)| format!("{key}={name}")).collect_vec();
+        let text = format!(
+            r#"{{"fields": {fields}, "variants": [{}]}}"#,
+            means.iter().map(variant).join(",")
+        );
+        let names = &names
+            .iter()
+            .map(|(key, name)| format!("{key}={name}"))
+            .collect_vec();
         let mut paper = Paper::read(&text, names).unwrap();
         let Results { study, summary, .. } = &mut paper.results;
         summary
@@ -386,57 +518,100 @@ mod tests {
     fn variants_that_were_drawn_at_random_are_not_shown_as_a_grid() {
         let mut paper = grid(r#"{"a": ["1", "2"]}"#, &[0.5, 0.6], &[]);
         paper.results.summary.variants[1].values = vec!["1".to_owned()];
-        assert!(matches!(paper.svg("optimality", 88.0, 8.0), Err(PaperError::NoGrid)));
+        assert!(matches!(
+            paper.svg("optimality", 88.0, 8.0),
+            Err(PaperError::NoGrid)
+        ));
     }
 
     #[test]
     fn a_study_that_lists_only_some_variants_makes_no_table() {
         let text = r#"{"fields": {}, "variants_total": 10100, "variants": []}"#;
-        assert!(matches!(Paper::read(text, &[]), Err(PaperError::TooLarge(0, 10_100))));
+        assert!(matches!(
+            Paper::read(text, &[]),
+            Err(PaperError::TooLarge(0, 10_100))
+        ));
     }
 
     #[test]
     fn old_and_new_names_may_have_an_equals_sign() {
-        let paper = grid(r#"{"a": ["b=1", "b"]}"#, &[0.5, 0.6], &[("b=1", "k=1"), ("b", "k=2")]);
+        let paper = grid(
+            r#"{"a": ["b=1", "b"]}"#,
+            &[0.5, 0.6],
+            &[("b=1", "k=1"), ("b", "k=2")],
+        );
         assert_eq!(["b=1", "b"].map(|old| paper.name(old)), ["k=1", "k=2"]);
     }
 
     #[test]
     fn only_what_is_in_the_study_can_get_another_name() {
         let names = &["network.los=loss".to_owned()];
-        let error = Paper::read(&STUDY.replace("VARIANTS", ""), names).err().expect("it is refused");
+        let error = Paper::read(&STUDY.replace("VARIANTS", ""), names)
+            .err()
+            .expect("it is refused");
         assert!(
-            error.to_string().ends_with("`network.los`; its fields are network.loss, contender"),
+            error
+                .to_string()
+                .ends_with("`network.los`; its fields are network.loss, contender"),
             "{error}"
         );
     }
 
     #[test]
     fn a_metric_with_another_name_shows_its_values_and_not_their_gap() {
-        let table = |names| grid("{}", &[0.75], names).table(&[], Markup::Markdown).unwrap();
+        let table = |names| {
+            grid("{}", &[0.75], names)
+                .table(&[], Markup::Markdown)
+                .unwrap()
+        };
         assert_eq!(table(&[]), "| gap to the optimum (%) |\n|---:|\n| 25 |\n");
-        assert_eq!(table(&[("optimality", "quality")]), "| quality (%) |\n|---:|\n| 75 |\n");
+        assert_eq!(
+            table(&[("optimality", "quality")]),
+            "| quality (%) |\n|---:|\n| 75 |\n"
+        );
     }
 
     #[test]
     fn a_figure_is_the_same_in_whatever_order_numbers_were_listed() {
-        let svg = |fields, means| grid(fields, means, &[]).svg("optimality", 88.0, 8.0).unwrap();
+        let svg = |fields, means| {
+            grid(fields, means, &[])
+                .svg("optimality", 88.0, 8.0)
+                .unwrap()
+        };
         assert_eq!(
-            svg(r#"{"a": ["16", "4", "8"], "b": ["2s", "1s"]}"#, &[0.6, 0.5, 0.2, 0.1, 0.4, 0.3]),
-            svg(r#"{"a": ["4", "8", "16"], "b": ["1s", "2s"]}"#, &[0.1, 0.2, 0.3, 0.4, 0.5, 0.6])
+            svg(
+                r#"{"a": ["16", "4", "8"], "b": ["2s", "1s"]}"#,
+                &[0.6, 0.5, 0.2, 0.1, 0.4, 0.3]
+            ),
+            svg(
+                r#"{"a": ["4", "8", "16"], "b": ["1s", "2s"]}"#,
+                &[0.1, 0.2, 0.3, 0.4, 0.5, 0.6]
+            )
         );
     }
 
     #[test]
     fn a_figure_names_both_of_its_fields() {
-        let paper = grid(r#"{"loss": ["1", "2"], "delay": ["1", "2"]}"#, &[0.1, 0.2, 0.3, 0.4], &[]);
+        let paper = grid(
+            r#"{"loss": ["1", "2"], "delay": ["1", "2"]}"#,
+            &[0.1, 0.2, 0.3, 0.4],
+            &[],
+        );
         let svg = paper.svg("optimality", 88.0, 8.0).unwrap();
         assert!(svg.contains("loss") && svg.contains("delay"), "{svg}");
     }
 
     #[test]
     fn every_contender_has_a_label() {
-        let names = ["coalition", "classic", "cbba", "exact", "greedy", "random", "repair"];
+        let names = [
+            "coalition",
+            "classic",
+            "cbba",
+            "exact",
+            "greedy",
+            "random",
+            "repair",
+        ];
         let paper = grid(&format!(r#"{{"contender": {names:?}}}"#), &[0.5; 7], &[]);
         let svg = paper.svg("optimality", 60.0, 8.0).unwrap();
         assert!(names.iter().all(|name| svg.contains(name)), "{svg}");

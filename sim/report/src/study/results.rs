@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 
 use huddle_problem::metric::{Metric, Unit};
 use huddle_record::GraphRecord;
-use huddle_results::experiment::{Design, Factor, Results, Run, SPENT, StudySummary, VariantSummary};
+use huddle_results::experiment::{
+    Design, Factor, Results, Run, SPENT, StudySummary, VariantSummary,
+};
 use indexmap::IndexMap;
 use itertools::{Itertools, chain};
 
@@ -30,26 +32,51 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
     let study = match shape(results) {
         Some(Shape::Lines { along, series }) => {
             let reading = "Each panel has its own scale; shares of runs range from 0 to 100 %.";
-            let each =
-                unnamed_field(results, series).map(|field| format!("Each colour is a value of {field}."));
-            let (columns, mut words) =
-                differing(results, &each.iter().map(String::as_str).chain([reading]).join(" "));
+            let each = unnamed_field(results, series)
+                .map(|field| format!("Each colour is a value of {field}."));
+            let (columns, mut words) = differing(
+                results,
+                &each.iter().map(String::as_str).chain([reading]).join(" "),
+            );
             if results.summary.drawn && results.study.runs_each() > 1 {
                 let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
                 words.notes.insert(0, intervals.to_owned());
             }
             let letters = letters(&results.study.factors);
-            words.notes.splice(..0, letters.iter().map(|(name, letter)| format!("{letter} is {name}.")));
-            let name = |own: &str| letters.get(own).map_or_else(|| own.to_owned(), char::to_string);
-            let names = series.into_iter().flat_map(|field| values(&results.study.factors[field]).1);
+            words.notes.splice(
+                ..0,
+                letters
+                    .iter()
+                    .map(|(name, letter)| format!("{letter} is {name}.")),
+            );
+            let name = |own: &str| {
+                letters
+                    .get(own)
+                    .map_or_else(|| own.to_owned(), char::to_string)
+            };
+            let names = series
+                .into_iter()
+                .flat_map(|field| values(&results.study.factors[field]).1);
             let cut = names.filter(|own| LABEL.width(&name(own)) > NAME_WIDTH);
-            words.notes.extend(cut.map(|own| format!("In full: {own}.")));
-            Some(Lines { words, ..lines(results, (along, series), &columns, &name) }.compose())
+            words
+                .notes
+                .extend(cut.map(|own| format!("In full: {own}.")));
+            Some(
+                Lines {
+                    words,
+                    ..lines(results, (along, series), &columns, &name)
+                }
+                .compose(),
+            )
         }
         Some(Shape::HeatMaps) => Some(heat_maps(results).compose()),
         None => None,
     };
-    Ok([charts::write(study, folder, "study")?, charts::write(ecdf(results), folder, "ecdf")?].concat())
+    Ok([
+        charts::write(study, folder, "study")?,
+        charts::write(ecdf(results), folder, "ecdf")?,
+    ]
+    .concat())
 }
 
 /// Draws the candidates of the solver `exhaustive`: `candidates.svg`, a grid of them, and `layers.svg`, the best one. Returns the files written.
@@ -62,7 +89,11 @@ pub fn draw_candidates(
     folder: &Path,
 ) -> Result<Vec<PathBuf>, ChartError> {
     let mut files = charts::write(candidates::compose(summary, graph), folder, "candidates")?;
-    files.extend(charts::write(candidates::layers(summary, graph), folder, "layers")?);
+    files.extend(charts::write(
+        candidates::layers(summary, graph),
+        folder,
+        "layers",
+    )?);
     Ok(files)
 }
 
@@ -73,10 +104,17 @@ pub fn which(summary: &StudySummary) -> String {
     let mut parts = vec![summary.name.clone()];
     parts.extend(about.strategy.clone());
     parts.extend(
-        several(summary.variants_total, "variant").into_iter().chain(several(summary.problems, "problem")),
+        several(summary.variants_total, "variant")
+            .into_iter()
+            .chain(several(summary.problems, "problem")),
     );
-    parts.push(format!("{} from seed {}", counted(summary.runs, "run"), about.first_seed));
-    let may_differ = summary.problems > 1 || summary.fields.keys().any(|it| it.starts_with("container"));
+    parts.push(format!(
+        "{} from seed {}",
+        counted(summary.runs, "run"),
+        about.first_seed
+    ));
+    let may_differ =
+        summary.problems > 1 || summary.fields.keys().any(|it| it.starts_with("container"));
     parts.extend((!may_differ).then(|| counted(about.nodes, "node")));
     format!("{} · {} runtime", parts.join(" · "), about.runtime)
 }
@@ -89,27 +127,47 @@ fn ecdf(results: &Results) -> Option<Scene> {
         return None;
     }
     // Solvers have no simulated time.
-    let mut timed =
-        variants.iter().positions(|variant| variant.metrics.contains_key("converged")).collect_vec();
+    let mut timed = variants
+        .iter()
+        .positions(|variant| variant.metrics.contains_key("converged"))
+        .collect_vec();
     if let Some((ascending, _)) = study.factors.first().map(values) {
         timed.sort_by_key(|variant| ascending.iter().position(|it| it == variant));
     }
     let shown = timed.len().min(MOST_SERIES);
     let chosen = (0..shown).map(|number| timed[number * (timed.len() - 1) / (shown - 1).max(1)]);
     let curve = |variant: usize| {
-        let own = || results.runs.iter().filter(|run| study.place(run.run).variant == variant as u64);
-        let converged =
-            own().filter_map(|run: &Run| run.values[time].zip(study.value(run, "messages"))).collect();
+        let own = || {
+            results
+                .runs
+                .iter()
+                .filter(|run| study.place(run.run).variant == variant as u64)
+        };
+        let converged = own()
+            .filter_map(|run: &Run| run.values[time].zip(study.value(run, "messages")))
+            .collect();
         // If nothing varies, the only variant has no name.
-        let name = if study.factors.is_empty() { "all runs" } else { &variants[variant].name };
-        ecdf::Curve { name: name.to_owned(), runs: own().count(), converged }
+        let name = if study.factors.is_empty() {
+            "all runs"
+        } else {
+            &variants[variant].name
+        };
+        ecdf::Curve {
+            name: name.to_owned(),
+            runs: own().count(),
+            converged,
+        }
     };
     let (curves, mut notes) = (chosen.map(curve).collect_vec(), notes(results));
     if shown < timed.len() {
         let all = counted(timed.len(), "variant");
-        notes.push(format!("{shown} of {all} drawn, evenly chosen; runs.csv has all."));
+        notes.push(format!(
+            "{shown} of {all} drawn, evenly chosen; runs.csv has all."
+        ));
     }
-    let title = results.summary.headline(&["converged", "converged_at_ms", "messages"]);
+    let title = results
+        .summary
+        .headline(&["converged", "converged_at_ms", "messages"]);
     curves
         .iter()
         .any(|curve| !curve.converged.is_empty())
@@ -132,9 +190,18 @@ pub(super) fn shape(results: &Results) -> Option<Shape> {
     let is_number = |position: usize| study.factors[position].quantities().is_some();
     let few = |position: usize| study.factors[position].levels.len() <= Some(MOST_SERIES);
     match study.factors.len() {
-        1 => Some(Shape::Lines { along: 0, series: None }),
-        2 if !is_number(0) && few(0) => Some(Shape::Lines { along: 1, series: Some(0) }),
-        2 if !is_number(1) && few(1) => Some(Shape::Lines { along: 0, series: Some(1) }),
+        1 => Some(Shape::Lines {
+            along: 0,
+            series: None,
+        }),
+        2 if !is_number(0) && few(0) => Some(Shape::Lines {
+            along: 1,
+            series: Some(0),
+        }),
+        2 if !is_number(1) && few(1) => Some(Shape::Lines {
+            along: 0,
+            series: Some(1),
+        }),
         2 => Some(Shape::HeatMaps),
         _ => None,
     }
@@ -142,7 +209,14 @@ pub(super) fn shape(results: &Results) -> Option<Shape> {
 
 /// The values of a field, each with its position in the study. Numbers ascend.
 fn values(factor: &Factor) -> (Vec<usize>, Vec<String>) {
-    let mut values = factor.levels.listed().into_iter().flatten().cloned().enumerate().collect_vec();
+    let mut values = factor
+        .levels
+        .listed()
+        .into_iter()
+        .flatten()
+        .cloned()
+        .enumerate()
+        .collect_vec();
     if let Some((numbers, _)) = factor.quantities() {
         values.sort_by(|(one, _), (other, _)| numbers[*one].total_cmp(&numbers[*other]));
     }
@@ -164,7 +238,11 @@ pub(super) struct Column<'a> {
 
 impl<'a> Column<'a> {
     pub fn of(key: &'a str, metric: &'static Metric, variants: &[VariantSummary]) -> Self {
-        let most = variants.iter().filter_map(|variant| mean(variant, key)).map(f64::abs).fold(0.0, f64::max);
+        let most = variants
+            .iter()
+            .filter_map(|variant| mean(variant, key))
+            .map(f64::abs)
+            .fold(0.0, f64::max);
         let time = |milliseconds: f64| {
             let (sign, unit) = time_unit(most * milliseconds);
             (sign, milliseconds / unit)
@@ -180,13 +258,26 @@ impl<'a> Column<'a> {
             (other, _) => (other.sign(), 1.0),
         };
         let gap = metric.gap.filter(|_| metric.unit == Unit::Share);
-        let name = metric.label(key).replace(metric.name, gap.unwrap_or(metric.name));
-        Self { key, metric, name, unit, factor, is_gap: gap.is_some() }
+        let name = metric
+            .label(key)
+            .replace(metric.name, gap.unwrap_or(metric.name));
+        Self {
+            key,
+            metric,
+            name,
+            unit,
+            factor,
+            is_gap: gap.is_some(),
+        }
     }
 
     /// The same under another name. That names the metric itself, and not its gap.
     pub fn named(self, name: &str) -> Self {
-        Self { name: name.to_owned(), is_gap: false, ..self }
+        Self {
+            name: name.to_owned(),
+            is_gap: false,
+            ..self
+        }
     }
 
     /// A value in this unit.
@@ -201,32 +292,52 @@ impl<'a> Column<'a> {
 
     /// Whether the means of variants differ, or there is nothing to compare the only one with.
     pub fn is_telling(&self, variants: &[VariantSummary]) -> bool {
-        variants.len() < 2 || !variants.iter().map(|variant| mean(variant, self.key)).all_equal()
+        variants.len() < 2
+            || !variants
+                .iter()
+                .map(|variant| mean(variant, self.key))
+                .all_equal()
     }
 
     /// How far the means of variants are apart, as a share of the largest.
     fn spread(&self, variants: &[VariantSummary]) -> f64 {
-        let ends = range(variants.iter().filter_map(|variant| mean(variant, self.key)));
-        ends.map_or(0.0, |(low, high)| (high - low) / high.abs().max(low.abs()).max(f64::MIN_POSITIVE))
+        let ends = range(
+            variants
+                .iter()
+                .filter_map(|variant| mean(variant, self.key)),
+        );
+        ends.map_or(0.0, |(low, high)| {
+            (high - low) / high.abs().max(low.abs()).max(f64::MIN_POSITIVE)
+        })
     }
 
     /// Says which means leave out runs that do not have this metric.
     pub fn caveat(&self, summary: &StudySummary) -> Option<String> {
-        let part = |it: &VariantSummary| Some(format!("{} with {}", it.part_with(self.key)?, it.name));
+        let part =
+            |it: &VariantSummary| Some(format!("{} with {}", it.part_with(self.key)?, it.name));
         let parts = match summary.variants.iter().filter_map(part).collect_vec() {
             parts if parts.is_empty() => return None,
             parts if parts.len() <= MOST_SERIES => parts.join("; "),
             parts => format!("not all with {}", counted(parts.len(), "variant")),
         };
-        Some(format!("{}: means of only the runs that have one ({parts}).", self.name))
+        Some(format!(
+            "{}: means of only the runs that have one ({parts}).",
+            self.name
+        ))
     }
 
     fn point(&self, variant: &VariantSummary) -> Option<Point> {
         let estimate = &variant.metrics.get(self.key)?.estimate;
-        let ends = estimate.low.zip(estimate.high).map(|ends| self.metric.within_bounds(estimate.mean, ends));
+        let ends = estimate
+            .low
+            .zip(estimate.high)
+            .map(|ends| self.metric.within_bounds(estimate.mean, ends));
         let ends = ends.map(|(low, high)| (self.value(low), self.value(high)));
         let interval = ends.map(|(one, other)| (one.min(other), one.max(other)));
-        Some(Point { mean: self.value(estimate.mean), interval })
+        Some(Point {
+            mean: self.value(estimate.mean),
+            interval,
+        })
     }
 }
 
@@ -235,7 +346,11 @@ fn mean(variant: &VariantSummary, key: &str) -> Option<f64> {
 }
 
 fn with_unit(name: &str, unit: &str) -> String {
-    if unit.is_empty() { name.to_owned() } else { format!("{name}, {unit}") }
+    if unit.is_empty() {
+        name.to_owned()
+    } else {
+        format!("{name}, {unit}")
+    }
 }
 
 /// The most panels of a chart. Each framework adds several.
@@ -245,19 +360,33 @@ const MOST_PANELS: usize = 18;
 fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
     let (summary, variants) = (&results.summary, &results.summary.variants);
     let (mut differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
-        .filter(|(_, key, _)| variants.iter().any(|variant| variant.metrics.contains_key(*key)))
+        .filter(|(_, key, _)| {
+            variants
+                .iter()
+                .any(|variant| variant.metrics.contains_key(*key))
+        })
         .map(|(_, key, metric)| Column::of(key, metric, variants))
         .partition(|column| column.is_telling(variants));
     let figures = same.iter().filter_map(|Column { key, metric, .. }| {
-        Some(format!("{} ({})", metric.label(key), metric.unit.text(mean(variants.first()?, key)?)))
+        Some(format!(
+            "{} ({})",
+            metric.label(key),
+            metric.unit.text(mean(variants.first()?, key)?)
+        ))
     });
     let mut same = match &figures.collect_vec()[..] {
         [] => Vec::new(),
         few if few.len() <= MOST_PANELS / 2 => {
-            vec![format!("The same with every variant, so without a panel: {}.", few.join(", "))]
+            vec![format!(
+                "The same with every variant, so without a panel: {}.",
+                few.join(", ")
+            )]
         }
         many => {
-            vec![format!("{} figures are the same with every variant, so they have no panels.", many.len())]
+            vec![format!(
+                "{} figures are the same with every variant, so they have no panels.",
+                many.len()
+            )]
         }
     };
     if differing.len() > MOST_PANELS {
@@ -265,20 +394,41 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
         same.push(format!(
             "These {MOST_PANELS} figures differ most between variants; study.json has {more}."
         ));
-        let most =
-            differing.iter().sorted_by(|one, other| other.spread(variants).total_cmp(&one.spread(variants)));
-        let most = most.take(MOST_PANELS).map(|column| column.key).collect_vec();
+        let most = differing
+            .iter()
+            .sorted_by(|one, other| other.spread(variants).total_cmp(&one.spread(variants)));
+        let most = most
+            .take(MOST_PANELS)
+            .map(|column| column.key)
+            .collect_vec();
         differing.retain(|column| most.contains(&column.key));
     }
-    let notes = caveats(&differing, summary).into_iter().chain(same).chain(notes(results)).collect();
+    let notes = caveats(&differing, summary)
+        .into_iter()
+        .chain(same)
+        .chain(notes(results))
+        .collect();
     let title = summary.headline(&differing.iter().map(|column| column.key).collect_vec());
-    (differing, Words { title, which: which(summary), reading: reading.to_owned(), notes })
+    (
+        differing,
+        Words {
+            title,
+            which: which(summary),
+            reading: reading.to_owned(),
+            notes,
+        },
+    )
 }
 
 /// Which runs are missing, cut short or invalid, and which means are lower bounds or leave out runs.
 pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
     let named = |is_meant: &dyn Fn(&&VariantSummary) -> bool| {
-        let names = summary.variants.iter().filter(is_meant).map(|variant| &*variant.name).collect_vec();
+        let names = summary
+            .variants
+            .iter()
+            .filter(is_meant)
+            .map(|variant| &*variant.name)
+            .collect_vec();
         match names.len() {
             0 => None,
             1..=MOST_SERIES => Some(names.join("; ")),
@@ -286,25 +436,43 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
         }
     };
     let waiting = named(&|variant| columns.iter().any(|column| variant.has_waiting(column.key)));
-    let waiting =
-        waiting.map(|it| format!("Jobs still wait at the end with {it}, so their waits are lower bounds."));
+    let waiting = waiting.map(|it| {
+        format!("Jobs still wait at the end with {it}, so their waits are lower bounds.")
+    });
     let shows = |keys: &[&str]| columns.iter().any(|column| keys.contains(&column.key));
-    let bounds = if shows(&SPENT) { ", so their messages and bytes are lower bounds" } else { "" };
+    let bounds = if shows(&SPENT) {
+        ", so their messages and bytes are lower bounds"
+    } else {
+        ""
+    };
     let cut = named(&|variant| variant.verdicts.contains_key("exhausted"));
     let cut = cut.map(|it| format!("Runs stopped at a limit with {it}{bounds}."));
-    let invalid = named(&|variant| !shows(&["valid"]) && mean(variant, "valid").is_some_and(|it| it < 1.0));
+    let invalid =
+        named(&|variant| !shows(&["valid"]) && mean(variant, "valid").is_some_and(|it| it < 1.0));
     let invalid = invalid.map(|it| format!("Outcomes break conditions with {it}."));
     let missing = (summary.interrupted > 0).then(|| {
-        let all =
-            counted(summary.variants.iter().map(|it| it.runs).sum::<u64>() + summary.interrupted, "run");
-        format!("The study was interrupted, and lacks {} of {all}.", count(summary.interrupted))
+        let all = counted(
+            summary.variants.iter().map(|it| it.runs).sum::<u64>() + summary.interrupted,
+            "run",
+        );
+        format!(
+            "The study was interrupted, and lacks {} of {all}.",
+            count(summary.interrupted)
+        )
     });
     let partial = columns.iter().filter_map(|column| column.caveat(summary));
     chain!(missing, waiting, cut, invalid, partial).collect()
 }
 
 fn notes(results: &Results) -> Vec<String> {
-    results.summary.about.notices.iter().cloned().chain(results.summary.limits_reached()).collect()
+    results
+        .summary
+        .about
+        .notices
+        .iter()
+        .cloned()
+        .chain(results.summary.limits_reached())
+        .collect()
 }
 
 /// A panel for each metric, with lines along the field `along`, one for each value of the field `series`. It has no texts around it. `name`
@@ -317,30 +485,63 @@ pub(super) fn lines(
 ) -> Lines {
     let (factors, variants) = (&results.study.factors, &results.summary.variants);
     let (factor, (positions, own)) = (&factors[along], values(&factors[along]));
-    let (lines, names) = series.map_or((vec![0], vec![String::new()]), |other| values(&factors[other]));
+    let (lines, names) = series.map_or((vec![0], vec![String::new()]), |other| {
+        values(&factors[other])
+    });
     // The last field changes fastest.
-    let (per_line, per_value) = if series == Some(0) { (own.len(), 1) } else { (1, lines.len()) };
+    let (per_line, per_value) = if series == Some(0) {
+        (own.len(), 1)
+    } else {
+        (1, lines.len())
+    };
     let panel = |column: &Column<'_>| {
         let line = |(line, own): (&usize, &String)| {
-            let points = positions.iter().map(|at| column.point(&variants[line * per_line + at * per_value]));
-            Series { name: name(own), points: points.collect() }
+            let points = positions
+                .iter()
+                .map(|at| column.point(&variants[line * per_line + at * per_value]));
+            Series {
+                name: name(own),
+                points: points.collect(),
+            }
         };
         let series = lines.iter().zip(&names).map(line).collect();
-        Panel { name: column.title(), is_share: column.metric.unit == Unit::Truth, series }
+        Panel {
+            name: column.title(),
+            is_share: column.metric.unit == Unit::Truth,
+            series,
+        }
     };
-    let (unit, places) = match factor.quantities().filter(|_| own.iter().all(|it| name(it) == *it)) {
+    let (unit, places) = match factor
+        .quantities()
+        .filter(|_| own.iter().all(|it| name(it) == *it))
+    {
         Some((numbers, unit)) => {
             let most = greatest(numbers.iter().copied());
-            let (unit, each) = if unit == "ms" { time_unit(most) } else { (unit, 1.0) };
-            (unit, Places::Numbers(positions.iter().map(|at| numbers[*at] / each).collect()))
+            let (unit, each) = if unit == "ms" {
+                time_unit(most)
+            } else {
+                (unit, 1.0)
+            };
+            (
+                unit,
+                Places::Numbers(positions.iter().map(|at| numbers[*at] / each).collect()),
+            )
         }
         None => {
             let all = own.iter().map(|value| name(value)).collect_vec();
-            ("", Places::Names(all.iter().map(|value| short(value, &all)).collect()))
+            (
+                "",
+                Places::Names(all.iter().map(|value| short(value, &all)).collect()),
+            )
         }
     };
     let parameter = with_unit(&name(&factor.field), unit);
-    Lines { words: Words::default(), parameter, places, panels: columns.iter().map(panel).collect() }
+    Lines {
+        words: Words::default(),
+        parameter,
+        places,
+        panels: columns.iter().map(panel).collect(),
+    }
 }
 
 /// The field that has a line for each value, unless its values say what they are.
@@ -353,18 +554,29 @@ pub(super) fn unnamed_field(results: &Results, series: Option<usize>) -> Option<
 fn letters(factors: &[Factor]) -> IndexMap<String, char> {
     let long = factors.iter().flat_map(|factor| {
         let (_, all) = values(factor);
-        let is_needed = all.iter().any(|name| LABEL.width(&short(name, &all)) > 2.0 * NAME_WIDTH);
-        all.into_iter().filter(move |name| is_needed && LABEL.width(name) > NAME_WIDTH)
+        let is_needed = all
+            .iter()
+            .any(|name| LABEL.width(&short(name, &all)) > 2.0 * NAME_WIDTH);
+        all.into_iter()
+            .filter(move |name| is_needed && LABEL.width(name) > NAME_WIDTH)
     });
     let long = long.unique().collect_vec();
-    if long.len() > 26 { IndexMap::new() } else { long.into_iter().zip('A'..='Z').collect() }
+    if long.len() > 26 {
+        IndexMap::new()
+    } else {
+        long.into_iter().zip('A'..='Z').collect()
+    }
 }
 
 /// The key of a value such as `{fixed: 40}` if no other has it, or the settings of a contender if all have the same strategy: the whole name
 /// would not fit below a panel.
 fn short(name: &str, all: &[String]) -> String {
     fn head(name: &str) -> &str {
-        name.trim_start_matches('{').split(':').next().unwrap_or_default().trim()
+        name.trim_start_matches('{')
+            .split(':')
+            .next()
+            .unwrap_or_default()
+            .trim()
     }
     let alike = all.iter().filter(|other| head(other) == head(name)).count();
     let short = match (name.starts_with('{'), name.split_once(':')) {
@@ -376,15 +588,28 @@ fn short(name: &str, all: &[String]) -> String {
 }
 
 fn heat_maps(results: &Results) -> HeatMaps {
-    let (columns, words) =
-        differing(results, "Each cell is a pair of values; its colour and number are the mean of its runs.");
+    let (columns, words) = differing(
+        results,
+        "Each cell is a pair of values; its colour and number are the mean of its runs.",
+    );
     let (factors, variants) = (&results.study.factors, &results.summary.variants);
     let [(rows, upwards), (places, across)] = [&factors[0], &factors[1]].map(values);
     let map = |column: &Column<'_>| {
         let cell = |(row, place)| Some(column.point(&variants[row * places.len() + place])?.mean);
         let cells = rows.iter().cartesian_product(&places).map(cell).collect();
-        HeatMap { name: column.title(), is_share: column.metric.unit == Unit::Truth, cells }
+        HeatMap {
+            name: column.title(),
+            is_share: column.metric.unit == Unit::Truth,
+            cells,
+        }
     };
-    let (upwards, across) = ((factors[0].field.clone(), upwards), (factors[1].field.clone(), across));
-    HeatMaps { words, grid: Grid { across, upwards }, maps: columns.iter().map(map).collect() }
+    let (upwards, across) = (
+        (factors[0].field.clone(), upwards),
+        (factors[1].field.clone(), across),
+    );
+    HeatMaps {
+        words,
+        grid: Grid { across, upwards },
+        maps: columns.iter().map(map).collect(),
+    }
 }

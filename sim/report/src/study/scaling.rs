@@ -60,24 +60,49 @@ pub struct Scaling {
 impl StudyChart for Scaling {
     fn compose(&self) -> Scene {
         let draw = |scene: &mut Scene, panel: &ScalingPanel, cell| panel.draw(scene, cell, self);
-        self.words.around(|scene| scene.grid(&self.panels, 2, HEADING_HEIGHT + HEIGHT, draw))
+        self.words
+            .around(|scene| scene.grid(&self.panels, 2, HEADING_HEIGHT + HEIGHT, draw))
     }
 }
 
 impl ScalingPanel {
     fn draw(&self, scene: &mut Scene, cell: Area, chart: &Scaling) {
-        let points = || chart.panels.iter().flat_map(|panel| &panel.series).flat_map(|series| &series.points);
+        let points = || {
+            chart
+                .panels
+                .iter()
+                .flat_map(|panel| &panel.series)
+                .flat_map(|series| &series.points)
+        };
         let across = Axis::logarithmic(points().map(|point| point.size)).titled(&chart.size);
-        let upwards =
-            Axis::logarithmic(points().flat_map(|point| [point.range.0, point.median, point.range.1]));
-        let (left, right) = (cell.left + upwards.room_left(HEIGHT), cell.right - ROOM_RIGHT);
-        let area = Area { left, right, ..below_heading(scene, cell, &self.name) };
+        let upwards = Axis::logarithmic(
+            points().flat_map(|point| [point.range.0, point.median, point.range.1]),
+        );
+        let (left, right) = (
+            cell.left + upwards.room_left(HEIGHT),
+            cell.right - ROOM_RIGHT,
+        );
+        let area = Area {
+            left,
+            right,
+            ..below_heading(scene, cell, &self.name)
+        };
         let plot = Plot::new(scene, area, across, upwards);
         let bottom = plot.draw_axis_below(scene);
-        let drawn = || self.series.iter().zip(style::KINDS).take(style::MOST_SERIES);
+        let drawn = || {
+            self.series
+                .iter()
+                .zip(style::KINDS)
+                .take(style::MOST_SERIES)
+        };
         for (series, color) in drawn() {
             if let Some((law, (from, to))) = series.law {
-                scene.dashes([from, to].map(|size| plot.at(size, law.at(size))), 5.0, 1.0, color);
+                scene.dashes(
+                    [from, to].map(|size| plot.at(size, law.at(size))),
+                    5.0,
+                    1.0,
+                    color,
+                );
             }
             for found in &series.points {
                 plot.error_bar(scene, plot.x(found.size), found.range, color);
@@ -86,10 +111,17 @@ impl ScalingPanel {
         }
         let mut legend = Legend::below(scene, Area { bottom, ..cell });
         for (series, color) in drawn() {
-            let slope = series.law.map_or(String::new(), |(law, _)| format!(": slope {:.2}", law.slope));
+            let slope = series.law.map_or(String::new(), |(law, _)| {
+                format!(": slope {:.2}", law.slope)
+            });
             let name = LABEL.shorten(&series.name, cell.width() - 28.0 - LABEL.width(&slope));
             legend.add(&(name + &slope), 21.0, |scene, key| {
-                scene.dashes([key.left, key.right].map(|x| point(x, key.centre().y)), 5.0, 1.0, color);
+                scene.dashes(
+                    [key.left, key.right].map(|x| point(x, key.centre().y)),
+                    5.0,
+                    1.0,
+                    color,
+                );
                 scene.disc(key.centre(), 3.2, color);
             });
         }

@@ -13,21 +13,32 @@ fn words() -> Words {
 }
 
 fn heat_maps(steps: usize) -> HeatMaps {
-    let values: Vec<String> = (0..steps).map(|step| format!("{}", 1.0 + step as f64 / 20.0)).collect();
-    let (across, upwards) = (("assigned_boost".to_owned(), values.clone()), ("bid_boost".to_owned(), values));
+    let values: Vec<String> = (0..steps)
+        .map(|step| format!("{}", 1.0 + step as f64 / 20.0))
+        .collect();
+    let (across, upwards) = (
+        ("assigned_boost".to_owned(), values.clone()),
+        ("bid_boost".to_owned(), values),
+    );
     let grid = Grid { across, upwards };
     let all = steps * steps;
     let map = |name: &str, is_share: bool, most: f64| HeatMap {
         name: name.to_owned(),
         is_share,
-        cells: (0..all).map(|cell| Some(cell as f64 / all as f64 * most).filter(|_| cell % 7 != 3)).collect(),
+        cells: (0..all)
+            .map(|cell| Some(cell as f64 / all as f64 * most).filter(|_| cell % 7 != 3))
+            .collect(),
     };
     let maps = vec![
         map("converged, % of runs", true, 1.0),
         map("valid, % of runs", true, 1.0),
         map("time to converge, ms", false, 1e5),
     ];
-    HeatMaps { words: words(), grid, maps }
+    HeatMaps {
+        words: words(),
+        grid,
+        maps,
+    }
 }
 
 #[test]
@@ -41,32 +52,59 @@ fn texts_of_heat_maps_never_overlap() {
 fn a_cell_does_not_show_100_percent_if_one_run_is_missing() {
     let mut maps = heat_maps(3);
     maps.maps.truncate(2);
-    maps.maps.iter_mut().for_each(|map| map.cells.fill(Some(0.999)));
+    maps.maps
+        .iter_mut()
+        .for_each(|map| map.cells.fill(Some(0.999)));
     let scene = maps.compose();
     let told: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
     assert_eq!(told.iter().filter(|text| **text == ">99").count(), 2 * 9);
-    assert_eq!(told.iter().filter(|text| **text == "100").count(), 2, "the ends of both scales");
+    assert_eq!(
+        told.iter().filter(|text| **text == "100").count(),
+        2,
+        "the ends of both scales"
+    );
 }
 
 #[test]
 fn texts_of_lines_never_overlap() {
-    for (values, series, is_share) in [(1, 1, true), (2, 6, false), (21, 2, true), (400, 3, false)] {
+    for (values, series, is_share) in [(1, 1, true), (2, 6, false), (21, 2, true), (400, 3, false)]
+    {
         let point = |place: usize| {
             let mean = place as f64 / values as f64;
-            Some(Point { mean, interval: Some((mean - 0.1, mean + 0.1)) }).filter(|_| place % 7 != 3)
+            Some(Point {
+                mean,
+                interval: Some((mean - 0.1, mean + 0.1)),
+            })
+            .filter(|_| place % 7 != 3)
         };
         let line = |number: usize| Series {
             name: format!("a strategy with the number {number}"),
             points: (0..values).map(point).collect(),
         };
-        let panel =
-            |name: &str| Panel { name: name.to_owned(), is_share, series: (0..series).map(line).collect() };
-        let names = (0..values).map(|value| format!("{{uniform: [{value}ms, 9ms]}}")).collect();
+        let panel = |name: &str| Panel {
+            name: name.to_owned(),
+            is_share,
+            series: (0..series).map(line).collect(),
+        };
+        let names = (0..values)
+            .map(|value| format!("{{uniform: [{value}ms, 9ms]}}"))
+            .collect();
         let numbers = (0..values).map(|value| value as f64 * 1e6).collect();
         for places in [Places::Names(names), Places::Numbers(numbers)] {
-            let panels = ["converged", "valid", "time to converge, ms"].map(panel).to_vec();
-            let chart = Lines { words: words(), parameter: "network.latency".to_owned(), places, panels };
-            assert_eq!(clash(&chart.compose()), None, "{values} values of {series} series");
+            let panels = ["converged", "valid", "time to converge, ms"]
+                .map(panel)
+                .to_vec();
+            let chart = Lines {
+                words: words(),
+                parameter: "network.latency".to_owned(),
+                places,
+                panels,
+            };
+            assert_eq!(
+                clash(&chart.compose()),
+                None,
+                "{values} values of {series} series"
+            );
         }
     }
 }
@@ -75,7 +113,9 @@ fn texts_of_lines_never_overlap() {
 fn texts_of_heat_maps_with_long_names_never_overlap() {
     for (across, upwards) in [(2, 2), (3, 40), (60, 3), (1, 7)] {
         let names = |count: usize| -> Vec<String> {
-            (0..count).map(|number| format!("{{uniform: [{number}ms, 9ms]}}")).collect()
+            (0..count)
+                .map(|number| format!("{{uniform: [{number}ms, 9ms]}}"))
+                .collect()
         };
         let grid = Grid {
             across: ("network.latency".to_owned(), names(across)),
@@ -86,17 +126,32 @@ fn texts_of_heat_maps_with_long_names_never_overlap() {
             is_share,
             cells: vec![Some(value); across * upwards],
         };
-        let maps = [("converged", true, 0.4), ("valid", true, 1.0), ("welfare, credits", false, 1e9)]
-            .map(map)
-            .to_vec();
-        let chart = HeatMaps { words: words(), grid, maps };
-        assert_eq!(clash(&chart.compose()), None, "{across} across, {upwards} upwards");
+        let maps = [
+            ("converged", true, 0.4),
+            ("valid", true, 1.0),
+            ("welfare, credits", false, 1e9),
+        ]
+        .map(map)
+        .to_vec();
+        let chart = HeatMaps {
+            words: words(),
+            grid,
+            maps,
+        };
+        assert_eq!(
+            clash(&chart.compose()),
+            None,
+            "{across} across, {upwards} upwards"
+        );
     }
 }
 
 fn scaling(series: usize, sizes: &[f64]) -> Scaling {
     let growth = |number: usize| {
-        let law = PowerLaw { slope: 1.0 + number as f64 / 10.0, factor: 1e-6 };
+        let law = PowerLaw {
+            slope: 1.0 + number as f64 / 10.0,
+            factor: 1e-6,
+        };
         let at = |size: &f64| Measured {
             size: *size,
             median: law.at(*size),
@@ -109,18 +164,34 @@ fn scaling(series: usize, sizes: &[f64]) -> Scaling {
             law: fitted.map(|law| (law, (sizes[0], sizes[sizes.len() - 1]))),
         }
     };
-    let panel =
-        |name: &str| ScalingPanel { name: name.to_owned(), series: (0..series).map(growth).collect() };
-    let panels = ["a grid: seconds", "a ring: seconds", "a star: seconds"].map(panel).to_vec();
-    Scaling { words: words(), size: "nodes".to_owned(), panels }
+    let panel = |name: &str| ScalingPanel {
+        name: name.to_owned(),
+        series: (0..series).map(growth).collect(),
+    };
+    let panels = ["a grid: seconds", "a ring: seconds", "a star: seconds"]
+        .map(panel)
+        .to_vec();
+    Scaling {
+        words: words(),
+        size: "nodes".to_owned(),
+        panels,
+    }
 }
 
 #[test]
 fn texts_of_scaling_charts_never_overlap() {
-    for (series, sizes) in
-        [(1, &[1e3, 1e4, 1e5, 1e6][..]), (6, &[1e3, 1e6]), (2, &[1e4]), (3, &[1e0, 1e18]), (0, &[])]
-    {
-        assert_eq!(clash(&scaling(series, sizes).compose()), None, "{series} series over {sizes:?}");
+    for (series, sizes) in [
+        (1, &[1e3, 1e4, 1e5, 1e6][..]),
+        (6, &[1e3, 1e6]),
+        (2, &[1e4]),
+        (3, &[1e0, 1e18]),
+        (0, &[]),
+    ] {
+        assert_eq!(
+            clash(&scaling(series, sizes).compose()),
+            None,
+            "{series} series over {sizes:?}"
+        );
     }
 }
 
@@ -129,7 +200,13 @@ fn panels_of_a_scaling_chart_have_the_same_axes() {
     let mut chart = scaling(1, &[1e3, 1e6]);
     chart.panels[0].series[0].points.pop();
     let scene = chart.compose();
-    assert_eq!(scene.texts().filter(|text| text.text == "1,000,000").count(), 3);
+    assert_eq!(
+        scene
+            .texts()
+            .filter(|text| text.text == "1,000,000")
+            .count(),
+        3
+    );
     let heights = scene.marks.iter().filter_map(|mark| match mark {
         Mark::Disc { centre, .. } => Some(centre.y),
         _ => None,
@@ -143,28 +220,59 @@ fn panels_of_a_scaling_chart_have_the_same_axes() {
 fn equal_slopes_are_equally_steep_and_in_the_legend() {
     let scene = scaling(1, &[1e3, 1e4, 1e5, 1e6]).compose();
     let told: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
-    assert_eq!(told.iter().filter(|text| text.ends_with(": slope 1.00")).count(), 3);
+    assert_eq!(
+        told.iter()
+            .filter(|text| text.ends_with(": slope 1.00"))
+            .count(),
+        3
+    );
     let discs = scene.marks.iter().filter_map(|mark| match mark {
         Mark::Disc { centre, .. } => Some(*centre),
         _ => None,
     });
     let discs: Vec<geometry::Point> = discs.take(4).collect();
-    let steps: Vec<(f64, f64)> =
-        discs.windows(2).map(|pair| (pair[1].x - pair[0].x, pair[0].y - pair[1].y)).collect();
-    assert!(steps.iter().all(|(x, y)| (x - steps[0].0).abs() < 1e-6 && (y - steps[0].1).abs() < 1e-6));
+    let steps: Vec<(f64, f64)> = discs
+        .windows(2)
+        .map(|pair| (pair[1].x - pair[0].x, pair[0].y - pair[1].y))
+        .collect();
+    assert!(
+        steps
+            .iter()
+            .all(|(x, y)| (x - steps[0].0).abs() < 1e-6 && (y - steps[0].1).abs() < 1e-6)
+    );
 }
 
 #[test]
 fn a_logarithmic_axis_of_a_parameter_says_so() {
     let told = |values: [f64; 3]| {
-        let points = vec![Some(Point { mean: 1.0, interval: None }); 3];
-        let series = vec![Series { name: String::new(), points }];
-        let panels = vec![Panel { name: "messages".to_owned(), is_share: false, series }];
+        let points = vec![
+            Some(Point {
+                mean: 1.0,
+                interval: None
+            });
+            3
+        ];
+        let series = vec![Series {
+            name: String::new(),
+            points,
+        }];
+        let panels = vec![Panel {
+            name: "messages".to_owned(),
+            is_share: false,
+            series,
+        }];
         let places = Places::Numbers(values.to_vec());
-        let scene =
-            Lines { words: words(), parameter: "network.latency, ms".to_owned(), places, panels }.compose();
+        let scene = Lines {
+            words: words(),
+            parameter: "network.latency, ms".to_owned(),
+            places,
+            panels,
+        }
+        .compose();
         assert_eq!(clash(&scene), None, "{values:?}");
-        scene.texts().any(|text| text.text == "(every factor of ten has the same length)")
+        scene
+            .texts()
+            .any(|text| text.text == "(every factor of ten has the same length)")
     };
     assert!(told([1.0, 2.0, 100.0]) && !told([1.0, 2.0, 10.0]));
 }

@@ -7,8 +7,8 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw, unit};
 use huddle_record::jobs::JobsRecording;
 use huddle_record::{
-    BidRecord, CourseRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid, Recording,
-    RequestCourse, RequestSummary, Summary,
+    BidRecord, CourseRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid,
+    Recording, RequestCourse, RequestSummary, Summary,
 };
 use huddle_results::experiment::{
     About, CONTENDER, Factor, Levels, Results, Run as StudyRun, Study, StudySummary,
@@ -23,15 +23,24 @@ pub type Edges = Vec<(u32, u32)>;
 /// Describes the first text of a scene that overlaps another or leaves the picture.
 pub fn clash(scene: &Scene) -> Option<String> {
     let page = Area::new(0.0, 0.0, style::WIDTH, scene.height);
-    let texts: Vec<(&Text, Area)> =
-        scene.texts().map(|text| (text, text.face.area(&text.text, text.at))).collect();
+    let texts: Vec<(&Text, Area)> = scene
+        .texts()
+        .map(|text| (text, text.face.area(&text.text, text.at)))
+        .collect();
     for (position, (text, area)) in texts.iter().enumerate() {
         if !page.contains(area) {
             return Some(format!("{:?} leaves the picture: {area:?}", text.text));
         }
         // Letters rarely fill their whole line.
-        let core = Area { top: area.top + 1.5, bottom: area.bottom - 1.5, ..*area };
-        if let Some((other, _)) = texts[..position].iter().find(|(_, other)| other.overlaps(&core)) {
+        let core = Area {
+            top: area.top + 1.5,
+            bottom: area.bottom - 1.5,
+            ..*area
+        };
+        if let Some((other, _)) = texts[..position]
+            .iter()
+            .find(|(_, other)| other.overlaps(&core))
+        {
             return Some(format!("{:?} overlaps {:?}", text.text, other.text));
         }
     }
@@ -45,8 +54,12 @@ pub fn path(nodes: u32) -> Edges {
 
 /// A square grid.
 pub fn grid(side: u32) -> Edges {
-    let across = (0..side * side).filter(|node| node % side > 0).map(|node| (node - 1, node));
-    across.chain((side..side * side).map(|node| (node - side, node))).collect()
+    let across = (0..side * side)
+        .filter(|node| node % side > 0)
+        .map(|node| (node - 1, node));
+    across
+        .chain((side..side * side).map(|node| (node - side, node)))
+        .collect()
 }
 
 /// A preferential-attachment graph (Barabási and Albert, 1999) with `links` links per new node.
@@ -81,8 +94,12 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
     let times: Vec<f64> = (0..samples).map(|sample| sample as f64 * 58.6).collect();
     let wave = |sample: usize, period: usize| sample % period < period / 2;
     let course = CourseRecord {
-        agreement: (0..samples).map(|sample| if wave(sample, 10) { 0.5 } else { 1.0 / 6.0 }).collect(),
-        welfare: (0..samples).map(|sample| if wave(sample, 14) { 3.5 } else { -1.25 }).collect(),
+        agreement: (0..samples)
+            .map(|sample| if wave(sample, 10) { 0.5 } else { 1.0 / 6.0 })
+            .collect(),
+        welfare: (0..samples)
+            .map(|sample| if wave(sample, 14) { 3.5 } else { -1.25 })
+            .collect(),
         stitched: vec![u64::from(requests); samples],
         messages: (0..samples as u64).map(|sample| sample * 9).collect(),
         in_flight: (0..samples as u64).map(|sample| 3 + sample % 5).collect(),
@@ -90,20 +107,40 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
             .map(|request| RequestCourse {
                 name: format!("r{request}"),
                 holder: (0..samples)
-                    .map(|sample| Some(if wave(sample, 10 + 2 * request) { "n1" } else { "n4" }.to_owned()))
+                    .map(|sample| {
+                        Some(
+                            if wave(sample, 10 + 2 * request) {
+                                "n1"
+                            } else {
+                                "n4"
+                            }
+                            .to_owned(),
+                        )
+                    })
                     .collect(),
-                flips: (0..samples as u64).map(|sample| sample / (5 + request as u64)).collect(),
+                flips: (0..samples as u64)
+                    .map(|sample| sample / (5 + request as u64))
+                    .collect(),
             })
             .collect(),
         time_ms: times,
     };
     let summary = &mut recording.summary;
-    (summary.verdict, summary.request_mut().converged_at_ms, summary.request_mut().quiescent_at_ms) =
-        ("oscillating".into(), None, None);
-    summary.request_mut().flips =
-        Some((1..=u64::from(requests)).map(|request| (samples as u64 - 1) / (4 + request)).sum());
-    (summary.ended_at_ms, summary.strategy, summary.request_mut().agreement) =
-        (60_000.0, "classic".into(), 0.5);
+    (
+        summary.verdict,
+        summary.request_mut().converged_at_ms,
+        summary.request_mut().quiescent_at_ms,
+    ) = ("oscillating".into(), None, None);
+    summary.request_mut().flips = Some(
+        (1..=u64::from(requests))
+            .map(|request| (samples as u64 - 1) / (4 + request))
+            .sum(),
+    );
+    (
+        summary.ended_at_ms,
+        summary.strategy,
+        summary.request_mut().agreement,
+    ) = (60_000.0, "classic".into(), 0.5);
     recording.course = Some(course);
     recording
 }
@@ -132,7 +169,11 @@ impl Run {
             neighbours[*from as usize].push(*to);
             neighbours[*to as usize].push(*from);
         }
-        let own = |node: u32| (0..requests).map(|request| bid(node, request)).collect::<Best>();
+        let own = |node: u32| {
+            (0..requests)
+                .map(|request| bid(node, request))
+                .collect::<Best>()
+        };
         let mut highest: Best = vec![None; requests as usize];
         for node in 0..nodes {
             merge(&mut highest, &own(node));
@@ -143,20 +184,45 @@ impl Run {
             let at = draw(1, Purpose::Start, u64::from(node), 0) % 6_000_000;
             queue.push(Reverse((at, u64::from(node), node, own(node))));
             for (request, credits) in own(node).iter().enumerate() {
-                let Some((credits, _)) = credits else { continue };
+                let Some((credits, _)) = credits else {
+                    continue;
+                };
                 let credits = Some(*credits as f64 / 1e3);
-                bids.push(RecordedBid { at, bidder: format!("n{node}"), request: request as u32, credits });
+                bids.push(RecordedBid {
+                    at,
+                    bidder: format!("n{node}"),
+                    request: request as u32,
+                    credits,
+                });
             }
         }
         bids.sort_by_key(|bid| bid.at);
         let empty = vec![None; requests as usize];
-        let requested = |request| RequestCourse { name: format!("r{request}"), ..Default::default() };
-        let course = CourseRecord { requests: (0..requests).map(requested).collect(), ..Default::default() };
+        let requested = |request| RequestCourse {
+            name: format!("r{request}"),
+            ..Default::default()
+        };
+        let course = CourseRecord {
+            requests: (0..requests).map(requested).collect(),
+            ..Default::default()
+        };
         let known = vec![empty; nodes as usize];
         let agreeing = known.iter().filter(|known| **known == highest).count();
         let named = vec![BTreeMap::new(); requests as usize];
         let sent = u64::from(nodes);
-        Self { nodes, requests, neighbours, known, highest, agreeing, named, queue, sent, bids, course }
+        Self {
+            nodes,
+            requests,
+            neighbours,
+            known,
+            highest,
+            agreeing,
+            named,
+            queue,
+            sent,
+            bids,
+            course,
+        }
     }
 
     fn gossip(&mut self) {
@@ -192,7 +258,8 @@ impl Run {
         }
         for neighbour in self.neighbours[node as usize].clone() {
             let latency = 1_000_000 + draw(1, Purpose::Latency, self.sent, 0) % 9_000_000;
-            self.queue.push(Reverse((at + latency, self.sent, neighbour, after.clone())));
+            self.queue
+                .push(Reverse((at + latency, self.sent, neighbour, after.clone())));
             self.sent += 1;
         }
     }
@@ -201,18 +268,28 @@ impl Run {
         let holders: Vec<Option<u32>> = self.named.iter().map(most_named).collect();
         let course = &mut self.course;
         course.time_ms.push(at as f64 / 1e6);
-        course.agreement.push(self.agreeing as f64 / f64::from(self.nodes.max(1)));
-        let worth =
-            holders.iter().enumerate().filter_map(|(request, holder)| bid((*holder)?, request as u32));
-        course.welfare.push(worth.map(|(credits, _)| credits as f64 / 1e3).sum());
-        course.stitched.push(holders.iter().flatten().count() as u64);
+        course
+            .agreement
+            .push(self.agreeing as f64 / f64::from(self.nodes.max(1)));
+        let worth = holders
+            .iter()
+            .enumerate()
+            .filter_map(|(request, holder)| bid((*holder)?, request as u32));
+        course
+            .welfare
+            .push(worth.map(|(credits, _)| credits as f64 / 1e3).sum());
+        course
+            .stitched
+            .push(holders.iter().flatten().count() as u64);
         course.messages.push(self.sent - u64::from(self.nodes));
         course.in_flight.push(self.queue.len() as u64);
         for (request, holder) in course.requests.iter_mut().zip(holders) {
             let holder = holder.map(|holder| format!("n{holder}"));
             let before = request.holder.last().cloned().flatten();
             let flipped = u64::from(before.is_some() && before != holder);
-            request.flips.push(request.flips.last().unwrap_or(&0) + flipped);
+            request
+                .flips
+                .push(request.flips.last().unwrap_or(&0) + flipped);
             request.holder.push(holder);
         }
     }
@@ -225,22 +302,30 @@ impl Run {
             rank: Some((draw(3, Purpose::Attributes, u64::from(node), 0) % 100) as f64 / 10.0),
             ..GraphNode::default()
         };
-        let requested =
-            |request| GraphNode { name: format!("r{request}"), kind: "task".into(), ..GraphNode::default() };
+        let requested = |request| GraphNode {
+            name: format!("r{request}"),
+            kind: "task".into(),
+            ..GraphNode::default()
+        };
         let graph = GraphRecord {
             container: (0..self.nodes).map(node).collect(),
             container_edges: edges,
             container_shortcuts: Vec::new(),
             cuts: Vec::new(),
             request: (0..self.requests).map(requested).collect(),
-            request_edges: (1..self.requests).map(|request| (request - 1, request)).collect(),
+            request_edges: (1..self.requests)
+                .map(|request| (request - 1, request))
+                .collect(),
         };
         let total = self.bids.len() as u64;
         let summary = self.summary(&graph);
         Recording {
             summary,
             graph: Some(graph),
-            bids: Some(BidRecord { bids: self.bids, total }),
+            bids: Some(BidRecord {
+                bids: self.bids,
+                total,
+            }),
             course: Some(self.course),
             traffic: None,
             deliveries: None,
@@ -253,7 +338,11 @@ impl Run {
         let held = |(request, best): (usize, &Option<(i64, Reverse<u32>)>)| {
             best.map(|(_, Reverse(holder))| (format!("r{request}"), format!("n{holder}")))
         };
-        let agreed = self.course.agreement.iter().position(|agreement| *agreement >= 1.0);
+        let agreed = self
+            .course
+            .agreement
+            .iter()
+            .position(|agreement| *agreement >= 1.0);
         let end = self.course.time_ms.last().copied().unwrap_or(0.0);
         let request = RequestSummary {
             auction: "english".into(),
@@ -269,7 +358,12 @@ impl Run {
             validators: Vec::new(),
             messages_per_edge: None,
             hops: 9,
-            flips: self.course.requests.iter().map(|request| request.flips.last().copied()).sum(),
+            flips: self
+                .course
+                .requests
+                .iter()
+                .map(|request| request.flips.last().copied())
+                .sum(),
             agreement: self.course.agreement.last().copied().unwrap_or(0.0),
             sampling_interval_ms: 0.05,
             sampled_nodes: None,
@@ -312,7 +406,12 @@ impl Run {
 
 /// A node's bid on a request node, in thousandths of a credit; a third of the nodes do not bid.
 fn bid(node: u32, request: u32) -> Option<(i64, Reverse<u32>)> {
-    let bits = draw(5, Purpose::Attributes, u64::from(node), u64::from(request) + 1);
+    let bits = draw(
+        5,
+        Purpose::Attributes,
+        u64::from(node),
+        u64::from(request) + 1,
+    );
     let spread = unit(bits) + unit(bits.rotate_left(31)) + unit(bits.rotate_left(13));
     (!bits.is_multiple_of(3)).then_some(((spread * 3_000.0) as i64 + 1_000, Reverse(node)))
 }
@@ -327,7 +426,10 @@ fn merge(known: &mut Best, news: &Best) -> bool {
 }
 
 fn most_named(named: &BTreeMap<u32, usize>) -> Option<u32> {
-    named.iter().max_by_key(|(node, count)| (**count, Reverse(**node))).map(|(node, _)| *node)
+    named
+        .iter()
+        .max_by_key(|(node, count)| (**count, Reverse(**node)))
+        .map(|(node, _)| *node)
 }
 
 /// Reads the names of nodes and the edges from GraphML, to look at real networks.
@@ -336,19 +438,36 @@ pub fn graphml(text: &str) -> (Vec<String>, Edges) {
     let label = |node: &roxmltree::Node<'_, '_>| {
         let labels: BTreeSet<&str> = document
             .descendants()
-            .filter(|key| key.has_tag_name_local("key") && key.attribute("attr.name") == Some("label"))
+            .filter(|key| {
+                key.has_tag_name_local("key") && key.attribute("attr.name") == Some("label")
+            })
             .filter_map(|key| key.attribute("id"))
             .collect();
-        let data = node.children().find(|data| data.attribute("key").is_some_and(|key| labels.contains(key)));
+        let data = node.children().find(|data| {
+            data.attribute("key")
+                .is_some_and(|key| labels.contains(key))
+        });
         data.and_then(|data| data.text()).unwrap_or("").to_owned()
     };
-    let nodes: Vec<_> = document.descendants().filter(|node| node.has_tag_name_local("node")).collect();
-    let position =
-        |id: Option<&str>| nodes.iter().position(|node| node.attribute("id") == id).map(|at| at as u32);
+    let nodes: Vec<_> = document
+        .descendants()
+        .filter(|node| node.has_tag_name_local("node"))
+        .collect();
+    let position = |id: Option<&str>| {
+        nodes
+            .iter()
+            .position(|node| node.attribute("id") == id)
+            .map(|at| at as u32)
+    };
     let edges = document
         .descendants()
         .filter(|edge| edge.has_tag_name_local("edge"))
-        .filter_map(|edge| Some((position(edge.attribute("source"))?, position(edge.attribute("target"))?)));
+        .filter_map(|edge| {
+            Some((
+                position(edge.attribute("source"))?,
+                position(edge.attribute("target"))?,
+            ))
+        });
     (nodes.iter().map(label).collect(), edges.collect())
 }
 
@@ -364,14 +483,33 @@ impl LocalName for roxmltree::Node<'_, '_> {
 
 /// The results of a study of these contenders, with so many seeds. Every `lost`th run does not converge (0: all do), and each takes the time that
 /// `time_ms` says.
-pub fn results(contenders: &[&str], seeds: u64, lost: u64, time_ms: impl Fn(u64) -> f64) -> Results {
+pub fn results(
+    contenders: &[&str],
+    seeds: u64,
+    lost: u64,
+    time_ms: impl Fn(u64) -> f64,
+) -> Results {
     let names = contenders.iter().map(|name| (*name).to_owned()).collect();
-    let factor = Factor { field: CONTENDER.to_owned(), levels: Levels::List(names) };
-    let metrics =
-        ["converged", "valid", "optimality", "messages", "flips", "converged_at_ms", "bytes", "ended_at_ms"];
+    let factor = Factor {
+        field: CONTENDER.to_owned(),
+        levels: Levels::List(names),
+    };
+    let metrics = [
+        "converged",
+        "valid",
+        "optimality",
+        "messages",
+        "flips",
+        "converged_at_ms",
+        "bytes",
+        "ended_at_ms",
+    ];
     let study = Study {
         name: "example".to_owned(),
-        factors: (contenders.len() > 1).then_some(factor).into_iter().collect(),
+        factors: (contenders.len() > 1)
+            .then_some(factor)
+            .into_iter()
+            .collect(),
         seeds,
         metrics: metrics.map(str::to_owned).to_vec(),
         ..Study::default()
@@ -392,9 +530,23 @@ pub fn results(contenders: &[&str], seeds: u64, lost: u64, time_ms: impl Fn(u64)
             Some(40_000.0),
         ];
         let verdict = if converges { "converged" } else { "exhausted" }.to_owned();
-        Ok(StudyRun { run, seed, drawn: true, verdict, values: values.to_vec(), ..StudyRun::default() })
+        Ok(StudyRun {
+            run,
+            seed,
+            drawn: true,
+            verdict,
+            values: values.to_vec(),
+            ..StudyRun::default()
+        })
     };
-    let about = About { runtime: "virtual".to_owned(), nodes: 60, ..About::default() };
-    let known = StudySummary { about, ..StudySummary::default() };
+    let about = About {
+        runtime: "virtual".to_owned(),
+        nodes: 60,
+        ..About::default()
+    };
+    let known = StudySummary {
+        about,
+        ..StudySummary::default()
+    };
     Results::of(&study, (0..study.runs()).map(run), known, None).expect("nothing is written")
 }

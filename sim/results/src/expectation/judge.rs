@@ -30,7 +30,11 @@ pub struct Judge {
 impl Judge {
     /// A judge for runs of this plan.
     pub fn new(plan: &Plan) -> Self {
-        Self { problem: Arc::clone(&plan.instance), optimum: OnceLock::new(), cancelled: Arc::default() }
+        Self {
+            problem: Arc::clone(&plan.instance),
+            optimum: OnceLock::new(),
+            cancelled: Arc::default(),
+        }
     }
 
     /// The same judge, which stops searching for the optimum once this flag is set.
@@ -48,7 +52,12 @@ impl Judge {
     /// One verdict per expectation, in the order of the scenario reference. `summary` summarises `outcome`.
     ///
     /// A number that a run does not have is outside all bounds: a run that never placed every request node has no `flips`.
-    pub fn judge(&self, plan: &Plan, outcome: &Outcome, summary: &Summary) -> Vec<ExpectationSummary> {
+    pub fn judge(
+        &self,
+        plan: &Plan,
+        outcome: &Outcome,
+        summary: &Summary,
+    ) -> Vec<ExpectationSummary> {
         let expect = &plan.expect;
         if expect.is_empty() {
             return Vec::new();
@@ -61,8 +70,10 @@ impl Judge {
         }
         let mut metrics = metric::read(&found);
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
-        let (is_calm, is_open) =
-            (!is_any("disturbed.interrupted"), is_any("disturbed.waiting") || is_any("disturbed.lost"));
+        let (is_calm, is_open) = (
+            !is_any("disturbed.interrupted"),
+            is_any("disturbed.waiting") || is_any("disturbed.lost"),
+        );
         if let (Placed::Jobs(found), Verdict::Completed) = (&outcome.placed, outcome.verdict)
             && summary.jobs().counts.waiting > 0
             && let Some(Quantiles { median, p99, mean }) =
@@ -71,8 +82,9 @@ impl Judge {
             // The wait of a job that never starts is within no upper bound.
             for (key, wait) in [("median", median), ("p99", p99), ("mean", mean)] {
                 let key = format!("time_to_place_ms.{key}");
-                let is_lower_bound =
-                    |(own, expected): &(String, Expected)| *own == key && expected.is_met(Some(f64::MAX));
+                let is_lower_bound = |(own, expected): &(String, Expected)| {
+                    *own == key && expected.is_met(Some(f64::MAX))
+                };
                 if !expect.metrics.iter().any(is_lower_bound) {
                     metrics.insert(key, wait.is_finite().then_some(wait));
                 }
@@ -82,20 +94,42 @@ impl Judge {
             let judged = is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm);
             // An outage that has not ended is within no bounds, and `null` does not fit it either.
             match is_open && key == "disturbed.longest_outage_ms" {
-                true => ExpectationSummary { ok: false, found: json!("one that has not ended"), ..judged },
+                true => ExpectationSummary {
+                    ok: false,
+                    found: json!("one that has not ended"),
+                    ..judged
+                },
                 false => judged,
             }
         };
-        let (truths, numbers): (Vec<_>, Vec<_>) =
-            expect.metrics.iter().partition(|(_, expected)| matches!(expected, Expected::Is(_)));
+        let (truths, numbers): (Vec<_>, Vec<_>) = expect
+            .metrics
+            .iter()
+            .partition(|(_, expected)| matches!(expected, Expected::Is(_)));
         let verdict = expect.verdict.as_ref().map(|verdicts| {
-            one_of("verdict", verdicts.contains(&summary.verdict), verdicts, json!(summary.verdict))
+            one_of(
+                "verdict",
+                verdicts.contains(&summary.verdict),
+                verdicts,
+                json!(summary.verdict),
+            )
         });
-        let mut all = verdict.into_iter().chain(truths.into_iter().map(judged)).collect_vec();
+        let mut all = verdict
+            .into_iter()
+            .chain(truths.into_iter().map(judged))
+            .collect_vec();
         if let Placed::Request(found) = &outcome.placed {
-            all.extend(expect.stitching.as_ref().map(|choices| stitched(&found.problem, choices, summary)));
             all.extend(
-                expect.validators.as_ref().map(|pass| validators(pass, &summary.request().validators)),
+                expect
+                    .stitching
+                    .as_ref()
+                    .map(|choices| stitched(&found.problem, choices, summary)),
+            );
+            all.extend(
+                expect
+                    .validators
+                    .as_ref()
+                    .map(|pass| validators(pass, &summary.request().validators)),
             );
         }
         all.extend(numbers.into_iter().map(judged));
@@ -107,17 +141,29 @@ impl Judge {
         outcome.headline_component()?;
         let solve = || {
             let limits = Limits::steps(STEPS_MAX).until(self.cancelled.clone());
-            OptimumSummary::of(&exact::solve(&outcome.problem, limits)).filter(|optimum| optimum.proven)
+            OptimumSummary::of(&exact::solve(&outcome.problem, limits))
+                .filter(|optimum| optimum.proven)
         };
-        if Arc::ptr_eq(&outcome.problem, &self.problem) { *self.optimum.get_or_init(solve) } else { solve() }
+        if Arc::ptr_eq(&outcome.problem, &self.problem) {
+            *self.optimum.get_or_init(solve)
+        } else {
+            solve()
+        }
     }
 }
 
 impl OptimumSummary {
     /// The bound that the exact solver has proven.
     pub(crate) fn of(solved: &Solved) -> Option<Self> {
-        let (bound, proven) = (solved.bound()?, matches!(solved.status(), Status::Optimal { .. }));
-        Some(Self { stitched: bound.stitched, welfare: bound.welfare.to_f64(), proven })
+        let (bound, proven) = (
+            solved.bound()?,
+            matches!(solved.status(), Status::Optimal { .. }),
+        );
+        Some(Self {
+            stitched: bound.stitched,
+            welfare: bound.welfare.to_f64(),
+            proven,
+        })
     }
 
     /// Adds `optimal` and `optimality` to the summary of a run. Welfare is compared in whole millionths of a credit.
@@ -127,7 +173,10 @@ impl OptimumSummary {
     pub(crate) fn judge(&self, summary: &mut Json) {
         let found = summary["welfare"].as_f64().unwrap_or_default();
         let [found, best] = [found, self.welfare].map(|credits| (credits * 1e6).round());
-        let as_many = summary["stitching"].as_object().map_or(0, serde_json::Map::len) == self.stitched;
+        let as_many = summary["stitching"]
+            .as_object()
+            .map_or(0, serde_json::Map::len)
+            == self.stitched;
         let valid = summary["valid"] == true;
         let reached = valid && as_many && found == best;
         summary["optimal"] = json!((reached || !valid || self.proven).then_some(reached));
@@ -139,37 +188,77 @@ impl OptimumSummary {
 pub(crate) const OF_OPTIMUM: [&str; 2] = ["optimal", "optimality"];
 
 fn needs_optimum(plan: &Plan) -> bool {
-    plan.expect.metrics.iter().any(|(key, _)| OF_OPTIMUM.contains(&key.as_str()))
+    plan.expect
+        .metrics
+        .iter()
+        .any(|(key, _)| OF_OPTIMUM.contains(&key.as_str()))
 }
 
 /// Several choices are shown as a list.
-fn one_of(name: &str, ok: bool, choices: &[impl serde::Serialize], found: Json) -> ExpectationSummary {
-    let expected = if let [only] = choices { json!(only) } else { json!(choices) };
-    ExpectationSummary { name: name.to_owned(), ok, expected, found }
+fn one_of(
+    name: &str,
+    ok: bool,
+    choices: &[impl serde::Serialize],
+    found: Json,
+) -> ExpectationSummary {
+    let expected = if let [only] = choices {
+        json!(only)
+    } else {
+        json!(choices)
+    };
+    ExpectationSummary {
+        name: name.to_owned(),
+        ok,
+        expected,
+        found,
+    }
 }
 
 /// Compares each choice on the request nodes that it names, and reports the holders of all request nodes that any choice
 /// names; `null` means unstitched.
-fn stitched(problem: &Instance, choices: &[ExpectedStitching], summary: &Summary) -> ExpectationSummary {
-    let Instance { request, container, .. } = problem;
+fn stitched(
+    problem: &Instance,
+    choices: &[ExpectedStitching],
+    summary: &Summary,
+) -> ExpectationSummary {
+    let Instance {
+        request, container, ..
+    } = problem;
     let named = |choice: &ExpectedStitching| -> Map<String, Json> {
         let holder = |node: &Option<_>| json!(node.map(|node| container.name(node)));
-        choice.iter().map(|(id, node)| (request.name(*id).to_owned(), holder(node))).collect()
+        choice
+            .iter()
+            .map(|(id, node)| (request.name(*id).to_owned(), holder(node)))
+            .collect()
     };
     let choices = choices.iter().map(named).collect_vec();
     let holder = |name: &String| (name.clone(), json!(summary.request().stitching.get(name)));
     let found: Json = choices.iter().flat_map(Map::keys).map(holder).collect();
-    let ok = choices.iter().any(|choice| choice.iter().all(|(name, node)| found[name] == *node));
+    let ok = choices
+        .iter()
+        .any(|choice| choice.iter().all(|(name, node)| found[name] == *node));
     one_of("stitching", ok, &choices, found)
 }
 
 fn validators(expected: &ExpectedValidators, found: &[ValidatorSummary]) -> ExpectationSummary {
-    let passes = |name: &String| json!(found.iter().find(|one| one.name == *name).map(|one| one.ok));
+    let passes =
+        |name: &String| json!(found.iter().find(|one| one.name == *name).map(|one| one.ok));
     let (expected, found) = match expected {
-        ExpectedValidators::All(pass) => (json!(pass), json!(found.iter().all(|validator| validator.ok))),
-        ExpectedValidators::Named(all) => (json!(all), all.keys().map(|name| (name, passes(name))).collect()),
+        ExpectedValidators::All(pass) => (
+            json!(pass),
+            json!(found.iter().all(|validator| validator.ok)),
+        ),
+        ExpectedValidators::Named(all) => (
+            json!(all),
+            all.keys().map(|name| (name, passes(name))).collect(),
+        ),
     };
-    ExpectationSummary { name: "validators".to_owned(), ok: expected == found, expected, found }
+    ExpectationSummary {
+        name: "validators".to_owned(),
+        ok: expected == found,
+        expected,
+        found,
+    }
 }
 
 fn is_met(name: &str, expected: Expected, found: Option<f64>, is_calm: bool) -> ExpectationSummary {
@@ -177,24 +266,40 @@ fn is_met(name: &str, expected: Expected, found: Option<f64>, is_calm: bool) -> 
     let is_undisturbed = is_calm && found.is_none() && name.starts_with("disturbed.");
     let ok = expected.is_met(found) || (is_undisturbed && expected.is_met(Some(0.0)));
     let (expected, found) = match expected {
-        Expected::Is(truth) => (json!(truth), found.map_or(Json::Null, |found| json!(found == 1.0))),
+        Expected::Is(truth) => (
+            json!(truth),
+            found.map_or(Json::Null, |found| json!(found == 1.0)),
+        ),
         Expected::Absent => (Json::Null, found.map_or(Json::Null, number)),
         Expected::Within(range) => {
             let bounds = [("at_least", range.at_least), ("at_most", range.at_most)];
-            let given = bounds.into_iter().filter_map(|(key, bound)| Some((key.to_owned(), number(bound?))));
+            let given = bounds
+                .into_iter()
+                .filter_map(|(key, bound)| Some((key.to_owned(), number(bound?))));
             (
                 Json::Object(given.collect()),
-                found.or(is_undisturbed.then_some(0.0)).map_or(Json::Null, number),
+                found
+                    .or(is_undisturbed.then_some(0.0))
+                    .map_or(Json::Null, number),
             )
         }
     };
-    ExpectationSummary { name: name.to_owned(), ok, expected, found }
+    ExpectationSummary {
+        name: name.to_owned(),
+        ok,
+        expected,
+        found,
+    }
 }
 
 /// A number as a user would write it: 3, not 3.0.
 fn number(number: f64) -> Json {
     const EXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
-    if number.fract() == 0.0 && number.abs() <= EXACT { json!(number as i64) } else { json!(number) }
+    if number.fract() == 0.0 && number.abs() <= EXACT {
+        json!(number as i64)
+    } else {
+        json!(number)
+    }
 }
 
 #[cfg(test)]
@@ -208,7 +313,10 @@ mod tests {
 
     /// The only verdict on the sample run, changed.
     fn judged(expect: Expectations, change: impl Fn(&mut Outcome)) -> ExpectationSummary {
-        let plan = Plan { expect, ..samples::plan() };
+        let plan = Plan {
+            expect,
+            ..samples::plan()
+        };
         let mut outcome = samples::outcome();
         change(&mut outcome);
         let mut judged = summarise(&plan, 1, &outcome, Measured::default()).expectations;
@@ -227,42 +335,78 @@ mod tests {
     #[test]
     fn matching_one_of_several_stitchings_on_the_nodes_it_names_is_enough() {
         let [x, y] = [RequestId(0), RequestId(1)];
-        let choice = |stitches: &[(RequestId, Option<ContainerId>)]| stitches.iter().copied().collect();
+        let choice =
+            |stitches: &[(RequestId, Option<ContainerId>)]| stitches.iter().copied().collect();
         let expecting = |choices: Vec<ExpectedStitching>| {
-            judged(Expectations { stitching: Some(choices), ..Expectations::default() }, |_| {})
+            judged(
+                Expectations {
+                    stitching: Some(choices),
+                    ..Expectations::default()
+                },
+                |_| {},
+            )
         };
         // The run stitches x to A and y to C.
-        let one = expecting(vec![choice(&[(x, Some(ContainerId(1)))]), choice(&[(y, Some(ContainerId(2)))])]);
+        let one = expecting(vec![
+            choice(&[(x, Some(ContainerId(1)))]),
+            choice(&[(y, Some(ContainerId(2)))]),
+        ]);
         assert!(one.ok);
         assert_eq!(one.found, json!({"x": "A", "y": "C"}));
-        let none = expecting(vec![choice(&[(x, Some(ContainerId(1)))]), choice(&[(x, None)])]);
-        assert_eq!((none.ok, none.expected), (false, json!([{"x": "B"}, {"x": null}])));
+        let none = expecting(vec![
+            choice(&[(x, Some(ContainerId(1)))]),
+            choice(&[(x, None)]),
+        ]);
+        assert_eq!(
+            (none.ok, none.expected),
+            (false, json!([{"x": "B"}, {"x": null}]))
+        );
     }
 
     #[test]
     fn a_run_has_no_optimality_when_the_optimum_stitches_more() {
         let found = optimality(|_| {});
-        assert!(found.as_f64().is_some_and(|share| share > 0.0 && share <= 1.0), "{found}");
+        assert!(
+            found
+                .as_f64()
+                .is_some_and(|share| share > 0.0 && share <= 1.0),
+            "{found}"
+        );
         assert_eq!(
-            optimality(|outcome| outcome.request_mut().components[0].stitching = Stitching::empty(2)),
+            optimality(
+                |outcome| outcome.request_mut().components[0].stitching = Stitching::empty(2)
+            ),
             Json::Null
         );
-        assert_eq!(optimality(|outcome| outcome.request_mut().components.clear()), Json::Null);
+        assert_eq!(
+            optimality(|outcome| outcome.request_mut().components.clear()),
+            Json::Null
+        );
     }
 
     #[test]
     fn validators_are_expected_to_pass_all_together_or_by_name() {
         let full = |outcome: &mut Outcome| {
-            outcome.request_mut().components[0].stitching = Stitching::from(vec![Some(ContainerId(1)); 2]);
+            outcome.request_mut().components[0].stitching =
+                Stitching::from(vec![Some(ContainerId(1)); 2]);
         };
         let expecting = |validators, change: &dyn Fn(&mut Outcome)| {
-            judged(Expectations { validators: Some(validators), ..Expectations::default() }, change)
+            judged(
+                Expectations {
+                    validators: Some(validators),
+                    ..Expectations::default()
+                },
+                change,
+            )
         };
         let name = samples::plan().instance.validators[0].name();
         assert!(expecting(ExpectedValidators::All(true), &|_| {}).ok);
         assert!(expecting(ExpectedValidators::All(false), &full).ok);
         let named = |passes| ExpectedValidators::Named([(name.clone(), passes)].into());
         assert!(expecting(named(true), &|_| {}).ok && !expecting(named(true), &full).ok);
-        assert_eq!(expecting(named(true), &full).found, json!({ name.clone(): false }));
+        assert_eq!(
+            expecting(named(true), &full).found,
+            json!({ name.clone(): false })
+        );
     }
 }

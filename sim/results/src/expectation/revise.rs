@@ -42,7 +42,11 @@ pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, B
         return Err(BlessError::Broken(property.to_owned()));
     }
     let changes = if plan.expect.is_empty() {
-        let entries = if plan.workload().is_some() { of_jobs(plan, tally) } else { all(plan, tally) };
+        let entries = if plan.workload().is_some() {
+            of_jobs(plan, tally)
+        } else {
+            all(plan, tally)
+        };
         vec![Change::Add { entries }]
     } else if plan.expect.runs.is_met(tally.met(), tally.runs()) {
         return Ok(None);
@@ -57,58 +61,103 @@ fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
     let (runs, expect) = (tally.runs(), &plan.expect);
     let unmet = tally.judged.iter().filter(|(_, found)| found.unmet > 0);
     let revisions = unmet.flat_map(|(name, found)| match name.as_str() {
-        "verdict" => vec![one_of(name, found, expect.verdict.as_ref().map_or(0, Vec::len), plan, runs)],
-        "stitching" => vec![one_of(name, found, expect.stitching.as_ref().map_or(0, Vec::len), plan, runs)],
+        "verdict" => vec![one_of(
+            name,
+            found,
+            expect.verdict.as_ref().map_or(0, Vec::len),
+            plan,
+            runs,
+        )],
+        "stitching" => vec![one_of(
+            name,
+            found,
+            expect.stitching.as_ref().map_or(0, Vec::len),
+            plan,
+            runs,
+        )],
         name if name == "validators" || is_truth(name) => common(name, found, plan, runs),
         name => vec![bounds(name, found, runs)],
     });
     let (changes, refused): (Vec<Change>, Vec<String>) = revisions.partition_result();
-    if refused.is_empty() { Ok(changes) } else { Err(BlessError::RunsDiffer(refused)) }
+    if refused.is_empty() {
+        Ok(changes)
+    } else {
+        Err(BlessError::RunsDiffer(refused))
+    }
 }
 
 /// The change of one expectation, or why none fits.
 type Revision = Result<Change, String>;
 
 fn refuse(name: &str, why: String) -> Revision {
-    Err(format!("no value of `{name}` fits all runs: {why}; remove it, or lower `runs`"))
+    Err(format!(
+        "no value of `{name}` fits all runs: {why}; remove it, or lower `runs`"
+    ))
 }
 
 /// Expects one of the values found. A list of several choices only gains those that it lacks.
 fn one_of(name: &str, found: &Found, choices: usize, plan: &Plan, runs: u64) -> Revision {
     if found.has_more {
-        return refuse(name, format!("{runs} runs end in more than {} different ways", found.values.len()));
+        return refuse(
+            name,
+            format!(
+                "{runs} runs end in more than {} different ways",
+                found.values.len()
+            ),
+        );
     }
-    let values = found.ranked().filter(|one| choices <= 1 || !one.ok).map(|one| written(&one.value, plan));
-    Ok(Change::OneOf { path: vec![name.to_owned()], values: values.collect() })
+    let values = found
+        .ranked()
+        .filter(|one| choices <= 1 || !one.ok)
+        .map(|one| written(&one.value, plan));
+    Ok(Change::OneOf {
+        path: vec![name.to_owned()],
+        values: values.collect(),
+    })
 }
 
 /// Expects the value, or the values in a mapping, that all runs have in common.
 fn common(name: &str, found: &Found, plan: &Plan, runs: u64) -> Vec<Revision> {
     let values = found.ranked().map(|one| &one.value).collect_vec();
     let set = |path: Vec<String>, values: Vec<&Json>| match values.into_iter().all_equal_value() {
-        Ok(value) => Ok(Change::Set { path, value: written(value, plan) }),
+        Ok(value) => Ok(Change::Set {
+            path,
+            value: written(value, plan),
+        }),
         Err(_) => refuse(&path.join("."), format!("the {runs} runs differ in it")),
     };
-    let Some(Json::Object(first)) = values.first() else { return vec![set(vec![name.to_owned()], values)] };
+    let Some(Json::Object(first)) = values.first() else {
+        return vec![set(vec![name.to_owned()], values)];
+    };
     let under = |key: &String| values.iter().filter_map(|value| value.get(key)).collect();
-    first.keys().map(|key| set(vec![name.to_owned(), key.clone()], under(key))).collect()
+    first
+        .keys()
+        .map(|key| set(vec![name.to_owned(), key.clone()], under(key)))
+        .collect()
 }
 
 /// Expects a number within the bounds of those found, or `null` if no run has one.
 fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
-    let path = metric::find(name).and_then(|metric| metric.path(name)).unwrap_or(vec![name.to_owned()]);
+    let path = metric::find(name)
+        .and_then(|metric| metric.path(name))
+        .unwrap_or(vec![name.to_owned()]);
     match (found.bounds, found.absent) {
-        _ if found.ranked().any(|one| one.value.is_string()) => {
-            Err(format!("an outage has not ended, so no `{name}` fits; remove it"))
-        }
+        _ if found.ranked().any(|one| one.value.is_string()) => Err(format!(
+            "an outage has not ended, so no `{name}` fits; remove it"
+        )),
         (None, _) if metric::find(name).is_some_and(|metric| metric.absent.is_none()) => {
             Err(format!("runs of this scenario have no `{name}`; remove it"))
         }
         (Some((_, most)), _) if metric::find(name).is_some_and(|metric| most > metric.most()) => {
-            Err(format!("a run has {most} as its `{name}`, which no scenario can expect; remove it"))
+            Err(format!(
+                "a run has {most} as its `{name}`, which no scenario can expect; remove it"
+            ))
         }
         (Some((least, most)), 0) => Ok(Change::Bounds { path, least, most }),
-        (None, _) => Ok(Change::Set { path, value: Written::Null }),
+        (None, _) => Ok(Change::Set {
+            path,
+            value: Written::Null,
+        }),
         (Some(_), absent) => refuse(name, format!("{absent} of {runs} runs have none")),
     }
 }
@@ -118,13 +167,20 @@ fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
 fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let mut entries = Vec::new();
     let mut add = |name: &str, value: Written| entries.push((name.to_owned(), value));
-    let Some(verdict) = tally.whole.get("verdict") else { return entries };
+    let Some(verdict) = tally.whole.get("verdict") else {
+        return entries;
+    };
     add("verdict", choice(verdict, plan));
-    if !verdict.ranked().all(|one| matches!(one.value.as_str(), Some("converged" | "disagreement"))) {
+    if !verdict
+        .ranked()
+        .all(|one| matches!(one.value.as_str(), Some("converged" | "disagreement")))
+    {
         return entries;
     }
     for name in ["complete", "valid", "stitching"] {
-        let Some(found) = tally.whole.get(name) else { continue };
+        let Some(found) = tally.whole.get(name) else {
+            continue;
+        };
         let choices = if name == "stitching" { CHOICES_MAX } else { 1 };
         if !found.has_more && found.values.len() <= choices && !found.values.contains_key("{}") {
             add(name, choice(found, plan));
@@ -139,7 +195,10 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
 /// The expectations for a scenario with jobs that has none. Shares are rounded down to a tenth of a percent.
 fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let bounds = |name: &str| tally.whole.get(name).and_then(|found| found.bounds);
-    let verdict = tally.whole.get("verdict").map(|verdict| ("verdict".to_owned(), choice(verdict, plan)));
+    let verdict = tally
+        .whole
+        .get("verdict")
+        .map(|verdict| ("verdict".to_owned(), choice(verdict, plan)));
     let counts = |section: &str, keys: &[&str]| {
         let count = |key: &&str| {
             let (least, most) = bounds(&format!("{section}{key}"))?;
@@ -148,22 +207,46 @@ fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
         keys.iter().filter_map(count).collect_vec()
     };
     // With frameworks, these would be their hosts.
-    let has_jobs = plan.frameworks().is_empty() && bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
+    let has_jobs =
+        plan.frameworks().is_empty() && bounds("jobs.arrived").is_some_and(|(_, most)| most > 0.0);
     let jobs = counts("jobs.", if has_jobs { &["refused", "lost"] } else { &[] });
     let frameworks = plan.frameworks().iter().map(|framework| {
-        let jobs = counts(&format!("frameworks.{}.jobs.", framework.name), &["finished", "refused", "lost"]);
-        (framework.name.to_string(), Written::Map(vec![("jobs".to_owned(), Written::Map(jobs))]))
+        let jobs = counts(
+            &format!("frameworks.{}.jobs.", framework.name),
+            &["finished", "refused", "lost"],
+        );
+        (
+            framework.name.to_string(),
+            Written::Map(vec![("jobs".to_owned(), Written::Map(jobs))]),
+        )
     });
-    let entities = counts("", if plan.mobility().is_some() { &["hand_offs"] } else { &[] });
-    let resources = plan.workload().into_iter().flat_map(|workload| &workload.resources);
+    let entities = counts(
+        "",
+        if plan.mobility().is_some() {
+            &["hand_offs"]
+        } else {
+            &[]
+        },
+    );
+    let resources = plan
+        .workload()
+        .into_iter()
+        .flat_map(|workload| &workload.resources);
     let allocated = resources.filter_map(|resource| {
         let (least, _) = bounds(&format!("allocated.{}", resource.name))?;
-        let least = ("at_least".to_owned(), Written::Number((least * 1e3).floor() / 1e3));
+        let least = (
+            "at_least".to_owned(),
+            Written::Number((least * 1e3).floor() / 1e3),
+        );
         Some((resource.name.to_string(), Written::Map(vec![least])))
     });
-    let maps = [("jobs", jobs), ("allocated", allocated.collect()), ("frameworks", frameworks.collect())]
-        .into_iter()
-        .filter(|(_, map)| !map.is_empty());
+    let maps = [
+        ("jobs", jobs),
+        ("allocated", allocated.collect()),
+        ("frameworks", frameworks.collect()),
+    ]
+    .into_iter()
+    .filter(|(_, map)| !map.is_empty());
     verdict
         .into_iter()
         .chain(entities)
@@ -173,8 +256,15 @@ fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
 
 /// One value, or a list of several.
 fn choice(found: &Found, plan: &Plan) -> Written {
-    let mut values = found.ranked().map(|one| written(&one.value, plan)).collect_vec();
-    if values.len() == 1 { values.remove(0) } else { Written::List(values) }
+    let mut values = found
+        .ranked()
+        .map(|one| written(&one.value, plan))
+        .collect_vec();
+    if values.len() == 1 {
+        values.remove(0)
+    } else {
+        Written::List(values)
+    }
 }
 
 /// A value for the text of a scenario; stitches are in the order of the request.
@@ -184,9 +274,15 @@ fn written(value: &Json, plan: &Plan) -> Written {
         Json::Bool(flag) => Written::Boolean(*flag),
         Json::Number(number) => Written::Number(number.as_f64().unwrap_or(f64::NAN)),
         Json::String(text) => Written::Text(text.clone()),
-        Json::Array(values) => Written::List(values.iter().map(|value| written(value, plan)).collect()),
+        Json::Array(values) => {
+            Written::List(values.iter().map(|value| written(value, plan)).collect())
+        }
         Json::Object(entries) => {
-            let names = plan.instance.request.ids().map(|request| plan.instance.request.name(request));
+            let names = plan
+                .instance
+                .request
+                .ids()
+                .map(|request| plan.instance.request.name(request));
             let entry = |name: &str| Some((name.to_owned(), written(entries.get(name)?, plan)));
             Written::Map(names.filter_map(entry).collect())
         }

@@ -30,23 +30,42 @@ impl Tally {
         self.runs += 1;
         self.met += u64::from(summary.is_as_it_should());
         for expectation in &summary.expectations {
-            self.judged.entry(expectation.name.clone()).or_default().add(&expectation.found, expectation.ok);
+            self.judged
+                .entry(expectation.name.clone())
+                .or_default()
+                .add(&expectation.found, expectation.ok);
         }
         if let Some(broken) = summary.properties.iter().find(|property| !property.ok) {
             self.broken.get_or_insert_with(|| broken.name.clone());
         }
-        let mut add =
-            |key: &str, value: Json| self.whole.entry(key.to_owned()).or_default().add(&value, true);
+        let mut add = |key: &str, value: Json| {
+            self.whole
+                .entry(key.to_owned())
+                .or_default()
+                .add(&value, true)
+        };
         add("verdict", json!(summary.verdict));
         if let PlacedSummary::Request(request) = &summary.placed {
-            let stitched = request.stitching.iter().map(|(request, node)| (request, json!(node)));
+            let stitched = request
+                .stitching
+                .iter()
+                .map(|(request, node)| (request, json!(node)));
             add(
                 "stitching",
-                stitched.chain(request.unstitched.iter().map(|open| (open, Json::Null))).collect(),
+                stitched
+                    .chain(request.unstitched.iter().map(|open| (open, Json::Null)))
+                    .collect(),
             );
         }
         for (key, value) in metric::read(&json!(summary)) {
-            add(&key, if is_truth(&key) { json!(value.map(|value| value == 1.0)) } else { json!(value) });
+            add(
+                &key,
+                if is_truth(&key) {
+                    json!(value.map(|value| value == 1.0))
+                } else {
+                    json!(value)
+                },
+            );
         }
     }
 
@@ -105,7 +124,11 @@ impl Found {
                 self.bounds = Some((least.min(number), most.max(number)));
             }
             _ if self.values.len() < VALUES_MAX || self.values.contains_key(&found.to_string()) => {
-                let value = Occurrence { value: found.clone(), runs: 0, ok };
+                let value = Occurrence {
+                    value: found.clone(),
+                    runs: 0,
+                    ok,
+                };
                 self.values.entry(found.to_string()).or_insert(value).runs += 1;
             }
             _ => self.has_more = true,
@@ -114,6 +137,8 @@ impl Found {
 
     /// The different values, the most frequent first.
     pub fn ranked(&self) -> impl Iterator<Item = &Occurrence> {
-        self.values.values().sorted_by_key(|value| Reverse(value.runs))
+        self.values
+            .values()
+            .sorted_by_key(|value| Reverse(value.runs))
     }
 }

@@ -77,15 +77,30 @@ impl CandidatesSummary {
             best.truncate(shown);
         }
         let [others, good] = best;
-        let of_others = others.len().min((shown / 3).max(shown.saturating_sub(good.len())));
-        let kept = good.iter().take(shown - of_others).chain(&others[..of_others]);
-        let shown = kept.map(|Candidate { stitching, welfare, .. }| CandidateSummary {
-            stitching: by_name(instance, stitching),
-            welfare: welfare.to_f64(),
-            violations: violations(instance, stitching),
-            validators: validators(instance, stitching),
-        });
-        Self { all, judged, valid, passing, shown: shown.collect() }
+        let of_others = others
+            .len()
+            .min((shown / 3).max(shown.saturating_sub(good.len())));
+        let kept = good
+            .iter()
+            .take(shown - of_others)
+            .chain(&others[..of_others]);
+        let shown = kept.map(
+            |Candidate {
+                 stitching, welfare, ..
+             }| CandidateSummary {
+                stitching: by_name(instance, stitching),
+                welfare: welfare.to_f64(),
+                violations: violations(instance, stitching),
+                validators: validators(instance, stitching),
+            },
+        );
+        Self {
+            all,
+            judged,
+            valid,
+            passing,
+            shown: shown.collect(),
+        }
     }
 }
 
@@ -104,8 +119,11 @@ mod tests {
                 let stitching = &candidate.stitching;
                 let mut validators = instance.validators.iter();
                 let passes = instance.is_valid(stitching)
-                    && validators
-                        .all(|validator| validator.broken_by(stitching, &instance.container).is_none());
+                    && validators.all(|validator| {
+                        validator
+                            .broken_by(stitching, &instance.container)
+                            .is_none()
+                    });
                 (passes, candidate.welfare)
             })
             .collect()
@@ -118,21 +136,35 @@ mod tests {
             let summary = CandidatesSummary::of(&instance, 9);
             let all = judged(&instance);
             let passing = all.iter().filter(|(passes, _)| *passes).count() as u64;
-            assert!(summary.judged == all.len().min(JUDGED_MAX) as u64 && summary.all == all.len() as u64);
+            assert!(
+                summary.judged == all.len().min(JUDGED_MAX) as u64
+                    && summary.all == all.len() as u64
+            );
             assert_eq!(summary.passing, passing, "seed {seed}");
             assert_eq!(summary.shown.len(), all.len().min(9), "seed {seed}");
             for passes in [true, false] {
-                let mut worth: Vec<Credits> =
-                    all.iter().filter(|(kind, _)| *kind == passes).map(|(_, welfare)| *welfare).collect();
+                let mut worth: Vec<Credits> = all
+                    .iter()
+                    .filter(|(kind, _)| *kind == passes)
+                    .map(|(_, welfare)| *welfare)
+                    .collect();
                 worth.sort_by_key(|welfare| Reverse(*welfare));
-                let shown = summary.shown.iter().filter(|candidate| candidate.passes() == passes);
+                let shown = summary
+                    .shown
+                    .iter()
+                    .filter(|candidate| candidate.passes() == passes);
                 let shown: Vec<f64> = shown.map(|candidate| candidate.welfare).collect();
-                let expected: Vec<f64> =
-                    worth[..shown.len()].iter().map(|welfare| welfare.to_f64()).collect();
+                let expected: Vec<f64> = worth[..shown.len()]
+                    .iter()
+                    .map(|welfare| welfare.to_f64())
+                    .collect();
                 assert_eq!(shown, expected, "seed {seed}");
             }
             let kinds: Vec<bool> = summary.shown.iter().map(CandidateSummary::passes).collect();
-            assert!(kinds.is_sorted_by_key(|passes| !passes), "those that pass come first");
+            assert!(
+                kinds.is_sorted_by_key(|passes| !passes),
+                "those that pass come first"
+            );
         }
     }
 }

@@ -30,8 +30,10 @@ impl Contender {
     /// # Errors
     /// When a name is unknown, a setting is malformed, or a contender is listed twice.
     pub fn parse_list(text: &str, registry: &Registry) -> Result<Vec<Self>, StudyError> {
-        let all: Vec<Self> =
-            split(text, ',').map(|one| Self::parse(one, registry)).flatten_ok().try_collect()?;
+        let all: Vec<Self> = split(text, ',')
+            .map(|one| Self::parse(one, registry))
+            .flatten_ok()
+            .try_collect()?;
         Levels::list(all.iter().map(|one| one.name.clone()).collect())?;
         Ok(all)
     }
@@ -40,19 +42,30 @@ impl Contender {
         // The name of a strategy from a file has a colon, too: `mine.py:Loudest`.
         let all = Self::all(registry);
         let names = all.iter().map(|(name, _)| name.as_str());
-        let fitting = names.clone().filter(|name| format!("{text}:").starts_with(&format!("{name}:")));
-        let (base, settings) =
-            text.split_at(fitting.map(str::len).max().or(text.find(':')).unwrap_or(text.len()));
+        let fitting = names
+            .clone()
+            .filter(|name| format!("{text}:").starts_with(&format!("{name}:")));
+        let (base, settings) = text.split_at(
+            fitting
+                .map(str::len)
+                .max()
+                .or(text.find(':'))
+                .unwrap_or(text.len()),
+        );
         let base = base.trim();
         if !names.clone().contains(&base) {
             let hint = hint(base, names).unwrap_or_default();
             return refuse(format!("no strategy or solver is named `{base}`; {hint}"));
         }
         let choices = split(settings, ':').skip(1).map(|setting| {
-            match setting.split_once('=').map(|(key, value)| (key.trim(), value.trim())) {
-                Some((key, value)) if !key.is_empty() && !value.is_empty() => {
-                    Ok(expanded(value).into_iter().map(|value| (key.to_owned(), value)).collect_vec())
-                }
+            match setting
+                .split_once('=')
+                .map(|(key, value)| (key.trim(), value.trim()))
+            {
+                Some((key, value)) if !key.is_empty() && !value.is_empty() => Ok(expanded(value)
+                    .into_iter()
+                    .map(|value| (key.to_owned(), value))
+                    .collect_vec()),
                 _ => refuse(format!(
                     "`{setting}` is not a setting of {base}: write KEY=VALUE, as in {base}:{}",
                     example(base, registry)
@@ -60,17 +73,33 @@ impl Contender {
             }
         });
         let contender = |settings: Vec<(String, String)>| {
-            let written = settings.iter().map(|(key, value)| format!(":{key}={value}")).join("");
-            Self { base: base.to_owned(), settings, name: format!("{base}{written}") }
+            let written = settings
+                .iter()
+                .map(|(key, value)| format!(":{key}={value}"))
+                .join("");
+            Self {
+                base: base.to_owned(),
+                settings,
+                name: format!("{base}{written}"),
+            }
         };
-        choices.process_results(|choices| choices.multi_cartesian_product().map(contender).collect())
+        choices
+            .process_results(|choices| choices.multi_cartesian_product().map(contender).collect())
     }
 
     /// The names of all strategies, then of all solvers, each with a one-line summary.
     pub fn all(registry: &Registry) -> Vec<(String, String)> {
-        let strategies = registry.specs().into_iter().map(|spec| (spec.name, spec.summary));
-        let solvers = solver::all().into_iter().map(|one| (one.name.to_owned(), one.summary.to_owned()));
-        strategies.chain(solvers).unique_by(|(name, _)| name.clone()).collect()
+        let strategies = registry
+            .specs()
+            .into_iter()
+            .map(|spec| (spec.name, spec.summary));
+        let solvers = solver::all()
+            .into_iter()
+            .map(|one| (one.name.to_owned(), one.summary.to_owned()));
+        strategies
+            .chain(solvers)
+            .unique_by(|(name, _)| name.clone())
+            .collect()
     }
 
     /// Its name and settings, as a user writes them.
@@ -91,36 +120,73 @@ impl Contender {
     /// # Errors
     /// One finding for each setting that does not fit.
     pub fn check(&self, plan: &Plan, registry: &Registry) -> Result<Setup, Diagnostics> {
-        let Self { base, settings, name } = self;
-        let (spec, has_jobs, source) =
-            (registry.spec(base), plan.workload().is_some(), format!("--with {name}"));
+        let Self {
+            base,
+            settings,
+            name,
+        } = self;
+        let (spec, has_jobs, source) = (
+            registry.spec(base),
+            plan.workload().is_some(),
+            format!("--with {name}"),
+        );
         let refuse = |message, hint| {
             let file = source.as_str().into();
-            Err(Diagnostics::new(vec![Finding { file, place: None, field: String::new(), message, hint }]))
+            Err(Diagnostics::new(vec![Finding {
+                file,
+                place: None,
+                field: String::new(),
+                message,
+                hint,
+            }]))
         };
-        if let Some(message) =
-            spec.filter(|_| !has_jobs).and_then(|spec| spec.refuses_for_request(&plan.faults))
+        if let Some(message) = spec
+            .filter(|_| !has_jobs)
+            .and_then(|spec| spec.refuses_for_request(&plan.faults))
         {
             return refuse(message, None);
         }
         // Solvers are for requests.
         if !spec.map_or(!has_jobs, |spec| spec.fits(has_jobs)) {
-            let fitting = registry.specs().into_iter().filter(|spec| spec.fits(has_jobs));
-            let (own, other) = if has_jobs { ("a request", "jobs") } else { ("jobs", "a request") };
+            let fitting = registry
+                .specs()
+                .into_iter()
+                .filter(|spec| spec.fits(has_jobs));
+            let (own, other) = if has_jobs {
+                ("a request", "jobs")
+            } else {
+                ("jobs", "a request")
+            };
             let message = format!("`{base}` is for {own}, and `{}` has {other}", plan.name);
-            let hint = Some(format!("strategies for {other}: {}", fitting.map(|spec| spec.name).join(", ")));
+            let hint = Some(format!(
+                "strategies for {other}: {}",
+                fitting.map(|spec| spec.name).join(", ")
+            ));
             return refuse(message, hint);
         }
         let mut bidding = plan.bidding.clone();
         let Some(spec) = spec else {
-            return Ok((bidding, solver::with_parameters(base, &self.solver_parameters(plan, &source)?)));
+            return Ok((
+                bidding,
+                solver::with_parameters(base, &self.solver_parameters(plan, &source)?),
+            ));
         };
         if bidding.strategy != *base {
-            bidding = Bidding { strategy: base.clone(), parameters: Parameters::new(), ..bidding };
+            bidding = Bidding {
+                strategy: base.clone(),
+                parameters: Parameters::new(),
+                ..bidding
+            };
         }
         if !settings.is_empty() {
-            bidding =
-                settings::of_strategy(&source, spec, settings, bidding, has_jobs, &plan.instance.container)?;
+            bidding = settings::of_strategy(
+                &source,
+                spec,
+                settings,
+                bidding,
+                has_jobs,
+                &plan.instance.container,
+            )?;
         }
         Ok((bidding, None))
     }
@@ -136,7 +202,9 @@ type Setup = (Bidding, Option<Solver>);
 
 /// Each whole number of a range such as `1..4`; any other value stands for itself.
 fn expanded(value: &str) -> Vec<String> {
-    let ends = value.split_once("..").and_then(|(first, last)| first.parse().ok().zip(last.parse().ok()));
+    let ends = value
+        .split_once("..")
+        .and_then(|(first, last)| first.parse().ok().zip(last.parse().ok()));
     match ends.filter(|(first, last): &(u32, u32)| first <= last && last - first < MOST_IN_RANGE) {
         Some((first, last)) => (first..=last).map(|number| number.to_string()).collect(),
         None => vec![value.to_owned()],
@@ -145,9 +213,17 @@ fn expanded(value: &str) -> Vec<String> {
 
 /// A setting that a strategy or solver accepts.
 fn example(name: &str, registry: &Registry) -> String {
-    let of_solver = || solver::by_name(name).map(|solver| solver.parameters).unwrap_or_default();
-    let specs = registry.spec(name).map_or_else(of_solver, |spec| spec.parameters.clone());
-    let known = specs.first().and_then(|spec| Some(format!("{}={}", spec.name, spec.default.as_ref()?)));
+    let of_solver = || {
+        solver::by_name(name)
+            .map(|solver| solver.parameters)
+            .unwrap_or_default()
+    };
+    let specs = registry
+        .spec(name)
+        .map_or_else(of_solver, |spec| spec.parameters.clone());
+    let known = specs
+        .first()
+        .and_then(|spec| Some(format!("{}={}", spec.name, spec.default.as_ref()?)));
     known.unwrap_or_else(|| "gossip_interval=5ms".to_owned())
 }
 
@@ -173,29 +249,47 @@ mod tests {
 
     #[test]
     fn commas_and_colons_in_brackets_and_quotes_belong_to_a_value() {
-        let text =
-            "classic:auction={dutch: {duration: 2s, start: 9}}:bid_boost=2,exact, coalition:start=\"a,b:c\"";
+        let text = "classic:auction={dutch: {duration: 2s, start: 9}}:bid_boost=2,exact, coalition:start=\"a,b:c\"";
         let found = contenders(text);
         let bases: Vec<&str> = found.iter().map(|one| one.base.as_str()).collect();
         assert_eq!(bases, ["classic", "exact", "coalition"]);
         assert_eq!(found[0].settings[0].1, "{dutch: {duration: 2s, start: 9}}");
         assert_eq!(found[2].settings[0].1, "\"a,b:c\"");
         assert_eq!(found[1].name(), "exact");
-        assert_eq!(contenders(" repair : noise = 0.3 ")[0].name(), "repair:noise=0.3");
+        assert_eq!(
+            contenders(" repair : noise = 0.3 ")[0].name(),
+            "repair:noise=0.3"
+        );
     }
 
     #[test]
     fn a_range_of_whole_numbers_stands_for_a_contender_with_each_of_them() {
-        let names = |text| contenders(text).iter().map(|one| one.name().to_owned()).collect::<Vec<_>>();
-        let expected = ["central", "contract_net:reach=1", "contract_net:reach=2", "contract_net:reach=3"];
+        let names = |text| {
+            contenders(text)
+                .iter()
+                .map(|one| one.name().to_owned())
+                .collect::<Vec<_>>()
+        };
+        let expected = [
+            "central",
+            "contract_net:reach=1",
+            "contract_net:reach=2",
+            "contract_net:reach=3",
+        ];
         assert_eq!(names("central,contract_net:reach=1..3"), expected);
-        assert_eq!(names("classic:bid_boost=1.5").len() + names("classic:bid_boost=3..1").len(), 2);
+        assert_eq!(
+            names("classic:bid_boost=1.5").len() + names("classic:bid_boost=3..1").len(),
+            2
+        );
     }
 
     #[test]
     fn strategies_for_jobs_and_those_for_requests_do_not_meet() {
         let message = refusal("central");
-        assert!(message.contains("`central` is for jobs, and `small` has a request"), "{message}");
+        assert!(
+            message.contains("`central` is for jobs, and `small` has a request"),
+            "{message}"
+        );
     }
 
     #[test]
@@ -203,23 +297,50 @@ mod tests {
         let registry = Registry::default();
         let mut plan = plan();
         plan.bidding.strategy = "classic".to_owned();
-        plan.bidding.parameters.insert("assigned_boost".to_owned(), Value::Float(3.0));
+        plan.bidding
+            .parameters
+            .insert("assigned_boost".to_owned(), Value::Float(3.0));
         let text = "classic:bid_boost=2:gossip_interval=7ms:auction={dutch: {duration: 2s}},coalition:retention_cap=5";
-        let bidding: Vec<Bidding> =
-            contenders(text).iter().map(|contender| contender.check(&plan, &registry).unwrap().0).collect();
-        let expected = [("assigned_boost", Value::Float(3.0)), ("bid_boost", Value::Integer(2))];
-        assert_eq!(bidding[0].parameters, expected.map(|(name, value)| (name.to_owned(), value)).into());
+        let bidding: Vec<Bidding> = contenders(text)
+            .iter()
+            .map(|contender| contender.check(&plan, &registry).unwrap().0)
+            .collect();
+        let expected = [
+            ("assigned_boost", Value::Float(3.0)),
+            ("bid_boost", Value::Integer(2)),
+        ];
+        assert_eq!(
+            bidding[0].parameters,
+            expected
+                .map(|(name, value)| (name.to_owned(), value))
+                .into()
+        );
         assert_eq!(bidding[0].gossip_interval, 7 * MILLISECOND);
-        assert_eq!(bidding[0].auction, Auction::Dutch { duration: 2 * SECOND, start: None });
+        assert_eq!(
+            bidding[0].auction,
+            Auction::Dutch {
+                duration: 2 * SECOND,
+                start: None
+            }
+        );
         assert_eq!(bidding[1].strategy, "coalition");
-        assert_eq!(bidding[1].parameters, [("retention_cap".to_owned(), Value::Integer(5))].into());
-        assert_eq!((bidding[1].auction, bidding[1].gossip_interval), (Auction::English, 5 * MILLISECOND));
+        assert_eq!(
+            bidding[1].parameters,
+            [("retention_cap".to_owned(), Value::Integer(5))].into()
+        );
+        assert_eq!(
+            (bidding[1].auction, bidding[1].gossip_interval),
+            (Auction::English, 5 * MILLISECOND)
+        );
     }
 
     #[test]
     fn settings_of_a_solver_override_those_of_the_scenario() {
         let mut plan = plan();
-        let given = [("population".to_owned(), Value::Integer(9)), ("growth".to_owned(), Value::Float(0.5))];
+        let given = [
+            ("population".to_owned(), Value::Integer(9)),
+            ("growth".to_owned(), Value::Float(0.5)),
+        ];
         plan.solvers.insert("evolutionary".to_owned(), given.into());
         let solver = &contenders("evolutionary:population=50")[0];
         let parameters = solver.solver_parameters(&plan, "--with").unwrap();
@@ -236,7 +357,10 @@ mod tests {
             message.contains("expected a number from 0 to 1") && message.contains("mutation"),
             "{message}"
         );
-        assert!(message.contains("--with evolutionary:mutation=1.2"), "{message}");
+        assert!(
+            message.contains("--with evolutionary:mutation=1.2"),
+            "{message}"
+        );
         let message = refusal("evolutionary:populaton=5");
         assert!(
             message.contains("did you mean `population`?") && message.contains("`stabiliser`"),
@@ -257,12 +381,21 @@ mod tests {
         assert!(refusal("exact:steps=5").contains("takes no parameters"));
         assert!(refusal("repair:noise=0.1:noise=0.2").contains("duplicate key `noise`"));
         assert!(refusal("repair:noise=[").contains("--with repair:noise=["));
-        let unknown =
-            Contender::parse_list("coalition,clasic", &Registry::default()).unwrap_err().to_string();
-        assert!(unknown.contains("`clasic`; did you mean `classic`?"), "{unknown}");
+        let unknown = Contender::parse_list("coalition,clasic", &Registry::default())
+            .unwrap_err()
+            .to_string();
+        assert!(
+            unknown.contains("`clasic`; did you mean `classic`?"),
+            "{unknown}"
+        );
         for malformed in ["repair:noise", "repair:", "repair:=3", "repair:noise="] {
-            let message = Contender::parse_list(malformed, &Registry::default()).unwrap_err().to_string();
-            assert!(message.contains("repair:max_steps=1000"), "{malformed}: {message}");
+            let message = Contender::parse_list(malformed, &Registry::default())
+                .unwrap_err()
+                .to_string();
+            assert!(
+                message.contains("repair:max_steps=1000"),
+                "{malformed}: {message}"
+            );
         }
     }
 
@@ -275,7 +408,10 @@ mod tests {
                 .iter()
                 .filter_map(|spec| Some((spec.name.to_owned(), spec.default.clone()?)))
                 .collect();
-            let written: String = given.iter().map(|(key, value)| format!(":{key}={value}")).collect();
+            let written: String = given
+                .iter()
+                .map(|(key, value)| format!(":{key}={value}"))
+                .collect();
             let contender = &contenders(&format!("{}{written}", solver.name))[0];
             let check = contender.check(&plan(), &Registry::default()).map(drop);
             assert!(check.is_ok(), "{}: {check:?}", contender.name());

@@ -24,8 +24,14 @@ use super::{CONTENDER, Design, Run, Study};
 pub const SPENT: [&str; 2] = ["messages", "bytes"];
 
 /// What a title about jobs names before all else: whether they run at all, and how soon.
-const FIRST_OF_JOBS: [&str; 6] =
-    ["disturbed.lost", "jobs.waiting", "earned", "refused_share", "time_to_place_ms.", "allocated."];
+const FIRST_OF_JOBS: [&str; 6] = [
+    "disturbed.lost",
+    "jobs.waiting",
+    "earned",
+    "refused_share",
+    "time_to_place_ms.",
+    "allocated.",
+];
 
 /// Whether a metric is only compared because runs spend it whether their result is valid or not. To spend less on invalid results is no merit.
 fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {
@@ -96,7 +102,11 @@ impl MetricContrast {
 
     /// Whether the difference may be claimed.
     pub fn is_certain(&self) -> bool {
-        Difference { p: self.p_corrected, ..self.difference }.is_certain()
+        Difference {
+            p: self.p_corrected,
+            ..self.difference
+        }
+        .is_certain()
     }
 }
 
@@ -108,24 +118,42 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     }
     let (mut contrasts, mut step) = (Vec::new(), study.variants());
     for factor in &study.factors {
-        let Some(levels) = factor.levels.listed() else { continue };
+        let Some(levels) = factor.levels.listed() else {
+            continue;
+        };
         step /= levels.len() as u64;
-        let is_first = |run: &&Run| (study.place(run.run).variant / step).is_multiple_of(levels.len() as u64);
+        let is_first =
+            |run: &&Run| (study.place(run.run).variant / step).is_multiple_of(levels.len() as u64);
         let firsts = runs.iter().filter(is_first).collect_vec();
         let farthest = factor.quantities().and_then(|(numbers, _)| {
-            numbers.iter().map(|number| (number - numbers[0]).abs()).position_max_by(f64::total_cmp)
+            numbers
+                .iter()
+                .map(|number| (number - numbers[0]).abs())
+                .position_max_by(f64::total_cmp)
         });
-        for (level, value) in
-            levels.iter().enumerate().skip(1).filter(|(level, _)| farthest.is_none_or(|it| it == *level))
+        for (level, value) in levels
+            .iter()
+            .enumerate()
+            .skip(1)
+            .filter(|(level, _)| farthest.is_none_or(|it| it == *level))
         {
             let pairs = firsts.iter().filter_map(|&first| {
                 let other = first.run + level as u64 * step * study.runs_each();
-                Some((first, &runs[runs.binary_search_by_key(&other, |run| run.run).ok()?]))
+                Some((
+                    first,
+                    &runs[runs.binary_search_by_key(&other, |run| run.run).ok()?],
+                ))
             });
-            contrasts.push(contrast(study, [&factor.field, &levels[0], value], &pairs.collect_vec()));
+            contrasts.push(contrast(
+                study,
+                [&factor.field, &levels[0], value],
+                &pairs.collect_vec(),
+            ));
         }
     }
-    let tested = contrasts.iter_mut().flat_map(|contrast| contrast.metrics.values_mut());
+    let tested = contrasts
+        .iter_mut()
+        .flat_map(|contrast| contrast.metrics.values_mut());
     // What never differs needs no test.
     let differing = tested.filter(|found| found.differs);
     holm(differing.filter_map(|found| found.p_corrected.as_mut()));
@@ -136,41 +164,89 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
 fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contrast {
     let valid = study.position("valid");
     let are_valid = |pair: &&(&Run, &Run)| {
-        valid.is_none_or(|valid| pair.0.values[valid] == Some(1.0) && pair.1.values[valid] == Some(1.0))
+        valid.is_none_or(|valid| {
+            pair.0.values[valid] == Some(1.0) && pair.1.values[valid] == Some(1.0)
+        })
     };
     let valid_pairs = valid.map(|_| pairs.iter().filter(are_valid).count() as u64);
     // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are drawn can only be equal by chance.
-    let is_sample = (valid.is_some() && pairs.iter().any(|(first, second)| first.drawn || second.drawn))
+    let is_sample = (valid.is_some()
+        && pairs
+            .iter()
+            .any(|(first, second)| first.drawn || second.drawn))
         || do_seeds_matter(study, pairs.iter().flat_map(|(one, other)| [*one, *other]));
-    let metrics = study.metrics.iter().enumerate().filter_map(|(position, key)| {
-        let metric = metric::find(key)?;
-        let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
-        let found = pairs.iter().filter(|pair| counts_always || are_valid(pair));
-        let found =
-            found.filter_map(|(one, other)| Some((one.run, one.values[position]?, other.values[position]?)));
-        let found = difference(study, metric, &found.collect_vec(), is_sample)?;
-        let waiting = metric::waiting_jobs(key).iter().filter_map(|jobs| study.position(jobs)).collect_vec();
-        let waits = |run: &Run| waiting.iter().any(|position| run.values[*position] > Some(0.0));
-        let has_waiting = pairs.iter().any(|(one, other)| waits(one) || waits(other));
-        Some((key.clone(), MetricContrast { has_waiting, ..found }))
-    });
+    let metrics = study
+        .metrics
+        .iter()
+        .enumerate()
+        .filter_map(|(position, key)| {
+            let metric = metric::find(key)?;
+            let counts_always = metric.unit == Unit::Truth || is_only_spent(key, valid_pairs);
+            let found = pairs.iter().filter(|pair| counts_always || are_valid(pair));
+            let found = found.filter_map(|(one, other)| {
+                Some((one.run, one.values[position]?, other.values[position]?))
+            });
+            let found = difference(study, metric, &found.collect_vec(), is_sample)?;
+            let waiting = metric::waiting_jobs(key)
+                .iter()
+                .filter_map(|jobs| study.position(jobs))
+                .collect_vec();
+            let waits = |run: &Run| {
+                waiting
+                    .iter()
+                    .any(|position| run.values[*position] > Some(0.0))
+            };
+            let has_waiting = pairs.iter().any(|(one, other)| waits(one) || waits(other));
+            Some((
+                key.clone(),
+                MetricContrast {
+                    has_waiting,
+                    ..found
+                },
+            ))
+        });
     let [field, from, to] = names.map(String::clone);
     let is_cut = |run: &Run| run.verdict == Verdict::Exhausted.name();
     // Frameworks each have such a metric, in place of that of the whole run.
-    let arrived = study.metrics.iter().positions(|key| key.ends_with("jobs.arrived")).collect_vec();
-    let jobs = |run: &Run| arrived.iter().filter_map(|position| run.values[*position]).sum1::<f64>();
+    let arrived = study
+        .metrics
+        .iter()
+        .positions(|key| key.ends_with("jobs.arrived"))
+        .collect_vec();
+    let jobs = |run: &Run| {
+        arrived
+            .iter()
+            .filter_map(|position| run.values[*position])
+            .sum1::<f64>()
+    };
     let cut_at = |run: &Run| is_cut(run).then(|| jobs(run));
-    let is_unfair = |(one, other): &&(&Run, &Run)| cut_at(one) != cut_at(other) || cut_at(one) == Some(None);
+    let is_unfair =
+        |(one, other): &&(&Run, &Run)| cut_at(one) != cut_at(other) || cut_at(one) == Some(None);
     let cut_pairs = pairs.iter().filter(is_unfair).count() as u64;
-    let counted = pairs.iter().filter(|pair| valid_pairs == Some(0) || are_valid(pair));
-    let variants = counted.map(|(first, _)| study.place(first.run).variant).dedup();
-    let seen: HashSet<_> =
-        variants.flat_map(|variant| study.values(variant).into_iter().enumerate()).collect();
+    let counted = pairs
+        .iter()
+        .filter(|pair| valid_pairs == Some(0) || are_valid(pair));
+    let variants = counted
+        .map(|(first, _)| study.place(first.run).variant)
+        .dedup();
+    let seen: HashSet<_> = variants
+        .flat_map(|variant| study.values(variant).into_iter().enumerate())
+        .collect();
     let (mut others, mut left_out) = (Vec::new(), Vec::new());
-    for (position, factor) in study.factors.iter().enumerate().filter(|(_, it)| it.field != field) {
-        let (levels, short) = (factor.levels.listed().unwrap_or_default(), study.short(&factor.field));
-        let missing =
-            levels.iter().filter(|value| !seen.contains(&(position, (*value).clone()))).collect_vec();
+    for (position, factor) in study
+        .factors
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| it.field != field)
+    {
+        let (levels, short) = (
+            factor.levels.listed().unwrap_or_default(),
+            study.short(&factor.field),
+        );
+        let missing = levels
+            .iter()
+            .filter(|value| !seen.contains(&(position, (*value).clone())))
+            .collect_vec();
         others.extend((levels.len() - missing.len() > 1).then(|| short.to_owned()));
         left_out.extend(missing.iter().map(|value| format!("{short} {value}")));
     }
@@ -191,7 +267,12 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
 /// The number of the first run of a pair, and the values of both runs.
 type Pair = (u64, f64, f64);
 
-fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -> Option<MetricContrast> {
+fn difference(
+    study: &Study,
+    metric: &Metric,
+    pairs: &[Pair],
+    is_sample: bool,
+) -> Option<MetricContrast> {
     let units = |of: fn(&Pair) -> f64| by_unit(study, pairs.iter().map(|pair| (pair.0, of(pair))));
     let differences = units(|(_, first, second)| second - first);
     let count = |wanted: f64| differences.iter().filter(|found| **found == wanted).count() as u64;
@@ -204,17 +285,26 @@ fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -
     }?;
     if metric.unit == Unit::Truth {
         let Estimate { low, high, .. } = &mut difference.estimate;
-        low.iter_mut().chain(high).for_each(|end| *end = end.clamp(-1.0, 1.0));
+        low.iter_mut()
+            .chain(high)
+            .for_each(|end| *end = end.clamp(-1.0, 1.0));
     }
     let mean = |values: Vec<f64>| Estimate::mean(&values, false).map(|found| found.mean);
     let mut alike: IndexMap<u64, (Vec<f64>, Vec<f64>)> = IndexMap::new();
-    for (run, first, second) in pairs.iter().filter(|_| is_sample && metric.unit != Unit::Truth) {
+    for (run, first, second) in pairs
+        .iter()
+        .filter(|_| is_sample && metric.unit != Unit::Truth)
+    {
         let (firsts, seconds) = alike.entry(study.place(*run).variant).or_default();
         firsts.push(*first);
         seconds.push(*second);
     }
-    let groups = alike.values().map(|(firsts, seconds)| (firsts.as_slice(), seconds.as_slice()));
-    let effects = groups.clone().filter_map(|pair| hedges(std::iter::once(pair)));
+    let groups = alike
+        .values()
+        .map(|(firsts, seconds)| (firsts.as_slice(), seconds.as_slice()));
+    let effects = groups
+        .clone()
+        .filter_map(|pair| hedges(std::iter::once(pair)));
     let range = Spread::of(effects).filter(|_| alike.len() > 1);
     Some(MetricContrast {
         compared: pairs.len() as u64,
@@ -233,7 +323,11 @@ fn difference(study: &Study, metric: &Metric, pairs: &[Pair], is_sample: bool) -
 impl Contrast {
     /// Whether all pairs have the same problem and seed, so that nothing can be tested.
     fn is_single(&self) -> bool {
-        self.pairs > 0 && self.metrics.values().all(|found| found.difference.estimate.runs == 1)
+        self.pairs > 0
+            && self
+                .metrics
+                .values()
+                .all(|found| found.difference.estimate.runs == 1)
     }
 
     /// The other value and the first one, as a reader knows them.
@@ -258,11 +352,22 @@ impl Contrast {
                 0 => format!("none of {}", counted(self.pairs, "run")),
                 runs => of_runs(runs, self.pairs),
             };
-            let valid = format!("{to} is valid in {}, {from} in {}", often(valid.to), often(valid.from));
-            let shown = self.metrics.iter().filter(|(key, found)| *key != "valid" && found.is_certain());
+            let valid = format!(
+                "{to} is valid in {}, {from} in {}",
+                often(valid.to),
+                often(valid.from)
+            );
+            let shown = self
+                .metrics
+                .iter()
+                .filter(|(key, found)| *key != "valid" && found.is_certain());
             let shares = shown.filter_map(|(key, found)| {
                 let metric = metric::find(key).filter(|metric| metric.unit == Unit::Truth)?;
-                Some(format!("{} {}", metric.label(key), change(metric.unit, &found.difference)))
+                Some(format!(
+                    "{} {}",
+                    metric.label(key),
+                    change(metric.unit, &found.difference)
+                ))
             });
             let rest = match { shares }.join(", ") {
                 shares if shares.is_empty() => "nothing else is compared".to_owned(),
@@ -271,10 +376,19 @@ impl Contrast {
             return format!("{valid}: there is no run in which both are, so {rest}");
         }
         let (mut certain, mut open, mut untested) = (Vec::new(), Vec::new(), Vec::new());
-        for (key, found) in self.metrics.iter().filter(|(_, found)| found.differs && found.is_main) {
-            let Some(metric) = metric::find(key) else { continue };
+        for (key, found) in self
+            .metrics
+            .iter()
+            .filter(|(_, found)| found.differs && found.is_main)
+        {
+            let Some(metric) = metric::find(key) else {
+                continue;
+            };
             let mut name = found.name(metric, key);
-            let all = self.valid_pairs.filter(|_| metric.unit != Unit::Truth).unwrap_or(self.pairs);
+            let all = self
+                .valid_pairs
+                .filter(|_| metric.unit != Unit::Truth)
+                .unwrap_or(self.pairs);
             // A run that did not converge has no time until then.
             if found.compared < all {
                 name = format!("{name} in {}", of_runs(found.compared, all));
@@ -305,12 +419,21 @@ impl Contrast {
         let shown = match parts.into_iter().flatten().join("; ") {
             nothing if nothing.is_empty() => {
                 let others_differ = self.metrics.values().any(|found| found.differs);
-                format!("no difference{}", if others_differ { " in the main figures" } else { "" })
+                format!(
+                    "no difference{}",
+                    if others_differ {
+                        " in the main figures"
+                    } else {
+                        ""
+                    }
+                )
             }
             shown => shown,
         };
-        let valid =
-            self.valid_pairs.filter(|valid| *valid < self.pairs).map(|valid| of_runs(valid, self.pairs));
+        let valid = self
+            .valid_pairs
+            .filter(|valid| *valid < self.pairs)
+            .map(|valid| of_runs(valid, self.pairs));
         let without = match &self.left_out[..] {
             [] => String::new(),
             all if all.len() > MOST_NAMED => {
@@ -318,7 +441,8 @@ impl Contrast {
             }
             all => format!(", which leaves out {}", list(all)),
         };
-        let valid = valid.map(|runs| format!("; compared in the {runs} in which both are valid{without}"));
+        let valid =
+            valid.map(|runs| format!("; compared in the {runs} in which both are valid{without}"));
         let cut = (self.cut_pairs > 0).then(|| of_runs(self.cut_pairs, self.pairs));
         let cut = cut.map(|runs| {
             format!("; in {runs}, at least one of the two stopped at a limit before it was done")
@@ -346,11 +470,22 @@ fn of_runs(some: u64, all: u64) -> String {
 /// A difference with half of its interval, to two digits of that: `+105 ± 6`, `−3.7 ± 1.2 ms`. The interval of a difference between
 /// shares of runs has different halves, so its ends are given: `−100 [−100, −59] points`.
 pub fn change(unit: Unit, difference: &Difference) -> String {
-    let Estimate { mean, low, high, .. } = difference.estimate;
-    let half = low.zip(high).map(|(low, high)| (high - low) / 2.0).filter(|half| *half > 0.0);
-    let (scale, sign) = if unit.is_share() { (100.0, " points") } else { (1.0, "") };
+    let Estimate {
+        mean, low, high, ..
+    } = difference.estimate;
+    let half = low
+        .zip(high)
+        .map(|(low, high)| (high - low) / 2.0)
+        .filter(|half| *half > 0.0);
+    let (scale, sign) = if unit.is_share() {
+        (100.0, " points")
+    } else {
+        (1.0, "")
+    };
     let finest = half.unwrap_or(mean.abs()) * scale;
-    let places = (0..6).find(|places| finest * 10_f64.powi(*places) >= 9.5).unwrap_or(6) as usize;
+    let places = (0..6)
+        .find(|places| finest * 10_f64.powi(*places) >= 9.5)
+        .unwrap_or(6) as usize;
     let text = |value: f64| match (unit, places) {
         (Unit::Milliseconds | Unit::Seconds | Unit::Bytes, _) => unit.text(value),
         (_, 0) => format!("{}{sign}", count((value * scale).round() as u64)),
@@ -358,14 +493,23 @@ pub fn change(unit: Unit, difference: &Difference) -> String {
     };
     let signed = |value: f64| {
         let size = text(value.abs());
-        format!("{}{size}", if value < 0.0 && size != text(0.0) { "−" } else { "+" })
+        format!(
+            "{}{size}",
+            if value < 0.0 && size != text(0.0) {
+                "−"
+            } else {
+                "+"
+            }
+        )
     };
     if let (Unit::Truth, Some(low), Some(high), Some(_)) = (unit, low, high, half) {
         let [mean, low, high] = [mean, low, high].map(|value| signed(value).replace(sign, ""));
         return format!("{mean} [{low}, {high}]{sign}");
     }
     let mean = signed(mean);
-    let Some(half) = half.map(text) else { return mean };
+    let Some(half) = half.map(text) else {
+        return mean;
+    };
     match (mean.split_once(' '), half.split_once(' ')) {
         (Some((number, one)), Some((_, other))) if one == other => format!("{number} ± {half}"),
         _ => format!("{mean} ± {half}"),
@@ -377,26 +521,44 @@ impl StudySummary {
     pub fn headline(&self, keys: &[&str]) -> String {
         let is_asked = |key: &str| keys.is_empty() || keys.contains(&key);
         let shown = self.contrasts.iter().flat_map(|contrast| {
-            let metrics = contrast.metrics.iter().enumerate().map(move |(rank, (key, found))| {
-                let urgency = FIRST_OF_JOBS.iter().position(|first| key.starts_with(first));
-                ((urgency.unwrap_or(usize::MAX), rank), key, found, contrast)
-            });
+            let metrics = contrast
+                .metrics
+                .iter()
+                .enumerate()
+                .map(move |(rank, (key, found))| {
+                    let urgency = FIRST_OF_JOBS
+                        .iter()
+                        .position(|first| key.starts_with(first));
+                    ((urgency.unwrap_or(usize::MAX), rank), key, found, contrast)
+                });
             metrics.filter(|(_, key, found, contrast)| {
                 let is_cut = contrast.cut_pairs > 0 && SPENT.contains(&key.as_str());
-                is_asked(key) && found.is_certain() && !is_only_spent(key, contrast.valid_pairs) && !is_cut
+                is_asked(key)
+                    && found.is_certain()
+                    && !is_only_spent(key, contrast.valid_pairs)
+                    && !is_cut
             })
         });
         // The largest difference in the first metric.
         let size = |found: &MetricContrast| found.difference.estimate.mean.abs();
-        let most = shown.min_by(|one, other| one.0.cmp(&other.0).then(size(other.2).total_cmp(&size(one.2))));
+        let most = shown.min_by(|one, other| {
+            one.0
+                .cmp(&other.0)
+                .then(size(other.2).total_cmp(&size(one.2)))
+        });
         if let Some((_, key, found, contrast)) = most
             && let Some(metric) = metric::find(key)
         {
             let (to, from) = contrast.names();
             let [one, other] = [found.to, found.from].map(|value| metric.unit.text(value));
-            let some = (found.compared < contrast.pairs).then(|| of_runs(found.compared, contrast.pairs));
+            let some =
+                (found.compared < contrast.pairs).then(|| of_runs(found.compared, contrast.pairs));
             let some = some.map(|runs| format!(" in {runs}")).unwrap_or_default();
-            let pooled = if contrast.others.is_empty() { "" } else { ", on average" };
+            let pooled = if contrast.others.is_empty() {
+                ""
+            } else {
+                ", on average"
+            };
             return format!(
                 "{}{some}: {one} with {to}, {other} with {from}{pooled}",
                 found.name(metric, key)
@@ -409,7 +571,11 @@ impl StudySummary {
                 };
                 let metric = metric::find(key)
                     .filter(|metric| metric.is_main && is_asked(key) && is_telling(metric))?;
-                Some(format!("{}: {}", metric.label(key), metric.unit.text(found.estimate.mean)))
+                Some(format!(
+                    "{}: {}",
+                    metric.label(key),
+                    metric.unit.text(found.estimate.mean)
+                ))
             });
             return main.take(2).join("; ");
         }
@@ -424,7 +590,9 @@ impl StudySummary {
                 ": not all were compared, for lack of valid runs"
             }
             all if all.iter().any(|it| it.cut_pairs > 0) => ": some runs stopped at a limit",
-            all if all.len() < others => ": no test shows a difference, but not all values were tested",
+            all if all.len() < others => {
+                ": no test shows a difference, but not all values were tested"
+            }
             _ => ": no test shows a difference",
         };
         format!("{}{tests}", counted(self.variants_total, "variant"))
@@ -432,15 +600,25 @@ impl StudySummary {
 
     /// The tests behind the contrasts, for a note; `None` without any.
     pub fn tests(&self) -> Option<String> {
-        let tested = self.contrasts.iter().flat_map(|contrast| contrast.metrics.values());
-        let has =
-            |test| tested.clone().any(|found| found.difference.test == test && found.difference.p.is_some());
+        let tested = self
+            .contrasts
+            .iter()
+            .flat_map(|contrast| contrast.metrics.values());
+        let has = |test| {
+            tested
+                .clone()
+                .any(|found| found.difference.test == test && found.difference.p.is_some())
+        };
         let tests = match (has(Test::PairedT) || has(Test::Sign), has(Test::McNemar)) {
             (_, true) => "Tests: Student's t for numbers, McNemar's for shares",
             (true, false) => "All tests are Student's t",
             (false, false) => return None,
         };
-        let but = if has(Test::Sign) { " (the sign test where all differences are equal)" } else { "" };
+        let but = if has(Test::Sign) {
+            " (the sign test where all differences are equal)"
+        } else {
+            ""
+        };
         Some(format!(
             "Pairs with the same problem and seed, and with all other fields equal. {tests}{but}; p-values corrected after Holm."
         ))

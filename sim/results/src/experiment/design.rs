@@ -33,7 +33,9 @@ pub enum Design {
 impl Design {
     /// Number of points.
     pub fn points(self, factors: &[Factor]) -> u64 {
-        let sizes = factors.iter().map(|factor| factor.levels.len().unwrap_or(0) as u64);
+        let sizes = factors
+            .iter()
+            .map(|factor| factor.levels.len().unwrap_or(0) as u64);
         match self {
             Self::Grid => sizes.fold(1, u64::saturating_mul),
             Self::Random { points, .. } | Self::LatinHypercube { points, .. } => points.into(),
@@ -46,7 +48,10 @@ impl Design {
             let drawn = |seed| unit(draw(seed, Purpose::Sampling, point, position as u64));
             Some(match self {
                 Self::Grid => {
-                    let (levels, step) = (levels.listed()?, self.points(&factors[position + 1..]).max(1));
+                    let (levels, step) = (
+                        levels.listed()?,
+                        self.points(&factors[position + 1..]).max(1),
+                    );
                     levels[(point / step % levels.len() as u64) as usize].clone()
                 }
                 Self::Random { seed, .. } => levels.along(drawn(seed)),
@@ -90,13 +95,18 @@ mod tests {
     use super::*;
 
     fn factor(field: &str, levels: &str) -> Factor {
-        Factor { field: field.to_owned(), levels: Levels::parse(levels).unwrap() }
+        Factor {
+            field: field.to_owned(),
+            levels: Levels::parse(levels).unwrap(),
+        }
     }
 
     #[test]
     fn a_grid_has_every_combination_once_and_the_last_field_varies_fastest() {
         let factors = [factor("a", "x,y"), factor("b", "1..3/1")];
-        let all: Vec<String> = (0..6).map(|point| Design::Grid.values(&factors, point).concat()).collect();
+        let all: Vec<String> = (0..6)
+            .map(|point| Design::Grid.values(&factors, point).concat())
+            .collect();
         assert_eq!(all, ["x1", "x2", "x3", "y1", "y2", "y3"]);
         assert_eq!(Design::Grid.points(&factors), 6);
     }
@@ -104,36 +114,65 @@ mod tests {
     #[test]
     fn a_latin_hypercube_uses_every_part_of_every_range_once() {
         let factors = [factor("a", "0..49"), factor("b", "100..149")];
-        let design = Design::LatinHypercube { points: 50, seed: 3 };
-        let points: Vec<Vec<String>> = (0..50).map(|point| design.values(&factors, point)).collect();
+        let design = Design::LatinHypercube {
+            points: 50,
+            seed: 3,
+        };
+        let points: Vec<Vec<String>> = (0..50)
+            .map(|point| design.values(&factors, point))
+            .collect();
         for position in 0..2 {
             let values: BTreeSet<&String> = points.iter().map(|values| &values[position]).collect();
             assert_eq!(values.len(), 50);
         }
-        assert_eq!(points[7], design.values(&factors, 7), "a point is always the same");
-        let other = Design::LatinHypercube { points: 50, seed: 4 };
+        assert_eq!(
+            points[7],
+            design.values(&factors, 7),
+            "a point is always the same"
+        );
+        let other = Design::LatinHypercube {
+            points: 50,
+            seed: 4,
+        };
         assert_ne!(points[7], other.values(&factors, 7));
     }
 
     #[test]
     fn strata_are_a_permutation_for_any_number_of_points() {
         for points in [1, 2, 3, 4, 5, 16, 17, 63, 64, 65, 1_000] {
-            let strata: BTreeSet<u32> =
-                (0..u64::from(points)).map(|point| stratum(9, points, 1, point)).collect();
-            assert_eq!((strata.len(), strata.last()), (points as usize, Some(&(points - 1))));
+            let strata: BTreeSet<u32> = (0..u64::from(points))
+                .map(|point| stratum(9, points, 1, point))
+                .collect();
+            assert_eq!(
+                (strata.len(), strata.last()),
+                (points as usize, Some(&(points - 1)))
+            );
         }
         let order: Vec<u32> = (0..100).map(|point| stratum(9, 100, 0, point)).collect();
         let rising = order.windows(2).filter(|pair| pair[0] < pair[1]).count();
-        assert!((30..70).contains(&rising), "{rising} of 99 steps rise: {order:?}");
+        assert!(
+            (30..70).contains(&rising),
+            "{rising} of 99 steps rise: {order:?}"
+        );
     }
 
     #[test]
     fn random_points_depend_only_on_seed_and_number_and_cover_the_range() {
         let factors = [factor("a", "0..9"), factor("b", "x,y")];
-        let design = Design::Random { points: 400, seed: 1 };
-        let values: Vec<Vec<String>> = (0..400).map(|point| design.values(&factors, point)).collect();
-        let counted =
-            |position: usize| values.iter().map(|values| &values[position]).collect::<BTreeSet<_>>().len();
+        let design = Design::Random {
+            points: 400,
+            seed: 1,
+        };
+        let values: Vec<Vec<String>> = (0..400)
+            .map(|point| design.values(&factors, point))
+            .collect();
+        let counted = |position: usize| {
+            values
+                .iter()
+                .map(|values| &values[position])
+                .collect::<BTreeSet<_>>()
+                .len()
+        };
         assert_eq!((counted(0), counted(1)), (10, 2));
         assert_eq!(values[123], design.values(&factors, 123));
     }

@@ -73,11 +73,22 @@ impl Factor {
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
         let values = self.levels.absolute().filter(|_| !self.is_seed())?;
         let milliseconds = |value: &String| Some(parse_duration(value).ok()? as f64 / 1e6);
-        let times = || values.iter().map(milliseconds).collect::<Option<Vec<f64>>>();
-        let rates =
-            || values.iter().map(|value| Some(parse_bandwidth(value)? / 1e3)).collect::<Option<Vec<f64>>>();
+        let times = || {
+            values
+                .iter()
+                .map(milliseconds)
+                .collect::<Option<Vec<f64>>>()
+        };
+        let rates = || {
+            values
+                .iter()
+                .map(|value| Some(parse_bandwidth(value)? / 1e3))
+                .collect::<Option<Vec<f64>>>()
+        };
         let numbers = self.levels.numbers().map(|numbers| (numbers, ""));
-        numbers.or_else(|| Some((times()?, "ms"))).or_else(|| Some((rates()?, "kB/s")))
+        numbers
+            .or_else(|| Some((times()?, "ms")))
+            .or_else(|| Some((rates()?, "kB/s")))
     }
 }
 
@@ -99,11 +110,17 @@ impl Levels {
     /// When the text is none of these, a value is repeated, or the range is empty.
     pub fn parse(text: &str) -> Result<Self, StudyError> {
         let text = text.trim();
-        let range = text.split_once("..").filter(|(low, rest)| is_numeric(low) && is_numeric(rest));
+        let range = text
+            .split_once("..")
+            .filter(|(low, rest)| is_numeric(low) && is_numeric(rest));
         if let Some((low, rest)) = range {
             // A unit can have a slash, too: `kB/s`.
-            let slash = rest.match_indices('/').map(|(at, _)| at).find(|at| !rest[at + 1..].starts_with('s'));
-            let (high, step) = slash.map_or((rest, None), |at| (&rest[..at], Some(&rest[at + 1..])));
+            let slash = rest
+                .match_indices('/')
+                .map(|(at, _)| at)
+                .find(|at| !rest[at + 1..].starts_with('s'));
+            let (high, step) =
+                slash.map_or((rest, None), |at| (&rest[..at], Some(&rest[at + 1..])));
             return Self::range(low, high, step);
         }
         let list = split(text, ',').map(str::to_owned).collect_vec();
@@ -120,7 +137,8 @@ impl Levels {
     /// # Errors
     /// When a value is repeated, or a negative one stands beside one that adds, as if it subtracted.
     pub fn list(values: Vec<String>) -> Result<Self, StudyError> {
-        let [sets, adds] = ['-', '+'].map(|sign| values.iter().find(|value| value.starts_with(sign)));
+        let [sets, adds] =
+            ['-', '+'].map(|sign| values.iter().find(|value| value.starts_with(sign)));
         if let Some((sets, adds)) = sets.zip(adds) {
             return refuse(format!(
                 "`{adds}` adds to the value in the scenario, but `{sets}` replaces it; list the values themselves, without `+`"
@@ -144,7 +162,9 @@ impl Levels {
         }
         let ((low, unit), (high, of_high)) = (quantity(low)?, quantity(high)?);
         if unit != of_high {
-            return refuse(format!("both ends must have the same unit; found `{unit}` and `{of_high}`"));
+            return refuse(format!(
+                "both ends must have the same unit; found `{unit}` and `{of_high}`"
+            ));
         }
         let Some(step) = step else {
             return match low.at(MOST_DIGITS) < high.at(MOST_DIGITS) {
@@ -154,7 +174,9 @@ impl Levels {
         };
         let (step, of_step) = quantity(step)?;
         if !of_step.is_empty() && of_step != unit {
-            return refuse(format!("the step must have the unit `{unit}` or none; found `{of_step}`"));
+            return refuse(format!(
+                "the step must have the unit `{unit}` or none; found `{of_step}`"
+            ));
         }
         let digits = low.digits.max(high.digits).max(step.digits);
         let [low, high, step] = [low, high, step].map(|number| number.at(digits));
@@ -163,7 +185,9 @@ impl Levels {
         }
         let count = (high - low) / step + 1;
         if count > MOST_LEVELS {
-            return refuse(format!("{count} values are too many; at most {MOST_LEVELS} are allowed"));
+            return refuse(format!(
+                "{count} values are too many; at most {MOST_LEVELS} are allowed"
+            ));
         }
         let level = |number: i128| format!("{}{unit}", written(low + number * step, digits));
         Ok(Self::List((0..count).map(level).collect()))
@@ -176,7 +200,9 @@ impl Levels {
 
     /// The values; `None` for a range to draw from.
     pub fn listed(&self) -> Option<&[String]> {
-        let Self::List(values) = self else { return None };
+        let Self::List(values) = self else {
+            return None;
+        };
         Some(values)
     }
 
@@ -188,10 +214,16 @@ impl Levels {
     /// The value at a share of the way from the first to the last; `share` is at least 0 and below 1.
     pub fn along(&self, share: f64) -> String {
         match self {
-            Self::List(all) => all[((share * all.len() as f64) as usize).min(all.len() - 1)].clone(),
+            Self::List(all) => {
+                all[((share * all.len() as f64) as usize).min(all.len() - 1)].clone()
+            }
             Self::Between { low, high, unit } => {
                 let digits = low.digits.max(high.digits);
-                let digits = if digits == 0 { 0 } else { (digits + DRAWN_DIGITS).min(MOST_DIGITS) };
+                let digits = if digits == 0 {
+                    0
+                } else {
+                    (digits + DRAWN_DIGITS).min(MOST_DIGITS)
+                };
                 let (low, high) = (low.at(digits), high.at(digits));
                 let width = high - low + 1;
                 let offset = ((share * width as f64) as i128).min(width - 1);
@@ -202,13 +234,17 @@ impl Levels {
 
     /// The listed values, unless one of them adds to the value in the scenario: `+1` is not the number 1.
     fn absolute(&self) -> Option<&[String]> {
-        self.listed().filter(|values| !values.iter().any(|value| value.starts_with('+')))
+        self.listed()
+            .filter(|values| !values.iter().any(|value| value.starts_with('+')))
     }
 
     /// The values as numbers; `None` if any is not a number, or for a range to draw from.
     pub fn numbers(&self) -> Option<Vec<f64>> {
         let number = |value: &String| {
-            let number = value.parse().ok().filter(|number: &f64| number.is_finite())?;
+            let number = value
+                .parse()
+                .ok()
+                .filter(|number: &f64| number.is_finite())?;
             // `07` is a name, and a seed may have more digits than a float.
             let is_whole = value.bytes().all(|digit| digit.is_ascii_digit());
             (!is_whole || format!("{number:.0}") == *value).then_some(number)
@@ -227,13 +263,17 @@ impl Decimal {
 /// Whether a text starts like a number.
 fn is_numeric(text: &str) -> bool {
     let text = text.trim().trim_start_matches(['-', '+']);
-    text.strip_prefix('.').unwrap_or(text).starts_with(|letter: char| letter.is_ascii_digit())
+    text.strip_prefix('.')
+        .unwrap_or(text)
+        .starts_with(|letter: char| letter.is_ascii_digit())
 }
 
 /// Reads a number and its unit, which may be empty.
 fn quantity(text: &str) -> Result<(Decimal, String), StudyError> {
     let text = text.trim();
-    let end = text.find(|letter: char| !matches!(letter, '0'..='9' | '.' | '-' | '+')).unwrap_or(text.len());
+    let end = text
+        .find(|letter: char| !matches!(letter, '0'..='9' | '.' | '-' | '+'))
+        .unwrap_or(text.len());
     let (number, unit) = text.split_at(end);
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let digits = u32::try_from(fraction.len()).unwrap_or(u32::MAX);
@@ -242,15 +282,24 @@ fn quantity(text: &str) -> Result<(Decimal, String), StudyError> {
         Ok(mantissa) if fits && !unit.contains(|letter: char| letter.is_ascii_digit()) => {
             Ok((Decimal { mantissa, digits }, unit.trim().to_owned()))
         }
-        _ => refuse(format!("`{text}` is not a decimal number, with or without a unit")),
+        _ => refuse(format!(
+            "`{text}` is not a decimal number, with or without a unit"
+        )),
     }
 }
 
 /// Writes `mantissa` divided by 10 to the power of `digits`, without trailing zeros.
 fn written(mantissa: i128, digits: u32) -> String {
     let (sign, scale) = (if mantissa < 0 { "-" } else { "" }, 10_i128.pow(digits));
-    let (whole, fraction, width) = (mantissa.abs() / scale, mantissa.abs() % scale, digits as usize);
-    format!("{sign}{whole}.{fraction:0width$}").trim_end_matches('0').trim_end_matches('.').to_owned()
+    let (whole, fraction, width) = (
+        mantissa.abs() / scale,
+        mantissa.abs() % scale,
+        digits as usize,
+    );
+    format!("{sign}{whole}.{fraction:0width$}")
+        .trim_end_matches('0')
+        .trim_end_matches('.')
+        .to_owned()
 }
 
 /// Splits a text at a separator, except inside brackets, parentheses and quotes. The pieces are trimmed.
@@ -285,21 +334,33 @@ mod tests {
     fn names_stay_apart_and_are_no_numbers() {
         assert_eq!(list("o'hare,'a,b',y"), ["o'hare", "'a,b'", "y"]);
         let are_numbers = |text| Levels::parse(text).unwrap().numbers().is_some();
-        assert_eq!(["0,0.5,70", "07,7", "1,9007199254740993"].map(are_numbers), [true, false, false]);
+        assert_eq!(
+            ["0,0.5,70", "07,7", "1,9007199254740993"].map(are_numbers),
+            [true, false, false]
+        );
     }
 
     #[test]
     fn values_that_add_are_no_places_on_an_axis_and_do_not_subtract() {
-        let factor = |text| Factor { field: "field".to_owned(), levels: Levels::parse(text).unwrap() };
+        let factor = |text| Factor {
+            field: "field".to_owned(),
+            levels: Levels::parse(text).unwrap(),
+        };
         let are_places = |text| factor(text).quantities().is_some();
-        assert_eq!(["10,30", "+10,+30", "1ms,+3ms"].map(are_places), [true, false, false]);
+        assert_eq!(
+            ["10,30", "+10,+30", "1ms,+3ms"].map(are_places),
+            [true, false, false]
+        );
         assert!(Levels::parse("-2,+0,+2").is_err() && Levels::parse("-2,0,2").is_ok());
     }
 
     #[test]
     fn steps_are_decimal_and_reach_the_end_exactly() {
         let values = list("1.0..2.0/0.05");
-        assert_eq!((values.len(), values[3].as_str(), values[20].as_str()), (21, "1.15", "2"));
+        assert_eq!(
+            (values.len(), values[3].as_str(), values[20].as_str()),
+            (21, "1.15", "2")
+        );
         assert_eq!(list("-1..1/0.5"), ["-1", "-0.5", "0", "0.5", "1"]);
         assert_eq!(list("1ms..4ms/1.5"), ["1ms", "2.5ms", "4ms"]);
         assert_eq!(list("0..1/0.3"), ["0", "0.3", "0.6", "0.9"]);
@@ -308,7 +369,10 @@ mod tests {
     #[test]
     fn commas_in_brackets_and_quotes_do_not_split_a_list() {
         assert_eq!(list("classic,coalition"), ["classic", "coalition"]);
-        assert_eq!(list("{uniform: [1ms, 2ms]}, 3ms"), ["{uniform: [1ms, 2ms]}", "3ms"]);
+        assert_eq!(
+            list("{uniform: [1ms, 2ms]}, 3ms"),
+            ["{uniform: [1ms, 2ms]}", "3ms"]
+        );
         assert_eq!(list("\"a,b\",c"), ["\"a,b\"", "c"]);
     }
 
@@ -341,10 +405,14 @@ mod tests {
     #[test]
     fn drawn_values_stay_within_their_range_and_whole_ones_stay_whole() {
         let levels = Levels::parse("3..5").unwrap();
-        let drawn: std::collections::BTreeSet<String> =
-            (0..100).map(|number| levels.along(f64::from(number) / 100.0)).collect();
+        let drawn: std::collections::BTreeSet<String> = (0..100)
+            .map(|number| levels.along(f64::from(number) / 100.0))
+            .collect();
         assert_eq!(drawn.into_iter().collect::<Vec<_>>(), ["3", "4", "5"]);
         let levels = Levels::parse("0.5ms..0.6ms").unwrap();
-        assert_eq!((levels.along(0.0), levels.along(0.999_999_9)), ("0.5ms".to_owned(), "0.6ms".to_owned()));
+        assert_eq!(
+            (levels.along(0.0), levels.along(0.999_999_9)),
+            ("0.5ms".to_owned(), "0.6ms".to_owned())
+        );
     }
 }

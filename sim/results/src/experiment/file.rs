@@ -115,7 +115,13 @@ pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
     let study = read(&At::root(&root, &findings), path);
     if let Some(Err(error)) = study.as_ref().map(Study::check) {
         let (file, message) = (path.to_owned(), error.to_string());
-        findings.add(Finding { file, place: None, field: String::new(), message, hint: None });
+        findings.add(Finding {
+            file,
+            place: None,
+            field: String::new(),
+            message,
+            hint: None,
+        });
     }
     let (found, _) = findings.finish();
     match study {
@@ -132,26 +138,46 @@ fn read(at: &At, path: &Path) -> Option<Study> {
     }
     let fields = at.fields(&STUDY)?;
     fields.required("version", At::integer::<i64>);
-    let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
+    let stem = path
+        .file_stem()
+        .map(|stem| stem.to_string_lossy().into_owned())
+        .unwrap_or_default();
     let folder = path.parent().unwrap_or(Path::new(""));
     let texts = |at: &At| match at.is_list() {
-        true => at.list()?.map(|entry| entry.text().map(str::to_owned)).collect(),
+        true => at
+            .list()?
+            .map(|entry| entry.text().map(str::to_owned))
+            .collect(),
         false => Some(vec![at.text()?.to_owned()]),
     };
     let scenarios: Option<Vec<String>> = fields.required("scenario", texts);
     let seed = fields.optional("seed", At::integer).unwrap_or(1);
-    let design = fields.get("design").map_or(Some(Design::Grid), |at| read_design(&at, seed));
+    let design = fields
+        .get("design")
+        .map_or(Some(Design::Grid), |at| read_design(&at, seed));
     let factors = fields.required("vary", |at| Some(read_factors(at)));
     Some(Study {
-        name: fields.optional("name", At::name).map_or(stem, Cow::into_owned),
-        description: fields.optional("description", At::text).unwrap_or_default().to_owned(),
-        scenarios: scenarios?.iter().map(|scenario| folder.join(scenario)).collect(),
-        set: fields.optional("set", |at| Some(read_set(at))).unwrap_or_default(),
+        name: fields
+            .optional("name", At::name)
+            .map_or(stem, Cow::into_owned),
+        description: fields
+            .optional("description", At::text)
+            .unwrap_or_default()
+            .to_owned(),
+        scenarios: scenarios?
+            .iter()
+            .map(|scenario| folder.join(scenario))
+            .collect(),
+        set: fields
+            .optional("set", |at| Some(read_set(at)))
+            .unwrap_or_default(),
         seed: None,
         factors: factors?,
         design: design?,
         problems: fields.optional("problems", At::integer),
-        draw: fields.optional("draw", texts).unwrap_or_else(|| vec![CONTAINER_SEED.to_owned()]),
+        draw: fields
+            .optional("draw", texts)
+            .unwrap_or_else(|| vec![CONTAINER_SEED.to_owned()]),
         seeds: fields.optional("seeds", At::integer).unwrap_or(1),
         metrics: Vec::new(),
         lacks_optimality: false,
@@ -171,7 +197,11 @@ fn read_design(at: &At, seed: u64) -> Option<Design> {
 }
 
 fn read_set(at: &At) -> Vec<(String, String)> {
-    at.entries().into_iter().flatten().map(|entry| (entry.key().to_owned(), as_yaml(&entry))).collect()
+    at.entries()
+        .into_iter()
+        .flatten()
+        .map(|entry| (entry.key().to_owned(), as_yaml(&entry)))
+        .collect()
 }
 
 fn read_factors(at: &At) -> Vec<Factor> {
@@ -179,10 +209,15 @@ fn read_factors(at: &At) -> Vec<Factor> {
     let mut values = 0;
     for entry in at.entries().into_iter().flatten() {
         let field = entry.key().to_owned();
-        let Some(levels) = read_levels(&entry) else { continue };
+        let Some(levels) = read_levels(&entry) else {
+            continue;
+        };
         values += levels.len().unwrap_or(2);
         if values > MOST_VALUES {
-            entry.refuse(format!("with this field there are more than {MOST_VALUES} values"), None);
+            entry.refuse(
+                format!("with this field there are more than {MOST_VALUES} values"),
+                None,
+            );
             break;
         }
         factors.push(Factor { field, levels });
@@ -193,9 +228,18 @@ fn read_factors(at: &At) -> Vec<Factor> {
 fn read_levels(at: &At) -> Option<Levels> {
     let levels = match &at.node.content {
         Content::List(_) => Levels::list(at.list()?.map(|value| as_yaml(&value)).collect()),
-        Content::Map(entries) if !entries.is_empty() && !LEVELS.section().names().any(|key| at.has(key)) => {
-            let hint = format!("join the keys with dots, as in `{}.{}`", at.key(), entries[0].0.text);
-            return at.fail("expected a list of values, or a range with `from` or `between`", &*hint);
+        Content::Map(entries)
+            if !entries.is_empty() && !LEVELS.section().names().any(|key| at.has(key)) =>
+        {
+            let hint = format!(
+                "join the keys with dots, as in `{}.{}`",
+                at.key(),
+                entries[0].0.text
+            );
+            return at.fail(
+                "expected a list of values, or a range with `from` or `between`",
+                &*hint,
+            );
         }
         Content::Map(_) => {
             let fields = at.fields(LEVELS.section())?;
@@ -203,13 +247,20 @@ fn read_levels(at: &At) -> Option<Levels> {
                 let [low, high] = between.pair()?;
                 Levels::range(&as_decimal(&low), &as_decimal(&high), None)
             } else {
-                let [from, to, step] = ["from", "to", "step"].map(|key| fields.required(key, |at| Some(*at)));
-                Levels::range(&as_decimal(&from?), &as_decimal(&to?), Some(&as_decimal(&step?)))
+                let [from, to, step] =
+                    ["from", "to", "step"].map(|key| fields.required(key, |at| Some(*at)));
+                Levels::range(
+                    &as_decimal(&from?),
+                    &as_decimal(&to?),
+                    Some(&as_decimal(&step?)),
+                )
             }
         }
         _ => return at.unfit(),
     };
-    levels.map_err(|error| at.refuse(error.to_string(), None)).ok()
+    levels
+        .map_err(|error| at.refuse(error.to_string(), None))
+        .ok()
 }
 
 /// As [`as_yaml`], but small numbers have no exponent.
@@ -224,7 +275,9 @@ fn as_decimal(at: &At) -> String {
 fn as_yaml(at: &At) -> String {
     let content = &at.node.content;
     match content {
-        Content::Text(text) if parse(text, 0).is_ok_and(|read| read.content == *content) => text.clone(),
+        Content::Text(text) if parse(text, 0).is_ok_and(|read| read.content == *content) => {
+            text.clone()
+        }
         _ => escaped_json(&serde_json::to_string(at.node).unwrap_or_default()).into_owned(),
     }
 }

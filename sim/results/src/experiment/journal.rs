@@ -76,21 +76,46 @@ impl Heading {
         about: About,
     ) -> Self {
         // The same scenario may be in another folder.
-        let names = study.scenarios.iter().filter_map(|path| path.file_name()).map(PathBuf::from);
-        let study = Study { scenarios: names.collect(), ..study.clone() };
+        let names = study
+            .scenarios
+            .iter()
+            .filter_map(|path| path.file_name())
+            .map(PathBuf::from);
+        let study = Study {
+            scenarios: names.collect(),
+            ..study.clone()
+        };
         let scenarios = scenarios.to_vec();
-        Self { huddle_sweep: VERSION, study, scenarios, about, problem, exact_limit_ms, shard }
+        Self {
+            huddle_sweep: VERSION,
+            study,
+            scenarios,
+            about,
+            problem,
+            exact_limit_ms,
+            shard,
+        }
     }
 
     /// Whether the two differ in their number of seeds, and in nothing else.
     fn differs_in_seeds(&self, other: &Self) -> bool {
-        let study = Study { seeds: other.study.seeds, ..self.study.clone() };
-        self.study.seeds != other.study.seeds && Self { study, ..self.clone() } == *other
+        let study = Study {
+            seeds: other.study.seeds,
+            ..self.study.clone()
+        };
+        self.study.seeds != other.study.seeds
+            && Self {
+                study,
+                ..self.clone()
+            } == *other
     }
 
     /// The heading of the whole sweep.
     fn whole(&self) -> Self {
-        Self { shard: Shard::WHOLE, ..self.clone() }
+        Self {
+            shard: Shard::WHOLE,
+            ..self.clone()
+        }
     }
 }
 
@@ -117,8 +142,11 @@ impl Todo {
 
     /// The run number of the n-th missing run, from 0.
     pub fn run(&self, n: u64) -> u64 {
-        let local =
-            self.holes.get(n as usize).copied().unwrap_or_else(|| self.next + n - self.holes.len() as u64);
+        let local = self
+            .holes
+            .get(n as usize)
+            .copied()
+            .unwrap_or_else(|| self.next + n - self.holes.len() as u64);
         local * u64::from(self.shard.of) + u64::from(self.shard.index)
     }
 
@@ -134,7 +162,12 @@ impl Todo {
                 next = next.max(local + 1);
             }
         }
-        Ok(Self { shard, count: shard.share_of(runs), holes: holes.into_iter().collect(), next })
+        Ok(Self {
+            shard,
+            count: shard.share_of(runs),
+            holes: holes.into_iter().collect(),
+            next,
+        })
     }
 }
 
@@ -174,7 +207,12 @@ impl Journal {
     }
 
     fn lock(path: PathBuf) -> io::Result<Self> {
-        let file = File::options().read(true).write(true).create(true).truncate(false).open(&path);
+        let file = File::options()
+            .read(true)
+            .write(true)
+            .create(true)
+            .truncate(false)
+            .open(&path);
         let file = file.map_err(|error| located("open", &path, error))?;
         match file.try_lock() {
             Err(TryLockError::WouldBlock) => {
@@ -227,11 +265,18 @@ impl Journal {
         journal.cut(0)?;
         journal.write(&serde_json::to_vec(heading)?)?;
         while let Some(row) = lines.run()? {
-            journal.append(&Run { run: row.run / fewer * heading.study.seeds + row.run % fewer, ..row })?;
+            journal.append(&Run {
+                run: row.run / fewer * heading.study.seeds + row.run % fewer,
+                ..row
+            })?;
         }
         journal.sync()?;
-        fs::rename(&journal.path, &self.path).map_err(|error| located("replace", &self.path, error))?;
-        Ok(Self { path: self.path, ..journal })
+        fs::rename(&journal.path, &self.path)
+            .map_err(|error| located("replace", &self.path, error))?;
+        Ok(Self {
+            path: self.path,
+            ..journal
+        })
     }
 
     /// Appends a run.
@@ -253,7 +298,9 @@ impl Journal {
     /// # Errors
     /// When the file cannot be written.
     pub fn sync(&self) -> io::Result<()> {
-        self.file.sync_data().map_err(|error| located("write", &self.path, error))
+        self.file
+            .sync_data()
+            .map_err(|error| located("write", &self.path, error))
     }
 
     fn write(&mut self, rest: &[u8]) -> io::Result<()> {
@@ -269,7 +316,10 @@ impl Journal {
 
     /// Removes all bytes from a position on.
     fn cut(&mut self, end: u64) -> io::Result<()> {
-        let cut = self.file.set_len(end).and_then(|()| self.file.seek(SeekFrom::Start(end)));
+        let cut = self
+            .file
+            .set_len(end)
+            .and_then(|()| self.file.seek(SeekFrom::Start(end)));
         self.end = cut.map_err(|error| located("write", &self.path, error))?;
         Ok(())
     }
@@ -292,15 +342,25 @@ struct Lines {
 impl Lines {
     fn new(file: io::Result<File>, path: &Path) -> io::Result<Self> {
         let file = file.map_err(|error| located("open", path, error))?;
-        Ok(Self { reader: BufReader::new(file), path: path.to_owned(), number: 0, good: 0 })
+        Ok(Self {
+            reader: BufReader::new(file),
+            path: path.to_owned(),
+            number: 0,
+            good: 0,
+        })
     }
 
     /// Reads the next line, which should be `what`; `None` if only an incomplete line is left, or nothing.
     fn next<T>(&mut self, what: &str, parse: impl Fn(&[u8]) -> Option<T>) -> io::Result<Option<T>> {
         let (mut line, unread) = (Vec::new(), |error| located("read", &self.path, error));
-        (&mut self.reader).take(LINE_MAX).read_until(b'\n', &mut line).map_err(unread)?;
+        (&mut self.reader)
+            .take(LINE_MAX)
+            .read_until(b'\n', &mut line)
+            .map_err(unread)?;
         self.number += 1;
-        let pieces = line.strip_suffix(b"\n").and_then(|line| line.split_at_checked(9));
+        let pieces = line
+            .strip_suffix(b"\n")
+            .and_then(|line| line.split_at_checked(9));
         let found = match pieces.filter(|(sum, rest)| *sum == checksum(rest).as_bytes()) {
             Some((_, rest)) => parse(rest).ok_or_else(|| format!("is not {what}")),
             None if self.reader.fill_buf().map_err(unread)?.is_empty() => return Ok(None),
@@ -308,17 +368,23 @@ impl Lines {
         };
         self.good += line.len() as u64;
         let place = |how| format!("line {} of {} {how}", self.number, self.path.display());
-        found.map(Some).map_err(|how| io::Error::new(ErrorKind::InvalidData, place(how)))
+        found
+            .map(Some)
+            .map_err(|how| io::Error::new(ErrorKind::InvalidData, place(how)))
     }
 
     fn heading(&mut self) -> io::Result<Option<Heading>> {
-        self.next("the heading of a sweep", |line| serde_json::from_slice(line).ok())
+        self.next("the heading of a sweep", |line| {
+            serde_json::from_slice(line).ok()
+        })
     }
 
     fn run(&mut self) -> io::Result<Option<Run>> {
         let mut builder = csv::ReaderBuilder::new();
         builder.has_headers(false).buffer_capacity(512);
-        self.next("a run", |line| builder.from_reader(line).deserialize().next()?.ok())
+        self.next("a run", |line| {
+            builder.from_reader(line).deserialize().next()?.ok()
+        })
     }
 }
 
@@ -341,7 +407,10 @@ impl InOrder {
         let mut first: Option<(&PathBuf, Heading)> = None;
         let mut shards: BTreeMap<u32, Lines> = BTreeMap::new();
         for path in journals {
-            let (mut lines, this) = (Lines::new(open_regular(path, u64::MAX), path)?, path.display());
+            let (mut lines, this) = (
+                Lines::new(open_regular(path, u64::MAX), path)?,
+                path.display(),
+            );
             let Some(heading) = lines.heading()? else {
                 return refuse(format!("{this} is not the journal of a sweep"));
             };
@@ -351,15 +420,26 @@ impl InOrder {
                 return refuse(format!("{other} and {this} belong to different studies"));
             }
             if here != there {
-                return refuse(format!("{other} is one of {there} shards, {this} is one of {here}"));
+                return refuse(format!(
+                    "{other} is one of {there} shards, {this} is one of {here}"
+                ));
             }
             if let Some(other) = shards.insert(heading.shard.index, lines) {
-                return refuse(format!("{} and {this} are the same shard", other.path.display()));
+                return refuse(format!(
+                    "{} and {this} are the same shard",
+                    other.path.display()
+                ));
             }
         }
-        let Some((_, first)) = first else { return refuse("no journal was given".to_owned()) };
+        let Some((_, first)) = first else {
+            return refuse("no journal was given".to_owned());
+        };
         if let Some(missing) = (0..first.shard.of).find(|index| !shards.contains_key(index)) {
-            return refuse(format!("shard {} of {} is missing", missing + 1, first.shard.of));
+            return refuse(format!(
+                "shard {} of {} is missing",
+                missing + 1,
+                first.shard.of
+            ));
         }
         Ok(Self {
             heading: first.whole(),

@@ -51,10 +51,27 @@ impl Repetition {
     /// No runs yet, of so many.
     pub fn new(plan: &Plan, runs: u64) -> Self {
         let metrics = metrics_of(plan, false);
-        let study = Study { name: plan.name.clone(), seeds: runs, metrics, ..Study::default() };
-        let about = About { strategy: Some(plan.bidding.strategy.clone()), ..About::of(plan) };
-        let known = StudySummary { about, ..StudySummary::default() };
-        Self { study, known, drawn: plan.draws_from_seed(), runs: Vec::new(), outcomes: IndexMap::new() }
+        let study = Study {
+            name: plan.name.clone(),
+            seeds: runs,
+            metrics,
+            ..Study::default()
+        };
+        let about = About {
+            strategy: Some(plan.bidding.strategy.clone()),
+            ..About::of(plan)
+        };
+        let known = StudySummary {
+            about,
+            ..StudySummary::default()
+        };
+        Self {
+            study,
+            known,
+            drawn: plan.draws_from_seed(),
+            runs: Vec::new(),
+            outcomes: IndexMap::new(),
+        }
     }
 
     /// Adds a run, by the contents of its `summary.json`. An interrupted one is left out.
@@ -65,15 +82,18 @@ impl Repetition {
         }
         let run = Run::of(&summary, &self.study.metrics);
         if let Some(outcome) = run.outcome {
-            let count = self.outcomes.entry(outcome).or_insert_with(|| OutcomeCount {
-                outcome,
-                runs: 0,
-                first_seed: run.seed,
-                stitching: summary["stitching"].clone(),
-                welfare: summary["welfare"].clone(),
-                complete: summary["complete"].clone(),
-                valid: summary["valid"].clone(),
-            });
+            let count = self
+                .outcomes
+                .entry(outcome)
+                .or_insert_with(|| OutcomeCount {
+                    outcome,
+                    runs: 0,
+                    first_seed: run.seed,
+                    stitching: summary["stitching"].clone(),
+                    welfare: summary["welfare"].clone(),
+                    complete: summary["complete"].clone(),
+                    valid: summary["valid"].clone(),
+                });
             count.runs += 1;
         }
         let cycle = serde_json::from_value(summary["cycle"].clone());
@@ -81,7 +101,11 @@ impl Repetition {
             self.known.cycles.insert(run.seed, cycle);
         }
         let number = run.seed.wrapping_sub(self.known.about.first_seed);
-        self.runs.push(Run { run: number, drawn: self.drawn, ..run });
+        self.runs.push(Run {
+            run: number,
+            drawn: self.drawn,
+            ..run
+        });
     }
 
     /// The name of the scenario.
@@ -99,10 +123,22 @@ impl Repetition {
     /// # Errors
     /// When a file cannot be written; the error names it.
     pub fn results(&self, folder: Option<&Path>) -> io::Result<Results> {
-        let outcomes = self.outcomes.values().sorted_by_key(|outcome| std::cmp::Reverse(outcome.runs));
+        let outcomes = self
+            .outcomes
+            .values()
+            .sorted_by_key(|outcome| std::cmp::Reverse(outcome.runs));
         let outcomes = outcomes.take(OUTCOMES_MAX).cloned().collect();
         let interrupted = self.study.seeds.saturating_sub(self.runs.len() as u64);
-        let known = StudySummary { outcomes, interrupted, ..self.known.clone() };
-        Results::of(&self.study, self.runs.iter().cloned().map(Ok), known, folder)
+        let known = StudySummary {
+            outcomes,
+            interrupted,
+            ..self.known.clone()
+        };
+        Results::of(
+            &self.study,
+            self.runs.iter().cloned().map(Ok),
+            known,
+            folder,
+        )
     }
 }

@@ -17,7 +17,8 @@ use serde_json::{Value as Json, json};
 
 use super::contrast::{Contrast, contrasts};
 use super::{
-    CONFIDENCE, CandidatesSummary, Estimate, Factor, Levels, OutcomeCount, Run, Spread, Study, table,
+    CONFIDENCE, CandidatesSummary, Estimate, Factor, Levels, OutcomeCount, Run, Spread, Study,
+    table,
 };
 
 /// The most runs that are kept for pairs and charts.
@@ -186,11 +187,21 @@ impl StudySummary {
 
     /// In how many runs, and of which variants, a search reached its limit, as a sentence; `None` if none did.
     pub fn limits_reached(&self) -> Option<String> {
-        let limited = self.variants.iter().filter(|variant| variant.limit_reached > 0).collect_vec();
-        let runs = counted(limited.iter().map(|variant| variant.limit_reached).sum1()?, "run");
+        let limited = self
+            .variants
+            .iter()
+            .filter(|variant| variant.limit_reached > 0)
+            .collect_vec();
+        let runs = counted(
+            limited.iter().map(|variant| variant.limit_reached).sum1()?,
+            "run",
+        );
         let which = match limited.len() {
             _ if self.variants.len() == 1 => String::new(),
-            ..=3 => format!(" with {}", limited.iter().map(|variant| &variant.name).join("; ")),
+            ..=3 => format!(
+                " with {}",
+                limited.iter().map(|variant| &variant.name).join("; ")
+            ),
             many => format!(" of {many} variants"),
         };
         Some(format!(
@@ -204,7 +215,12 @@ impl StudySummary {
         for run in runs {
             for notice in run.notices.split_terminator('\t') {
                 let own = gist(notice);
-                if self.about.notices.iter().any(|known| gist(known).starts_with(&own)) {
+                if self
+                    .about
+                    .notices
+                    .iter()
+                    .any(|known| gist(known).starts_with(&own))
+                {
                     continue;
                 }
                 // Its numbers can be different in other runs.
@@ -217,17 +233,20 @@ impl StudySummary {
             }
         }
         self.drawn |= do_seeds_matter(study, runs.iter());
-        let walls = Spread::of(runs.iter().map(|run| run.wall_seconds)).filter(|_| self.measured.len() < 100);
-        self.measured.extend(walls.map(|walls| (variant.name.clone(), walls)));
+        let walls = Spread::of(runs.iter().map(|run| run.wall_seconds))
+            .filter(|_| self.measured.len() < 100);
+        self.measured
+            .extend(walls.map(|walls| (variant.name.clone(), walls)));
         let was_broken = self.is_broken;
         self.is_broken |= !variant.broken.is_empty();
         if self.variants.len() < VARIANTS_LISTED_MAX {
             self.variants.push(variant);
         } else if self.is_broken && !was_broken {
             let properties = variant.broken.iter().join(", ");
-            self.about
-                .notices
-                .push(format!("runs with {} break {properties}; runs.csv has all runs", variant.name));
+            self.about.notices.push(format!(
+                "runs with {} break {properties}; runs.csv has all runs",
+                variant.name
+            ));
         }
     }
 }
@@ -264,10 +283,15 @@ impl Results {
         known: StudySummary,
         folder: Option<&Path>,
     ) -> io::Result<Self> {
-        let mut table = folder.map(|folder| table::runs(folder, study)).transpose()?;
-        let mut variants = folder.map(|folder| table::variants(folder, study)).transpose()?;
+        let mut table = folder
+            .map(|folder| table::runs(folder, study))
+            .transpose()?;
+        let mut variants = folder
+            .map(|folder| table::variants(folder, study))
+            .transpose()?;
         let (mut summary, mut kept) = (known, Vec::new());
-        for (variant, own) in &runs.chunk_by(|run| run.as_ref().map_or(0, |run| study.place(run.run).variant))
+        for (variant, own) in
+            &runs.chunk_by(|run| run.as_ref().map_or(0, |run| study.place(run.run).variant))
         {
             let own: Vec<Run> = own.try_collect()?;
             let row = (variant, VariantSummary::of(study, variant, &own));
@@ -282,12 +306,20 @@ impl Results {
         }
         table.map(Table::finish).transpose()?;
         variants.map(Table::finish).transpose()?;
-        let lacks_optimality = kept.iter().any(|run| study.value(run, "optimality").is_none());
-        let study = &Study { lacks_optimality, ..study.clone() };
-        let fields = study.factors.iter().map(|Factor { field, levels }| match levels {
-            Levels::List(values) => (field.clone(), json!(values)),
-            Levels::Between { .. } => (field.clone(), json!(levels)["between"].take()),
-        });
+        let lacks_optimality = kept
+            .iter()
+            .any(|run| study.value(run, "optimality").is_none());
+        let study = &Study {
+            lacks_optimality,
+            ..study.clone()
+        };
+        let fields = study
+            .factors
+            .iter()
+            .map(|Factor { field, levels }| match levels {
+                Levels::List(values) => (field.clone(), json!(values)),
+                Levels::Between { .. } => (field.clone(), json!(levels)["between"].take()),
+            });
         let mut summary = StudySummary {
             name: study.name.clone(),
             description: study.description.clone(),
@@ -310,7 +342,11 @@ impl Results {
             summary.about.notices.push(notice);
         }
         summary.headline = summary.headline(&[]);
-        Ok(Self { study: study.clone(), summary, runs: kept })
+        Ok(Self {
+            study: study.clone(),
+            summary,
+            runs: kept,
+        })
     }
 
     /// Writes `study.json` into a folder.
@@ -327,33 +363,59 @@ impl VariantSummary {
     /// that of the others.
     pub fn part_with(&self, key: &str) -> Option<String> {
         let missing = self.metrics.get(key)?.missing;
-        (missing > 0).then(|| format!("{} of {}", count(self.runs.saturating_sub(missing)), count(self.runs)))
+        (missing > 0).then(|| {
+            format!(
+                "{} of {}",
+                count(self.runs.saturating_sub(missing)),
+                count(self.runs)
+            )
+        })
     }
 
     /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
     pub fn has_waiting(&self, key: &str) -> bool {
-        let waits = |jobs| self.metrics.get(jobs).is_some_and(|waiting| waiting.spread.most > 0.0);
+        let waits = |jobs| {
+            self.metrics
+                .get(jobs)
+                .is_some_and(|waiting| waiting.spread.most > 0.0)
+        };
         metric::waiting_jobs(key).iter().any(waits)
     }
 
     fn of(study: &Study, variant: u64, runs: &[Run]) -> Self {
         let values = study.values(variant);
         let mut verdicts = BTreeMap::new();
-        runs.iter().for_each(|run| *verdicts.entry(run.verdict.clone()).or_default() += 1);
+        runs.iter()
+            .for_each(|run| *verdicts.entry(run.verdict.clone()).or_default() += 1);
         let expects = runs.iter().any(|run| run.expectations_met.is_some());
-        let count = |judge: &dyn Fn(&Run) -> bool| runs.iter().filter(|run| judge(run)).count() as u64;
-        let metric =
-            |(position, key): (usize, &String)| Some((key.clone(), metric_of(study, runs, position)?));
+        let count =
+            |judge: &dyn Fn(&Run) -> bool| runs.iter().filter(|run| judge(run)).count() as u64;
+        let metric = |(position, key): (usize, &String)| {
+            Some((key.clone(), metric_of(study, runs, position)?))
+        };
         Self {
             name: values.join(", "),
             values,
             runs: runs.len() as u64,
             verdicts,
-            outcomes: runs.iter().filter_map(|run| run.outcome).collect::<BTreeSet<_>>().len(),
+            outcomes: runs
+                .iter()
+                .filter_map(|run| run.outcome)
+                .collect::<BTreeSet<_>>()
+                .len(),
             expectations_met: expects.then(|| count(&|run| run.expectations_met == Some(true))),
             limit_reached: count(&|run| run.limit_reached),
-            broken: runs.iter().flat_map(|run| run.broken.split_whitespace()).map(str::to_owned).collect(),
-            metrics: study.metrics.iter().enumerate().filter_map(metric).collect(),
+            broken: runs
+                .iter()
+                .flat_map(|run| run.broken.split_whitespace())
+                .map(str::to_owned)
+                .collect(),
+            metrics: study
+                .metrics
+                .iter()
+                .enumerate()
+                .filter_map(metric)
+                .collect(),
         }
     }
 }
@@ -363,7 +425,11 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     let metric = metric::find(&study.metrics[position])?;
     let valid = study.position("valid").filter(|_| metric.is_of_valid);
     let counts = |run: &&Run| valid.is_none_or(|valid| run.values[valid] == Some(1.0));
-    let found = || runs.iter().filter(counts).filter_map(|run| Some((run, run.values[position]?)));
+    let found = || {
+        runs.iter()
+            .filter(counts)
+            .filter_map(|run| Some((run, run.values[position]?)))
+    };
     let spread = Spread::of(found().map(|(_, value)| value))?;
     let is_sample = do_seeds_matter(study, runs.iter());
     let numbers = by_unit(study, found().map(|(run, value)| (run.run, value)));
@@ -372,7 +438,11 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
         Unit::Truth => Estimate::share(numbers.iter().sum(), numbers.len() as u64, is_sample),
         _ => Estimate::mean(&numbers, is_sample),
     };
-    Some(MetricSummary { estimate: estimate?, spread, missing: (runs.len() - found().count()) as u64 })
+    Some(MetricSummary {
+        estimate: estimate?,
+        spread,
+        missing: (runs.len() - found().count()) as u64,
+    })
 }
 
 /// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its
@@ -382,7 +452,10 @@ pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = 
     let differ = runs.any(|run| {
         count += 1;
         is_drawn |= run.drawn;
-        *first.entry(study.place(run.run).variant).or_insert(&run.values) != &run.values
+        *first
+            .entry(study.place(run.run).variant)
+            .or_insert(&run.values)
+            != &run.values
     });
     differ || study.all_problems() > 1 || (is_drawn && count == first.len())
 }
@@ -392,7 +465,11 @@ pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)>) -
     let mut units: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
     for (run, value) in values {
         let place = study.place(run);
-        let unit = if study.all_problems() > 1 { place.problem } else { place.repetition };
+        let unit = if study.all_problems() > 1 {
+            place.problem
+        } else {
+            place.repetition
+        };
         let (sum, size) = units.entry(unit).or_default();
         (*sum, *size) = (*sum + value, *size + 1.0);
     }

@@ -105,7 +105,8 @@ impl<'a> Runner<'a> {
         registry: &'a Registry,
         exact: Option<Limits>,
     ) -> Result<Self, Diagnostics> {
-        let read = |path: &PathBuf| source::read_text(path).map_err(|found| Diagnostics::new(vec![found]));
+        let read =
+            |path: &PathBuf| source::read_text(path).map_err(|found| Diagnostics::new(vec![found]));
         let texts = study.scenarios.iter().map(read).collect::<Result<_, _>>()?;
         let mut runner = Self {
             study,
@@ -118,8 +119,14 @@ impl<'a> Runner<'a> {
             first: Plan::new("", Instance::default()),
             heaviest: Plan::new("", Instance::default()),
             first_seed: None,
-            tasks: Cache { most: PLANS_KEPT, kept: Mutex::default() },
-            optima: Cache { most: OPTIMA_KEPT, kept: Mutex::default() },
+            tasks: Cache {
+                most: PLANS_KEPT,
+                kept: Mutex::default(),
+            },
+            optima: Cache {
+                most: OPTIMA_KEPT,
+                kept: Mutex::default(),
+            },
             about: About::default(),
             notices: Mutex::default(),
         };
@@ -133,26 +140,45 @@ impl<'a> Runner<'a> {
 
     /// A checksum of the files that the scenarios name, in all variants that were checked. Ask for it before the first run.
     pub fn checksum(&self) -> u64 {
-        fingerprint(&self.files.lock().iter().map(|(_, checksum)| *checksum).collect_vec())
+        fingerprint(
+            &self
+                .files
+                .lock()
+                .iter()
+                .map(|(_, checksum)| *checksum)
+                .collect_vec(),
+        )
     }
 
     /// Refuses a file that has changed since it was first read. Some runs would have other data than the rest.
     fn refuse_changed(&self, path: &Path) -> Result<(), Diagnostics> {
-        let refusal =
-            |message: &str| self.refusal("", message, "files must stay as they are until the last run");
-        let bytes = fs::read(path).map_err(|error| refusal(&located("read", path, error).to_string()))?;
+        let refusal = |message: &str| {
+            self.refusal(
+                "",
+                message,
+                "files must stay as they are until the last run",
+            )
+        };
+        let bytes =
+            fs::read(path).map_err(|error| refusal(&located("read", path, error).to_string()))?;
         let (checksum, mut files) = (crc32fast::hash(&bytes), self.files.lock());
         match files.iter().find(|(known, _)| known == path) {
             None => files.push((path.to_owned(), checksum)),
             Some((_, first)) if *first == checksum => {}
-            Some(_) => return Err(refusal(&format!("{} has changed since the first run", path.display()))),
+            Some(_) => {
+                return Err(refusal(&format!(
+                    "{} has changed since the first run",
+                    path.display()
+                )));
+            }
         }
         Ok(())
     }
 
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
-        let (study, mut metrics, mut is_mixed, mut keeps_at) = (&self.study, Vec::new(), false, false);
+        let (study, mut metrics, mut is_mixed, mut keeps_at) =
+            (&self.study, Vec::new(), false, false);
         for (variant, problem) in self.checked_tasks().collect_vec() {
             let plan = self.task(variant, problem)?.plan;
             if plan.jobs().is_some() != self.first.jobs().is_some() {
@@ -160,13 +186,19 @@ impl<'a> Runner<'a> {
                 return Err(self.refusal("", message, "make a study of each kind"));
             }
             metrics.extend(metrics_of(&plan, self.exact.is_some()));
-            is_mixed |= plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
+            is_mixed |=
+                plan.jobs().is_none() && plan.needs_resilience() != self.first.needs_resilience();
             let is_bare = study.values(variant).contains(&plan.bidding.strategy);
             keeps_at |= is_bare && ControlPlane::is_meant(&plan.bidding.parameters);
             if plan.run.runtime != self.first.run.runtime {
                 self.about.runtime = "virtual and live".to_owned();
             }
-            let weight = |plan: &Plan| (plan.run.runtime == RuntimeKind::Live, plan.instance.container.len());
+            let weight = |plan: &Plan| {
+                (
+                    plan.run.runtime == RuntimeKind::Live,
+                    plan.instance.container.len(),
+                )
+            };
             if weight(&plan) > weight(&self.heaviest) {
                 self.heaviest = plan;
             }
@@ -174,8 +206,7 @@ impl<'a> Runner<'a> {
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
         let varied_seed = study.factors.iter().find(|it| it.field == "run.seed");
         if has_seeds && varied_seed.is_some_and(|it| it.levels.len() != Some(1)) {
-            let message =
-                "varies, but each combination already runs with several seeds: some runs would count twice";
+            let message = "varies, but each combination already runs with several seeds: some runs would count twice";
             let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
             return Err(self.refusal("run.seed", message, hint));
         }
@@ -188,14 +219,24 @@ impl<'a> Runner<'a> {
         }
         self.refuse_copies()?;
         let position = |key: &String| METRICS.iter().position(|metric| metric.path(key).is_some());
-        self.study.metrics = metrics.into_iter().unique().sorted_by_key(position).collect();
-        self.about.notices.extend(is_mixed.then(|| ACKNOWLEDGED.to_owned()));
+        self.study.metrics = metrics
+            .into_iter()
+            .unique()
+            .sorted_by_key(position)
+            .collect();
+        self.about
+            .notices
+            .extend(is_mixed.then(|| ACKNOWLEDGED.to_owned()));
         let varies_seed = |factor: &Factor| factor.is_seed() && factor.levels.len() != Some(1);
         let has_fixed_seeds = self.study.design == Design::Grid
             && self.study.factors.len() > 1
             && self.study.factors.iter().any(varies_seed);
-        self.about.notices.extend(has_fixed_seeds.then(|| FIXED_SEEDS.to_owned()));
-        self.about.notices.extend(keeps_at.then(|| huddle_scenario::KEEPS_AT.to_owned()));
+        self.about
+            .notices
+            .extend(has_fixed_seeds.then(|| FIXED_SEEDS.to_owned()));
+        self.about
+            .notices
+            .extend(keeps_at.then(|| huddle_scenario::KEEPS_AT.to_owned()));
         Ok(())
     }
 
@@ -203,22 +244,37 @@ impl<'a> Runner<'a> {
     /// since they may name files beside the scenario.
     fn checked_tasks(&self) -> impl Iterator<Item = (u64, u64)> {
         let each = self.study.problems.unwrap_or(1);
-        let scenarios = (0..self.study.scenarios.len() as u64).map(move |scenario| (0, scenario * each));
-        let first_of_folders = self.study.scenarios.iter().zip(0..).unique_by(|(path, _)| path.parent());
+        let scenarios =
+            (0..self.study.scenarios.len() as u64).map(move |scenario| (0, scenario * each));
+        let first_of_folders = self
+            .study
+            .scenarios
+            .iter()
+            .zip(0..)
+            .unique_by(|(path, _)| path.parent());
         let others = first_of_folders.cartesian_product(self.checked_variants());
         scenarios.chain(others.map(move |((_, scenario), variant)| (variant, scenario * each)))
     }
 
     /// The other variants that are checked. Of a large grid, those that differ from the first in a single field.
     fn checked_variants(&self) -> Vec<u64> {
-        let Study { design, factors, .. } = &self.study;
-        let (variants, nodes) = (self.study.variants(), self.first.instance.container.len() as u64);
-        if *design != Design::Grid || (variants <= CHECKED_MAX && variants * nodes <= CHECKED_NODES_MAX) {
+        let Study {
+            design, factors, ..
+        } = &self.study;
+        let (variants, nodes) = (
+            self.study.variants(),
+            self.first.instance.container.len() as u64,
+        );
+        if *design != Design::Grid
+            || (variants <= CHECKED_MAX && variants * nodes <= CHECKED_NODES_MAX)
+        {
             return (1..variants.min(CHECKED_MAX)).collect();
         }
         let of_factor = |position: usize| {
-            let (levels, step) =
-                (design.points(&factors[position..=position]), design.points(&factors[position + 1..]));
+            let (levels, step) = (
+                design.points(&factors[position..=position]),
+                design.points(&factors[position + 1..]),
+            );
             (1..levels.min(CHECKED_MAX + 1)).map(move |level| level.saturating_mul(step))
         };
         (0..factors.len()).flat_map(of_factor).collect()
@@ -226,14 +282,18 @@ impl<'a> Runner<'a> {
 
     /// Refuses a scenario that gives the same problem every time.
     fn refuse_copies(&self) -> Result<(), Diagnostics> {
-        let Some(problems) = self.study.problems.filter(|problems| *problems > 1) else { return Ok(()) };
+        let Some(problems) = self.study.problems.filter(|problems| *problems > 1) else {
+            return Ok(());
+        };
         for (path, scenario) in self.study.scenarios.iter().zip(0..) {
             let drawn = |number: u64| {
                 let task = self.task(0, scenario * problems + number);
                 task.map(|Task { plan, .. }| fingerprint(&(&plan.instance.container, &plan.work)))
             };
             let first = drawn(0)?;
-            if (1..problems.min(DRAWS_COMPARED)).all(|other| drawn(other).is_ok_and(|other| other == first)) {
+            if (1..problems.min(DRAWS_COMPARED))
+                .all(|other| drawn(other).is_ok_and(|other| other == first))
+            {
                 let message = "nothing in `container` is random, so all problems would be the same";
                 let hint = "use `container.generate` or random attributes, name what else has a seed (`draw` in a study file, --draw of \
                             `compare`), or compare several scenarios with --problems 1";
@@ -246,36 +306,77 @@ impl<'a> Runner<'a> {
     fn refusal(&self, field: &str, message: &str, hint: &str) -> Diagnostics {
         let file = self.study.scenarios.first().cloned().unwrap_or_default();
         let [field, message, hint] = [field, message, hint].map(str::to_owned);
-        Diagnostics::new(vec![Finding { file, place: None, field, message, hint: Some(hint) }])
+        Diagnostics::new(vec![Finding {
+            file,
+            place: None,
+            field,
+            message,
+            hint: Some(hint),
+        }])
     }
 
     /// A variant on a problem.
     fn task(&self, variant: u64, problem: u64) -> Result<Task, Diagnostics> {
         let study = &self.study;
         let scenario = (problem / study.problems.unwrap_or(1)) as usize;
-        let mut varied =
-            study.factors.iter().map(|factor| factor.field.clone()).zip(study.values(variant)).collect_vec();
-        let contender = varied.iter().position(|(field, _)| field == CONTENDER).map(|at| varied.remove(at).1);
-        let seed = self.first_seed.map(|first| first.wrapping_add(problem)).or(study.seed);
+        let mut varied = study
+            .factors
+            .iter()
+            .map(|factor| factor.field.clone())
+            .zip(study.values(variant))
+            .collect_vec();
+        let contender = varied
+            .iter()
+            .position(|(field, _)| field == CONTENDER)
+            .map(|at| varied.remove(at).1);
+        let seed = self
+            .first_seed
+            .map(|first| first.wrapping_add(problem))
+            .or(study.seed);
         if let Some(seed) = seed.filter(|_| study.problems.is_some_and(|problems| problems > 1)) {
-            varied.extend(study.draw.iter().map(|field| (field.clone(), seed.to_string())));
+            varied.extend(
+                study
+                    .draw
+                    .iter()
+                    .map(|field| (field.clone(), seed.to_string())),
+            );
         }
         let (set, varied_by) = (study.set.clone(), self.varied_by);
-        let mut overrides = Overrides { set, varied, varied_by, seed, ..Overrides::default() };
-        let contender =
-            contender.map(|name| self.contenders(&name)).transpose()?.and_then(|mut all| all.pop());
+        let mut overrides = Overrides {
+            set,
+            varied,
+            varied_by,
+            seed,
+            ..Overrides::default()
+        };
+        let contender = contender
+            .map(|name| self.contenders(&name))
+            .transpose()?
+            .and_then(|mut all| all.pop());
         let variant = overrides.variant();
         if let Some(contender) = &contender {
             overrides = overrides.for_contender(contender.strategy(&self.specs), &self.specs);
         }
-        let plan = load_text(&self.texts[scenario], &study.scenarios[scenario], &overrides, &self.specs)?;
+        let plan = load_text(
+            &self.texts[scenario],
+            &study.scenarios[scenario],
+            &overrides,
+            &self.specs,
+        )?;
         let mut plan = Plan { variant, ..plan };
-        plan.files.iter().try_for_each(|path| self.refuse_changed(path))?;
+        plan.files
+            .iter()
+            .try_for_each(|path| self.refuse_changed(path))?;
         let mut solver = None;
         if let Some(contender) = contender {
             (plan.bidding, solver) = contender.check(&plan, self.registry)?;
         }
-        Ok(Task { plan, solver, fingerprint: OnceLock::new(), judge: OnceLock::new() })
+        Ok(Task {
+            plan,
+            solver,
+            fingerprint: OnceLock::new(),
+            judge: OnceLock::new(),
+        })
     }
 
     fn contenders(&self, list: &str) -> Result<Vec<Contender>, Diagnostics> {
@@ -285,14 +386,32 @@ impl<'a> Runner<'a> {
 
     /// Gives each contender a variant of its own. One value can stand for several, as `contract_net:reach=1..3` does.
     fn list_contenders(&mut self) -> Result<(), Diagnostics> {
-        let Some(at) = self.study.factors.iter().position(|it| it.field == CONTENDER) else { return Ok(()) };
-        let Some(lists) = self.study.factors[at].levels.listed() else { return Ok(()) };
+        let Some(at) = self
+            .study
+            .factors
+            .iter()
+            .position(|it| it.field == CONTENDER)
+        else {
+            return Ok(());
+        };
+        let Some(lists) = self.study.factors[at].levels.listed() else {
+            return Ok(());
+        };
         let contenders = self.contenders(&lists.join(","))?;
         let is_had = |name| {
-            contenders.iter().any(|it| it.strategy(&self.specs).and_then(|it| it.parameter(name)).is_some())
+            contenders.iter().any(|it| {
+                it.strategy(&self.specs)
+                    .and_then(|it| it.parameter(name))
+                    .is_some()
+            })
         };
         let is_unused = |field| parameter(field, &self.specs).is_some_and(|name| !is_had(name));
-        if let Some(varied) = self.study.factors.iter().find(|factor| is_unused(&factor.field)) {
+        if let Some(varied) = self
+            .study
+            .factors
+            .iter()
+            .find(|factor| is_unused(&factor.field))
+        {
             let message = "none of the strategies that are compared has this parameter";
             return Err(self.refusal(
                 &varied.field,
@@ -302,8 +421,16 @@ impl<'a> Runner<'a> {
         }
         // Such a setting reaches no run, but must still fit the scenario's own strategy.
         if self.study.set.iter().any(|(field, _)| is_unused(field)) {
-            let overrides = Overrides { set: self.study.set.clone(), ..Overrides::default() };
-            load_text(&self.texts[0], &self.study.scenarios[0], &overrides, &self.specs)?;
+            let overrides = Overrides {
+                set: self.study.set.clone(),
+                ..Overrides::default()
+            };
+            load_text(
+                &self.texts[0],
+                &self.study.scenarios[0],
+                &overrides,
+                &self.specs,
+            )?;
         }
         let names = contenders.iter().map(|it| it.name().to_owned()).collect();
         self.study.factors[at].levels = Levels::List(names);
@@ -323,14 +450,24 @@ impl<'a> Runner<'a> {
     /// # Errors
     /// When a scenario is not valid with the values of its variant, or the run cannot be carried out.
     pub fn run(&self, number: u64, control: &Control) -> Result<Option<Run>, RunError> {
-        let index @ RunIndex { variant, problem, .. } = self.study.place(number);
-        let task = self.tasks.get((variant, problem), || self.task(variant, problem).map(Arc::new))?;
+        let index @ RunIndex {
+            variant, problem, ..
+        } = self.study.place(number);
+        let task = self.tasks.get((variant, problem), || {
+            self.task(variant, problem).map(Arc::new)
+        })?;
         let (plan, solver) = (&task.plan, task.solver.as_ref());
         let too_large = || io::Error::new(io::ErrorKind::InvalidInput, "a seed exceeds 64 bits");
-        let seed = plan.run.seed.checked_add(self.study.seed_offset(index)).ok_or_else(too_large)?;
+        let seed = plan
+            .run
+            .seed
+            .checked_add(self.study.seed_offset(index))
+            .ok_or_else(too_large)?;
         let is_exact = solver.is_some_and(|solver| solver.name == "exact");
         let has_optimum = plan.jobs().is_none() && (self.exact.is_some() || is_exact);
-        let exact = has_optimum.then(|| self.exact(&task, seed, control)).transpose()?;
+        let exact = has_optimum
+            .then(|| self.exact(&task, seed, control))
+            .transpose()?;
         // The search for the optimum may have been cut short. The run would then be judged by a weak bound.
         if control.is_cancelled() {
             return Ok(None);
@@ -340,12 +477,20 @@ impl<'a> Runner<'a> {
                 let problem = final_problem(plan, seed)?;
                 let solve = || {
                     tracing::info!(name = solver.name, "solver begins");
-                    timed(|| solver.solve(&problem, seed, Limits::NONE.until(control.cancel_flag())))
+                    timed(|| {
+                        solver.solve(&problem, seed, Limits::NONE.until(control.cancel_flag()))
+                    })
                 };
-                solved(&problem, &exact.clone().filter(|_| is_exact).unwrap_or_else(solve), seed)
+                solved(
+                    &problem,
+                    &exact.clone().filter(|_| is_exact).unwrap_or_else(solve),
+                    seed,
+                )
             }
             None => {
-                let judge = task.judge.get_or_init(|| Judge::new(plan).until(control.cancel_flag()));
+                let judge = task
+                    .judge
+                    .get_or_init(|| Judge::new(plan).until(control.cancel_flag()));
                 summary(self.registry, plan, seed, judge, control)?
             }
         };
@@ -354,8 +499,16 @@ impl<'a> Runner<'a> {
         }
         let optimum = exact.and_then(|(exact, _)| OptimumSummary::of(&exact));
         optimum.inspect(|optimum| optimum.judge(&mut summary));
-        let notices = summary["notices"].as_array().into_iter().flatten().filter_map(Json::as_str);
-        let notices = notices.chain(optimum.filter(|optimum| !optimum.proven).map(|_| BOUND_ONLY));
+        let notices = summary["notices"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(Json::as_str);
+        let notices = notices.chain(
+            optimum
+                .filter(|optimum| !optimum.proven)
+                .map(|_| BOUND_ONLY),
+        );
         let has_given_up =
             solver.is_some_and(|it| it.name == "exhaustive") && summary["verdict"] == "bounded";
         let notices = notices.chain(has_given_up.then_some(NOT_TRIED));
@@ -364,11 +517,19 @@ impl<'a> Runner<'a> {
             let first = known.entry(gist(notice)).or_insert(u64::MAX);
             std::mem::replace(first, number.min(*first)) > number
         });
-        let notices = new.map(|notice| notice.replace(char::is_control, " ")).join("\t");
+        let notices = new
+            .map(|notice| notice.replace(char::is_control, " "))
+            .join("\t");
         // Random faults decide which problem a solver gets.
         let is_random = |solver: &Solver| solver.is_random || !plan.faults.churn.is_empty();
-        let drawn = self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), is_random);
-        Ok(Some(Run { run: number, drawn, notices, ..Run::of(&summary, &self.study.metrics) }))
+        let drawn =
+            self.study.all_problems() > 1 || solver.map_or(plan.draws_from_seed(), is_random);
+        Ok(Some(Run {
+            run: number,
+            drawn,
+            notices,
+            ..Run::of(&summary, &self.study.metrics)
+        }))
     }
 
     /// The exact solution of the problem that a run ends with, and the seconds that it took.
@@ -382,9 +543,16 @@ impl<'a> Runner<'a> {
     }
 
     fn solve_exactly(&self, key: u64, problem: &Instance, control: &Control) -> (Solved, f64) {
-        let limits = self.exact.clone().unwrap_or_default().until(control.cancel_flag());
+        let limits = self
+            .exact
+            .clone()
+            .unwrap_or_default()
+            .until(control.cancel_flag());
         self.optima.get(key, || {
-            tracing::info!(nodes = problem.container.len(), "search for the optimum begins");
+            tracing::info!(
+                nodes = problem.container.len(),
+                "search for the optimum begins"
+            );
             timed(|| exact::solve(problem, limits))
         })
     }
@@ -405,24 +573,40 @@ impl<'a> Runner<'a> {
         }
         let (first, problem) = (plan.run.seed, final_problem(plan, plan.run.seed)?);
         let key = fingerprint(&problem);
-        let is_same = |plan: Plan| final_problem(&plan, first).is_ok_and(|other| fingerprint(&other) == key);
-        let varies_fields = self.study.factors.iter().any(|factor| factor.field != CONTENDER);
-        if varies_fields && !self.checked_variants().iter().all(|it| self.plan(*it).is_ok_and(is_same)) {
+        let is_same =
+            |plan: Plan| final_problem(&plan, first).is_ok_and(|other| fingerprint(&other) == key);
+        let varies_fields = self
+            .study
+            .factors
+            .iter()
+            .any(|factor| factor.field != CONTENDER);
+        if varies_fields
+            && !self
+                .checked_variants()
+                .iter()
+                .all(|it| self.plan(*it).is_ok_and(is_same))
+        {
             return Ok(None);
         }
         // Events may change the problem in another way for each seed.
-        for seed in
-            (first..first.saturating_add(self.study.seeds)).skip(1).take_while(|_| !plan.faults.is_empty())
+        for seed in (first..first.saturating_add(self.study.seeds))
+            .skip(1)
+            .take_while(|_| !plan.faults.is_empty())
         {
             if fingerprint(&final_problem(plan, seed)?) != key {
                 return Ok(None);
             }
         }
         let optimum = OptimumSummary::of(&self.solve_exactly(key, &problem, &Control::default()).0);
-        let is_short = optimum.is_some_and(|optimum| optimum.stitched < problem.request.requested().count());
+        let is_short =
+            optimum.is_some_and(|optimum| optimum.stitched < problem.request.requested().count());
         let conflict = match is_short.then(|| conflict::find(&problem, conflict)) {
             Some(conflict::Finding::Conflict(conflict)) => Some(ConflictSummary {
-                demands: conflict.demands.iter().map(|demand| demand.describe(&problem)).collect(),
+                demands: conflict
+                    .demands
+                    .iter()
+                    .map(|demand| demand.describe(&problem))
+                    .collect(),
                 minimal: conflict.minimal,
                 smallest: conflict.is_smallest(),
                 at_least: conflict.at_least,
@@ -432,7 +616,14 @@ impl<'a> Runner<'a> {
         let lists = self.study.factors.iter().any(Factor::has_exhaustive);
         let candidates = lists.then(|| CandidatesSummary::of(&problem, shown));
         let graph = lists.then(|| GraphRecord::of(&problem)).flatten();
-        Ok(Some((ProblemSummary { optimum, conflict, candidates }, graph)))
+        Ok(Some((
+            ProblemSummary {
+                optimum,
+                conflict,
+                candidates,
+            },
+            graph,
+        )))
     }
 }
 
@@ -454,7 +645,10 @@ struct Cache<K, V> {
 impl<K: PartialEq, V: Clone> Cache<K, V> {
     fn get(&self, key: K, compute: impl FnOnce() -> V) -> V {
         let mut kept = self.kept.lock();
-        let known = kept.iter().find(|(known, _)| *known == key).map(|(_, slot)| Arc::clone(slot));
+        let known = kept
+            .iter()
+            .find(|(known, _)| *known == key)
+            .map(|(_, slot)| Arc::clone(slot));
         let slot = known.unwrap_or_else(|| {
             kept.truncate(self.most - 1);
             kept.push_front((key, Arc::default()));
@@ -496,13 +690,18 @@ pub fn summary(
     let started = Instant::now();
     let outcome = registry.run(plan, seed, None, control)?;
     let measured = Measured::of(started.elapsed(), outcome.messages);
-    Ok(serde_json::to_value(summarise_by(judge, plan, seed, &outcome, measured))?)
+    Ok(serde_json::to_value(summarise_by(
+        judge, plan, seed, &outcome, measured,
+    ))?)
 }
 
 /// What a solver found, with the keys of `summary.json`.
 fn solved(problem: &Instance, (solved, wall_seconds): &(Solved, f64), seed: u64) -> Json {
     let stitching = solved.stitching();
-    let parts = solved.components.iter().map(|part| json!({"stitching": by_name(problem, &part.stitching)}));
+    let parts = solved
+        .components
+        .iter()
+        .map(|part| json!({"stitching": by_name(problem, &part.stitching)}));
     json!({
         "seed": seed,
         "verdict": solved.status().name(),

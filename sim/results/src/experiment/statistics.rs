@@ -40,10 +40,16 @@ impl Estimate {
     /// The mean with its interval after Student; `None` without figures.
     pub fn mean(figures: &[f64], is_sample: bool) -> Option<Self> {
         let (mean, error) = mean_and_error(figures)?;
-        let half =
-            error.filter(|_| is_sample).map(|error| error * student_quantile(figures.len() as f64 - 1.0));
+        let half = error
+            .filter(|_| is_sample)
+            .map(|error| error * student_quantile(figures.len() as f64 - 1.0));
         let (low, high) = half.map(|half| (mean - half, mean + half)).unzip();
-        Some(Self { runs: figures.len() as u64, mean, low, high })
+        Some(Self {
+            runs: figures.len() as u64,
+            mean,
+            low,
+            high,
+        })
     }
 
     /// The share with the score interval of Wilson ("Probable inference, the law of succession, and statistical inference", JASA 22,
@@ -56,10 +62,23 @@ impl Estimate {
         let spread = share * (1.0 - share) / size + square / (4.0 * size * size);
         let half = QUANTILE * spread.sqrt() / scale;
         // For shares of 0 and 1 the interval ends exactly there; rounding must not change that.
-        let low = if count == 0.0 { 0.0 } else { (centre - half).max(0.0) };
-        let high = if count == size { 1.0 } else { (centre + half).min(1.0) };
+        let low = if count == 0.0 {
+            0.0
+        } else {
+            (centre - half).max(0.0)
+        };
+        let high = if count == size {
+            1.0
+        } else {
+            (centre + half).min(1.0)
+        };
         let (low, high) = is_sample.then_some((low, high)).unzip();
-        (runs > 0).then_some(Self { runs, mean: share, low, high })
+        (runs > 0).then_some(Self {
+            runs,
+            mean: share,
+            low,
+            high,
+        })
     }
 }
 
@@ -84,7 +103,13 @@ impl Spread {
         let numbers = numbers.sorted_by(f64::total_cmp).collect_vec();
         let at = |percent| percentile(&numbers, percent);
         let median = f64::midpoint(at(50)?, numbers[numbers.len() / 2]);
-        Some(Self { least: at(0)?, first_decile: at(10)?, median, ninth_decile: at(90)?, most: at(100)? })
+        Some(Self {
+            least: at(0)?,
+            first_decile: at(10)?,
+            median,
+            ninth_decile: at(90)?,
+            most: at(100)?,
+        })
     }
 }
 
@@ -119,14 +144,21 @@ impl Difference {
     pub fn of_numbers(differences: &[f64], is_sample: bool) -> Option<Self> {
         let estimate = Estimate::mean(differences, is_sample)?;
         if !is_sample {
-            return Some(Self { estimate, p: None, test: Test::None });
+            return Some(Self {
+                estimate,
+                p: None,
+                test: Test::None,
+            });
         }
         let (mean, error) = mean_and_error(differences)?;
         let freedom = differences.len() as i32 - 1;
         let (p, test) = match error {
             Some(0.0) if mean == 0.0 => (Some(1.0), Test::PairedT),
             Some(0.0) => (Some(0.5_f64.powi(freedom)), Test::Sign),
-            _ => (error.map(|error| student_p(mean / error, freedom.into())), Test::PairedT),
+            _ => (
+                error.map(|error| student_p(mean / error, freedom.into())),
+                Test::PairedT,
+            ),
         };
         Some(Self { estimate, p, test })
     }
@@ -138,10 +170,19 @@ impl Difference {
         let mean = (gained as f64 - lost as f64) / pairs as f64;
         let share = |count: u64| (count as f64 + 1.0) / (pairs as f64 + 2.0);
         let (up, down) = (share(gained), share(lost));
-        let half = QUANTILE * ((up + down - (up - down) * (up - down)) / (pairs as f64 + 2.0)).sqrt();
-        let ends = ((up - down - half).max(-1.0).min(mean), (up - down + half).min(1.0).max(mean));
+        let half =
+            QUANTILE * ((up + down - (up - down) * (up - down)) / (pairs as f64 + 2.0)).sqrt();
+        let ends = (
+            (up - down - half).max(-1.0).min(mean),
+            (up - down + half).min(1.0).max(mean),
+        );
         let (low, high) = is_sample.then_some(ends).unzip();
-        let estimate = Estimate { runs: pairs, mean, low, high };
+        let estimate = Estimate {
+            runs: pairs,
+            mean,
+            low,
+            high,
+        };
         let p = is_sample.then(|| even_odds_p(gained.min(lost), gained + lost));
         let test = if is_sample { Test::McNemar } else { Test::None };
         (pairs > 0).then_some(Self { estimate, p, test })
@@ -149,7 +190,8 @@ impl Difference {
 
     /// Whether it may be claimed, by its corrected p-value. Without a sample there is nothing uncertain about it.
     pub fn is_certain(&self) -> bool {
-        self.estimate.mean != 0.0 && (self.test == Test::None || self.p.is_some_and(|p| p < SIGNIFICANCE))
+        self.estimate.mean != 0.0
+            && (self.test == Test::None || self.p.is_some_and(|p| p < SIGNIFICANCE))
     }
 }
 
@@ -174,7 +216,10 @@ pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option
     let (mut sum, mut runs, mut squares, mut freedom) = (0.0, 0.0, 0.0, 0.0);
     for (first, second) in pairs {
         let [one, other] = [first, second].map(|group| {
-            let ((mean, error), size) = (mean_and_error(group).unwrap_or_default(), group.len() as f64);
+            let ((mean, error), size) = (
+                mean_and_error(group).unwrap_or_default(),
+                group.len() as f64,
+            );
             squares += error.map_or(0.0, |error| error * error * size * (size - 1.0));
             freedom += size - 1.0;
             mean
@@ -183,18 +228,25 @@ pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option
         runs += first.len() as f64;
     }
     let spread = (squares / freedom).sqrt();
-    (freedom > 0.0 && spread > 0.0).then(|| (1.0 - 3.0 / (4.0 * freedom - 1.0)) * sum / runs / spread)
+    (freedom > 0.0 && spread > 0.0)
+        .then(|| (1.0 - 3.0 / (4.0 * freedom - 1.0)) * sum / runs / spread)
 }
 
 /// The mean and its standard error, which a single figure does not have. Equal figures have exactly their mean, and no error.
 fn mean_and_error(figures: &[f64]) -> Option<(f64, Option<f64>)> {
     let (first, size) = (*figures.first()?, figures.len() as f64);
     // Differences of equal times may differ in their last digits.
-    if figures.iter().all(|figure| (figure - first).abs() <= 1e-9 * first.abs()) {
+    if figures
+        .iter()
+        .all(|figure| (figure - first).abs() <= 1e-9 * first.abs())
+    {
         return Some((first, (figures.len() > 1).then_some(0.0)));
     }
     let mean = figures.iter().sum::<f64>() / size;
-    let squares: f64 = figures.iter().map(|figure| (figure - mean) * (figure - mean)).sum();
+    let squares: f64 = figures
+        .iter()
+        .map(|figure| (figure - mean) * (figure - mean))
+        .sum();
     Some((mean, Some((squares / (size - 1.0) / size).sqrt())))
 }
 
@@ -270,7 +322,10 @@ mod tests {
     }
 
     fn near(found: f64, known: f64) {
-        assert!((found - known).abs() <= 1e-7 * known.abs().max(1e-3), "{found} is not {known}");
+        assert!(
+            (found - known).abs() <= 1e-7 * known.abs().max(1e-3),
+            "{found} is not {known}"
+        );
     }
 
     #[test]
@@ -289,9 +344,18 @@ mod tests {
             near(found.high.unwrap(), share.high);
         }
         for test in &known.mcnemar {
-            near(Difference::of_property(test.gained, test.lost, 500, true).unwrap().p.unwrap(), test.p);
+            near(
+                Difference::of_property(test.gained, test.lost, 500, true)
+                    .unwrap()
+                    .p
+                    .unwrap(),
+                test.p,
+            );
         }
-        known.quantiles.iter().for_each(|quantile| near(student_quantile(quantile.freedom), quantile.t));
+        known
+            .quantiles
+            .iter()
+            .for_each(|quantile| near(student_quantile(quantile.freedom), quantile.t));
     }
 
     #[test]
@@ -311,14 +375,25 @@ mod tests {
         let mut values = [0.02, 0.01, 0.03, 0.5];
         holm(values.iter_mut());
         let expected = [0.06, 0.04, 0.06, 0.5];
-        values.iter().zip(expected).for_each(|(found, expected)| near(*found, expected));
+        values
+            .iter()
+            .zip(expected)
+            .for_each(|(found, expected)| near(*found, expected));
     }
 
     #[test]
     fn what_differs_between_pairs_of_groups_is_no_spread() {
         // Both pairs differ by 2 with a variance of 1 in each group; their levels are far apart.
-        let groups = [([1.0, 2.0, 3.0], [3.0, 4.0, 5.0]), ([101.0, 102.0, 103.0], [103.0, 104.0, 105.0])];
-        let found = hedges(groups.iter().map(|(one, other)| (one.as_slice(), other.as_slice()))).unwrap();
+        let groups = [
+            ([1.0, 2.0, 3.0], [3.0, 4.0, 5.0]),
+            ([101.0, 102.0, 103.0], [103.0, 104.0, 105.0]),
+        ];
+        let found = hedges(
+            groups
+                .iter()
+                .map(|(one, other)| (one.as_slice(), other.as_slice())),
+        )
+        .unwrap();
         near(found, 2.0 * (1.0 - 3.0 / 31.0));
         assert_eq!(
             hedges([([1.0, 1.0].as_slice(), [2.0, 2.0].as_slice())].into_iter()),
@@ -330,10 +405,16 @@ mod tests {
     #[test]
     fn only_a_sample_has_an_interval_and_a_test() {
         assert_eq!(Estimate::share(20.0, 20, false).unwrap().low, None);
-        assert_eq!((Estimate::share(0.0, 0, true), Estimate::mean(&[], true)), (None, None));
+        assert_eq!(
+            (Estimate::share(0.0, 0, true), Estimate::mean(&[], true)),
+            (None, None)
+        );
         assert_eq!(Estimate::mean(&[3.5], true).unwrap().low, None);
         let exact = Difference::of_numbers(&[2.0, 2.0], false).unwrap();
-        assert!(exact.is_certain() && exact.p.is_none(), "nothing was drawn, so nothing is uncertain");
+        assert!(
+            exact.is_certain() && exact.p.is_none(),
+            "nothing was drawn, so nothing is uncertain"
+        );
         // Five equal differences of either sign have a chance of 1 in 16.
         let equal = Difference::of_numbers(&[2.0; 5], true).unwrap();
         assert_eq!((equal.p, equal.test), (Some(0.0625), Test::Sign));
@@ -342,9 +423,20 @@ mod tests {
     #[test]
     fn deciles_are_figures_of_actual_runs_and_the_median_is_in_the_middle() {
         let spread = Spread::of((1..=10).rev().map(f64::from)).unwrap();
-        assert_eq!((spread.least, spread.median, spread.ninth_decile, spread.most), (1.0, 5.5, 9.0, 10.0));
+        assert_eq!(
+            (
+                spread.least,
+                spread.median,
+                spread.ninth_decile,
+                spread.most
+            ),
+            (1.0, 5.5, 9.0, 10.0)
+        );
         let one = Spread::of([7.0].into_iter()).unwrap();
-        assert_eq!((one.least, one.median, one.ninth_decile, one.most), (7.0, 7.0, 7.0, 7.0));
+        assert_eq!(
+            (one.least, one.median, one.ninth_decile, one.most),
+            (7.0, 7.0, 7.0, 7.0)
+        );
         assert_eq!(Spread::of(std::iter::empty()), None);
     }
 }

@@ -69,14 +69,20 @@ pub struct RunIndex {
 
 /// Whether a field is another one, or a part of it.
 fn lies_within(field: &str, outer: &str) -> bool {
-    field.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    field
+        .strip_prefix(outer)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }
 
 /// The short name of a field: `bidding.reach` for `bidding.strategy.contract_net.reach`.
 fn plain(field: &str) -> String {
-    let parameter = field.strip_prefix("bidding.strategy.").and_then(|rest| rest.split_once('.'));
+    let parameter = field
+        .strip_prefix("bidding.strategy.")
+        .and_then(|rest| rest.split_once('.'));
     let short = parameter.map(|(_, name)| format!("bidding.{name}"));
-    short.filter(|short| parameter_name(short).is_some()).unwrap_or_else(|| field.to_owned())
+    short
+        .filter(|short| parameter_name(short).is_some())
+        .unwrap_or_else(|| field.to_owned())
 }
 
 impl Study {
@@ -103,14 +109,22 @@ impl Study {
     /// What a run is about.
     pub fn place(&self, run: u64) -> RunIndex {
         let (variant, rest) = (run / self.runs_each(), run % self.runs_each());
-        RunIndex { variant, problem: rest / self.seeds, repetition: rest % self.seeds }
+        RunIndex {
+            variant,
+            problem: rest / self.seeds,
+            repetition: rest % self.seeds,
+        }
     }
 
     /// What to add to the seed of a problem for a run. All combinations of a grid have the same seeds. Random ones may have the same values by
     /// chance, so each has seeds of its own: otherwise the same run could count twice.
     pub fn seed_offset(&self, place: RunIndex) -> u64 {
         let offset = place.repetition * self.all_problems();
-        if self.design == Design::Grid { offset } else { offset * self.variants() + place.variant }
+        if self.design == Design::Grid {
+            offset
+        } else {
+            offset * self.variants() + place.variant
+        }
     }
 
     /// The values of a variant as YAML, one per factor.
@@ -148,9 +162,14 @@ impl Study {
 
     /// The last keys of a field: as few as tell it from the other fields that vary.
     pub fn short<'f>(&self, field: &'f str) -> &'f str {
-        let others = self.factors.iter().map(|factor| &factor.field).filter(|other| *other != field);
+        let others = self
+            .factors
+            .iter()
+            .map(|factor| &factor.field)
+            .filter(|other| *other != field);
         let mut ends = field.rmatch_indices('.').map(|(dot, _)| &field[dot..]);
-        ends.find(|end| !others.clone().any(|other| other.ends_with(end))).map_or(field, |end| &end[1..])
+        ends.find(|end| !others.clone().any(|other| other.ends_with(end)))
+            .map_or(field, |end| &end[1..])
     }
 
     /// Checks the fields together.
@@ -158,48 +177,91 @@ impl Study {
     /// # Errors
     /// When a scenario is given twice, a field varies twice, is replaced or changes nothing, a grid has a range without steps, or there are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
-        if let Some(path) =
-            self.scenarios.iter().duplicates_by(|path| path.canonicalize().unwrap_or((*path).clone())).next()
+        if let Some(path) = self
+            .scenarios
+            .iter()
+            .duplicates_by(|path| path.canonicalize().unwrap_or((*path).clone()))
+            .next()
         {
-            return refuse(format!("{} is given twice, so its runs would count twice", path.display()));
+            return refuse(format!(
+                "{} is given twice, so its runs would count twice",
+                path.display()
+            ));
         }
         for (position, Factor { field, levels }) in self.factors.iter().enumerate() {
-            if self.factors[..position].iter().any(|other| plain(&other.field) == plain(field)) {
+            if self.factors[..position]
+                .iter()
+                .any(|other| plain(&other.field) == plain(field))
+            {
                 return refuse(format!("`{field}` varies twice"));
             }
             let is_within = |outer: &str| lies_within(field, outer);
             // A strategy that is set still says which parameters there are.
-            for (set, _) in self.set.iter().filter(|(set, _)| set != field || set != "bidding.strategy") {
+            for (set, _) in self
+                .set
+                .iter()
+                .filter(|(set, _)| set != field || set != "bidding.strategy")
+            {
                 if plain(set) == plain(field) {
                     return refuse(format!("`{field}` is set, but it also varies"));
                 } else if lies_within(set, field) && parameter_name(set).is_none() {
-                    return refuse(format!("`{set}` is set, but the values of `{field}` would replace it"));
+                    return refuse(format!(
+                        "`{set}` is set, but the values of `{field}` would replace it"
+                    ));
                 }
             }
-            let later = self.factors[position + 1..].iter().map(|other| other.field.as_str());
-            let contenders = self.factors.iter().find(|other| other.field == super::CONTENDER);
-            let mut settings = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
+            let later = self.factors[position + 1..]
+                .iter()
+                .map(|other| other.field.as_str());
+            let contenders = self
+                .factors
+                .iter()
+                .find(|other| other.field == super::CONTENDER);
+            let mut settings = contenders
+                .and_then(|it| it.levels.listed())
+                .into_iter()
+                .flatten();
             let parameter = field
                 .strip_prefix("bidding.")
                 .or(field.strip_prefix("solvers."))
                 .and_then(|path| path.rsplit('.').next());
-            let sets =
-                |contender: &&String| parameter.is_some_and(|name| contender.contains(&format!(":{name}=")));
-            let drawn = self.draw.iter().filter(|_| self.problems.is_some_and(|problems| problems > 1));
-            if let Some(outer) = later.filter(|other| other != field).find(|other| is_within(other)) {
-                return refuse(format!("`{outer}` would replace the values of `{field}`; let it vary first"));
+            let sets = |contender: &&String| {
+                parameter.is_some_and(|name| contender.contains(&format!(":{name}=")))
+            };
+            let drawn = self
+                .draw
+                .iter()
+                .filter(|_| self.problems.is_some_and(|problems| problems > 1));
+            if let Some(outer) = later
+                .filter(|other| other != field)
+                .find(|other| is_within(other))
+            {
+                return refuse(format!(
+                    "`{outer}` would replace the values of `{field}`; let it vary first"
+                ));
             } else if contenders.is_some() && field == "bidding.strategy" {
                 return refuse(format!(
                     "the contenders would replace the values of `{field}`; list these strategies among them"
                 ));
             } else if let Some(contender) = settings.find(sets) {
-                return refuse(format!("the contender `{contender}` would replace the values of `{field}`"));
+                return refuse(format!(
+                    "the contender `{contender}` would replace the values of `{field}`"
+                ));
             } else if drawn.map(String::as_str).any(is_within) {
-                return refuse(format!("`{field}` varies, but it is also drawn anew for each problem"));
+                return refuse(format!(
+                    "`{field}` varies, but it is also drawn anew for each problem"
+                ));
             }
-            let mut names = contenders.and_then(|it| it.levels.listed()).into_iter().flatten();
-            let is_used =
-                names.any(|name| field.split('.').nth(1).is_none_or(|solver| name.contains(solver)));
+            let mut names = contenders
+                .and_then(|it| it.levels.listed())
+                .into_iter()
+                .flatten();
+            let is_used = names.any(|name| {
+                field
+                    .split('.')
+                    .nth(1)
+                    .is_none_or(|solver| name.contains(solver))
+            });
             if UNREAD.iter().any(|unread| is_within(unread)) || is_within("solvers") && !is_used {
                 return refuse(format!(
                     "`{field}` changes nothing in an experiment, so every value would give the same runs; `seeds` is the number of runs \
@@ -216,21 +278,34 @@ impl Study {
         let is_drawn =
             |field| self.draw.contains(field) && self.problems.is_some_and(|problems| problems > 1);
         if let Some((field, _)) = self.set.iter().find(|(field, _)| is_drawn(field)) {
-            return refuse(format!("`{field}` is set, but it is also drawn anew for each problem"));
+            return refuse(format!(
+                "`{field}` is set, but it is also drawn anew for each problem"
+            ));
         }
         match self.runs() {
             0..=MOST_RUNS => Ok(()),
-            runs => refuse(format!("{runs} runs are too many; at most {MOST_RUNS} are allowed")),
+            runs => refuse(format!(
+                "{runs} runs are too many; at most {MOST_RUNS} are allowed"
+            )),
         }
     }
 }
 
 /// The keys of all metrics that a run of this plan may have. With frameworks, the metrics of jobs would be about hosts.
 pub fn metrics_of(plan: &Plan, has_optimum: bool) -> Vec<String> {
-    let jobs = plan.workload().filter(|jobs| !jobs.kinds.is_empty() && plan.frameworks().is_empty());
-    let resources = jobs.into_iter().flat_map(|jobs| &jobs.resources).map(|resource| &*resource.name);
+    let jobs = plan
+        .workload()
+        .filter(|jobs| !jobs.kinds.is_empty() && plan.frameworks().is_empty());
+    let resources = jobs
+        .into_iter()
+        .flat_map(|jobs| &jobs.resources)
+        .map(|resource| &*resource.name);
     let resources: Vec<&str> = resources.collect();
-    let frameworks: Vec<&str> = plan.frameworks().iter().map(|framework| &*framework.name).collect();
+    let frameworks: Vec<&str> = plan
+        .frameworks()
+        .iter()
+        .map(|framework| &*framework.name)
+        .collect();
     let keys = METRICS.iter().flat_map(|metric| {
         let (is_there, names) = match metric.section {
             Section::Run => (true, &resources),
@@ -240,10 +315,14 @@ pub fn metrics_of(plan: &Plan, has_optimum: bool) -> Vec<String> {
             Section::Clusters => (plan.mobility().is_some(), &resources),
         };
         match metric.key.contains('*') {
-            true => names.iter().map(|name| metric.key.replacen('*', name, 1)).collect(),
+            true => names
+                .iter()
+                .map(|name| metric.key.replacen('*', name, 1))
+                .collect(),
             false if is_there => vec![metric.key.to_string()],
             false => Vec::new(),
         }
     });
-    keys.filter(|key: &String| has_optimum || !OF_OPTIMUM.contains(&key.as_str())).collect()
+    keys.filter(|key: &String| has_optimum || !OF_OPTIMUM.contains(&key.as_str()))
+        .collect()
 }

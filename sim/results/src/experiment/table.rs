@@ -16,20 +16,34 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     columns.whole("problem", |run| study.place(run.run).problem);
     if study.scenarios.len() > 1 {
         let number = |run: &Run| study.place(run.run).problem / study.problems.unwrap_or(1);
-        columns.text("scenario", move |run| study.scenarios[number(run) as usize].display());
+        columns.text("scenario", move |run| {
+            study.scenarios[number(run) as usize].display()
+        });
     }
     columns.seed(|run| run.seed);
     for (position, Factor { field, levels }) in study.factors.iter().enumerate() {
-        let value = move |run: &Run| study.values(study.place(run.run).variant).swap_remove(position);
-        let is_number =
-            levels.numbers().is_some() || matches!(levels, Levels::Between { unit, .. } if unit.is_empty());
-        if is_number { columns.literal(field, value) } else { columns.text(field, value) }
+        let value = move |run: &Run| {
+            study
+                .values(study.place(run.run).variant)
+                .swap_remove(position)
+        };
+        let is_number = levels.numbers().is_some()
+            || matches!(levels, Levels::Between { unit, .. } if unit.is_empty());
+        if is_number {
+            columns.literal(field, value)
+        } else {
+            columns.text(field, value)
+        }
     }
     columns.text("verdict", |run| run.verdict.clone());
     for (at, key) in study.metrics.iter().enumerate() {
         match metric::find(key).map(|metric| metric.unit) {
-            Some(Unit::Truth) => columns.truth(key, move |run| run.values[at].map(|value| value == 1.0)),
-            Some(Unit::Count | Unit::Bytes) => columns.whole(key, move |run| Some(run.values[at]? as u64)),
+            Some(Unit::Truth) => {
+                columns.truth(key, move |run| run.values[at].map(|value| value == 1.0))
+            }
+            Some(Unit::Count | Unit::Bytes) => {
+                columns.whole(key, move |run| Some(run.values[at]? as u64))
+            }
             _ => columns.number(key, move |run| run.values[at]),
         }
     }
@@ -41,17 +55,28 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
 }
 
 /// Creates the table of numbered variants in a folder: the mean of each metric with the ends of its interval.
-pub fn variants<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, (u64, VariantSummary)>> {
+pub fn variants<'s>(
+    folder: &Path,
+    study: &'s Study,
+) -> io::Result<Table<'s, (u64, VariantSummary)>> {
     let mut columns = Columns::<(u64, VariantSummary)>::new();
     columns.whole("variant", |(number, _)| *number);
     for (position, factor) in study.factors.iter().enumerate() {
-        columns.text(&factor.field, move |(_, variant)| variant.values[position].clone());
+        columns.text(&factor.field, move |(_, variant)| {
+            variant.values[position].clone()
+        });
     }
     columns.whole("runs", |(_, variant)| variant.runs);
     for key in &study.metrics {
-        columns.number(key, move |(_, variant)| Some(variant.metrics.get(key)?.estimate.mean));
-        columns.number(&format!("{key}_low"), move |(_, variant)| variant.metrics.get(key)?.estimate.low);
-        columns.number(&format!("{key}_high"), move |(_, variant)| variant.metrics.get(key)?.estimate.high);
+        columns.number(key, move |(_, variant)| {
+            Some(variant.metrics.get(key)?.estimate.mean)
+        });
+        columns.number(&format!("{key}_low"), move |(_, variant)| {
+            variant.metrics.get(key)?.estimate.low
+        });
+        columns.number(&format!("{key}_high"), move |(_, variant)| {
+            variant.metrics.get(key)?.estimate.high
+        });
     }
     columns.csv(folder.join("variants.csv"))
 }

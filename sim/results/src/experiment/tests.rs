@@ -54,24 +54,57 @@ fn a_broken_property_counts_also_in_a_variant_that_is_not_listed() {
     );
     let study = read(place.path()).unwrap();
     let broken = |run| if run == 10_000 { "agreement" } else { "" }.to_owned();
-    let row = |run| Ok(Run { run, broken: broken(run), ..Run::of(&serde_json::Value::Null, &study.metrics) });
-    let Results { summary, .. } =
-        Results::of(&study, (0..study.runs()).map(row), StudySummary::default(), None).unwrap();
-    assert!(summary.is_broken && summary.variants.iter().all(|variant| variant.broken.is_empty()));
-    assert!(summary.about.notices.iter().any(|notice| notice.contains("break agreement")));
+    let row = |run| {
+        Ok(Run {
+            run,
+            broken: broken(run),
+            ..Run::of(&serde_json::Value::Null, &study.metrics)
+        })
+    };
+    let Results { summary, .. } = Results::of(
+        &study,
+        (0..study.runs()).map(row),
+        StudySummary::default(),
+        None,
+    )
+    .unwrap();
+    assert!(
+        summary.is_broken
+            && summary
+                .variants
+                .iter()
+                .all(|variant| variant.broken.is_empty())
+    );
+    assert!(
+        summary
+            .about
+            .notices
+            .iter()
+            .any(|notice| notice.contains("break agreement"))
+    );
 }
 
 #[test]
 fn a_study_file_lists_the_variants_and_how_often_they_run() {
     let place = place(STUDY);
     let study = read(place.path()).unwrap();
-    assert_eq!((study.variants(), study.runs(), study.name.as_str()), (6, 18, "both"));
+    assert_eq!(
+        (study.variants(), study.runs(), study.name.as_str()),
+        (6, 18, "both")
+    );
     assert_eq!(study.values(4), ["classic", "2ms"]);
     assert_eq!(study.scenarios, [place.path().join("pair.yaml")]);
-    let many = Study { problems: Some(5), ..study };
+    let many = Study {
+        problems: Some(5),
+        ..study
+    };
     assert_eq!(many.runs(), 90);
     for run in 0..90 {
-        let RunIndex { variant, problem, repetition } = many.place(run);
+        let RunIndex {
+            variant,
+            problem,
+            repetition,
+        } = many.place(run);
         assert_eq!((variant * 5 + problem) * 3 + repetition, run);
     }
 }
@@ -85,8 +118,16 @@ fn mistakes_in_a_study_are_reported_with_their_place() {
         ("[coalition, classic]", "[]", "a list without entries"),
         ("[coalition, classic]", "[classic, classic]", "listed twice"),
         ("vary:", "varied:", "missing"),
-        ("{from: 0ms, to: 4ms, step: 2ms}", "{between: [0ms, 4ms]}", "a range without steps"),
-        ("version: 1\n", "version: 1\ncontainer: {}\n", "a scenario, not a study"),
+        (
+            "{from: 0ms, to: 4ms, step: 2ms}",
+            "{between: [0ms, 4ms]}",
+            "a range without steps",
+        ),
+        (
+            "version: 1\n",
+            "version: 1\ncontainer: {}\n",
+            "a scenario, not a study",
+        ),
         ("seeds: 3", "seeds: 900000000", "too many"),
         ("seeds: 3", "design: {random: 0}", "study.yaml:7"),
         (
@@ -106,7 +147,11 @@ fn values_that_do_not_fit_the_scenario_are_found_before_the_first_run() {
     let registry = Registry::default();
     for (from, to, message) in [
         ("classic]", "no_such_strategy]", "no_such_strategy"),
-        ("seeds: 3", "problems: 4", "nothing in `container` is random"),
+        (
+            "seeds: 3",
+            "problems: 4",
+            "nothing in `container` is random",
+        ),
         (
             "bidding.strategy: [coalition, classic]",
             "contender: [coalition, clasic]",
@@ -115,7 +160,10 @@ fn values_that_do_not_fit_the_scenario_are_found_before_the_first_run() {
     ] {
         let place = place(&STUDY.replace(from, to));
         let study = read(place.path()).unwrap();
-        let found = Runner::new(study, "vary", &registry, None).err().expect("it is refused").render(false);
+        let found = Runner::new(study, "vary", &registry, None)
+            .err()
+            .expect("it is refused")
+            .render(false);
         assert!(found.contains(message), "`{message}` is missing:\n{found}");
     }
 }
@@ -133,17 +181,35 @@ fn swept(study: &str, exact: Option<Limits>) -> Swept {
     let runner = runner.unwrap_or_else(|found| panic!("{}", found.render(false)));
     let row = |run| Run {
         wall_seconds: 0.0,
-        ..runner.run(run, &Control::default()).unwrap().expect("nobody interrupts")
+        ..runner
+            .run(run, &Control::default())
+            .unwrap()
+            .expect("nobody interrupts")
     };
-    let (rows, study) = ((0..runner.study.runs()).map(row).collect(), runner.study.clone());
+    let (rows, study) = (
+        (0..runner.study.runs()).map(row).collect(),
+        runner.study.clone(),
+    );
     Swept { place, rows, study }
 }
 
 fn heading(swept: &Swept, shard: Shard) -> Heading {
-    Heading::new(&swept.study, &[SCENARIO.to_owned()], 7, None, shard, About::default())
+    Heading::new(
+        &swept.study,
+        &[SCENARIO.to_owned()],
+        7,
+        None,
+        shard,
+        About::default(),
+    )
 }
 
-fn fill(folder: &Path, heading: &Heading, rows: &[Run], order: impl Iterator<Item = u64>) -> PathBuf {
+fn fill(
+    folder: &Path,
+    heading: &Heading,
+    rows: &[Run],
+    order: impl Iterator<Item = u64>,
+) -> PathBuf {
     fs::create_dir_all(folder).unwrap();
     let (mut journal, _) = Journal::open(folder, heading).unwrap();
     order.for_each(|run| journal.append(&rows[run as usize]).unwrap());
@@ -161,8 +227,17 @@ fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
     let swept = swept(STUDY, None);
     let whole = heading(&swept, Shard::WHOLE);
     let order = [1, 0, 2, 3, 5, 4].into_iter().chain(6..18);
-    let path = fill(&swept.place.path().join("whole"), &whole, &swept.rows, order);
-    let expected = tables(&swept.place.path().join("a"), &swept.study, swept.rows.iter().cloned());
+    let path = fill(
+        &swept.place.path().join("whole"),
+        &whole,
+        &swept.rows,
+        order,
+    );
+    let expected = tables(
+        &swept.place.path().join("a"),
+        &swept.study,
+        swept.rows.iter().cloned(),
+    );
     let bytes = fs::read(&path).unwrap();
     for cut in (0..bytes.len()).step_by(97) {
         let folder = swept.place.path().join(format!("cut{cut}"));
@@ -170,11 +245,22 @@ fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
         fs::write(folder.join(Journal::FILE_NAME), &bytes[..cut]).unwrap();
         let (mut journal, todo) = Journal::open(&folder, &whole).unwrap();
         let lines = bytes[..cut].iter().filter(|byte| **byte == b'\n').count() as u64;
-        assert_eq!(todo.done(), lines.saturating_sub(1), "cut at {cut}: only incomplete lines are lost");
-        (0..todo.missing()).for_each(|n| journal.append(&swept.rows[todo.run(n) as usize]).unwrap());
+        assert_eq!(
+            todo.done(),
+            lines.saturating_sub(1),
+            "cut at {cut}: only incomplete lines are lost"
+        );
+        (0..todo.missing())
+            .for_each(|n| journal.append(&swept.rows[todo.run(n) as usize]).unwrap());
         drop(journal);
-        let read = InOrder::open(&[folder.join(Journal::FILE_NAME)]).unwrap().map(Result::unwrap);
-        assert_eq!(tables(&folder, &swept.study, read), expected, "cut at {cut}");
+        let read = InOrder::open(&[folder.join(Journal::FILE_NAME)])
+            .unwrap()
+            .map(Result::unwrap);
+        assert_eq!(
+            tables(&folder, &swept.study, read),
+            expected,
+            "cut at {cut}"
+        );
     }
 }
 
@@ -182,14 +268,20 @@ fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
 fn more_seeds_keep_the_runs_of_a_finished_sweep() {
     for design in ["", "design: {random: 6}\n"] {
         let few = swept(&format!("{STUDY}{design}"), None);
-        let more = swept(&format!("{}{design}", STUDY.replace("seeds: 3", "seeds: 5")), None);
+        let more = swept(
+            &format!("{}{design}", STUDY.replace("seeds: 3", "seeds: 5")),
+            None,
+        );
         let folder = few.place.path().join("whole");
         let path = fill(&folder, &heading(&few, Shard::WHOLE), &few.rows, 0..18);
         let (mut journal, todo) = Journal::open(&folder, &heading(&more, Shard::WHOLE)).unwrap();
         assert_eq!((todo.done(), todo.missing()), (18, 12));
         (0..todo.missing()).for_each(|n| journal.append(&more.rows[todo.run(n) as usize]).unwrap());
         drop(journal);
-        let read: Vec<Run> = InOrder::open(&[path]).unwrap().map(Result::unwrap).collect();
+        let read: Vec<Run> = InOrder::open(&[path])
+            .unwrap()
+            .map(Result::unwrap)
+            .collect();
         assert_eq!(read, more.rows, "as if all had run together");
     }
 }
@@ -197,22 +289,46 @@ fn more_seeds_keep_the_runs_of_a_finished_sweep() {
 #[test]
 fn shards_in_any_order_give_the_table_of_the_whole_sweep() {
     let swept = swept(STUDY, None);
-    let expected = tables(&swept.place.path().join("a"), &swept.study, swept.rows.iter().cloned());
+    let expected = tables(
+        &swept.place.path().join("a"),
+        &swept.study,
+        swept.rows.iter().cloned(),
+    );
     let journal = |index: u32| {
         let shard = Shard { index, of: 4 };
         let runs = (0..18).filter(|run| run % 4 == u64::from(index));
-        fill(&swept.place.path().join(format!("shard{index}")), &heading(&swept, shard), &swept.rows, runs)
+        fill(
+            &swept.place.path().join(format!("shard{index}")),
+            &heading(&swept, shard),
+            &swept.rows,
+            runs,
+        )
     };
     let mut journals: Vec<PathBuf> = (0..4).map(journal).collect();
     journals.swap(0, 2);
     let read = InOrder::open(&journals).unwrap().map(Result::unwrap);
-    assert_eq!(tables(&swept.place.path().join("b"), &swept.study, read), expected);
-    let refusal = |journals: &[PathBuf]| InOrder::open(journals).err().expect("it is refused").to_string();
+    assert_eq!(
+        tables(&swept.place.path().join("b"), &swept.study, read),
+        expected
+    );
+    let refusal = |journals: &[PathBuf]| {
+        InOrder::open(journals)
+            .err()
+            .expect("it is refused")
+            .to_string()
+    };
     assert!(refusal(&journals[..3]).contains("shard 4 of 4 is missing"));
     assert!(refusal(&[&journals[..], &journals[..1]].concat()).contains("the same shard"));
-    let other =
-        Heading { scenarios: vec!["another".to_owned()], ..heading(&swept, Shard { index: 3, of: 4 }) };
-    journals[3] = fill(&swept.place.path().join("other"), &other, &swept.rows, [3].into_iter());
+    let other = Heading {
+        scenarios: vec!["another".to_owned()],
+        ..heading(&swept, Shard { index: 3, of: 4 })
+    };
+    journals[3] = fill(
+        &swept.place.path().join("other"),
+        &other,
+        &swept.rows,
+        [3].into_iter(),
+    );
     assert!(refusal(&journals).contains("different studies"));
 }
 
@@ -223,20 +339,48 @@ fn journals_of_another_study_and_damaged_ones_are_refused_and_stay_unchanged() {
     let folder = swept.place.path().join("whole");
     let path = fill(&folder, &whole, &swept.rows, 0..18);
     let mut bytes = fs::read(&path).unwrap();
-    let fewer = Heading { study: Study { seeds: 2, ..whole.study.clone() }, ..whole.clone() };
-    assert!(Journal::open(&folder, &fewer).unwrap_err().to_string().contains("use --seeds 3 to go on"));
-    let changed = Heading { problem: whole.problem ^ 1, ..whole.clone() };
-    assert!(Journal::open(&folder, &changed).unwrap_err().to_string().contains("another study"));
+    let fewer = Heading {
+        study: Study {
+            seeds: 2,
+            ..whole.study.clone()
+        },
+        ..whole.clone()
+    };
+    assert!(
+        Journal::open(&folder, &fewer)
+            .unwrap_err()
+            .to_string()
+            .contains("use --seeds 3 to go on")
+    );
+    let changed = Heading {
+        problem: whole.problem ^ 1,
+        ..whole.clone()
+    };
+    assert!(
+        Journal::open(&folder, &changed)
+            .unwrap_err()
+            .to_string()
+            .contains("another study")
+    );
     let held = Journal::open(&folder, &whole).unwrap();
-    assert_eq!(Journal::open(&folder, &whole).unwrap_err().kind(), std::io::ErrorKind::ResourceBusy);
-    assert_eq!(Journal::open_fresh(&folder, &whole).unwrap_err().kind(), std::io::ErrorKind::ResourceBusy);
+    assert_eq!(
+        Journal::open(&folder, &whole).unwrap_err().kind(),
+        std::io::ErrorKind::ResourceBusy
+    );
+    assert_eq!(
+        Journal::open_fresh(&folder, &whole).unwrap_err().kind(),
+        std::io::ErrorKind::ResourceBusy
+    );
     drop(held);
     assert_eq!(fs::read(&path).unwrap(), bytes);
     let middle = bytes.len() - 200;
     bytes[middle] ^= 1;
     fs::write(&path, &bytes).unwrap();
     let error = Journal::open(&folder, &whole).unwrap_err();
-    assert!(error.to_string().contains("is damaged") && error.to_string().contains("line 1"), "{error}");
+    assert!(
+        error.to_string().contains("is damaged") && error.to_string().contains("line 1"),
+        "{error}"
+    );
     assert_eq!(fs::read(&path).unwrap(), bytes);
 }
 
@@ -246,13 +390,16 @@ fn parquet_and_csv_have_the_same_values() {
     let swept = swept(STUDY, None);
     let folder = swept.place.path().join("a");
     tables(&folder, &swept.study, swept.rows.iter().cloned());
-    let reader = SerializedFileReader::new(fs::File::open(folder.join("runs.parquet")).unwrap()).unwrap();
+    let reader =
+        SerializedFileReader::new(fs::File::open(folder.join("runs.parquet")).unwrap()).unwrap();
     let mut text = csv::Reader::from_path(folder.join("runs.csv")).unwrap();
     let names = text.headers().unwrap().clone();
     let mut compared = 0;
     for (typed, record) in reader.get_row_iter(None).unwrap().zip(text.records()) {
         let (typed, record) = (typed.unwrap(), record.unwrap());
-        for ((name, field), (expected, written)) in typed.get_column_iter().zip(names.iter().zip(&record)) {
+        for ((name, field), (expected, written)) in
+            typed.get_column_iter().zip(names.iter().zip(&record))
+        {
             assert_eq!(name, expected);
             let field = match field {
                 parquet::record::Field::Null => String::new(),
@@ -275,10 +422,16 @@ fn no_run_counts_for_two_combinations() {
         Runner::new(read(place.path()).unwrap(), "vary", &registry, None)
     };
     let seeds = STUDY.replace("bidding.strategy: [coalition, classic]", "run.seed: [1, 2]");
-    let found = swept(seeds.clone()).err().expect("it is refused").render(false);
+    let found = swept(seeds.clone())
+        .err()
+        .expect("it is refused")
+        .render(false);
     assert!(found.contains("some runs would count twice"), "{found}");
     assert!(swept(seeds.replace("seeds: 3", "seeds: 1")).is_ok());
-    let found = swept(seeds.replace("seeds: 3", "problems: 2")).err().expect("it is refused").render(false);
+    let found = swept(seeds.replace("seeds: 3", "problems: 2"))
+        .err()
+        .expect("it is refused")
+        .render(false);
     assert!(found.contains("some runs would count twice"), "{found}");
     // Two values for 20 random variants: most have the same values as others.
     let random = "version: 1\nscenario: pair.yaml\nvary: {bidding.strategy: [coalition, classic]}\ndesign: {random: 20}\nseeds: 2\n";
@@ -289,27 +442,47 @@ fn no_run_counts_for_two_combinations() {
 
 #[test]
 fn solvers_and_strategies_are_judged_against_the_same_optimum() {
-    let study =
-        STUDY.replace("bidding.strategy: [coalition, classic]", "contender: [coalition, exact, greedy]");
-    let study = study.replace("  bidding.gossip_interval: {from: 0ms, to: 4ms, step: 2ms}\n", "");
+    let study = STUDY.replace(
+        "bidding.strategy: [coalition, classic]",
+        "contender: [coalition, exact, greedy]",
+    );
+    let study = study.replace(
+        "  bidding.gossip_interval: {from: 0ms, to: 4ms, step: 2ms}\n",
+        "",
+    );
     let Swept { rows, study, .. } = swept(&study, Some(Limits::NONE));
     let value = |variant: usize, metric: &str| study.value(&rows[3 * variant], metric);
-    assert_eq!([0, 1].map(|variant| value(variant, "optimality")), [Some(1.0); 2]);
+    assert_eq!(
+        [0, 1].map(|variant| value(variant, "optimality")),
+        [Some(1.0); 2]
+    );
     assert_eq!(
         [0, 1].map(|variant| value(variant, "messages").is_some()),
         [true, false],
         "solvers send none"
     );
-    assert_eq!([0, 1].map(|variant| value(variant, "converged")), [Some(1.0), None]);
+    assert_eq!(
+        [0, 1].map(|variant| value(variant, "converged")),
+        [Some(1.0), None]
+    );
     assert!(rows[..3].iter().all(|run| run.drawn) && rows[3..].iter().all(|run| !run.drawn));
 }
 
 /// A study of two contenders with so many seeds, and these metrics.
 fn study_of(contenders: &[&str], seeds: u64, metrics: &[&str]) -> Study {
     let names = contenders.iter().map(|name| (*name).to_owned()).collect();
-    let factors = vec![Factor { field: CONTENDER.to_owned(), levels: Levels::List(names) }];
+    let factors = vec![Factor {
+        field: CONTENDER.to_owned(),
+        levels: Levels::List(names),
+    }];
     let metrics = metrics.iter().map(|key| (*key).to_owned()).collect();
-    Study { name: "made".to_owned(), factors, seeds, metrics, ..Study::default() }
+    Study {
+        name: "made".to_owned(),
+        factors,
+        seeds,
+        metrics,
+        ..Study::default()
+    }
 }
 
 fn results(study: &Study, values: impl Fn(u64, u64) -> Vec<Option<f64>>) -> Results {
@@ -322,18 +495,33 @@ fn results(study: &Study, values: impl Fn(u64, u64) -> Vec<Option<f64>>) -> Resu
             ..Run::default()
         })
     };
-    Results::of(study, (0..study.runs()).map(run), StudySummary::default(), None).unwrap()
+    Results::of(
+        study,
+        (0..study.runs()).map(run),
+        StudySummary::default(),
+        None,
+    )
+    .unwrap()
 }
 
 /// A number with a normal distribution, from two others (Box and Muller, 1958).
 fn normal(source: &mut impl rand::Rng) -> f64 {
-    let [one, other] = [source.random_range(1e-12..1.0_f64), source.random_range(0.0..1.0_f64)];
+    let [one, other] = [
+        source.random_range(1e-12..1.0_f64),
+        source.random_range(0.0..1.0_f64),
+    ];
     (-2.0 * one.ln()).sqrt() * (std::f64::consts::TAU * other).cos()
 }
 
 #[test]
 fn equal_strategies_are_rarely_said_to_differ_and_a_real_difference_is_nearly_always_found() {
-    const KEYS: [&str; 5] = ["valid", "optimality", "messages", "converged_at_ms", "bytes"];
+    const KEYS: [&str; 5] = [
+        "valid",
+        "optimality",
+        "messages",
+        "converged_at_ms",
+        "bytes",
+    ];
     let study = study_of(&["a", "b"], 20, &KEYS);
     let claims = (0..1_000).filter(|number| {
         let mut source = stream(*number, Purpose::Sampling, 0);
@@ -348,11 +536,19 @@ fn equal_strategies_are_rarely_said_to_differ_and_a_real_difference_is_nearly_al
                     .collect()
             })
             .collect();
-        let found = results(&study, |variant, seed| drawn[(variant * 20 + seed) as usize].clone());
-        found.summary.contrasts[0].metrics.values().any(MetricContrast::is_certain)
+        let found = results(&study, |variant, seed| {
+            drawn[(variant * 20 + seed) as usize].clone()
+        });
+        found.summary.contrasts[0]
+            .metrics
+            .values()
+            .any(MetricContrast::is_certain)
     });
     let claims = claims.count();
-    assert!(claims <= 70, "{claims} of 1,000 comparisons of equal strategies claim a difference");
+    assert!(
+        claims <= 70,
+        "{claims} of 1,000 comparisons of equal strategies claim a difference"
+    );
 
     let study = study_of(&["a", "b"], 30, &["messages"]);
     let found = (0..1_000).filter(|number| {
@@ -360,19 +556,37 @@ fn equal_strategies_are_rarely_said_to_differ_and_a_real_difference_is_nearly_al
         // The differences have a mean of 1 and a standard deviation of 1.
         let differences: Vec<f64> = (0..30).map(|_| 1.0 + normal(&mut source)).collect();
         let found = results(&study, |variant, seed| {
-            vec![Some(100.0 * seed as f64 + if variant == 1 { differences[seed as usize] } else { 0.0 })]
+            vec![Some(
+                100.0 * seed as f64
+                    + if variant == 1 {
+                        differences[seed as usize]
+                    } else {
+                        0.0
+                    },
+            )]
         });
         found.summary.contrasts[0].metrics["messages"].is_certain()
     });
     let found = found.count();
-    assert!(found >= 950, "a difference of one standard deviation is found in {found} of 1,000 comparisons");
+    assert!(
+        found >= 950,
+        "a difference of one standard deviation is found in {found} of 1,000 comparisons"
+    );
 }
 
 #[test]
 fn nothing_is_compared_if_no_run_is_valid_with_both() {
-    let study = study_of(&["coalition", "cbba"], 5, &["valid", "optimality", "messages"]);
+    let study = study_of(
+        &["coalition", "cbba"],
+        5,
+        &["valid", "optimality", "messages"],
+    );
     let found = results(&study, |variant, seed| {
-        vec![Some(1.0 - variant as f64), Some(1.0 + variant as f64 / 4.0), Some(seed as f64)]
+        vec![
+            Some(1.0 - variant as f64),
+            Some(1.0 + variant as f64 / 4.0),
+            Some(seed as f64),
+        ]
     });
     let contrast = &found.summary.contrasts[0];
     assert_eq!(
@@ -385,37 +599,60 @@ fn nothing_is_compared_if_no_run_is_valid_with_both() {
         "an invalid result has no optimality"
     );
     let headline = found.summary.headline(&["messages"]);
-    assert!(!headline.contains("with"), "few messages are no merit of an invalid result: {headline}");
+    assert!(
+        !headline.contains("with"),
+        "few messages are no merit of an invalid result: {headline}"
+    );
 }
 
 #[test]
 fn the_faster_on_average_is_no_winner_without_a_test() {
-    let times = [[105.0, 90.0, 130.0, 95.0, 104.0, 106.0], [108.0, 95.0, 120.0, 101.0, 112.0, 116.0]];
+    let times = [
+        [105.0, 90.0, 130.0, 95.0, 104.0, 106.0],
+        [108.0, 95.0, 120.0, 101.0, 112.0, 116.0],
+    ];
     let study = study_of(&["classic", "coalition"], 6, &["valid", "converged_at_ms"]);
-    let found =
-        results(&study, |variant, seed| vec![Some(1.0), Some(times[variant as usize][seed as usize])]);
+    let found = results(&study, |variant, seed| {
+        vec![Some(1.0), Some(times[variant as usize][seed as usize])]
+    });
     let sentence = found.summary.contrasts[0].sentence();
     assert!(
-        sentence.starts_with("coalition instead of classic: no difference shown in time to converge (p = "),
+        sentence.starts_with(
+            "coalition instead of classic: no difference shown in time to converge (p = "
+        ),
         "{sentence}"
     );
-    assert_eq!(found.summary.headline(&[]), "2 variants: no test shows a difference");
+    assert_eq!(
+        found.summary.headline(&[]),
+        "2 variants: no test shows a difference"
+    );
 }
 
 #[test]
 fn what_another_field_changes_is_no_noise() {
     let mut study = study_of(&["coalition", "cbba"], 10, &["valid", "messages"]);
     let losses = ["0.0", "0.1", "0.2"].map(str::to_owned).to_vec();
-    study.factors.push(Factor { field: "network.loss".to_owned(), levels: Levels::List(losses) });
+    study.factors.push(Factor {
+        field: "network.loss".to_owned(),
+        levels: Levels::List(losses),
+    });
     // The loss adds thousands of messages, the strategy takes away about 80, with a standard deviation of about 3.
     let found = results(&study, |variant, seed| {
         let (strategy, loss) = (variant / 3, variant % 3);
         let noise = (seed * 7 + variant * 3) % 10;
-        vec![Some(1.0), Some(1_000.0 + 4_000.0 * loss as f64 - 80.0 * strategy as f64 + noise as f64)]
+        vec![
+            Some(1.0),
+            Some(1_000.0 + 4_000.0 * loss as f64 - 80.0 * strategy as f64 + noise as f64),
+        ]
     });
-    let [strategy, loss] = &found.summary.contrasts[..] else { panic!("{:?}", found.summary.contrasts) };
+    let [strategy, loss] = &found.summary.contrasts[..] else {
+        panic!("{:?}", found.summary.contrasts)
+    };
     let messages = strategy.metrics["messages"];
-    assert!(messages.is_certain() && messages.effect < Some(-20.0), "{messages:?}");
+    assert!(
+        messages.is_certain() && messages.effect < Some(-20.0),
+        "{messages:?}"
+    );
     let (most, least) = messages.effect_range.expect("the loss varies, too");
     assert!(most <= least && least < -20.0, "{messages:?}");
     assert_eq!(
@@ -423,62 +660,126 @@ fn what_another_field_changes_is_no_noise() {
         ("0.0", "0.2"),
         "numbers are compared from end to end"
     );
-    assert!(found.summary.headline(&[]).contains("with loss 0.2"), "{}", found.summary.headline(&[]));
+    assert!(
+        found.summary.headline(&[]).contains("with loss 0.2"),
+        "{}",
+        found.summary.headline(&[])
+    );
 }
 
 #[test]
 fn runs_that_are_equal_with_every_seed_are_no_sample_but_certain() {
-    let study = study_of(&["always", "outward"], 3, &["jobs.waiting", "time_to_place_ms.median"]);
-    let found = results(&study, |variant, _| vec![Some([278.0, 0.0][variant as usize]), Some(5.0)]);
-    assert_eq!(found.summary.contrasts[0].metrics["jobs.waiting"].difference.test, Test::None);
-    assert!(!found.summary.drawn && found.summary.contrasts[0].metrics["jobs.waiting"].is_certain());
-    let [always, outward] = &found.summary.variants[..] else { panic!("{:?}", found.summary.variants) };
+    let study = study_of(
+        &["always", "outward"],
+        3,
+        &["jobs.waiting", "time_to_place_ms.median"],
+    );
+    let found = results(&study, |variant, _| {
+        vec![Some([278.0, 0.0][variant as usize]), Some(5.0)]
+    });
+    assert_eq!(
+        found.summary.contrasts[0].metrics["jobs.waiting"]
+            .difference
+            .test,
+        Test::None
+    );
+    assert!(
+        !found.summary.drawn && found.summary.contrasts[0].metrics["jobs.waiting"].is_certain()
+    );
+    let [always, outward] = &found.summary.variants[..] else {
+        panic!("{:?}", found.summary.variants)
+    };
     let has_waiting = |variant: &VariantSummary| variant.has_waiting("time_to_place_ms.median");
-    assert!(has_waiting(always) && !has_waiting(outward), "a wait so far is a lower bound");
+    assert!(
+        has_waiting(always) && !has_waiting(outward),
+        "a wait so far is a lower bound"
+    );
 }
 
 #[test]
 fn a_sentence_says_if_a_wait_seems_short_while_jobs_still_wait() {
     let sentence = |waiting: f64| {
-        let study = study_of(&["near", "far"], 3, &["jobs.waiting", "time_to_place_ms.median"]);
-        let values = |variant: u64| [[waiting, 5.0], [0.0, 50.0]][variant as usize].map(Some).to_vec();
-        results(&study, |variant, _| values(variant)).summary.contrasts[0].sentence()
+        let study = study_of(
+            &["near", "far"],
+            3,
+            &["jobs.waiting", "time_to_place_ms.median"],
+        );
+        let values = |variant: u64| {
+            [[waiting, 5.0], [0.0, 50.0]][variant as usize]
+                .map(Some)
+                .to_vec()
+        };
+        results(&study, |variant, _| values(variant))
+            .summary
+            .contrasts[0]
+            .sentence()
     };
-    assert_eq!(sentence(0.0), "far instead of near: median time to place +45 ms");
-    assert_eq!(sentence(84.0), "far instead of near: waiting jobs −84, median time to place so far +45 ms");
+    assert_eq!(
+        sentence(0.0),
+        "far instead of near: median time to place +45 ms"
+    );
+    assert_eq!(
+        sentence(84.0),
+        "far instead of near: waiting jobs −84, median time to place so far +45 ms"
+    );
 }
 
 #[test]
 fn pairs_in_which_one_run_never_settles_are_counted() {
     let study = study_of(&["coalition", "classic"], 8, &["converged_at_ms"]);
     let found = results(&study, |variant, seed| {
-        vec![Some(100.0 + (seed * 7 % 5) as f64 + 50.0 * variant as f64).filter(|_| variant == 0 || seed > 1)]
+        vec![
+            Some(100.0 + (seed * 7 % 5) as f64 + 50.0 * variant as f64)
+                .filter(|_| variant == 0 || seed > 1),
+        ]
     });
     let sentence = found.summary.contrasts[0].sentence();
-    assert!(sentence.contains("time to converge in 6 of 8 runs +50"), "{sentence}");
+    assert!(
+        sentence.contains("time to converge in 6 of 8 runs +50"),
+        "{sentence}"
+    );
 }
 
 #[test]
 fn only_fields_with_an_influence_are_named_in_the_headline() {
     let mut study = study_of(&["coalition", "classic"], 12, &["valid", "messages"]);
     let losses = ["0.0", "0.1"].map(str::to_owned).to_vec();
-    study.factors.push(Factor { field: "network.loss".to_owned(), levels: Levels::List(losses) });
-    let found =
-        results(&study, |variant, seed| vec![Some(f64::from(variant < 2)), Some((seed % 5) as f64 + 50.0)]);
-    assert_eq!(found.summary.headline(&[]), "valid: 0 % with classic, 100 % with coalition, on average");
+    study.factors.push(Factor {
+        field: "network.loss".to_owned(),
+        levels: Levels::List(losses),
+    });
+    let found = results(&study, |variant, seed| {
+        vec![Some(f64::from(variant < 2)), Some((seed % 5) as f64 + 50.0)]
+    });
+    assert_eq!(
+        found.summary.headline(&[]),
+        "valid: 0 % with classic, 100 % with coalition, on average"
+    );
 }
 
 #[test]
 fn more_seeds_on_the_same_problems_do_not_narrow_an_interval() {
     let interval = |seeds: u64| {
-        let study = Study { problems: Some(4), seeds, ..study_of(&["a", "b"], seeds, &["messages"]) };
+        let study = Study {
+            problems: Some(4),
+            seeds,
+            ..study_of(&["a", "b"], seeds, &["messages"])
+        };
         let run = |number| {
             let place = study.place(number);
-            let value = 10.0 * place.problem as f64 + place.variant as f64 * (1.0 + place.problem as f64);
-            Run { run: number, drawn: true, values: vec![Some(value)], ..Run::default() }
+            let value =
+                10.0 * place.problem as f64 + place.variant as f64 * (1.0 + place.problem as f64);
+            Run {
+                run: number,
+                drawn: true,
+                values: vec![Some(value)],
+                ..Run::default()
+            }
         };
         let runs: Vec<Run> = (0..study.runs()).map(run).collect();
-        contrasts(&study, &runs)[0].metrics["messages"].difference.estimate
+        contrasts(&study, &runs)[0].metrics["messages"]
+            .difference
+            .estimate
     };
     assert_eq!(interval(1), interval(50));
     assert_eq!(interval(1).runs, 4);
@@ -486,9 +787,20 @@ fn more_seeds_on_the_same_problems_do_not_narrow_an_interval() {
 
 #[test]
 fn variants_without_a_common_seed_are_not_called_equal() {
-    let found = results(&study_of(&["classic", "coalition"], 1, &["valid"]), |_, _| vec![Some(1.0)]);
-    let contrast = Contrast { pairs: 0, metrics: Default::default(), ..found.summary.contrasts[0].clone() };
-    assert!(contrast.sentence().starts_with("coalition and classic are not compared"));
+    let found = results(
+        &study_of(&["classic", "coalition"], 1, &["valid"]),
+        |_, _| vec![Some(1.0)],
+    );
+    let contrast = Contrast {
+        pairs: 0,
+        metrics: Default::default(),
+        ..found.summary.contrasts[0].clone()
+    };
+    assert!(
+        contrast
+            .sentence()
+            .starts_with("coalition and classic are not compared")
+    );
 }
 
 #[test]
@@ -501,10 +813,20 @@ fn a_study_stops_if_a_file_changes_between_its_runs() {
     write("it.yaml", scenario);
     write("it.edgelist", "a b\n");
     let levels = Levels::List(vec!["1ms".to_owned(), "2ms".to_owned()]);
-    let factors = vec![Factor { field: "network.latency".to_owned(), levels }];
-    let study =
-        Study { scenarios: vec![folder.path().join("it.yaml")], factors, seeds: 1, ..Study::default() };
-    let (registry, control) = (huddle_runtime::Registry::default(), huddle_runtime::Control::default());
+    let factors = vec![Factor {
+        field: "network.latency".to_owned(),
+        levels,
+    }];
+    let study = Study {
+        scenarios: vec![folder.path().join("it.yaml")],
+        factors,
+        seeds: 1,
+        ..Study::default()
+    };
+    let (registry, control) = (
+        huddle_runtime::Registry::default(),
+        huddle_runtime::Control::default(),
+    );
     let runner = Runner::new(study, "vary", &registry, None).unwrap();
     assert!(runner.run(0, &control).is_ok());
     write("it.edgelist", "a b\nb c\n");

@@ -31,7 +31,11 @@ pub struct Reassignment {
 pub fn bids(recording: &Recording, request: RequestId, bidder: &str) -> Vec<Bid> {
     let all = recording.bids.iter().flat_map(|record| &record.bids);
     let own = all.filter(|bid| bid.request == request.0 && bid.bidder == bidder);
-    own.map(|bid| Bid { at_ms: crate::milliseconds(bid.at), credits: bid.credits }).collect()
+    own.map(|bid| Bid {
+        at_ms: crate::milliseconds(bid.at),
+        credits: bid.credits,
+    })
+    .collect()
 }
 
 /// Whether the bids of a container node were recorded.
@@ -43,12 +47,20 @@ pub fn are_recorded(recording: &Recording, bidder: &str) -> bool {
 /// The reassignments of a request node; `None` if the course was not recorded.
 pub fn reassignments(recording: &Recording, request: &str) -> Option<Vec<Reassignment>> {
     let course = recording.course.as_ref()?;
-    let of_request = course.requests.iter().find(|course| course.name == request)?;
+    let of_request = course
+        .requests
+        .iter()
+        .find(|course| course.name == request)?;
     let before = std::iter::once(&None).chain(&of_request.holder);
-    let changes = izip!(&course.time_ms, before, &of_request.holder).filter(|(_, from, to)| from != to);
+    let changes =
+        izip!(&course.time_ms, before, &of_request.holder).filter(|(_, from, to)| from != to);
     Some(
         changes
-            .map(|(&at_ms, from, to)| Reassignment { at_ms, from: from.clone(), to: to.clone() })
+            .map(|(&at_ms, from, to)| Reassignment {
+                at_ms,
+                from: from.clone(),
+                to: to.clone(),
+            })
             .collect(),
     )
 }
@@ -59,11 +71,20 @@ const BOOSTS_MAX: usize = 4;
 /// The factors by which a strategy raises bids: its parameters whose names end in `_boost`.
 pub fn boosts(plan: &Plan) -> Vec<(&'static str, f64)> {
     let registry = huddle_runtime::Registry::default();
-    let parameters = registry.spec(&plan.bidding.strategy).into_iter().flat_map(|spec| &spec.parameters);
-    let boosts = parameters.filter(|parameter| parameter.name.ends_with("_boost")).filter_map(|parameter| {
-        let set = plan.bidding.parameters.get(parameter.name).or(parameter.default.as_ref());
-        Some((parameter.name, set.and_then(Value::number)?))
-    });
+    let parameters = registry
+        .spec(&plan.bidding.strategy)
+        .into_iter()
+        .flat_map(|spec| &spec.parameters);
+    let boosts = parameters
+        .filter(|parameter| parameter.name.ends_with("_boost"))
+        .filter_map(|parameter| {
+            let set = plan
+                .bidding
+                .parameters
+                .get(parameter.name)
+                .or(parameter.default.as_ref());
+            Some((parameter.name, set.and_then(Value::number)?))
+        });
     boosts.collect()
 }
 
@@ -75,13 +96,18 @@ pub fn boost(boosts: &[(&str, f64)], credits: f64, bids: &[Bid]) -> Option<Strin
     if !factor.is_finite() || is(1.0) {
         return None;
     }
-    let mut choices = (1..=BOOSTS_MAX).flat_map(|count| boosts.iter().combinations_with_replacement(count));
-    let Some(chosen) = choices.find(|chosen| is(chosen.iter().map(|(_, boost)| boost).product())) else {
+    let mut choices =
+        (1..=BOOSTS_MAX).flat_map(|count| boosts.iter().combinations_with_replacement(count));
+    let Some(chosen) = choices.find(|chosen| is(chosen.iter().map(|(_, boost)| boost).product()))
+    else {
         return Some(decimal(factor, 4));
     };
-    let mut names = chosen.into_iter().dedup_with_count().map(|(times, (name, _))| match times {
-        1 => (*name).to_owned(),
-        _ => format!("{name}, {times} times"),
-    });
+    let mut names = chosen
+        .into_iter()
+        .dedup_with_count()
+        .map(|(times, (name, _))| match times {
+            1 => (*name).to_owned(),
+            _ => format!("{name}, {times} times"),
+        });
     Some(format!("{} ({})", decimal(factor, 4), names.join(" and ")))
 }

@@ -18,11 +18,14 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
     }
     let together = together(instance, request);
     let unfit = together.iter().find(|other| {
-        instance.base_credits(node, **other).is_err() || missing_value(instance, node, **other).is_some()
+        instance.base_credits(node, **other).is_err()
+            || missing_value(instance, node, **other).is_some()
     });
     if let Some(other) = unfit {
         let name = instance.request.name(*other);
-        return Some(format!("cannot take {name}, which must be on the same node"));
+        return Some(format!(
+            "cannot take {name}, which must be on the same node"
+        ));
     }
     (!instance.holds(node, together))
         .then(|| "no room for all request nodes that must be on the same node".to_owned())
@@ -30,14 +33,23 @@ pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<
 
 /// This request node, and those that `same` conditions put on the same container node.
 pub fn together(instance: &Instance, request: RequestId) -> Requests {
-    tied(instance, BTreeSet::from([request]), |composition| *composition == Composition::Same)
+    tied(instance, BTreeSet::from([request]), |composition| {
+        *composition == Composition::Same
+    })
 }
 
 /// These request nodes, and all that some compositions tie to them, directly or through others.
 pub fn tied(instance: &Instance, mut tied: Requests, ties: fn(&Composition) -> bool) -> Requests {
-    let all = instance.composition_conditions().map(|(_, condition)| condition);
-    let mut open = all.filter(|it| it.enforce == Enforce::Hard && ties(&it.composition)).collect_vec();
-    while let Some(next) = open.iter().position(|it| it.nodes.iter().any(|node| tied.contains(node))) {
+    let all = instance
+        .composition_conditions()
+        .map(|(_, condition)| condition);
+    let mut open = all
+        .filter(|it| it.enforce == Enforce::Hard && ties(&it.composition))
+        .collect_vec();
+    while let Some(next) = open
+        .iter()
+        .position(|it| it.nodes.iter().any(|node| tied.contains(node)))
+    {
         tied.extend(&open.swap_remove(next).nodes);
     }
     tied
@@ -45,19 +57,31 @@ pub fn tied(instance: &Instance, mut tied: Requests, ties: fn(&Composition) -> b
 
 /// The first attribute that a composition over the request node needs and the container node lacks, with the key of the
 /// condition.
-fn missing_value(instance: &Instance, node: ContainerId, request: RequestId) -> Option<(&str, &'static str)> {
-    instance.composition_conditions().find_map(|(_, condition)| {
-        let needs = condition.enforce == Enforce::Hard && condition.nodes.contains(&request);
-        let attribute = condition.composition.attribute().filter(|_| needs)?;
-        let is_missing = instance.container.attribute(node, attribute).is_none();
-        is_missing.then(|| (attribute, condition.composition.key()))
-    })
+fn missing_value(
+    instance: &Instance,
+    node: ContainerId,
+    request: RequestId,
+) -> Option<(&str, &'static str)> {
+    instance
+        .composition_conditions()
+        .find_map(|(_, condition)| {
+            let needs = condition.enforce == Enforce::Hard && condition.nodes.contains(&request);
+            let attribute = condition.composition.attribute().filter(|_| needs)?;
+            let is_missing = instance.container.attribute(node, attribute).is_none();
+            is_missing.then(|| (attribute, condition.composition.key()))
+        })
 }
 
 fn describe(instance: &Instance, node: ContainerId, request: RequestId, reason: &NoBid) -> String {
     match reason {
         NoBid::Type => {
-            format!("wrong type (not {})", instance.request.nodes[request.index()].fits.iter().join(" or "))
+            format!(
+                "wrong type (not {})",
+                instance.request.nodes[request.index()]
+                    .fits
+                    .iter()
+                    .join(" or ")
+            )
         }
         NoBid::Condition(position) => match &instance.conditions[*position] {
             Condition::Attribute(condition) => failed(instance, node, condition),
@@ -81,10 +105,22 @@ fn failed(instance: &Instance, node: ContainerId, condition: &AttributeCondition
         Test::Eq(wanted) => format!("{attribute} not {wanted}"),
         Test::Neq(unwanted) => format!("{attribute} is {unwanted}"),
         Test::Compare { .. } if value.number().is_none() => format!("{attribute} is not a number"),
-        Test::Compare { ordering: Ordering::Lt, threshold } => format!("{attribute} not below {threshold}"),
-        Test::Compare { ordering: Ordering::Lte, threshold } => format!("{attribute} above {threshold}"),
-        Test::Compare { ordering: Ordering::Gt, threshold } => format!("{attribute} not above {threshold}"),
-        Test::Compare { ordering: Ordering::Gte, threshold } => format!("{attribute} below {threshold}"),
+        Test::Compare {
+            ordering: Ordering::Lt,
+            threshold,
+        } => format!("{attribute} not below {threshold}"),
+        Test::Compare {
+            ordering: Ordering::Lte,
+            threshold,
+        } => format!("{attribute} above {threshold}"),
+        Test::Compare {
+            ordering: Ordering::Gt,
+            threshold,
+        } => format!("{attribute} not above {threshold}"),
+        Test::Compare {
+            ordering: Ordering::Gte,
+            threshold,
+        } => format!("{attribute} below {threshold}"),
         Test::Regex(_) if value.as_text().is_none() => format!("{attribute} is not a string"),
         Test::Regex(pattern) => format!("{attribute} does not match {pattern}"),
         Test::In(_) => format!("{attribute} not {}", condition.test),

@@ -30,10 +30,21 @@ pub enum Shortfall {
 
 impl Shortfall {
     /// Why a stitching leaves out this request node.
-    pub fn of(instance: &Instance, stitching: &Stitching, request: RequestId, time: Duration) -> Self {
+    pub fn of(
+        instance: &Instance,
+        stitching: &Stitching,
+        request: RequestId,
+        time: Duration,
+    ) -> Self {
         let stitched = stitching.stitches().map(|(request, _)| request);
-        let wanted = tied(instance, stitched.chain([request]).collect(), Composition::all_or_none);
-        let added = wanted.iter().filter(|other| **other != request && stitching.get(**other).is_none());
+        let wanted = tied(
+            instance,
+            stitched.chain([request]).collect(),
+            Composition::all_or_none,
+        );
+        let added = wanted
+            .iter()
+            .filter(|other| **other != request && stitching.get(**other).is_none());
         let mut narrowed = instance.clone();
         for id in instance.request.ids().filter(|id| !wanted.contains(id)) {
             narrowed.request.nodes[id.index()].fits.clear();
@@ -43,8 +54,14 @@ impl Shortfall {
             Finding::Unknown => Self::Unknown,
             Finding::Conflict(conflict) => Self::Conflict {
                 smallest: conflict.is_smallest(),
-                tied_to: added.map(|other| instance.request.name(*other).to_owned()).collect(),
-                demands: conflict.demands.iter().map(|demand| demand.describe(instance)).collect(),
+                tied_to: added
+                    .map(|other| instance.request.name(*other).to_owned())
+                    .collect(),
+                demands: conflict
+                    .demands
+                    .iter()
+                    .map(|demand| demand.describe(instance))
+                    .collect(),
             },
         }
     }

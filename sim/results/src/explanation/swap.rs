@@ -25,46 +25,83 @@ impl Swap {
 }
 
 /// Moves `request`, and all request nodes that must be on the same node, to `node`.
-pub fn of(instance: &Instance, stitching: &Stitching, request: RequestId, node: ContainerId) -> Swap {
+pub fn of(
+    instance: &Instance,
+    stitching: &Stitching,
+    request: RequestId,
+    node: ContainerId,
+) -> Swap {
     let mut swapped = stitching.clone();
-    together(instance, request).into_iter().for_each(|moved| swapped.set(moved, Some(node)));
+    together(instance, request)
+        .into_iter()
+        .for_each(|moved| swapped.set(moved, Some(node)));
     let mut before = instance.violations(stitching);
     let (mut breaks, mut still_broken) = (Vec::new(), Vec::new());
     for violation in instance.violations(&swapped) {
         let is_same = |old: &Violation| {
-            demand(old, stitching) == demand(&violation, &swapped) && old.condition == violation.condition
+            demand(old, stitching) == demand(&violation, &swapped)
+                && old.condition == violation.condition
         };
         match before.iter().position(is_same) {
             Some(position) => still_broken.push(named(instance, &before.remove(position))),
             None => {
                 let condition = composition(instance, &violation);
-                let because = condition.and_then(|condition| reason(instance, &swapped, condition, request));
+                let because =
+                    condition.and_then(|condition| reason(instance, &swapped, condition, request));
                 let because = because.as_ref().unwrap_or(&violation.message);
-                breaks.push(format!("breaks {} ({because})", named(instance, &violation)));
+                breaks.push(format!(
+                    "breaks {} ({because})",
+                    named(instance, &violation)
+                ));
             }
         }
     }
-    let mends = before.iter().map(|violation| named(instance, violation)).collect();
-    let gain = breaks.is_empty().then(|| instance.welfare(&swapped) - instance.welfare(stitching));
-    Swap { breaks, mends, still_broken, gain }
+    let mends = before
+        .iter()
+        .map(|violation| named(instance, violation))
+        .collect();
+    let gain = breaks
+        .is_empty()
+        .then(|| instance.welfare(&swapped) - instance.welfare(stitching));
+    Swap {
+        breaks,
+        mends,
+        still_broken,
+        gain,
+    }
 }
 
 /// Distinguishes violations without a condition: by their rule and, for limits of one container node, by that node.
 fn demand<'v>(violation: &'v Violation, stitching: &Stitching) -> (&'v str, Option<ContainerId>) {
-    let limited = violation.nodes.first().filter(|_| violation.condition.is_none());
-    (&violation.rule, limited.and_then(|request| stitching.get(*request)))
+    let limited = violation
+        .nodes
+        .first()
+        .filter(|_| violation.condition.is_none());
+    (
+        &violation.rule,
+        limited.and_then(|request| stitching.get(*request)),
+    )
 }
 
 /// The condition that is broken, if it is over several request nodes.
-fn composition<'i>(instance: &'i Instance, violation: &Violation) -> Option<&'i CompositionCondition> {
-    let Condition::Composition(condition) = &instance.conditions[violation.condition?] else { return None };
+fn composition<'i>(
+    instance: &'i Instance,
+    violation: &Violation,
+) -> Option<&'i CompositionCondition> {
+    let Condition::Composition(condition) = &instance.conditions[violation.condition?] else {
+        return None;
+    };
     Some(condition)
 }
 
 /// The rule that is broken, with the request nodes of a composition.
 fn named(instance: &Instance, violation: &Violation) -> String {
-    let nodes = composition(instance, violation).map(|it| names(instance, it.nodes.clone()).join(", "));
-    nodes.map_or_else(|| violation.rule.clone(), |nodes| format!("`{}` over {nodes}", violation.rule))
+    let nodes =
+        composition(instance, violation).map(|it| names(instance, it.nodes.clone()).join(", "));
+    nodes.map_or_else(
+        || violation.rule.clone(),
+        |nodes| format!("`{}` over {nodes}", violation.rule),
+    )
 }
 
 /// The other request node with which a moved one breaks a composition condition, and why.
@@ -83,13 +120,18 @@ fn reason(
     }
     held.find_map(|(other, holder)| {
         let (holder, name, own_name) = (holder?, container.name(holder?), container.name(node));
-        let values =
-            |attribute| container.attribute(node, attribute).zip(container.attribute(holder, attribute));
+        let values = |attribute| {
+            container
+                .attribute(node, attribute)
+                .zip(container.attribute(holder, attribute))
+        };
         match &condition.composition {
             Composition::Diff => (holder == node).then(|| format!("{name} holds {other}")),
             Composition::Share(attribute) => {
                 let (own, theirs) = values(attribute).filter(|(own, theirs)| own != theirs)?;
-                Some(format!("{own_name} has {own}; {name}, which holds {other}, has {theirs}"))
+                Some(format!(
+                    "{own_name} has {own}; {name}, which holds {other}, has {theirs}"
+                ))
             }
             Composition::Nshare(attribute) => {
                 let (_, theirs) = values(attribute).filter(|(own, theirs)| own == theirs)?;
@@ -106,9 +148,16 @@ const PINNED: &str = "\u{0}pinned";
 /// The instance in which only one container node can take a request node.
 pub fn pinned(instance: &Instance, request: RequestId, node: ContainerId) -> Instance {
     let mut pinned = instance.clone();
-    pinned.container.set_attribute(node, PINNED, Some(Value::Boolean(true)));
+    pinned
+        .container
+        .set_attribute(node, PINNED, Some(Value::Boolean(true)));
     let (attribute, test, enforce) = (PINNED.to_owned(), Test::Exists, Enforce::Hard);
-    let condition = AttributeCondition { node: request, attribute, test, enforce };
+    let condition = AttributeCondition {
+        node: request,
+        attribute,
+        test,
+        enforce,
+    };
     pinned.conditions.push(Condition::Attribute(condition));
     pinned
 }

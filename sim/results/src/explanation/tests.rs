@@ -12,8 +12,9 @@ use super::*;
 use crate::summarise::{by_name, summarise, violations};
 
 fn run(plan: &Plan, seed: u64) -> Recording {
-    let outcome =
-        Registry::default().run(plan, seed, None, &Control::default()).expect("nothing is recorded");
+    let outcome = Registry::default()
+        .run(plan, seed, None, &Control::default())
+        .expect("nothing is recorded");
     let summary = summarise(plan, seed, &outcome, Measured::default());
     Recording {
         summary,
@@ -28,7 +29,11 @@ fn run(plan: &Plan, seed: u64) -> Recording {
 }
 
 fn settings() -> Settings {
-    Settings { rivals: usize::MAX, alternatives: usize::MAX, time: Duration::from_secs(20) }
+    Settings {
+        rivals: usize::MAX,
+        alternatives: usize::MAX,
+        time: Duration::from_secs(20),
+    }
 }
 
 #[test]
@@ -36,11 +41,22 @@ fn every_container_node_of_the_part_is_explained_once() {
     for seed in 0..200 {
         let plan = Plan::new("random", instances::random(seed, &Mix::everything()));
         let recording = run(&plan, seed);
-        let explainer = Explainer::new(&plan, &recording, Settings { alternatives: 0, ..settings() });
+        let explainer = Explainer::new(
+            &plan,
+            &recording,
+            Settings {
+                alternatives: 0,
+                ..settings()
+            },
+        );
         let explainer = explainer.expect("the recording is of this plan");
         for request in explainer.requests() {
             let explanation = explainer.explain(request);
-            let ruled_out: usize = explanation.ruled_out.iter().map(|ruled_out| ruled_out.nodes).sum();
+            let ruled_out: usize = explanation
+                .ruled_out
+                .iter()
+                .map(|ruled_out| ruled_out.nodes)
+                .sum();
             let all = plan.instance.container.len();
             let bidders = explanation.rivals.len() + usize::from(explanation.holder.is_some());
             assert_eq!(bidders, explanation.bidders, "seed {seed}");
@@ -55,18 +71,33 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
     for seed in 0..120 {
         let plan = Plan::new("random", instances::random(900 + seed, &Mix::coupled()));
         let recording = run(&plan, seed);
-        let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
-        let run = (recording.summary.request().stitching.len(), recording.summary.request().welfare);
+        let explainer =
+            Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
+        let run = (
+            recording.summary.request().stitching.len(),
+            recording.summary.request().welfare,
+        );
         for request in explainer.requests() {
             for rival in explainer.explain(request).rivals {
                 let found = rival.alternative.expect("all were asked for");
                 assert!(found.proven, "seed {seed}");
-                assert!((found.stitched, found.welfare) <= run, "seed {seed}: {rival:?} beats {run:?}");
-                assert!(!rival.why.contains("not the best"), "seed {seed}: {rival:?}");
-                let node = plan.instance.container.find(&rival.node).expect("it exists");
+                assert!(
+                    (found.stitched, found.welfare) <= run,
+                    "seed {seed}: {rival:?} beats {run:?}"
+                );
+                assert!(
+                    !rival.why.contains("not the best"),
+                    "seed {seed}: {rival:?}"
+                );
+                let node = plan
+                    .instance
+                    .container
+                    .find(&rival.node)
+                    .expect("it exists");
                 let pinned = swap::pinned(&plan.instance, request, node);
-                let (best, welfare) = exhaustive::best_of_part(&pinned, explainer.component, u64::MAX)
-                    .expect("no limit is set");
+                let (best, welfare) =
+                    exhaustive::best_of_part(&pinned, explainer.component, u64::MAX)
+                        .expect("no limit is set");
                 assert_eq!(
                     (found.stitched, found.welfare),
                     (best.stitched(), welfare.to_f64()),
@@ -78,31 +109,51 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
             }
         }
     }
-    assert!(compared > 500 && left_out > 20, "{compared} compared, {left_out} left out");
+    assert!(
+        compared > 500 && left_out > 20,
+        "{compared} compared, {left_out} left out"
+    );
 }
 
 #[test]
 fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_welfare() {
     let (mut valid, mut broken) = (0, 0);
     for seed in 0..150 {
-        let plan = Plan::new("random", instances::random(4_000 + seed, &Mix::everything()));
+        let plan = Plan::new(
+            "random",
+            instances::random(4_000 + seed, &Mix::everything()),
+        );
         let recording = run(&plan, seed);
-        let settings = Settings { alternatives: 0, ..settings() };
-        let explainer = Explainer::new(&plan, &recording, settings).expect("the recording is of this plan");
+        let settings = Settings {
+            alternatives: 0,
+            ..settings()
+        };
+        let explainer =
+            Explainer::new(&plan, &recording, settings).expect("the recording is of this plan");
         let before = plan.instance.violations(&explainer.stitching).len();
         for request in explainer.requests() {
             let together = obstacle::together(&plan.instance, request);
             for rival in explainer.explain(request).rivals {
-                let node = plan.instance.container.find(&rival.node).expect("it exists");
+                let node = plan
+                    .instance
+                    .container
+                    .find(&rival.node)
+                    .expect("it exists");
                 let mut swapped = explainer.stitching.clone();
-                together.iter().for_each(|request| swapped.set(*request, Some(node)));
+                together
+                    .iter()
+                    .for_each(|request| swapped.set(*request, Some(node)));
                 let violations = plan.instance.violations(&swapped);
-                assert_eq!(rival.gain.is_some(), violations.len() <= before, "seed {seed}: {rival:?}");
+                assert_eq!(
+                    rival.gain.is_some(),
+                    violations.len() <= before,
+                    "seed {seed}: {rival:?}"
+                );
                 match rival.gain {
                     None => broken += 1,
                     Some(gain) => {
-                        let welfare =
-                            plan.instance.welfare(&swapped) - plan.instance.welfare(&explainer.stitching);
+                        let welfare = plan.instance.welfare(&swapped)
+                            - plan.instance.welfare(&explainer.stitching);
                         assert_eq!(gain, welfare.to_f64(), "seed {seed}");
                         valid += 1;
                     }
@@ -110,7 +161,10 @@ fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_we
             }
         }
     }
-    assert!(valid > 200 && broken > 200, "{valid} valid, {broken} broken");
+    assert!(
+        valid > 200 && broken > 200,
+        "{valid} valid, {broken} broken"
+    );
 }
 
 fn of_text(text: &str) -> Plan {
@@ -144,16 +198,40 @@ conditions:
 fn an_unstitched_request_node_lists_how_many_nodes_each_condition_rules_out_and_what_conflicts() {
     let plan = of_text(COLLIDING);
     let recording = run(&plan, 1);
-    let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
+    let explainer =
+        Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
     let z = explainer.explain(explainer.find("z").expect("it exists"));
-    let reasons: Vec<(usize, &str)> =
-        z.ruled_out.iter().map(|ruled_out| (ruled_out.nodes, ruled_out.reason.as_str())).collect();
-    assert_eq!(reasons, [(3, "rank not above 10"), (1, "no `rank`"), (1, "wrong type (not a)")]);
+    let reasons: Vec<(usize, &str)> = z
+        .ruled_out
+        .iter()
+        .map(|ruled_out| (ruled_out.nodes, ruled_out.reason.as_str()))
+        .collect();
+    assert_eq!(
+        reasons,
+        [
+            (3, "rank not above 10"),
+            (1, "no `rank`"),
+            (1, "wrong type (not a)")
+        ]
+    );
     let y = explainer.explain(explainer.find("y").expect("it exists"));
     assert_eq!(y.bidders, 1);
-    let demands = ["mapping of x", "mapping of y", "rank gt 5 for x", "rank gt 5 for y", "diff over x, y"];
+    let demands = [
+        "mapping of x",
+        "mapping of y",
+        "rank gt 5 for x",
+        "rank gt 5 for y",
+        "diff over x, y",
+    ];
     let demands = demands.map(str::to_owned).to_vec();
-    assert_eq!(y.shortfall, Some(Shortfall::Conflict { demands, smallest: true, tied_to: Vec::new() }));
+    assert_eq!(
+        y.shortfall,
+        Some(Shortfall::Conflict {
+            demands,
+            smallest: true,
+            tied_to: Vec::new()
+        })
+    );
 }
 
 #[test]
@@ -161,30 +239,52 @@ fn a_boosted_bid_names_its_boosts() {
     let mut plan = of_text(COLLIDING);
     plan.bidding.strategy = "classic".to_owned();
     let boosts = auction::boosts(&plan);
-    let bid = |credits| Bid { at_ms: 0.0, credits };
+    let bid = |credits| Bid {
+        at_ms: 0.0,
+        credits,
+    };
     let boost = |credits, last: f64| {
-        auction::boost(&boosts, credits, &[bid(Some(credits)), bid(Some(last)), bid(None)])
+        auction::boost(
+            &boosts,
+            credits,
+            &[bid(Some(credits)), bid(Some(last)), bid(None)],
+        )
     };
     assert_eq!(boost(4.0, 6.0).as_deref(), Some("1.5 (assigned_boost)"));
     assert_eq!(boost(4.0, 5.0).as_deref(), Some("1.25 (bid_boost)"));
-    assert_eq!(boost(4.0, 7.5).as_deref(), Some("1.875 (assigned_boost and bid_boost)"));
-    assert_eq!(boost(4.0, 9.0).as_deref(), Some("2.25 (assigned_boost, 2 times)"));
-    assert_eq!((boost(4.0, 4.0), auction::boost(&boosts, 4.0, &[])), (None, None));
+    assert_eq!(
+        boost(4.0, 7.5).as_deref(),
+        Some("1.875 (assigned_boost and bid_boost)")
+    );
+    assert_eq!(
+        boost(4.0, 9.0).as_deref(),
+        Some("2.25 (assigned_boost, 2 times)")
+    );
+    assert_eq!(
+        (boost(4.0, 4.0), auction::boost(&boosts, 4.0, &[])),
+        (None, None)
+    );
 }
 
 #[test]
 fn a_request_node_that_does_not_exist_and_a_recording_of_another_run_are_refused() {
     let plan = of_text(COLLIDING);
     let recording = run(&plan, 1);
-    let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
+    let explainer =
+        Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
     let message = explainer.find("q").expect_err("there is none").to_string();
     assert_eq!(message, "no request node \"q\"; the request has x, y, z");
     let other = Plan::new("other", instances::random(3, &Mix::medium()));
     assert!(Explainer::new(&other, &recording, settings()).is_err());
     let mut with_other_credits = recording.clone();
     with_other_credits.summary.request_mut().welfare += 0.001;
-    let error = Explainer::new(&plan, &with_other_credits, settings()).err().expect("the welfare differs");
-    assert!(error.to_string().contains("credits that give a welfare of"), "{error}");
+    let error = Explainer::new(&plan, &with_other_credits, settings())
+        .err()
+        .expect("the welfare differs");
+    assert!(
+        error.to_string().contains("credits that give a welfare of"),
+        "{error}"
+    );
 }
 
 /// Replaces the run's stitching by one with random bidders, whatever that breaks.
@@ -194,8 +294,15 @@ fn restitch(plan: &Plan, recording: &mut Recording, seed: u64) -> Stitching {
     for (position, request) in instance.request.ids().enumerate() {
         let bids = |node: &ContainerId| instance.base_credits(*node, request).is_ok();
         let bidders: Vec<ContainerId> = instance.container.nodes().filter(bids).collect();
-        let drawn = huddle_problem::random::unit(huddle_problem::random::mix(1_000 * seed + position as u64));
-        stitching.set(request, bidders.get((drawn * bidders.len() as f64) as usize).copied());
+        let drawn = huddle_problem::random::unit(huddle_problem::random::mix(
+            1_000 * seed + position as u64,
+        ));
+        stitching.set(
+            request,
+            bidders
+                .get((drawn * bidders.len() as f64) as usize)
+                .copied(),
+        );
     }
     recording.summary.request_mut().stitching = by_name(instance, &stitching);
     recording.summary.request_mut().welfare = instance.welfare(&stitching).to_f64();
@@ -208,44 +315,77 @@ fn restitch(plan: &Plan, recording: &mut Recording, seed: u64) -> Stitching {
 fn what_a_swap_mends_and_breaks_agrees_with_the_violations_before_and_after_it() {
     let (mut mended, mut kept, mut invalid) = (0, 0, 0);
     for seed in 0..250 {
-        let plan = Plan::new("random", instances::random(9_000 + seed, &Mix::everything()));
+        let plan = Plan::new(
+            "random",
+            instances::random(9_000 + seed, &Mix::everything()),
+        );
         let instance = &plan.instance;
         let mut recording = run(&plan, seed);
         let stitching = restitch(&plan, &mut recording, seed);
         let before = instance.violations(&stitching).len();
-        let settings = Settings { alternatives: 0, ..settings() };
-        let explainer = Explainer::new(&plan, &recording, settings).expect("the recording is of this plan");
+        let settings = Settings {
+            alternatives: 0,
+            ..settings()
+        };
+        let explainer =
+            Explainer::new(&plan, &recording, settings).expect("the recording is of this plan");
         for request in explainer.requests() {
             let explanation = explainer.explain(request);
             assert_eq!(explanation.valid, before == 0, "seed {seed}");
             let parts = recording.summary.request().violations.iter();
             assert_eq!(
                 explanation.violations.len(),
-                parts.filter(|part| part.nodes.contains(&explanation.request)).count()
+                parts
+                    .filter(|part| part.nodes.contains(&explanation.request))
+                    .count()
             );
             for rival in explanation.rivals {
                 let node = instance.container.find(&rival.node).expect("it exists");
                 let mut swapped = stitching.clone();
                 let moved = obstacle::together(instance, request);
-                moved.iter().for_each(|request| swapped.set(*request, Some(node)));
+                moved
+                    .iter()
+                    .for_each(|request| swapped.set(*request, Some(node)));
                 let after = instance.violations(&swapped).len();
                 assert_eq!(rival.valid, after == 0, "seed {seed}: {rival:?}");
-                assert_eq!(before + rival.breaks.len(), after + rival.mends.len(), "seed {seed}: {rival:?}");
-                assert_eq!(rival.gain.is_some(), rival.breaks.is_empty(), "seed {seed}: {rival:?}");
+                assert_eq!(
+                    before + rival.breaks.len(),
+                    after + rival.mends.len(),
+                    "seed {seed}: {rival:?}"
+                );
+                assert_eq!(
+                    rival.gain.is_some(),
+                    rival.breaks.is_empty(),
+                    "seed {seed}: {rival:?}"
+                );
                 if before == 0 {
                     continue;
                 }
                 invalid += 1;
-                assert!(!rival.why.contains("not the best"), "beside an invalid one: {rival:?}");
-                assert_eq!(rival.why.contains("be valid"), rival.valid, "seed {seed}: {rival:?}");
+                assert!(
+                    !rival.why.contains("not the best"),
+                    "beside an invalid one: {rival:?}"
+                );
+                assert_eq!(
+                    rival.why.contains("be valid"),
+                    rival.valid,
+                    "seed {seed}: {rival:?}"
+                );
                 let stays = rival.breaks.is_empty() && after > 0;
-                assert_eq!(rival.why.contains("stays broken"), stays, "seed {seed}: {rival:?}");
+                assert_eq!(
+                    rival.why.contains("stays broken"),
+                    stays,
+                    "seed {seed}: {rival:?}"
+                );
                 mended += usize::from(rival.valid);
                 kept += usize::from(stays);
             }
         }
     }
-    assert!(mended > 50 && kept > 50 && invalid > 500, "{mended} mended, {kept} kept, {invalid} invalid");
+    assert!(
+        mended > 50 && kept > 50 && invalid > 500,
+        "{mended} mended, {kept} kept, {invalid} invalid"
+    );
 }
 
 #[test]
@@ -254,14 +394,31 @@ fn unlisted_rivals_with_as_many_credits_as_the_last_listed_one_are_counted_separ
     for seed in 0..100 {
         let plan = Plan::new("random", instances::random(500 + seed, &Mix::everything()));
         let recording = run(&plan, seed);
-        let settings = Settings { rivals: 1, alternatives: 0, ..settings() };
-        let explainer = Explainer::new(&plan, &recording, settings).expect("the recording is of this plan");
-        let whole = Explainer::new(&plan, &recording, Settings { alternatives: 0, ..self::settings() });
+        let settings = Settings {
+            rivals: 1,
+            alternatives: 0,
+            ..settings()
+        };
+        let explainer =
+            Explainer::new(&plan, &recording, settings).expect("the recording is of this plan");
+        let whole = Explainer::new(
+            &plan,
+            &recording,
+            Settings {
+                alternatives: 0,
+                ..self::settings()
+            },
+        );
         let whole = whole.expect("the recording is of this plan");
         for request in explainer.requests() {
             let (listed, all) = (explainer.explain(request), whole.explain(request).rivals);
-            let [last] = listed.rivals.as_slice() else { continue };
-            let as_much = all[1..].iter().filter(|rival| rival.credits == last.credits).count();
+            let [last] = listed.rivals.as_slice() else {
+                continue;
+            };
+            let as_much = all[1..]
+                .iter()
+                .filter(|rival| rival.credits == last.credits)
+                .count();
             assert_eq!(
                 (listed.rivals_more, listed.rivals_more_equal),
                 (all.len() - 1, as_much),
@@ -290,11 +447,22 @@ events: [{at: 1s, crash: a}]
 fn nodes_that_were_lost_neither_complete_a_stitching_nor_compete_for_it() {
     let plan = of_text(FEW_ZONES);
     let recording = run(&plan, 1);
-    let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
+    let explainer =
+        Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
     let left_out = explainer.explain(explainer.find("t").expect("it exists"));
-    assert_eq!((left_out.holder, left_out.nodes, left_out.bidders), (None, plan.instance.container.len(), 2));
-    assert!(matches!(left_out.shortfall, Some(Shortfall::Conflict { .. })), "{:?}", left_out.shortfall);
-    let alternatives = left_out.rivals.iter().map(|rival| rival.alternative.expect("it was sought").stitched);
+    assert_eq!(
+        (left_out.holder, left_out.nodes, left_out.bidders),
+        (None, plan.instance.container.len(), 2)
+    );
+    assert!(
+        matches!(left_out.shortfall, Some(Shortfall::Conflict { .. })),
+        "{:?}",
+        left_out.shortfall
+    );
+    let alternatives = left_out
+        .rivals
+        .iter()
+        .map(|rival| rival.alternative.expect("it was sought").stitched);
     assert_eq!(alternatives.collect::<Vec<_>>(), [2, 2]);
 }
 
@@ -305,7 +473,8 @@ fn a_reason_names_the_request_nodes_that_would_move_too() {
 request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}, y: {type: t, scores: {A: 10, B: 1}}}}\nconditions: [{same: {nodes: [x, y]}}]",
     );
     let recording = run(&plan, 1);
-    let explainer = Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
+    let explainer =
+        Explainer::new(&plan, &recording, settings()).expect("the recording is of this plan");
     let x = explainer.explain(explainer.find("x").expect("it exists"));
     assert_eq!(x.rivals[0].why, "together with y: worth 5 less");
 }

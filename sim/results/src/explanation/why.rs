@@ -23,23 +23,40 @@ impl Explainer<'_> {
         swap: &Swap,
         best: Option<Alternative>,
     ) -> String {
-        let [breaks, mends, stays] =
-            [swap.breaks.join("; "), swap.mends.join(", "), swap.still_broken.join(", ")];
-        let direct = match (swap.gain.map(difference), mends.is_empty(), stays.is_empty()) {
+        let [breaks, mends, stays] = [
+            swap.breaks.join("; "),
+            swap.mends.join(", "),
+            swap.still_broken.join(", "),
+        ];
+        let direct = match (
+            swap.gain.map(difference),
+            mends.is_empty(),
+            stays.is_empty(),
+        ) {
             (None, true, _) => breaks,
             (None, false, _) => format!("{breaks}, though it would mend {mends}"),
-            (Some(worth), false, true) => format!("would mend {mends} and be valid, {worth}: {NOT_VALID}"),
-            (Some(worth), false, false) => format!("would mend {mends}, {worth}, but {stays} stays broken"),
+            (Some(worth), false, true) => {
+                format!("would mend {mends} and be valid, {worth}: {NOT_VALID}")
+            }
+            (Some(worth), false, false) => {
+                format!("would mend {mends}, {worth}, but {stays} stays broken")
+            }
             (Some(worth), true, false) => format!("{worth}, and {stays} stays broken"),
-            (Some(_), true, true) => self.compare_valid(request, node, swap.gain.unwrap_or(Credits::ZERO)),
+            (Some(_), true, true) => {
+                self.compare_valid(request, node, swap.gain.unwrap_or(Credits::ZERO))
+            }
         };
-        let others = together(&self.instance, request).into_iter().filter(|other| *other != request);
+        let others = together(&self.instance, request)
+            .into_iter()
+            .filter(|other| *other != request);
         let direct = match &names(&self.instance, others)[..] {
             [] => direct,
             others => format!("together with {}: {direct}", list(others)),
         };
         match best {
-            Some(best) if !swap.is_valid() => format!("{direct}; {}", self.compare_best(request, best)),
+            Some(best) if !swap.is_valid() => {
+                format!("{direct}; {}", self.compare_best(request, best))
+            }
             _ => direct,
         }
     }
@@ -62,9 +79,21 @@ impl Explainer<'_> {
 
     /// Compares the run's stitching with the best one in which the rival holds the request node.
     fn compare_best(&self, request: RequestId, best: Alternative) -> String {
-        let Alternative { stitched, welfare, holds, proven } = best;
-        let (name, before) = (self.instance.request.name(request), self.stitching.stitched());
-        let with_it = if proven { "the best stitching with it" } else { "a stitching with it" };
+        let Alternative {
+            stitched,
+            welfare,
+            holds,
+            proven,
+        } = best;
+        let (name, before) = (
+            self.instance.request.name(request),
+            self.stitching.stitched(),
+        );
+        let with_it = if proven {
+            "the best stitching with it"
+        } else {
+            "a stitching with it"
+        };
         let gain = welfare - self.instance.welfare(&self.stitching).to_f64();
         // It can be beyond the limit of one bid.
         let gain = Credits::from_micros((gain * 1e6).round() as i64);
@@ -81,11 +110,17 @@ impl Explainer<'_> {
             }
             (Less, _) => format!("{with_it} leaves {} more unstitched", before - stitched),
             (Greater, _) => {
-                format!("{with_it} stitches {} more: this one is not the best", stitched - before)
+                format!(
+                    "{with_it} stitches {} more: this one is not the best",
+                    stitched - before
+                )
             }
             (Equal, Less) => format!("{with_it} is {}", difference(gain)),
             (Equal, Equal) => format!("{with_it} is worth as much"),
-            (Equal, Greater) => format!("{with_it} is {}: this one is not the best", difference(gain)),
+            (Equal, Greater) => format!(
+                "{with_it} is {}: this one is not the best",
+                difference(gain)
+            ),
         }
     }
 }

@@ -17,10 +17,19 @@ use crate::milliseconds;
 pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
     let record = |auction: &Auction| {
         let job = outcome.jobs.get(auction.job as usize)?.job;
-        let first = outcome.stays().filter(|stay| stay.job == auction.job).min_by_key(|stay| stay.started);
+        let first = outcome
+            .stays()
+            .filter(|stay| stay.job == auction.job)
+            .min_by_key(|stay| stay.started);
         let mut nodes = IndexSet::from([job.entry]);
         let mut position = |node: ContainerId| nodes.insert_full(node).0 as u32;
-        let said = |Said { from, to, sent, heard, step }: &Said| SaidRecord {
+        let said = |Said {
+                        from,
+                        to,
+                        sent,
+                        heard,
+                        step,
+                    }: &Said| SaidRecord {
             from: position(*from),
             to: position(*to),
             sent_ms: milliseconds(*sent),
@@ -29,7 +38,11 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
         };
         let messages = auction.messages.iter().map(said).collect();
         let places = first.iter().flat_map(|stay| &stay.places);
-        let winners = places.map(|place| position(place.node)).sorted_unstable().dedup().collect();
+        let winners = places
+            .map(|place| position(place.node))
+            .sorted_unstable()
+            .dedup()
+            .collect();
         Some(AuctionRecord {
             job: auction.job,
             kind: workload(plan).kinds[job.kind as usize].name.to_string(),
@@ -37,7 +50,10 @@ pub fn records(plan: &Plan, outcome: &JobsOutcome) -> Vec<AuctionRecord> {
             started_ms: first.map(|stay| milliseconds(stay.started)),
             winners,
             messages,
-            nodes: nodes.iter().map(|node| plan.instance.container.name(*node).to_owned()).collect(),
+            nodes: nodes
+                .iter()
+                .map(|node| plan.instance.container.name(*node).to_owned())
+                .collect(),
         })
     };
     outcome.auctions.iter().filter_map(record).collect()

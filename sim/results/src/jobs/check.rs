@@ -18,7 +18,9 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use fixedbitset::FixedBitSet;
 use huddle_agent::contract_net::ContractNet;
 use huddle_agent::control_plane::ControlPlane;
-use huddle_problem::model::{Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value};
+use huddle_problem::model::{
+    Composition, Container, ContainerId, Enforce, LinkId, RequestId, Value,
+};
 use huddle_problem::plan::{Nanos, Plan, RuntimeKind, SECOND};
 use huddle_problem::workload::outcome::{JobRecord, JobState, JobsOutcome, Reservation, Stay};
 use huddle_problem::workload::placement::Place;
@@ -35,15 +37,33 @@ type Supply = (ContainerId, usize, Option<u16>);
 
 /// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is at rest. `quiet_for` is how long
 /// after its end nothing is known to have happened to jobs.
-pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, quiet_for: Nanos) -> Vec<PropertySummary> {
+pub fn properties(
+    plan: &Plan,
+    seed: u64,
+    outcome: &JobsOutcome,
+    quiet_for: Nanos,
+) -> Vec<PropertySummary> {
     let (workload, network) = (super::workload(plan), Network::new(plan, seed));
     // Messages about room may still be on their way, and a node that is cut off keeps room until its lease ends.
     let is_at_rest = quiet_for >= SECOND + network.patience;
-    let checker = Checker { plan, workload, outcome, reservations: outcome.all_reservations(), network };
-    let cut_at = if is_at_rest { Nanos::MAX } else { outcome.ended_at };
+    let checker = Checker {
+        plan,
+        workload,
+        outcome,
+        reservations: outcome.all_reservations(),
+        network,
+    };
+    let cut_at = if is_at_rest {
+        Nanos::MAX
+    } else {
+        outcome.ended_at
+    };
     let mut verdicts = vec![
         ("not_oversubscribed", checker.not_oversubscribed()),
-        ("one_state", outcome.jobs.iter().enumerate().try_for_each(one_state)),
+        (
+            "one_state",
+            outcome.jobs.iter().enumerate().try_for_each(one_state),
+        ),
         ("nothing_leaks", checker.nothing_leaks()),
         ("placed_whole", checker.placed_whole()),
         ("never_twice", checker.never_twice(cut_at)),
@@ -59,7 +79,10 @@ pub fn properties(plan: &Plan, seed: u64, outcome: &JobsOutcome, quiet_for: Nano
         ));
     }
     verdicts.retain(|(name, _)| is_at_rest || *name != "nothing_leaks");
-    verdicts.into_iter().map(|(name, verdict)| PropertySummary::new(name, verdict)).collect()
+    verdicts
+        .into_iter()
+        .map(|(name, verdict)| PropertySummary::new(name, verdict))
+        .collect()
 }
 
 /// A time in whole milliseconds, for messages.
@@ -68,13 +91,23 @@ fn ms(time: Nanos) -> u64 {
 }
 
 /// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the reservations, in time order.
-fn is_overruled(workload: &Workload, outcome: &JobsOutcome, all: &[Reservation], stay: &Stay) -> bool {
+fn is_overruled(
+    workload: &Workload,
+    outcome: &JobsOutcome,
+    all: &[Reservation],
+    stay: &Stay,
+) -> bool {
     let priority = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].priority;
     let is_higher = |other: &Reservation| {
-        priority(other.job) > priority(stay.job) && stay.places.iter().any(|place| place.node == other.node)
+        priority(other.job) > priority(stay.job)
+            && stay.places.iter().any(|place| place.node == other.node)
     };
     let later = &all[all.partition_point(|it| it.from < stay.ended)..];
-    workload.has_priorities() && later.iter().take_while(|it| it.from <= stay.ended + PATIENCE).any(is_higher)
+    workload.has_priorities()
+        && later
+            .iter()
+            .take_while(|it| it.from <= stay.ended + PATIENCE)
+            .any(is_higher)
 }
 
 struct Checker<'a> {
@@ -92,7 +125,11 @@ impl Checker<'_> {
 
     /// What a node has of a resource at the start, in millionths.
     fn amount(&self, node: ContainerId, resource: usize) -> u64 {
-        let value = self.plan.instance.container.attribute(node, &self.workload.resources[resource].name);
+        let value = self
+            .plan
+            .instance
+            .container
+            .attribute(node, &self.workload.resources[resource].name);
         (value.and_then(Value::number).unwrap_or(0.0) * WHOLE as f64).round() as u64
     }
 
@@ -147,20 +184,30 @@ impl Checker<'_> {
                 }
                 Change::Resizes(number) => {
                     let (_, node, now) = &self.outcome.amounts[number];
-                    amounts.extend((0..).map(|resource| (*node, resource)).zip(now.iter().copied()));
+                    amounts.extend(
+                        (0..)
+                            .map(|resource| (*node, resource))
+                            .zip(now.iter().copied()),
+                    );
                     touched.extend(used.keys().filter(|supply| supply.0 == *node));
                 }
             }
             for (node, resource, unit) in touched {
-                let has = *amounts.entry((node, resource)).or_insert_with(|| self.amount(node, resource));
+                let has = *amounts
+                    .entry((node, resource))
+                    .or_insert_with(|| self.amount(node, resource));
                 let most = match unit {
                     None => has,
                     Some(unit) if (u64::from(unit) + 1) * WHOLE <= has => WHOLE,
                     Some(_) => 0,
                 };
                 if used[&(node, resource, unit)] > most {
-                    let (name, resource) = (self.name(node), &self.workload.resources[resource].name);
-                    return Err(format!("at {} ms, {name} gives more {resource} than it has", ms(at)));
+                    let (name, resource) =
+                        (self.name(node), &self.workload.resources[resource].name);
+                    return Err(format!(
+                        "at {} ms, {name} gives more {resource} than it has",
+                        ms(at)
+                    ));
                 }
             }
         }
@@ -170,19 +217,29 @@ impl Checker<'_> {
     fn nothing_leaks(&self) -> Result<(), String> {
         let running = self.reservations.iter().filter(|it| {
             let job = &self.outcome.jobs[it.job as usize];
-            let runs_there =
-                job.state == JobState::Running && job.places.iter().any(|place| place.node == it.node);
+            let runs_there = job.state == JobState::Running
+                && job.places.iter().any(|place| place.node == it.node);
             it.to.is_none_or(|to| to == Nanos::MAX) && (runs_there || self.is_copy_beyond_cut(it))
         });
-        let held = running.flat_map(|reservation| self.taken(reservation)).into_grouping_map().sum();
-        let resized = self.outcome.amounts.iter().map(|(_, node, amounts)| (*node, amounts));
+        let held = running
+            .flat_map(|reservation| self.taken(reservation))
+            .into_grouping_map()
+            .sum();
+        let resized = self
+            .outcome
+            .amounts
+            .iter()
+            .map(|(_, node, amounts)| (*node, amounts));
         let last: HashMap<ContainerId, _> = resized.collect();
         for (node, room) in (0..).map(ContainerId).zip(&self.outcome.rooms) {
             for resource in 0..self.workload.resources.len() {
                 let held = held.get(&(node, resource, None)).copied().unwrap_or(0);
-                let has = last.get(&node).map_or_else(|| self.amount(node, resource), |now| now[resource]);
+                let has = last
+                    .get(&node)
+                    .map_or_else(|| self.amount(node, resource), |now| now[resource]);
                 if room.amount(resource) + held != has {
-                    let (name, resource) = (self.name(node), &self.workload.resources[resource].name);
+                    let (name, resource) =
+                        (self.name(node), &self.workload.resources[resource].name);
                     return Err(format!(
                         "what {name} has free of {resource} does not match the jobs that run there"
                     ));
@@ -194,19 +251,39 @@ impl Checker<'_> {
 
     /// Whether a job started with this room, and the run ends with the node out of reach of where the job started last.
     fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
-        let mut stays = self.outcome.interrupted.iter().filter(|stay| stay.job == job);
-        let is_apart = |last: &Place| !self.network.side_at(node, FaultTimeline::END)[last.node.index()];
+        let mut stays = self
+            .outcome
+            .interrupted
+            .iter()
+            .filter(|stay| stay.job == job);
+        let is_apart =
+            |last: &Place| !self.network.side_at(node, FaultTimeline::END)[last.node.index()];
         stays.any(|stay| stay.places.iter().any(|place| place.node == node))
-            && self.outcome.jobs[job as usize].places.first().is_some_and(is_apart)
+            && self.outcome.jobs[job as usize]
+                .places
+                .first()
+                .is_some_and(is_apart)
     }
 
     fn placed_whole(&self) -> Result<(), String> {
         if self.outcome.reservations.is_empty() {
             return Ok(());
         }
-        let by_job = self.reservations.iter().into_group_map_by(|reservation| reservation.job);
-        let have_run = self.outcome.stays().filter(|stay| stay.ended > stay.started);
-        for Stay { job, started, places, .. } in have_run {
+        let by_job = self
+            .reservations
+            .iter()
+            .into_group_map_by(|reservation| reservation.job);
+        let have_run = self
+            .outcome
+            .stays()
+            .filter(|stay| stay.ended > stay.started);
+        for Stay {
+            job,
+            started,
+            places,
+            ..
+        } in have_run
+        {
             let all = by_job.get(&job).map_or(&[][..], Vec::as_slice);
             for (task, place) in places.iter().enumerate() {
                 // A node can stop while its answer is on the way.
@@ -215,11 +292,15 @@ impl Checker<'_> {
                     reservation.node == place.node
                         && reservation.from <= started
                         && reservation.to.is_none_or(lasts)
-                        && reservation.tasks.contains(&(task as u16, place.held.clone()))
+                        && reservation
+                            .tasks
+                            .contains(&(task as u16, place.held.clone()))
                 });
                 if !has_room {
                     let name = self.name(place.node);
-                    return Err(format!("job {job} starts, but {name} gave no room to its task {task}"));
+                    return Err(format!(
+                        "job {job} starts, but {name} gave no room to its task {task}"
+                    ));
                 }
             }
         }
@@ -232,17 +313,26 @@ impl Checker<'_> {
         // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
         let misses_heartbeats = self.has_servers() && has_losses;
         // With priorities, nodes watch each other, too. A job whose end they do not confirm runs again.
-        let has_events = |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
+        let has_events =
+            |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
         let may_repeat = self.network.schedule.as_ref().is_some_and(has_events)
             || misses_heartbeats
             || has_losses && self.workload.has_priorities();
         if let Some((job, at)) = self.outcome.started_again.filter(|_| !may_repeat) {
-            return Err(format!("at {} ms, job {job} starts again, although it has finished", ms(at)));
+            return Err(format!(
+                "at {} ms, job {job} starts again, although it has finished",
+                ms(at)
+            ));
         }
         // Only what nodes have reported can overlap.
         let lasting = used_room(self.workload, self.outcome).filter(|it| it.to != Some(it.from));
-        let tasks = lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
-        for ((job, task), mut all) in tasks.into_group_map().into_iter().sorted_by_key(|(task, _)| *task) {
+        let tasks =
+            lasting.flat_map(|it| it.tasks.iter().map(move |(task, _)| ((it.job, *task), it)));
+        for ((job, task), mut all) in tasks
+            .into_group_map()
+            .into_iter()
+            .sorted_by_key(|(task, _)| *task)
+        {
             all.sort_by_key(|reservation| reservation.from);
             let is_strict = self.kind(job).at_most_once;
             if !is_strict && misses_heartbeats {
@@ -250,9 +340,16 @@ impl Checker<'_> {
             }
             for (position, one) in all.iter().enumerate() {
                 let until = one.to.unwrap_or(Nanos::MAX);
-                for other in all[position + 1..].iter().take_while(|other| other.from < until) {
+                for other in all[position + 1..]
+                    .iter()
+                    .take_while(|other| other.from < until)
+                {
                     let both = (other.from, until.min(other.to.unwrap_or(end)));
-                    let broken = if is_strict { Some(both.0) } else { self.network.settled_between(both) };
+                    let broken = if is_strict {
+                        Some(both.0)
+                    } else {
+                        self.network.settled_between(both)
+                    };
                     let Some(at) = broken.map(ms) else { continue };
                     let (one, two) = (self.name(one.node), self.name(other.node));
                     return Err(format!(
@@ -269,13 +366,32 @@ impl Checker<'_> {
     }
 
     fn stays_put(&self) -> Result<(), String> {
-        let by_job = self.outcome.reservations.iter().into_group_map_by(|reservation| reservation.job);
-        for stay @ &Stay { job, ended, ref places, .. } in &self.outcome.interrupted {
-            let (kind, nodes) = (self.kind(job), places.iter().map(|place| place.node).collect_vec());
+        let by_job = self
+            .outcome
+            .reservations
+            .iter()
+            .into_group_map_by(|reservation| reservation.job);
+        for stay @ &Stay {
+            job,
+            ended,
+            ref places,
+            ..
+        } in &self.outcome.interrupted
+        {
+            let (kind, nodes) = (
+                self.kind(job),
+                places.iter().map(|place| place.node).collect_vec(),
+            );
             let since = ended.saturating_sub(self.network.patience);
-            let is_resized = |(at, node, _): &(_, _, _)| nodes.contains(node) && (since..=ended).contains(at);
-            let mut elsewhere = by_job.get(&job).into_iter().flatten().filter(|it| !nodes.contains(&it.node));
-            let has_copy = elsewhere.any(|it| it.from <= ended && it.to.is_none_or(|to| to >= since));
+            let is_resized =
+                |(at, node, _): &(_, _, _)| nodes.contains(node) && (since..=ended).contains(at);
+            let mut elsewhere = by_job
+                .get(&job)
+                .into_iter()
+                .flatten()
+                .filter(|it| !nodes.contains(&it.node));
+            let has_copy =
+                elsewhere.any(|it| it.from <= ended && it.to.is_none_or(|to| to >= since));
             // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each other need others, who may be out of reach.
             // So does every job under a scheduler on a node, which evicts what it does not hear of.
             let is_host = !self.plan.frameworks().is_empty();
@@ -290,7 +406,10 @@ impl Checker<'_> {
                 || !self.network.is_settled(ended) && (needs_others || has_copy)
                 || self.is_separated(stay);
             if !has_reason {
-                return Err(format!("at {} ms, job {job} loses its place for no reason", ms(ended)));
+                return Err(format!(
+                    "at {} ms, job {job} loses its place for no reason",
+                    ms(ended)
+                ));
             }
         }
         Ok(())
@@ -300,13 +419,21 @@ impl Checker<'_> {
     /// room elsewhere, which may be much later.
     fn is_separated(&self, stay: &Stay) -> bool {
         use Composition::{AtMost, Diff, Nshare};
-        let (kind, number) = (self.kind(stay.job), self.outcome.jobs[stay.job as usize].job.kind);
+        let (kind, number) = (
+            self.kind(stay.job),
+            self.outcome.jobs[stay.job as usize].job.kind,
+        );
         let others = |kinds: &[u32]| {
             // Another one may have ended while the order to move was on its way.
             let since = stay.ended.saturating_sub(self.network.patience);
-            let runs = |it: &Stay| it.job != stay.job && it.started <= stay.ended && it.ended > since;
+            let runs =
+                |it: &Stay| it.job != stay.job && it.started <= stay.ended && it.ended > since;
             let is_meant = |it: &Stay| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind);
-            self.outcome.stays().filter(|it| runs(it) && is_meant(it)).map(|it| it.places[0].node).collect()
+            self.outcome
+                .stays()
+                .filter(|it| runs(it) && is_meant(it))
+                .map(|it| it.places[0].node)
+                .collect()
         };
         let view = Neighbours {
             container: self.network.container_at(stay.ended),
@@ -320,11 +447,20 @@ impl Checker<'_> {
             is_down: &|_| false,
         };
         let keeps_away = |it: &&Relation| {
-            it.enforce == Enforce::Hard && matches!(it.composition, Diff | Nshare(_) | AtMost { .. })
+            it.enforce == Enforce::Hard
+                && matches!(it.composition, Diff | Nshare(_) | AtMost { .. })
         };
-        let was_calm =
-            self.network.settled.iter().any(|(from, to)| *from <= stay.started && stay.ended < *to);
-        !was_calm && kind.relations.iter().filter(keeps_away).any(|relation| !view.allows(relation, &[]))
+        let was_calm = self
+            .network
+            .settled
+            .iter()
+            .any(|(from, to)| *from <= stay.started && stay.ended < *to);
+        !was_calm
+            && kind
+                .relations
+                .iter()
+                .filter(keeps_away)
+                .any(|relation| !view.allows(relation, &[]))
     }
 
     fn none_is_lost(&self) -> Result<(), String> {
@@ -336,18 +472,43 @@ impl Checker<'_> {
         if self.has_lost_disks(Nanos::MAX) {
             return Ok(());
         }
-        let stays = self.outcome.interrupted.iter().into_group_map_by(|stay| stay.job);
-        let waits = self.outcome.forgotten.iter().map(|&(job, node, at)| (job, (node, at))).into_group_map();
+        let stays = self
+            .outcome
+            .interrupted
+            .iter()
+            .into_group_map_by(|stay| stay.job);
+        let waits = self
+            .outcome
+            .forgotten
+            .iter()
+            .map(|&(job, node, at)| (job, (node, at)))
+            .into_group_map();
         for (record, job) in self.outcome.jobs.iter().zip(0..) {
             // The lowest node looks after a job that runs.
-            let holder = |stay: &&Stay| Some((stay.places.iter().map(|place| place.node).min()?, stay.ended));
+            let holder = |stay: &&Stay| {
+                Some((
+                    stay.places.iter().map(|place| place.node).min()?,
+                    stay.ended,
+                ))
+            };
             let Job { entry, arrives, .. } = record.job;
             let mut losses = waits.get(&job).cloned().unwrap_or_default();
             match record.state {
-                JobState::Lost => losses
-                    .extend(stays.get(&job).into_iter().flatten().max_by_key(|it| it.ended).and_then(holder)),
+                JobState::Lost => losses.extend(
+                    stays
+                        .get(&job)
+                        .into_iter()
+                        .flatten()
+                        .max_by_key(|it| it.ended)
+                        .and_then(holder),
+                ),
                 JobState::EntryDown if !self.network.fails_soon(entry, arrives) => {
-                    losses.extend(self.network.stops(entry).filter(|at| *at > arrives).map(|at| (entry, at)));
+                    losses.extend(
+                        self.network
+                            .stops(entry)
+                            .filter(|at| *at > arrives)
+                            .map(|at| (entry, at)),
+                    );
                 }
                 _ => continue,
             }
@@ -358,19 +519,24 @@ impl Checker<'_> {
             };
             // While no server leads, only its entry knows a new job.
             let is_unconfirmed = |node| {
-                let has_waited = record.state == JobState::EntryDown && !self.network.is_settled(arrives);
+                let has_waited =
+                    record.state == JobState::EntryDown && !self.network.is_settled(arrives);
                 node == entry && has_waited && self.has_servers()
             };
             let may_be_lost = |(node, at): &(ContainerId, Nanos)| {
                 is_new(*node, *at) || is_unconfirmed(*node) || self.network.may_forget(*node, *at)
             };
             // A node that never stops has no excuse, whatever happens to the other nodes of its job.
-            losses.retain(|(node, _)| self.has_servers() || self.network.stops(*node).next().is_some());
+            losses.retain(|(node, _)| {
+                self.has_servers() || self.network.stops(*node).next().is_some()
+            });
             if !losses.iter().any(may_be_lost) {
                 return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
                     Some((node, at)) => {
                         let (name, at) = (self.name(node), ms(at));
-                        format!("job {job} is lost at {at} ms with {name}, though neighbours knew it")
+                        format!(
+                            "job {job} is lost at {at} ms with {name}, though neighbours knew it"
+                        )
                     }
                     None => format!("job {job} is lost, though no node that held it has failed"),
                 });
@@ -386,31 +552,59 @@ impl Checker<'_> {
     /// Whether most servers of a control plane have stopped until a moment, and do not return with what they knew. One that joins
     /// late knows nothing either.
     fn has_lost_disks(&self, at: Nanos) -> bool {
-        let servers = ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
-        let Some(schedule) = &self.network.schedule else { return false };
+        let servers =
+            ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
+        let Some(schedule) = &self.network.schedule else {
+            return false;
+        };
         let has_lost_disk = |server: &&ContainerId| {
-            let mut steps = schedule.steps().iter().enumerate().take_while(|(_, it)| it.at <= at);
+            let mut steps = schedule
+                .steps()
+                .iter()
+                .enumerate()
+                .take_while(|(_, it)| it.at <= at);
             !schedule.is_present_at_start(**server)
-                || steps.any(|(position, it)| it.node == **server && schedule.loses_memory(position))
+                || steps
+                    .any(|(position, it)| it.node == **server && schedule.loses_memory(position))
         };
         servers.iter().filter(has_lost_disk).count() * 2 > servers.len()
     }
 
     /// The jobs that ran when the run started: nobody placed them.
     fn settled(&self) -> BTreeSet<u32> {
-        let mut nodes = self.workload.kinds.iter().map(|kind| kind.running.iter()).collect_vec();
-        let first = self.outcome.jobs.iter().zip(0..).filter(|(record, _)| record.job.arrives == 0);
-        first.filter_map(|(record, job)| nodes[record.job.kind as usize].next().map(|_| job)).collect()
+        let mut nodes = self
+            .workload
+            .kinds
+            .iter()
+            .map(|kind| kind.running.iter())
+            .collect_vec();
+        let first = self
+            .outcome
+            .jobs
+            .iter()
+            .zip(0..)
+            .filter(|(record, _)| record.job.arrives == 0);
+        first
+            .filter_map(|(record, job)| nodes[record.job.kind as usize].next().map(|_| job))
+            .collect()
     }
 
     /// Under `contract_net`: how long the news of an end can take to the node that places jobs, and how long an award from there.
     fn delays(&self) -> Option<[Nanos; 2]> {
         let (plan, network) = (self.plan, &self.network);
         let hops = network.reach.unwrap_or(network.container.len()) as u64;
-        let least = if plan.run.runtime == RuntimeKind::Live { PATIENCE } else { 0 };
+        let least = if plan.run.runtime == RuntimeKind::Live {
+            PATIENCE
+        } else {
+            0
+        };
         let news = slow_hop(plan).saturating_mul(hops).max(least);
         // A lost award is repeated.
-        let award = if plan.network.impairment.worst_loss() > 0.0 { news.max(START_DELAY) } else { news };
+        let award = if plan.network.impairment.worst_loss() > 0.0 {
+            news.max(START_DELAY)
+        } else {
+            news
+        };
         (plan.bidding.strategy == ContractNet::spec().name).then_some([news, award])
     }
 
@@ -423,64 +617,117 @@ impl Checker<'_> {
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
         // If messages are late, it may not have heard of some nodes yet. It surely knows those that it has given a job.
-        let is_late = self.plan.network.has_processing() || !self.plan.network.impairment.is_absent();
+        let is_late =
+            self.plan.network.has_processing() || !self.plan.network.impairment.is_absent();
         let may_miss_nodes = self.has_servers() && is_late;
         let mut used = FixedBitSet::with_capacity(self.plan.instance.container.len());
         let delays = self.delays();
-        let has_queues =
-            self.plan.network.has_processing() || self.plan.network.impairment.least_bandwidth().is_some();
-        let all = self.outcome.stays().sorted_by_key(|stay| (stay.started, stay.turns.start)).collect_vec();
+        let has_queues = self.plan.network.has_processing()
+            || self.plan.network.impairment.least_bandwidth().is_some();
+        let all = self
+            .outcome
+            .stays()
+            .sorted_by_key(|stay| (stay.started, stay.turns.start))
+            .collect_vec();
         // For each kind, the earlier stays that may still last, and all stays by their end.
         let mut by_end: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
         for stay in all.iter().sorted_by_key(|stay| stay.ended) {
             by_end[self.outcome.jobs[stay.job as usize].job.kind as usize].push(stay);
         }
         let mut earlier: Vec<Vec<&Stay>> = vec![Vec::new(); kinds.len()];
-        for (position, stay @ Stay { job, started, places, turns, .. }) in all.iter().enumerate() {
-            let (Job { kind: number, entry, arrives, .. }, kind) =
-                (self.outcome.jobs[*job as usize].job, self.kind(*job));
+        for (
+            position,
+            stay @ Stay {
+                job,
+                started,
+                places,
+                turns,
+                ..
+            },
+        ) in all.iter().enumerate()
+        {
+            let (
+                Job {
+                    kind: number,
+                    entry,
+                    arrives,
+                    ..
+                },
+                kind,
+            ) = (self.outcome.jobs[*job as usize].job, self.kind(*job));
             let is_placed = *started > 0 || !settled.contains(job);
             used.grow_and_insert(places[0].node.index());
             // Nodes notice late what others have lost.
-            let knows = sees_all && self.network.is_settled(*started) && !self.network.is_narrow_and_fails();
-            let delay = if self.has_servers() || kind.at_most_once { START_DELAY } else { 0 };
-            let hard =
-                kind.relations.iter().filter(|relation| relation.enforce == Enforce::Hard).collect_vec();
+            let knows = sees_all
+                && self.network.is_settled(*started)
+                && !self.network.is_narrow_and_fails();
+            let delay = if self.has_servers() || kind.at_most_once {
+                START_DELAY
+            } else {
+                0
+            };
+            let hard = kind
+                .relations
+                .iter()
+                .filter(|relation| relation.enforce == Enforce::Hard)
+                .collect_vec();
             if is_placed && knows && !hard.is_empty() {
                 let running = |kinds: &[u32]| {
                     let stays = kinds.iter().flat_map(|kind| &earlier[*kind as usize]);
                     let runs = |it: &&&Stay| it.ended > *started || it.turns.contains(&turns.start);
-                    stays.filter(|it| it.job != *job).filter(runs).copied().collect_vec()
+                    stays
+                        .filter(|it| it.job != *job)
+                        .filter(runs)
+                        .copied()
+                        .collect_vec()
                 };
                 let unheard_since = delays.map_or(Nanos::MAX, |[news, award]| {
-                    arrives.max(started.saturating_sub(award)).saturating_sub(news)
+                    arrives
+                        .max(started.saturating_sub(award))
+                        .saturating_sub(news)
                 });
                 // Queues have no limit. If a job has waited long, its award may have been as slow, and so may the news before it.
-                let queued = if has_queues { started.saturating_sub(arrives).saturating_mul(2) } else { 0 };
+                let queued = if has_queues {
+                    started.saturating_sub(arrives).saturating_mul(2)
+                } else {
+                    0
+                };
                 let view = Neighbours {
                     container: self.network.container_at(*started),
                     kinds,
                     number,
                     node: places[0].node,
-                    others: &|kinds: &[u32]| running(kinds).iter().map(|it| it.places[0].node).collect(),
+                    others: &|kinds: &[u32]| {
+                        running(kinds).iter().map(|it| it.places[0].node).collect()
+                    },
                     overtaking: &|kinds: &[u32]| {
-                        let is_recent = |it: &&Stay| it.started >= arrives && *started - it.started < delay;
-                        running(kinds).into_iter().filter(is_recent).map(|it| it.places[0].node).collect()
+                        let is_recent =
+                            |it: &&Stay| it.started >= arrives && *started - it.started < delay;
+                        running(kinds)
+                            .into_iter()
+                            .filter(is_recent)
+                            .map(|it| it.places[0].node)
+                            .collect()
                     },
                     uncertain: &|kinds: &[u32]| {
                         let may_count = |it: &&&Stay| {
                             *started - it.ended < delay.max(queued) || it.ended >= unheard_since
                         };
                         let before = kinds.iter().filter(|_| delay > 0 || delays.is_some());
-                        let ended = before.map(|kind| &by_end[*kind as usize]).flat_map(|stays| {
-                            stays[..stays.partition_point(|it| it.ended <= *started)]
-                                .iter()
-                                .rev()
-                                .take_while(may_count)
+                        let ended = before
+                            .map(|kind| &by_end[*kind as usize])
+                            .flat_map(|stays| {
+                                stays[..stays.partition_point(|it| it.ended <= *started)]
+                                    .iter()
+                                    .rev()
+                                    .take_while(may_count)
+                            });
+                        let next = all[position..]
+                            .iter()
+                            .take_while(|it| it.started - *started < delay);
+                        let next = next.filter(|it| {
+                            kinds.contains(&self.outcome.jobs[it.job as usize].job.kind)
                         });
-                        let next = all[position..].iter().take_while(|it| it.started - *started < delay);
-                        let next =
-                            next.filter(|it| kinds.contains(&self.outcome.jobs[it.job as usize].job.kind));
                         ended
                             .copied()
                             .chain(next)
@@ -488,11 +735,16 @@ impl Checker<'_> {
                             .map(|it| it.places[0].node)
                             .collect()
                     },
-                    in_reach: if may_miss_nodes { Some(used.clone()) } else { self.network.in_reach(entry) },
+                    in_reach: if may_miss_nodes {
+                        Some(used.clone())
+                    } else {
+                        self.network.in_reach(entry)
+                    },
                     is_down: &|node| self.network.is_down(node, *started),
                 };
                 // Where orders get lost, the starts of jobs do not tell in which order a scheduler on a node counted them.
-                let is_blurred = self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0;
+                let is_blurred =
+                    self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0;
                 // Jobs that were counted before this one may start only after the run is cut.
                 let lacks_later = started.saturating_add(delay) > cut_at;
                 let mut judged = hard.iter().filter(|it| match it.composition.key() {
@@ -502,7 +754,9 @@ impl Checker<'_> {
                 });
                 if let Some(broken) = judged.find(|relation| !view.allows(relation, &hard)) {
                     let (name, key) = (self.name(view.node), broken.composition.key());
-                    return Err(format!("job {job} starts on {name}, which `{key}` rules out"));
+                    return Err(format!(
+                        "job {job} starts on {name}, which `{key}` rules out"
+                    ));
                 }
             }
             // Stays that are over leave whenever the list would have to grow.
@@ -544,7 +798,10 @@ struct Neighbours<'a> {
 impl Neighbours<'_> {
     fn place(&self, relation: &Relation, node: ContainerId) -> Option<String> {
         match relation.composition.attribute() {
-            Some(attribute) => self.container.attribute(node, attribute).map(Value::to_string),
+            Some(attribute) => self
+                .container
+                .attribute(node, attribute)
+                .map(Value::to_string),
             None => Some(self.container.name(node).to_owned()),
         }
     }
@@ -552,10 +809,16 @@ impl Neighbours<'_> {
     fn allows(&self, relation: &Relation, all: &[&Relation]) -> bool {
         let here = self.place(relation, self.node);
         let places = |relation: &Relation| {
-            (self.others)(&relation.kinds).into_iter().filter_map(|node| self.place(relation, node)).collect()
+            (self.others)(&relation.kinds)
+                .into_iter()
+                .filter_map(|node| self.place(relation, node))
+                .collect()
         };
         let elsewhere: Vec<String> = places(relation);
-        let beside = elsewhere.iter().filter(|place| Some(*place) == here.as_ref()).count();
+        let beside = elsewhere
+            .iter()
+            .filter(|place| Some(*place) == here.as_ref())
+            .count();
         let own = usize::from(relation.kinds.contains(&self.number));
         let is_here = |node: &ContainerId| self.place(relation, *node) == here;
         // Jobs of kinds without this condition need not keep it, so they can have filled the place since.
@@ -564,46 +827,77 @@ impl Neighbours<'_> {
                 && it.composition == relation.composition
                 && it.enforce == Enforce::Hard
         };
-        let is_free = |kind: &u32| own == 0 || !self.kinds[*kind as usize].relations.iter().any(is_same);
-        let overtaking = (self.overtaking)(&relation.kinds.iter().copied().filter(is_free).collect_vec());
+        let is_free =
+            |kind: &u32| own == 0 || !self.kinds[*kind as usize].relations.iter().any(is_same);
+        let overtaking =
+            (self.overtaking)(&relation.kinds.iter().copied().filter(is_free).collect_vec());
         let later = overtaking.iter().filter(|node| is_here(node)).count();
-        let is_near = |it: &&&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
+        let is_near =
+            |it: &&&Relation| matches!(it.composition, Composition::Same | Composition::Share(_));
         match &relation.composition {
             Composition::Same | Composition::Share(_) => {
-                let mut of_like = all.iter().filter(is_near).filter(|other| other.kinds == relation.kinds);
+                let mut of_like = all
+                    .iter()
+                    .filter(is_near)
+                    .filter(|other| other.kinds == relation.kinds);
                 let were_all_later = !overtaking.is_empty()
-                    && (self.overtaking)(&relation.kinds).len() == (self.others)(&relation.kinds).len();
-                let is_first = own == 1 && (were_all_later || of_like.all(|other| places(other).is_empty()));
+                    && (self.overtaking)(&relation.kinds).len()
+                        == (self.others)(&relation.kinds).len();
+                let is_first =
+                    own == 1 && (were_all_later || of_like.all(|other| places(other).is_empty()));
                 here.is_some()
-                    && (beside > 0 || is_first || (self.uncertain)(&relation.kinds).iter().any(is_here))
+                    && (beside > 0
+                        || is_first
+                        || (self.uncertain)(&relation.kinds).iter().any(is_here))
             }
             Composition::Diff | Composition::Nshare(_) => beside == 0,
-            Composition::AtMost { count, .. } => here.is_none() || beside + own <= *count as usize + later,
-            Composition::Spread { skew, values, among, .. } if values.is_empty() => {
+            Composition::AtMost { count, .. } => {
+                here.is_none() || beside + own <= *count as usize + later
+            }
+            Composition::Spread {
+                skew,
+                values,
+                among,
+                ..
+            } if values.is_empty() => {
                 let fits = |node: &ContainerId| match among.nodes.is_empty() {
                     _ if (self.is_down)(*node) => false,
-                    true => {
-                        self.kinds[self.number as usize].base(self.container, *node, RequestId(0)).is_some()
-                    }
+                    true => self.kinds[self.number as usize]
+                        .base(self.container, *node, RequestId(0))
+                        .is_some(),
                     false => among.nodes.contains(node),
                 };
                 let place = |node| self.place(relation, node);
-                let others = (self.others)(&relation.kinds).into_iter().filter(fits).counts_by(place);
-                let uncertain = (self.uncertain)(&relation.kinds).into_iter().counts_by(place);
-                let count = |jobs: &HashMap<_, usize>, place: &Option<String>| *jobs.get(place).unwrap_or(&0);
+                let others = (self.others)(&relation.kinds)
+                    .into_iter()
+                    .filter(fits)
+                    .counts_by(place);
+                let uncertain = (self.uncertain)(&relation.kinds)
+                    .into_iter()
+                    .counts_by(place);
+                let count = |jobs: &HashMap<_, usize>, place: &Option<String>| {
+                    *jobs.get(place).unwrap_or(&0)
+                };
                 // A job that runs from the start may be out of reach. It counts, but its place only if nodes in reach are there, too.
                 let is_known = |node: &ContainerId| {
-                    self.in_reach.as_ref().is_none_or(|known| known.contains(node.index()))
+                    self.in_reach
+                        .as_ref()
+                        .is_none_or(|known| known.contains(node.index()))
                 };
                 let nodes = || self.container.nodes().filter(fits);
                 let has_enough =
                     among.count <= 1 || nodes().filter_map(place).unique().count() >= among.count;
-                let places = nodes().filter(is_known).filter_map(place).unique().map(Some);
+                let places = nodes()
+                    .filter(is_known)
+                    .filter_map(place)
+                    .unique()
+                    .map(Some);
                 let least = places
                     .map(|it| count(&others, &it) + count(&uncertain, &it))
                     .min()
                     .filter(|_| has_enough);
-                here.is_some() && count(&others, &here) + own <= least.unwrap_or(0) + *skew as usize + later
+                here.is_some()
+                    && count(&others, &here) + own <= least.unwrap_or(0) + *skew as usize + later
             }
             _ => true,
         }
@@ -635,34 +929,69 @@ const GUARDS: usize = 2;
 
 impl<'a> Network<'a> {
     fn new(plan: &'a Plan, seed: u64) -> Self {
-        let schedule = plan.needs_resilience().then(|| FaultTimeline::new(plan, seed).ok()).flatten();
-        let times = schedule.as_ref().map(|schedule| reliability(plan, schedule));
+        let schedule = plan
+            .needs_resilience()
+            .then(|| FaultTimeline::new(plan, seed).ok())
+            .flatten();
+        let times = schedule
+            .as_ref()
+            .map(|schedule| reliability(plan, schedule));
         let (lease, round_trip) = times.map_or((0, 0), |times| (times.lease, times.round_trip));
         let moment = PATIENCE.max(4 * round_trip);
         let (container, patience) = (&plan.instance.container, 2 * lease);
         let reach = (plan.bidding.strategy == ContractNet::spec().name)
             .then(|| usize::from(ContractNet::reach(&plan.bidding.parameters)))
             .filter(|hops| *hops < container.len() || container.components().len() > 1);
-        let mut network = Self { container, schedule, reach, patience, moment, settled: Vec::new() };
+        let mut network = Self {
+            container,
+            schedule,
+            reach,
+            patience,
+            moment,
+            settled: Vec::new(),
+        };
         network.settled = network.find_settled(lease);
         network
     }
 
     fn find_settled(&self, lease: Nanos) -> Vec<(Nanos, Nanos)> {
-        let Some(schedule) = &self.schedule else { return vec![(0, Nanos::MAX)] };
+        let Some(schedule) = &self.schedule else {
+            return vec![(0, Nanos::MAX)];
+        };
         let steps = schedule.steps().iter().map(|step| step.at);
-        let changes: BTreeSet<Nanos> = steps.chain(schedule.link_changes().into_keys()).chain([0]).collect();
+        let changes: BTreeSet<Nanos> = steps
+            .chain(schedule.link_changes().into_keys())
+            .chain([0])
+            .collect();
         let mut settled = Vec::new();
         for (from, to) in changes.into_iter().chain([Nanos::MAX]).tuple_windows() {
             let settles = |leases: u64| from.saturating_add(lease.saturating_mul(leases));
             if settles(LEASES_TO_SETTLE) >= to {
                 continue;
             }
-            let up = self.container.nodes().filter(|node| !schedule.is_down(*node, from)).collect_vec();
+            let up = self
+                .container
+                .nodes()
+                .filter(|node| !schedule.is_down(*node, from))
+                .collect_vec();
             let are_all_up = up.len() == self.container.len();
-            let leases = if are_all_up { LEASES_TO_SETTLE } else { LEASES_WITHOUT_NEIGHBOURS };
-            if up.first().is_some_and(|first| self.side_at(*first, from).count_ones(..) == up.len()) {
-                settled.push((if from == 0 && are_all_up { 0 } else { settles(leases) }, to));
+            let leases = if are_all_up {
+                LEASES_TO_SETTLE
+            } else {
+                LEASES_WITHOUT_NEIGHBOURS
+            };
+            if up
+                .first()
+                .is_some_and(|first| self.side_at(*first, from).count_ones(..) == up.len())
+            {
+                settled.push((
+                    if from == 0 && are_all_up {
+                        0
+                    } else {
+                        settles(leases)
+                    },
+                    to,
+                ));
             }
         }
         settled.retain(|(from, to)| from < to);
@@ -671,20 +1000,33 @@ impl<'a> Network<'a> {
 
     /// The nodes that a node can reach at a moment.
     fn side_at(&self, node: ContainerId, at: Nanos) -> FixedBitSet {
-        let is_cut = |link| self.schedule.as_ref().is_some_and(|it| it.is_cut(self.container, link, at, at));
-        self.reached(node, usize::MAX, |link| !self.is_down(self.container.target(link), at) && !is_cut(link))
+        let is_cut = |link| {
+            self.schedule
+                .as_ref()
+                .is_some_and(|it| it.is_cut(self.container, link, at, at))
+        };
+        self.reached(node, usize::MAX, |link| {
+            !self.is_down(self.container.target(link), at) && !is_cut(link)
+        })
     }
 
     /// The first moment of a time at which every job must have settled.
     fn settled_between(&self, (from, to): (Nanos, Nanos)) -> Option<Nanos> {
-        let mut moments = self.settled.iter().map(|(begins, ends)| (from.max(*begins), to.min(*ends)));
+        let mut moments = self
+            .settled
+            .iter()
+            .map(|(begins, ends)| (from.max(*begins), to.min(*ends)));
         // What is given back may be on its way for a while.
-        moments.find(|(from, to)| from.saturating_add(self.patience) < *to).map(|(from, _)| from)
+        moments
+            .find(|(from, to)| from.saturating_add(self.patience) < *to)
+            .map(|(from, _)| from)
     }
 
     /// The nodes as events had left them at a moment.
     fn container_at(&self, at: Nanos) -> &Container {
-        self.schedule.as_ref().map_or(self.container, |schedule| &schedule.problem(at).container)
+        self.schedule
+            .as_ref()
+            .map_or(self.container, |schedule| &schedule.problem(at).container)
     }
 
     /// Whether jobs are not announced everywhere, and other nodes than their entries may have placed them.
@@ -698,28 +1040,41 @@ impl<'a> Network<'a> {
     }
 
     fn is_settled(&self, at: Nanos) -> bool {
-        self.settled.iter().any(|(from, to)| (*from..*to).contains(&at))
+        self.settled
+            .iter()
+            .any(|(from, to)| (*from..*to).contains(&at))
     }
 
     fn is_down(&self, node: ContainerId, at: Nanos) -> bool {
-        self.schedule.as_ref().is_some_and(|schedule| schedule.is_down(node, at))
+        self.schedule
+            .as_ref()
+            .is_some_and(|schedule| schedule.is_down(node, at))
     }
 
     /// Whether a node was down shortly before `at`.
     fn was_down(&self, node: ContainerId, at: Nanos) -> bool {
         let from = at.saturating_sub(self.patience);
-        self.schedule.as_ref().is_some_and(|schedule| schedule.is_down_during(node, from, at))
+        self.schedule
+            .as_ref()
+            .is_some_and(|schedule| schedule.is_down_during(node, from, at))
     }
 
     /// Whether a node is down until a moment, or so soon after it that its neighbours may not have heard from it.
     fn fails_soon(&self, node: ContainerId, at: Nanos) -> bool {
-        let mut outages = self.schedule.iter().flat_map(|schedule| schedule.outages(node));
+        let mut outages = self
+            .schedule
+            .iter()
+            .flat_map(|schedule| schedule.outages(node));
         outages.any(|(from, to)| at <= to && from <= at.saturating_add(self.patience))
     }
 
     /// The moments at which a node stops.
     fn stops(&self, node: ContainerId) -> impl Iterator<Item = Nanos> {
-        let steps = self.schedule.iter().flat_map(FaultTimeline::steps).filter(move |step| step.node == node);
+        let steps = self
+            .schedule
+            .iter()
+            .flat_map(FaultTimeline::steps)
+            .filter(move |step| step.node == node);
         steps
             .filter(move |it| matches!(it.step, Step::Down { .. }) || self.is_down(node, it.at))
             .map(|it| it.at)
@@ -727,11 +1082,17 @@ impl<'a> Network<'a> {
 
     /// Whether the jobs of a node may be lost with it: too many of those that knew them failed at about the same time, or none could hear of them.
     fn may_forget(&self, node: ContainerId, at: Nanos) -> bool {
-        let Some(schedule) = &self.schedule else { return false };
-        let (from, to) = (at.saturating_sub(self.patience), at.saturating_add(self.patience));
+        let Some(schedule) = &self.schedule else {
+            return false;
+        };
+        let (from, to) = (
+            at.saturating_sub(self.patience),
+            at.saturating_add(self.patience),
+        );
         let failed = |link: &LinkId| {
             let other = self.container.target(*link);
-            schedule.is_down_during(other, from, to) || schedule.is_cut(self.container, *link, from, to)
+            schedule.is_down_during(other, from, to)
+                || schedule.is_cut(self.container, *link, from, to)
         };
         let links = self.container.links(node);
         let count = links.clone().filter(failed).count();
@@ -739,11 +1100,17 @@ impl<'a> Network<'a> {
     }
 
     /// The nodes that are at most so many hops away, over links that work.
-    fn reached(&self, from: ContainerId, hops: usize, works: impl Fn(LinkId) -> bool) -> FixedBitSet {
+    fn reached(
+        &self,
+        from: ContainerId,
+        hops: usize,
+        works: impl Fn(LinkId) -> bool,
+    ) -> FixedBitSet {
         let mut reached = FixedBitSet::with_capacity(self.container.len());
         reached.insert(from.index());
         let mut open = VecDeque::from([(from, 0)]);
-        while let Some((node, distance)) = open.pop_front().filter(|(_, distance)| *distance < hops) {
+        while let Some((node, distance)) = open.pop_front().filter(|(_, distance)| *distance < hops)
+        {
             for link in self.container.links(node) {
                 let next = self.container.target(link);
                 if !reached[next.index()] && works(link) {
@@ -757,7 +1124,14 @@ impl<'a> Network<'a> {
 }
 
 fn one_state((number, record): (usize, &JobRecord)) -> Result<(), String> {
-    let JobRecord { job, state, started, ended, places, .. } = record;
+    let JobRecord {
+        job,
+        state,
+        started,
+        ended,
+        places,
+        ..
+    } = record;
     let fits = match (state, started, ended) {
         (JobState::Finished, Some(from), Some(to)) => {
             !places.is_empty() && job.runs.is_some_and(|runs| from + runs == *to)
@@ -766,8 +1140,12 @@ fn one_state((number, record): (usize, &JobRecord)) -> Result<(), String> {
         (JobState::Finished | JobState::Running, ..) => false,
         _ => started.is_none(),
     };
-    fits.then_some(())
-        .ok_or_else(|| format!("job {number} is {}, but its times are those of another state", state.name()))
+    fits.then_some(()).ok_or_else(|| {
+        format!(
+            "job {number} is {}, but its times are those of another state",
+            state.name()
+        )
+    })
 }
 
 #[cfg(test)]

@@ -27,48 +27,73 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     }
     let schedule = FaultTimeline::new(plan, seed).ok()?;
     let (outages, reservations) = (&outcome.interrupted, outcome.all_reservations());
-    let resources = workload(plan).resources.iter().map(|resource| &*resource.name).collect_vec();
+    let resources = workload(plan)
+        .resources
+        .iter()
+        .map(|resource| &*resource.name)
+        .collect_vec();
     let doubled = doubled(plan, outcome);
     let mut losses = news(&schedule, &plan.instance.container, &resources);
     // A node that was drained is not missed when it goes down, unless it is a scheduler.
     let servers = ControlPlane::servers(&plan.bidding.parameters, &plan.instance.container);
     let stops_server = |news: &FaultNotice| {
-        news.nodes.iter().any(|node| servers.contains(node) && schedule.is_down(*node, news.at))
+        news.nodes
+            .iter()
+            .any(|node| servers.contains(node) && schedule.is_down(*node, news.at))
     };
     losses.retain(|news| (news.is_loss || stops_server(news)) && news.at <= outcome.ended_at);
     // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
     for stay in outages.iter().filter(|stay| !stay.is_preempted) {
-        let last = events.partition_point(|(news, _)| news[0].at <= stay.ended).checked_sub(1);
+        let last = events
+            .partition_point(|(news, _)| news[0].at <= stay.ended)
+            .checked_sub(1);
         if let Some(last) = last {
             events[last].1.push(stay);
         }
     }
     events.retain(|(news, hit)| news.iter().any(|news| news.is_loss) || !hit.is_empty());
-    let listed = events.iter().sorted_by_key(|(_, hit)| Reverse(hit.len())).take(Disturbed::MOST_EVENTS);
+    let listed = events
+        .iter()
+        .sorted_by_key(|(_, hit)| Reverse(hit.len()))
+        .take(Disturbed::MOST_EVENTS);
     let why = |stay: &Stay| {
         let kind = outcome.jobs[stay.job as usize].job.kind as usize;
         let refusal = |at| refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at);
         if let Some(at) = stay.settled {
             return refusal(at).to_string();
         }
-        let last = outcome.refusal(stay.job as usize).cloned().unwrap_or_else(|| refusal(outcome.quiet_at()));
-        let has_changed = schedule.steps().iter().any(|it| stay.ended < it.at && it.at <= outcome.ended_at);
-        if has_changed { format!("at the end, {last}") } else { last.to_string() }
+        let last = outcome
+            .refusal(stay.job as usize)
+            .cloned()
+            .unwrap_or_else(|| refusal(outcome.quiet_at()));
+        let has_changed = schedule
+            .steps()
+            .iter()
+            .any(|it| stay.ended < it.at && it.at <= outcome.ended_at);
+        if has_changed {
+            format!("at the end, {last}")
+        } else {
+            last.to_string()
+        }
     };
-    let listed = listed.sorted_by_key(|(news, _)| news[0].at).map(|(news, hit)| DisturbanceSummary {
-        at_ms: milliseconds(news[0].at),
-        what: news.iter().map(|news| &news.text).join("; "),
-        unplaced: unplaced(plan, outcome, &schedule, hit, why),
-        ..statistics(hit, &doubled)
-    });
+    let listed = listed
+        .sorted_by_key(|(news, _)| news[0].at)
+        .map(|(news, hit)| DisturbanceSummary {
+            at_ms: milliseconds(news[0].at),
+            what: news.iter().map(|news| &news.text).join("; "),
+            unplaced: unplaced(plan, outcome, &schedule, hit, why),
+            ..statistics(hit, &doubled)
+        });
     let total = statistics(&outages.iter().collect_vec(), &doubled);
     let state = |stay: &Stay| outcome.jobs[stay.job as usize].state;
     let last = outages.iter().rev().unique_by(|stay| stay.job);
     let ends = counts(last.clone().map(state));
     let open = last.filter(|stay| matches!(state(stay), JobState::Waiting | JobState::Lost));
-    let lasting = open.map(|stay| outcome.ended_at.saturating_sub(stay.ended)).max();
+    let lasting = open
+        .map(|stay| outcome.ended_at.saturating_sub(stay.ended))
+        .max();
     let repeated = reservations.iter().filter(|reservation| {
         let job = &outcome.jobs[reservation.job as usize];
         job.state == JobState::Finished && job.ended.is_some_and(|ended| reservation.from > ended)
@@ -96,14 +121,19 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
 
 /// How many outages there are, how long they last, and how many messages they cost. `doubled` says when jobs ran twice.
 fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> DisturbanceSummary {
-    let lengths =
-        outages.iter().filter_map(|stay| Some((stay.resumed()?.saturating_sub(stay.ended), stay.job)));
+    let lengths = outages
+        .iter()
+        .filter_map(|stay| Some((stay.resumed()?.saturating_sub(stay.ended), stay.job)));
     let lengths = lengths.sorted_unstable().collect_vec();
     // Where one copy takes over from another, the job never stands still.
     let stood_still = |(length, job): &&(Nanos, u32)| {
         *length > 0 || doubled.binary_search_by_key(job, |(job, ..)| *job).is_err()
     };
-    let real = lengths.iter().filter(stood_still).map(|(length, _)| milliseconds(*length)).collect_vec();
+    let real = lengths
+        .iter()
+        .filter(stood_still)
+        .map(|(length, _)| milliseconds(*length))
+        .collect_vec();
     let longest_outage_ms = lengths.last().map(|(length, _)| milliseconds(*length));
     DisturbanceSummary {
         interrupted: outages.len() as u64,
@@ -121,9 +151,17 @@ pub(super) fn used_room<'o>(
     workload: &'o Workload,
     outcome: &'o JobsOutcome,
 ) -> impl Iterator<Item = &'o Reservation> {
-    let has_tasks = |job: u32| workload.kinds[outcome.jobs[job as usize].job.kind as usize].demands.len() > 1;
+    let has_tasks = |job: u32| {
+        workload.kinds[outcome.jobs[job as usize].job.kind as usize]
+            .demands
+            .len()
+            > 1
+    };
     let stays = LazyCell::new(move || {
-        outcome.stays().filter(|stay| has_tasks(stay.job)).into_group_map_by(|stay| stay.job)
+        outcome
+            .stays()
+            .filter(|stay| has_tasks(stay.job))
+            .into_group_map_by(|stay| stay.job)
     });
     outcome.reservations.iter().filter(move |it| {
         let to = it.to.unwrap_or(Nanos::MAX);
@@ -133,9 +171,14 @@ pub(super) fn used_room<'o>(
         };
         // Once a job has finished, further starts are not recorded. Room from before its start is that of an earlier attempt.
         let record = &outcome.jobs[it.job as usize];
-        let is_late =
-            record.state == JobState::Finished && record.ended < Some(to) && record.started <= Some(it.from);
-        !has_tasks(it.job) || is_late || stays.get(&it.job).is_some_and(|stays| stays.iter().any(uses))
+        let is_late = record.state == JobState::Finished
+            && record.ended < Some(to)
+            && record.started <= Some(it.from);
+        !has_tasks(it.job)
+            || is_late
+            || stays
+                .get(&it.job)
+                .is_some_and(|stays| stays.iter().any(uses))
     })
 }
 
@@ -145,7 +188,9 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
     let stays = used_room(workload(plan), outcome).flat_map(|it| {
         // The start of a second copy can be the last thing that happens.
         let to = it.to.unwrap_or(Nanos::MAX);
-        it.tasks.iter().map(move |(task, _)| ((it.job, *task), it.from, to))
+        it.tasks
+            .iter()
+            .map(move |(task, _)| ((it.job, *task), it.from, to))
     });
     let (mut doubled, mut last) = (Vec::new(), ((u32::MAX, 0), 0));
     for (task, from, to) in stays.sorted_unstable() {
@@ -156,12 +201,17 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
         last = (task, known.max(to));
     }
     // A moment counts once for a job, however many of its tasks ran twice.
-    let join = |one: (u32, Nanos, Nanos), next: (u32, Nanos, Nanos)| match one.0 == next.0 && next.1 <= one.2
+    let join = |one: (u32, Nanos, Nanos), next: (u32, Nanos, Nanos)| match one.0 == next.0
+        && next.1 <= one.2
     {
         true => Ok((one.0, one.1, one.2.max(next.2))),
         false => Err((one, next)),
     };
-    doubled.into_iter().sorted_unstable().coalesce(join).collect()
+    doubled
+        .into_iter()
+        .sorted_unstable()
+        .coalesce(join)
+        .collect()
 }
 
 /// Writes a row for each time that a job lost its node.
@@ -173,9 +223,15 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
     columns.text("kind", |stay| &workload(plan).kinds[kind(stay)].name);
     columns.number("lost_ms", |stay| milliseconds(stay.ended));
     columns.number("again_ms", |stay| stay.resumed().map(milliseconds));
-    columns.text("from", |stay| stay.places.iter().map(|place| name(place.node)).join(" "));
-    columns.text("to", |stay| stay.next.iter().map(|place| name(place.node)).join(" "));
-    columns.csv_and_parquet(folder, MOVES)?.write(&outcome.interrupted)
+    columns.text("from", |stay| {
+        stay.places.iter().map(|place| name(place.node)).join(" ")
+    });
+    columns.text("to", |stay| {
+        stay.next.iter().map(|place| name(place.node)).join(" ")
+    });
+    columns
+        .csv_and_parquet(folder, MOVES)?
+        .write(&outcome.interrupted)
 }
 
 /// The jobs of these outages that never ran again, by kind. `why` tells the reason for the first of a kind.
@@ -190,9 +246,13 @@ fn unplaced(
     for stay in outages.iter().filter(|stay| stay.resumed().is_none()) {
         let record = &outcome.jobs[stay.job as usize];
         let framework = plan.frameworks().get(record.job.kind as usize);
-        let is_orphan = framework.is_some_and(|framework| schedule.is_down(framework.entry, stay.ended));
+        let is_orphan =
+            framework.is_some_and(|framework| schedule.is_down(framework.entry, stay.ended));
         let is_forgotten = record.state == JobState::Lost && (stay.settled.is_none() || is_orphan);
-        kinds.entry((record.job.kind as usize, is_forgotten)).or_insert((0, stay)).0 += 1;
+        kinds
+            .entry((record.job.kind as usize, is_forgotten))
+            .or_insert((0, stay))
+            .0 += 1;
     }
     let forgotten = if !plan.frameworks().is_empty() {
         "its framework gave it back, or was lost"
@@ -201,10 +261,23 @@ fn unplaced(
     } else {
         "the node that looked after it was lost, too"
     };
-    let kinds = kinds.into_iter().sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
-    let unplaced = kinds.take(Disturbed::MOST_UNPLACED).map(|((kind, is_forgotten), (jobs, stay))| {
-        let why = if is_forgotten { forgotten.to_owned() } else { why(stay) };
-        Unplaced { kind: workload(plan).kinds[kind].name.to_string(), jobs, why }
-    });
+    let kinds = kinds
+        .into_iter()
+        .sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
+    let unplaced =
+        kinds
+            .take(Disturbed::MOST_UNPLACED)
+            .map(|((kind, is_forgotten), (jobs, stay))| {
+                let why = if is_forgotten {
+                    forgotten.to_owned()
+                } else {
+                    why(stay)
+                };
+                Unplaced {
+                    kind: workload(plan).kinds[kind].name.to_string(),
+                    jobs,
+                    why,
+                }
+            });
     unplaced.collect()
 }

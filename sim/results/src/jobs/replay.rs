@@ -37,29 +37,73 @@ fn end(nanos: Nanos) -> Option<u64> {
 /// # Panics
 /// When the plan has no workload.
 pub fn stage(plan: &Plan, seed: u64) -> Stage {
-    let (workload, container, schedule) =
-        (workload(plan), &plan.instance.container, fault_timeline(plan, seed));
-    let resources = workload.resources.iter().map(|resource| &*resource.name).collect_vec();
+    let (workload, container, schedule) = (
+        workload(plan),
+        &plan.instance.container,
+        fault_timeline(plan, seed),
+    );
+    let resources = workload
+        .resources
+        .iter()
+        .map(|resource| &*resource.name)
+        .collect_vec();
     let each = container.len().div_ceil(Stage::MOST_TILES).max(1);
     let sums = |nodes: &[ContainerId]| {
-        let all = nodes.iter().map(|node| amounts(workload, container, *node)).collect_vec();
-        (0..resources.len()).map(|resource| all.iter().map(|amounts| amounts[resource]).sum()).collect()
+        let all = nodes
+            .iter()
+            .map(|node| amounts(workload, container, *node))
+            .collect_vec();
+        (0..resources.len())
+            .map(|resource| all.iter().map(|amounts| amounts[resource]).sum())
+            .collect()
     };
     let firsts = container.nodes().step_by(each).collect_vec();
-    let attributes = container.attributes().filter(|name| !resources.contains(name));
+    let attributes = container
+        .attributes()
+        .filter(|name| !resources.contains(name));
     let demand = |demand: &Demand| demand.iter().copied().map(in_units).collect();
-    let kind = |kind: &Kind| (kind.name.to_string(), kind.demands.iter().map(demand).collect());
-    let edges = if container.edges().len() <= MOST_LINKS { container.edges() } else { &[] };
+    let kind = |kind: &Kind| {
+        (
+            kind.name.to_string(),
+            kind.demands.iter().map(demand).collect(),
+        )
+    };
+    let edges = if container.edges().len() <= MOST_LINKS {
+        container.edges()
+    } else {
+        &[]
+    };
     let links = edges.iter().map(|edge| (edge.from.0, edge.to.0));
-    let (news, more_news) =
-        schedule.as_ref().map(|schedule| told(schedule, container, &resources)).unwrap_or_default();
+    let (news, more_news) = schedule
+        .as_ref()
+        .map(|schedule| told(schedule, container, &resources))
+        .unwrap_or_default();
     Stage {
-        cuts: cuts(schedule.as_ref(), container, links.clone(), FaultTimeline::END),
-        divided: workload.resources.iter().position(|resource| resource.in_units).filter(|_| each == 1),
+        cuts: cuts(
+            schedule.as_ref(),
+            container,
+            links.clone(),
+            FaultTimeline::END,
+        ),
+        divided: workload
+            .resources
+            .iter()
+            .position(|resource| resource.in_units)
+            .filter(|_| each == 1),
         each,
-        names: firsts.iter().map(|node| container.name(*node).to_owned()).collect(),
-        amounts: container.nodes().collect_vec().chunks(each).map(sums).collect(),
-        attributes: attributes.filter_map(|name| attribute(container, &firsts, name)).collect(),
+        names: firsts
+            .iter()
+            .map(|node| container.name(*node).to_owned())
+            .collect(),
+        amounts: container
+            .nodes()
+            .collect_vec()
+            .chunks(each)
+            .map(sums)
+            .collect(),
+        attributes: attributes
+            .filter_map(|name| attribute(container, &firsts, name))
+            .collect(),
         links: links.collect(),
         kinds: workload.kinds.iter().map(kind).collect(),
         news,
@@ -71,7 +115,9 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
 
 fn amounts(workload: &Workload, container: &Container, node: ContainerId) -> Vec<f64> {
     let room = Room::of(&workload.resources, container, node);
-    (0..workload.resources.len()).map(|resource| in_units(room.amount(resource))).collect()
+    (0..workload.resources.len())
+        .map(|resource| in_units(room.amount(resource)))
+        .collect()
 }
 
 /// An attribute, unless it has too many values, or another one for each node.
@@ -83,21 +129,37 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
         return None;
     }
     let values: Vec<String> = values.into_iter().collect();
-    let position = |node| values.binary_search(&value(node)?).ok().map(|position| position as u32);
-    Some(Attribute { name: name.to_owned(), of: nodes.iter().map(position).collect(), values })
+    let position = |node| {
+        values
+            .binary_search(&value(node)?)
+            .ok()
+            .map(|position| position as u32)
+    };
+    Some(Attribute {
+        name: name.to_owned(),
+        of: nodes.iter().map(position).collect(),
+        values,
+    })
 }
 
 /// What happens, and when everything that it takes away is back. Also how many later events are left out.
-fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> (Vec<Incident>, usize) {
-    let returns = schedule.steps().iter().filter(|step| !matches!(step.step, Step::Down { .. }));
+fn told(
+    schedule: &FaultTimeline,
+    container: &Container,
+    resources: &[&str],
+) -> (Vec<Incident>, usize) {
+    let returns = schedule
+        .steps()
+        .iter()
+        .filter(|step| !matches!(step.step, Step::Down { .. }));
     let returns = returns.map(|step| (step.node, step.at)).into_group_map();
     let until = |FaultNotice { at, nodes, .. }: &FaultNotice| -> Option<Nanos> {
         if nodes.is_empty() {
             return schedule.links_return(*at);
         }
-        nodes
-            .iter()
-            .try_fold(0, |last, node| Some(last.max(*returns.get(node)?.iter().find(|later| *later > at)?)))
+        nodes.iter().try_fold(0, |last, node| {
+            Some(last.max(*returns.get(node)?.iter().find(|later| *later > at)?))
+        })
     };
     let mut all = news(schedule, container, resources).into_iter();
     let told = all.by_ref().take(MOST_NEWS).map(|news| Incident {
@@ -112,21 +174,46 @@ fn told(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> 
 /// When tiles of `each` nodes stop, return, or have other amounts. A tile that is partly down has what its other nodes have.
 fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, char, Vec<f64>)> {
     let (workload, container) = (workload(plan), &plan.instance.container);
-    let at_start = |node| (schedule.is_present_at_start(node), amounts(workload, container, node));
+    let at_start = |node| {
+        (
+            schedule.is_present_at_start(node),
+            amounts(workload, container, node),
+        )
+    };
     let mut known = container.nodes().map(at_start).collect_vec();
     let has_any = |amounts: &[f64]| amounts.iter().any(|amount| *amount > 0.0);
-    let can_drain = known.chunks(each).map(|nodes| nodes.iter().any(|(_, has)| has_any(has))).collect_vec();
+    let can_drain = known
+        .chunks(each)
+        .map(|nodes| nodes.iter().any(|(_, has)| has_any(has)))
+        .collect_vec();
     let turn = |at: Nanos, tile: usize, known: &[(bool, Vec<f64>)]| {
         let nodes = &known[tile * each..known.len().min((tile + 1) * each)];
         let is_down = nodes.iter().all(|(is_up, _)| !is_up);
         let sum = |resource| {
-            nodes.iter().filter(|(is_up, _)| *is_up || is_down).map(|(_, has)| has[resource]).sum()
+            nodes
+                .iter()
+                .filter(|(is_up, _)| *is_up || is_down)
+                .map(|(_, has)| has[resource])
+                .sum()
         };
         let has: Vec<f64> = (0..workload.resources.len()).map(sum).collect();
-        let when_up = if can_drain[tile] && !has_any(&has) { 'c' } else { 'u' };
-        (micros(at), tile as u32, if is_down { 'd' } else { when_up }, has)
+        let when_up = if can_drain[tile] && !has_any(&has) {
+            'c'
+        } else {
+            'u'
+        };
+        (
+            micros(at),
+            tile as u32,
+            if is_down { 'd' } else { when_up },
+            has,
+        )
     };
-    let absent = known.iter().positions(|(is_up, _)| !is_up).map(|node| node / each).dedup();
+    let absent = known
+        .iter()
+        .positions(|(is_up, _)| !is_up)
+        .map(|node| node / each)
+        .dedup();
     let mut turns = absent.map(|tile| turn(0, tile, &known)).collect_vec();
     for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
         for step in steps {
@@ -135,7 +222,11 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
                 Step::Down { .. } => *is_up = false,
                 Step::Up { .. } => *is_up = true,
                 Step::ProblemChanged(problem) => {
-                    *has = amounts(workload, &schedule.problems()[problem as usize].container, step.node);
+                    *has = amounts(
+                        workload,
+                        &schedule.problems()[problem as usize].container,
+                        step.node,
+                    );
                 }
             }
         }
@@ -151,8 +242,12 @@ fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u6
         *sum += change;
         Some((micros(at), (*sum).max(0) as u64))
     });
-    let last_first =
-        sums.collect_vec().into_iter().rev().dedup_by(|one, other| one.0 == other.0).collect_vec();
+    let last_first = sums
+        .collect_vec()
+        .into_iter()
+        .rev()
+        .dedup_by(|one, other| one.0 == other.0)
+        .collect_vec();
     let step = last_first.len().div_ceil(MOST_OUTAGES).max(1);
     last_first.into_iter().step_by(step).rev().collect()
 }
@@ -161,15 +256,28 @@ fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u6
 pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let stage = stage(plan, seed);
     let by_each_moment = |time: &dyn Fn(&JobRecord) -> Option<Nanos>| {
-        let times = outcome.jobs.iter().filter_map(time).sorted_unstable().collect_vec();
-        outcome.course.iter().map(|load| times.partition_point(|at| *at <= load.at) as u64).collect()
+        let times = outcome
+            .jobs
+            .iter()
+            .filter_map(time)
+            .sorted_unstable()
+            .collect_vec();
+        outcome
+            .course
+            .iter()
+            .map(|load| times.partition_point(|at| *at <= load.at) as u64)
+            .collect()
     };
     // That a job was forgotten is only known at the end.
     let last = outcome.course.last().map_or(0, |load| load.at);
     let refused_at = |job: &JobRecord| job.state.is_refused().then(|| job.ended.unwrap_or(last));
     let refused = by_each_moment(&|job| job.state.is_refused().then_some(job.job.arrives));
     let doubled = doubled(plan, outcome);
-    let twice = counts_over_time(doubled.iter().flat_map(|(_, from, to)| [(*from, 1), (*to, -1)]));
+    let twice = counts_over_time(
+        doubled
+            .iter()
+            .flat_map(|(_, from, to)| [(*from, 1), (*to, -1)]),
+    );
     let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());
     if outcome.jobs.len() > Replay::MOST_JOBS {
         return Replay {
@@ -185,25 +293,51 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     let mut ran: Vec<Vec<StayLine>> = vec![Vec::new(); outcome.jobs.len()];
     let line = |stay: &Stay| {
         let places = stay.places.iter().map(|place| {
-            let units = place.held.iter().filter(|(resource, _)| Some(*resource as usize) == stage.divided);
-            (tile(&stage, place.node), units.map(|(_, unit)| *unit).collect())
+            let units = place
+                .held
+                .iter()
+                .filter(|(resource, _)| Some(*resource as usize) == stage.divided);
+            (
+                tile(&stage, place.node),
+                units.map(|(_, unit)| *unit).collect(),
+            )
         });
         (micros(stay.started), end(stay.ended), places.collect())
     };
-    outcome.stays().for_each(|stay| ran[stay.job as usize].push(line(&stay)));
+    outcome
+        .stays()
+        .for_each(|stay| ran[stay.job as usize].push(line(&stay)));
     let jobs = outcome.jobs.iter().zip(ran).map(|(record, mut ran)| {
         ran.sort();
-        let state = JobState::ALL.iter().position(|state| *state == record.state).unwrap_or_default();
-        (record.job.kind, tile(&stage, record.job.entry), micros(record.job.arrives), state as u8, ran)
+        let state = JobState::ALL
+            .iter()
+            .position(|state| *state == record.state)
+            .unwrap_or_default();
+        (
+            record.job.kind,
+            tile(&stage, record.job.entry),
+            micros(record.job.arrives),
+            state as u8,
+            ran,
+        )
     });
-    let settled = outcome.interrupted.iter().map(|stay| (stay.job as usize, stay.settled));
-    let settled: HashMap<_, _> =
-        settled.filter(|(job, _)| outcome.jobs[*job].state == JobState::Lost).collect();
-    let refused_at = outcome.jobs.iter().enumerate().filter_map(|(number, record)| {
-        let at =
-            refused_at(record).or_else(|| *settled.get(&number)?).filter(|at| *at > record.job.arrives)?;
-        Some((number, micros(at)))
-    });
+    let settled = outcome
+        .interrupted
+        .iter()
+        .map(|stay| (stay.job as usize, stay.settled));
+    let settled: HashMap<_, _> = settled
+        .filter(|(job, _)| outcome.jobs[*job].state == JobState::Lost)
+        .collect();
+    let refused_at = outcome
+        .jobs
+        .iter()
+        .enumerate()
+        .filter_map(|(number, record)| {
+            let at = refused_at(record)
+                .or_else(|| *settled.get(&number)?)
+                .filter(|at| *at > record.job.arrives)?;
+            Some((number, micros(at)))
+        });
     Replay {
         jobs: jobs.collect(),
         refused_at: refused_at.collect(),
@@ -222,20 +356,34 @@ fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Stay> {
     if doubled.is_empty() {
         return Vec::new();
     }
-    let reservations = outcome.reservations.iter().filter(|it| doubled.contains(&it.job));
+    let reservations = outcome
+        .reservations
+        .iter()
+        .filter(|it| doubled.contains(&it.job));
     let reservations = reservations.into_group_map_by(|it| (it.job, it.node));
-    let stays = outcome.stays().filter(|stay| doubled.contains(&stay.job)).into_group_map_by(|stay| stay.job);
+    let stays = outcome
+        .stays()
+        .filter(|stay| doubled.contains(&stay.job))
+        .into_group_map_by(|stay| stay.job);
     let copy = |stay: &Stay| {
         // A job can go on with its earlier copy, which then is a stay again.
-        let again =
-            stays.get(&stay.job)?.iter().filter(|it| it.places == stay.places && it.ended > stay.ended);
+        let again = stays
+            .get(&stay.job)?
+            .iter()
+            .filter(|it| it.places == stay.places && it.ended > stay.ended);
         let mut ended = again.map(|it| it.started).min().unwrap_or(Nanos::MAX);
         for place in &stay.places {
-            let held =
-                reservations.get(&(stay.job, place.node))?.iter().rfind(|it| it.from <= stay.started)?;
+            let held = reservations
+                .get(&(stay.job, place.node))?
+                .iter()
+                .rfind(|it| it.from <= stay.started)?;
             ended = ended.min(held.to.unwrap_or(Nanos::MAX));
         }
-        (ended > stay.ended).then(|| Stay { started: stay.ended, ended, ..stay.clone() })
+        (ended > stay.ended).then(|| Stay {
+            started: stay.ended,
+            ended,
+            ..stay.clone()
+        })
     };
     outcome.interrupted.iter().filter_map(copy).collect()
 }
@@ -251,10 +399,16 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
     for stay in outcome.stays().chain(copies) {
         let demands = &stage.kinds[outcome.jobs[stay.job as usize].job.kind as usize].1;
         for (place, demand) in stay.places.iter().zip(demands) {
-            for (resource, amount) in demand.iter().enumerate().filter(|(_, amount)| **amount > 0.0) {
+            for (resource, amount) in demand
+                .iter()
+                .enumerate()
+                .filter(|(_, amount)| **amount > 0.0)
+            {
                 let tile = tile(stage, place.node);
-                changes
-                    .extend([(stay.started, tile, resource, *amount), (stay.ended, tile, resource, -amount)]);
+                changes.extend([
+                    (stay.started, tile, resource, *amount),
+                    (stay.ended, tile, resource, -amount),
+                ]);
             }
         }
     }
@@ -276,7 +430,10 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
     let mut used = vec![vec![0.0; tiles]; resources];
     let mut changes = changes.into_iter().sorted_by_key(|(at, ..)| *at).peekable();
     let moments = (0..=steps).map(|step| (u128::from(outcome.ended_at) * step / steps) as Nanos);
-    let (mut turns, mut amounts) = (stage.turns.iter().peekable(), stage.amounts.iter().collect_vec());
+    let (mut turns, mut amounts) = (
+        stage.turns.iter().peekable(),
+        stage.amounts.iter().collect_vec(),
+    );
     let moment = |moment: Nanos| {
         while let Some((_, tile, _, has)) = turns.next_if(|(at, ..)| *at <= micros(moment)) {
             amounts[*tile as usize] = has;
@@ -288,7 +445,11 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
         let of = |resource: usize| {
             let has = amounts.iter().map(|amounts| &amounts[resource]);
             // Sums of fractions are a little off.
-            let shares = used[resource].iter().zip(has).map(share).map(|share| (share * 1e9).round() / 1e9);
+            let shares = used[resource]
+                .iter()
+                .zip(has)
+                .map(share)
+                .map(|share| (share * 1e9).round() / 1e9);
             shares.map(Replay::letter).collect()
         };
         (micros(moment), (0..resources).map(of).collect())
@@ -309,15 +470,25 @@ mod tests {
     fn used(replay: &Replay, resource: usize, at: u64) -> Vec<f64> {
         let amounts = replay.stage.amounts.iter().map(|amounts| amounts[resource]);
         if let Some((_, levels)) = replay.levels.iter().rfind(|(from, _)| *from <= at) {
-            let level = |letter: u8| Replay::LETTERS.iter().position(|other| *other == letter).unwrap_or(0);
+            let level = |letter: u8| {
+                Replay::LETTERS
+                    .iter()
+                    .position(|other| *other == letter)
+                    .unwrap_or(0)
+            };
             let shares = levels[resource]
                 .bytes()
                 .map(|letter| level(letter) as f64 / (Replay::LETTERS.len() - 1) as f64);
-            return shares.zip(amounts).map(|(share, amount)| share * amount).collect();
+            return shares
+                .zip(amounts)
+                .map(|(share, amount)| share * amount)
+                .collect();
         }
         let mut used = vec![0.0; amounts.len()];
         for (kind, .., stays) in &replay.jobs {
-            let runs = stays.iter().find(|(from, to, _)| *from <= at && to.is_none_or(|to| to > at));
+            let runs = stays
+                .iter()
+                .find(|(from, to, _)| *from <= at && to.is_none_or(|to| to > at));
             let places = runs.into_iter().flat_map(|(.., places)| places);
             for ((tile, _), demand) in places.zip(&replay.stage.kinds[*kind as usize].1) {
                 used[*tile as usize] += demand[resource];
@@ -333,17 +504,37 @@ mod tests {
             container.attribute(node, "cpu", if number % 3 == 0 { 8 } else { 4 });
         }
         let workload = Workload {
-            resources: vec![Resource { name: "cpu".into(), in_units: false }],
-            kinds: vec![Kind::single("small", [WHOLE]), Kind::single("large", [3 * WHOLE])],
-            arrivals: Some(Distribution::Exponential { mean: MILLISECOND, least: 0 }),
+            resources: vec![Resource {
+                name: "cpu".into(),
+                in_units: false,
+            }],
+            kinds: vec![
+                Kind::single("small", [WHOLE]),
+                Kind::single("large", [3 * WHOLE]),
+            ],
+            arrivals: Some(Distribution::Exponential {
+                mean: MILLISECOND,
+                least: 0,
+            }),
             lifetime: Some(Distribution::Uniform(0, 200 * MILLISECOND)),
-            until: Until { jobs: Some(jobs), ..Until::default() },
+            until: Until {
+                jobs: Some(jobs),
+                ..Until::default()
+            },
             ..Workload::default()
         };
-        let mut plan = Plan::new("cpus", Instance { container: container.build(), ..Instance::default() });
+        let mut plan = Plan::new(
+            "cpus",
+            Instance {
+                container: container.build(),
+                ..Instance::default()
+            },
+        );
         plan.work = workload.into();
         plan.run.until.time = Nanos::MAX;
-        let outcome = central::run(&plan, 7, &Control::default()).expect("nothing fails").into_jobs();
+        let outcome = central::run(&plan, 7, &Control::default())
+            .expect("nothing fails")
+            .into_jobs();
         (plan, outcome)
     }
 
@@ -351,7 +542,11 @@ mod tests {
     fn every_tile_is_as_full_as_the_jobs_that_run_there_at_that_moment() {
         let (plan, outcome) = run(500);
         let (exact, stage) = (replay(&plan, 7, &outcome), stage(&plan, 7));
-        let rough = Replay { levels: levels(&stage, &outcome, Vec::new()), stage, ..Replay::default() };
+        let rough = Replay {
+            levels: levels(&stage, &outcome, Vec::new()),
+            stage,
+            ..Replay::default()
+        };
         let kinds = &plan.workload().expect("there is one").kinds;
         let (mut empty, mut full) = (0, 0);
         for (at, _) in &rough.levels {
@@ -362,12 +557,21 @@ mod tests {
                         && job.ended.is_none_or(|ended| micros(ended) > *at)
                         && job.places[0].node == node
                 });
-                let judged = runs.map(|job| kinds[job.job.kind as usize].total(0)).sum::<u64>() / WHOLE;
+                let judged = runs
+                    .map(|job| kinds[job.job.kind as usize].total(0))
+                    .sum::<u64>()
+                    / WHOLE;
                 assert_eq!(used, judged as f64, "{node:?} at {at} µs");
                 let has = exact.stage.amounts[node.index()][0];
                 // A job may start or end within this microsecond.
-                assert!((nearly - used).abs() <= 3.0 + has / 60.0, "{nearly}, not {used}");
-                (empty, full) = (empty + u32::from(used == 0.0), full + u32::from(used == has));
+                assert!(
+                    (nearly - used).abs() <= 3.0 + has / 60.0,
+                    "{nearly}, not {used}"
+                );
+                (empty, full) = (
+                    empty + u32::from(used == 0.0),
+                    full + u32::from(used == has),
+                );
             }
         }
         assert!(empty > 50 && full > 50, "the run has both: {empty}, {full}");
@@ -376,9 +580,21 @@ mod tests {
     #[test]
     fn levels_are_taken_right_after_an_event() {
         let (plan, outcome) = run(500);
-        let news = vec![Incident { at: 123_456, ..Incident::default() }];
-        let levels = levels(&Stage { news, ..stage(&plan, 7) }, &outcome, Vec::new());
-        assert!(levels.is_sorted_by_key(|(at, _)| *at) && levels.iter().any(|(at, _)| *at == 123_457));
+        let news = vec![Incident {
+            at: 123_456,
+            ..Incident::default()
+        }];
+        let levels = levels(
+            &Stage {
+                news,
+                ..stage(&plan, 7)
+            },
+            &outcome,
+            Vec::new(),
+        );
+        assert!(
+            levels.is_sorted_by_key(|(at, _)| *at) && levels.iter().any(|(at, _)| *at == 123_457)
+        );
     }
 
     #[test]

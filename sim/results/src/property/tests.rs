@@ -8,31 +8,73 @@ fn verdicts(events: &[(u64, u32, EventKind)]) -> Vec<(String, bool)> {
     let spec = huddle_agent::strategy::Coalition::spec();
     let mut properties = Properties::new(&plan, 0, &spec).unwrap();
     for (at, node, kind) in events {
-        properties.observe(&Event { at: *at, node: ContainerId(*node), kind: *kind }).unwrap();
+        properties
+            .observe(&Event {
+                at: *at,
+                node: ContainerId(*node),
+                kind: *kind,
+            })
+            .unwrap();
     }
-    let mut outcome = Outcome { messages: 1, ..huddle_samples::outcome() };
+    let mut outcome = Outcome {
+        messages: 1,
+        ..huddle_samples::outcome()
+    };
     outcome.request_mut().quiescent_at = Some(100);
-    properties.verdicts(&outcome).into_iter().map(|verdict| (verdict.name, verdict.ok)).collect()
+    properties
+        .verdicts(&outcome)
+        .into_iter()
+        .map(|verdict| (verdict.name, verdict.ok))
+        .collect()
 }
 
 const ONE: Credits = Credits::from_micros(1_000_000);
-const SENT: EventKind = EventKind::Sent { to: ContainerId(1), bytes: 9 };
-const TOPIC: Topic = Topic { kind: MessageKind::Bids, about: None };
-const DELIVERED: EventKind = EventKind::Delivered { from: ContainerId(0), bytes: 9, hops: 1, topic: TOPIC };
+const SENT: EventKind = EventKind::Sent {
+    to: ContainerId(1),
+    bytes: 9,
+};
+const TOPIC: Topic = Topic {
+    kind: MessageKind::Bids,
+    about: None,
+};
+const DELIVERED: EventKind = EventKind::Delivered {
+    from: ContainerId(0),
+    bytes: 9,
+    hops: 1,
+    topic: TOPIC,
+};
 
 fn bid(version: u32) -> EventKind {
-    EventKind::Bid { request: RequestId(0), credits: ONE, version }
+    EventKind::Bid {
+        request: RequestId(0),
+        credits: ONE,
+        version,
+    }
 }
 
 fn broken(events: &[(u64, u32, EventKind)]) -> Vec<String> {
-    verdicts(events).into_iter().filter(|(_, ok)| !ok).map(|(name, _)| name).collect()
+    verdicts(events)
+        .into_iter()
+        .filter(|(_, ok)| !ok)
+        .map(|(name, _)| name)
+        .collect()
 }
 
 #[test]
 fn a_correct_run_breaks_no_property() {
     let state = EventKind::StateChanged { fingerprint: 5 };
-    let claim = EventKind::Assigned { request: RequestId(0), holder: Some(ContainerId(0)), credits: ONE };
-    let events = [(0, 0, bid(1)), (0, 0, SENT), (9, 1, DELIVERED), (9, 1, claim), (9, 0, bid(2))];
+    let claim = EventKind::Assigned {
+        request: RequestId(0),
+        holder: Some(ContainerId(0)),
+        credits: ONE,
+    };
+    let events = [
+        (0, 0, bid(1)),
+        (0, 0, SENT),
+        (9, 1, DELIVERED),
+        (9, 1, claim),
+        (9, 0, bid(2)),
+    ];
     let states = [(9, 0, state), (9, 1, state), (9, 2, state)];
     assert_eq!(broken(&[&events[..], &states[..]].concat()), [""; 0]);
 }
@@ -43,29 +85,57 @@ fn a_version_that_does_not_rise_is_found_unless_the_node_lost_its_memory() {
     let with = |more: &[(u64, u32, EventKind)]| broken(&[&whole[..], more].concat());
     assert_eq!(with(&[(1, 0, bid(1)), (2, 0, bid(1))]), ["versions_rise"]);
     assert_eq!(
-        with(&[(1, 0, bid(3)), (2, 0, EventKind::Restarted { incarnation: 1 }), (3, 0, bid(1))]),
+        with(&[
+            (1, 0, bid(3)),
+            (2, 0, EventKind::Restarted { incarnation: 1 }),
+            (3, 0, bid(1))
+        ]),
         [""; 0]
     );
 }
 
 #[test]
 fn a_claim_with_credits_that_its_holder_never_bid_is_found() {
-    let claim = EventKind::Assigned { request: RequestId(0), holder: Some(ContainerId(2)), credits: ONE };
-    assert_eq!(broken(&[(0, 0, bid(1)), (0, 0, SENT), (9, 1, DELIVERED), (9, 1, claim)]), ["claims_are_bid"]);
+    let claim = EventKind::Assigned {
+        request: RequestId(0),
+        holder: Some(ContainerId(2)),
+        credits: ONE,
+    };
+    assert_eq!(
+        broken(&[
+            (0, 0, bid(1)),
+            (0, 0, SENT),
+            (9, 1, DELIVERED),
+            (9, 1, claim)
+        ]),
+        ["claims_are_bid"]
+    );
 }
 
 #[test]
 fn silence_with_a_message_in_flight_or_followed_by_an_event_is_found() {
     assert_eq!(broken(&[(0, 0, SENT)]), ["silence_is_real"]);
-    assert_eq!(broken(&[(0, 0, SENT), (101, 1, DELIVERED)]), ["silence_is_real"]);
-    let lost = EventKind::Lost { to: ContainerId(1), bytes: 9 };
+    assert_eq!(
+        broken(&[(0, 0, SENT), (101, 1, DELIVERED)]),
+        ["silence_is_real"]
+    );
+    let lost = EventKind::Lost {
+        to: ContainerId(1),
+        bytes: 9,
+    };
     assert_eq!(broken(&[(0, 0, SENT), (0, 0, lost)]), [""; 0]);
 }
 
 #[test]
 fn shared_states_that_differ_at_the_end_are_found() {
     let state = |fingerprint| EventKind::StateChanged { fingerprint };
-    let events = [(0, 0, SENT), (9, 1, DELIVERED), (9, 0, state(1)), (9, 1, state(1)), (9, 2, state(2))];
+    let events = [
+        (0, 0, SENT),
+        (9, 1, DELIVERED),
+        (9, 0, state(1)),
+        (9, 1, state(1)),
+        (9, 2, state(2)),
+    ];
     assert_eq!(broken(&events), ["shared_state_is_equal"]);
 }
 
@@ -73,6 +143,15 @@ fn shared_states_that_differ_at_the_end_are_found() {
 fn a_node_may_restart_into_the_state_to_which_others_return() {
     let state = |fingerprint| EventKind::StateChanged { fingerprint };
     let restart = EventKind::Restarted { incarnation: 1 };
-    let events = [(0, 0, SENT), (1, 0, state(1)), (1, 1, state(1)), (9, 1, DELIVERED), (9, 1, restart)];
-    assert_eq!(broken(&[&events[..], &[(10, 0, state(0)), (10, 2, state(0))]].concat()), [""; 0]);
+    let events = [
+        (0, 0, SENT),
+        (1, 0, state(1)),
+        (1, 1, state(1)),
+        (9, 1, DELIVERED),
+        (9, 1, restart),
+    ];
+    assert_eq!(
+        broken(&[&events[..], &[(10, 0, state(0)), (10, 2, state(0))]].concat()),
+        [""; 0]
+    );
 }

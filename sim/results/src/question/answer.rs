@@ -58,8 +58,17 @@ impl Case {
         groups: Vec<Group>,
         variant: Variant,
     ) -> Self {
-        let numbers = numbers.iter().map(|(name, number)| ((*name).to_owned(), *number as u64)).collect();
-        Self { about: about.to_owned(), yes, numbers, groups, variant }
+        let numbers = numbers
+            .iter()
+            .map(|(name, number)| ((*name).to_owned(), *number as u64))
+            .collect();
+        Self {
+            about: about.to_owned(),
+            yes,
+            numbers,
+            groups,
+            variant,
+        }
     }
 }
 
@@ -86,10 +95,14 @@ impl Answer {
         let [before, now] = [earlier, self].map(Self::figures);
         let known = now.keys().chain(before.keys()).unique();
         // Only an upgrade lists all workloads. Other answers leave out those without trouble.
-        let absent = if self.question.starts_with("upgrade") { "absent" } else { "0" };
+        let absent = if self.question.starts_with("upgrade") {
+            "absent"
+        } else {
+            "0"
+        };
         let change = |key: &String| {
-            let [before, now] =
-                [&before, &now].map(|figures| figures.get(key).map_or(absent.to_owned(), u64::to_string));
+            let [before, now] = [&before, &now]
+                .map(|figures| figures.get(key).map_or(absent.to_owned(), u64::to_string));
             (before != now).then(|| format!("{key} {before} → {now}"))
         };
         let answer = (self.answer != earlier.answer).then(|| format!("before: {}", earlier.answer));
@@ -97,38 +110,71 @@ impl Answer {
         let needed = spare_before
             .difference(&spare)
             .map(|node| format!("node {node} is no longer among those that can go"));
-        let freed = spare.difference(&spare_before).map(|node| format!("node {node} can go now"));
+        let freed = spare
+            .difference(&spare_before)
+            .map(|node| format!("node {node} can go now"));
         let [troubled_before, troubled] = [earlier, self].map(Self::troubled_by_upgrade);
-        let begun = troubled.iter().filter(|(of, _)| !troubled_before.contains_key(*of));
+        let begun = troubled
+            .iter()
+            .filter(|(of, _)| !troubled_before.contains_key(*of));
         let begun = begun.map(|(of, why)| format!("{of} is in trouble now: {why}"));
-        let ended = troubled_before.keys().filter(|of| !troubled.contains_key(*of));
+        let ended = troubled_before
+            .keys()
+            .filter(|of| !troubled.contains_key(*of));
         let ended = ended.map(|of| format!("{of} is no longer in trouble"));
-        chain!(answer, begun, ended, known.filter_map(change), needed, freed).collect()
+        chain!(
+            answer,
+            begun,
+            ended,
+            known.filter_map(change),
+            needed,
+            freed
+        )
+        .collect()
     }
 
     /// What makes the answer about an upgrade a no, with the reasons. A budget can break although as many copies stay up as before.
     fn troubled_by_upgrade(&self) -> IndexMap<&String, &String> {
-        let groups = self.groups_of("upgrade").filter(|group| !group.why.is_empty());
+        let groups = self
+            .groups_of("upgrade")
+            .filter(|group| !group.why.is_empty());
         groups.map(|group| (&group.of, &group.why)).collect()
     }
 
     /// The groups of all cases, if this question was asked.
     fn groups_of(&self, question: &str) -> impl Iterator<Item = &Group> {
-        self.cases.iter().filter(move |_| self.question.starts_with(question)).flat_map(|case| &case.groups)
+        self.cases
+            .iter()
+            .filter(move |_| self.question.starts_with(question))
+            .flat_map(|case| &case.groups)
     }
 
     /// The nodes that can go, if that was asked. Pods get new names all the time, so those say nothing.
     fn spare_nodes(&self) -> BTreeSet<&String> {
-        self.groups_of("shrink").flat_map(|group| &group.names).collect()
+        self.groups_of("shrink")
+            .flat_map(|group| &group.names)
+            .collect()
     }
 
     /// All numbers, by what they say.
     fn figures(&self) -> IndexMap<String, u64> {
         let mut figures = IndexMap::new();
-        for Case { about, numbers, groups, .. } in &self.cases {
-            figures.extend(numbers.iter().map(|(name, number)| (format!("{about}: {name}"), *number)));
+        for Case {
+            about,
+            numbers,
+            groups,
+            ..
+        } in &self.cases
+        {
+            figures.extend(
+                numbers
+                    .iter()
+                    .map(|(name, number)| (format!("{about}: {name}"), *number)),
+            );
             for Group { of, count, .. } in groups {
-                *figures.entry(format!("{about}: {of}, {}", self.counted)).or_default() += count;
+                *figures
+                    .entry(format!("{about}: {of}, {}", self.counted))
+                    .or_default() += count;
             }
         }
         figures
@@ -140,10 +186,18 @@ pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
     let resources = &cluster.workload().resources;
     let lacks = |(resource, amount): &(usize, u64)| {
         let name = &*resources[*resource].name;
-        let unit = if cluster.directory.in_mebibytes.contains(name) { " MiB of" } else { "" };
+        let unit = if cluster.directory.in_mebibytes.contains(name) {
+            " MiB of"
+        } else {
+            ""
+        };
         format!("{}{unit} {name}", (in_units(*amount) * 1e3).ceil() / 1e3)
     };
-    let text = |Miss { node, obstacle, lacks: missing }: &Miss| {
+    let text = |Miss {
+                    node,
+                    obstacle,
+                    lacks: missing,
+                }: &Miss| {
         let node = cluster.container().name(*node);
         match missing.as_slice() {
             [] => format!("{node}: {}", obstacle.what.trim_start_matches("that ")),
@@ -153,9 +207,20 @@ pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
         }
     };
     // If many nodes have the same trouble, the names of a few say nothing, unless some lack less than others.
-    let is_telling = |Miss { obstacle, lacks, .. }: &&Miss| {
-        let count = refusal.obstacles.iter().find(|(it, _)| it == obstacle).map_or(0, |(_, count)| *count);
+    let is_telling = |Miss {
+                          obstacle, lacks, ..
+                      }: &&Miss| {
+        let count = refusal
+            .obstacles
+            .iter()
+            .find(|(it, _)| it == obstacle)
+            .map_or(0, |(_, count)| *count);
         obstacle.check != Check::Up && (!lacks.is_empty() || count <= Refusal::MOST_MISSES as u64)
     };
-    refusal.nearest.iter().filter(is_telling).map(text).collect()
+    refusal
+        .nearest
+        .iter()
+        .filter(is_telling)
+        .map(text)
+        .collect()
 }

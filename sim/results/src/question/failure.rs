@@ -28,29 +28,56 @@ pub(super) fn with_failing_jobs(
     variant: &Variant,
     mut outcome: JobsOutcome,
 ) -> io::Result<JobsOutcome> {
-    let lost = variant.lost().into_iter().map(|node| cluster.container().name(node)).collect_vec();
-    if lost.is_empty() || cluster.directory.owners.values().all(|owner| owner.retries.is_none()) {
+    let lost = variant
+        .lost()
+        .into_iter()
+        .map(|node| cluster.container().name(node))
+        .collect_vec();
+    if lost.is_empty()
+        || cluster
+            .directory
+            .owners
+            .values()
+            .all(|owner| owner.retries.is_none())
+    {
         return Ok(outcome);
     }
-    let stays = outcome.stays().filter(|stay| stay.started < CHANGE && stay.ended >= CHANGE);
-    let (ran, mut failed) = (stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>(), Failed::new());
+    let stays = outcome
+        .stays()
+        .filter(|stay| stay.started < CHANGE && stay.ended >= CHANGE);
+    let (ran, mut failed) = (
+        stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>(),
+        Failed::new(),
+    );
     while let Some(more) = failing(cluster, &outcome, &lost, &failed) {
         failed.extend(more);
         let mut plan = cluster.plan(variant);
         let workload = plan.workload_mut();
-        failed.iter().for_each(|(kind, why)| workload.kinds[*kind].held = Some(why.as_str().into()));
-        let end =
-            |job: &Job| Job { runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE), ..*job };
-        workload.drawn = workload.drawn.as_ref().map(|jobs| jobs.iter().map(end).collect());
+        failed
+            .iter()
+            .for_each(|(kind, why)| workload.kinds[*kind].held = Some(why.as_str().into()));
+        let end = |job: &Job| Job {
+            runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE),
+            ..*job
+        };
+        workload.drawn = workload
+            .drawn
+            .as_ref()
+            .map(|jobs| jobs.iter().map(end).collect());
         outcome = cluster.simulate(&plan, variant.order)?;
         // Pods that these Jobs had yet to start now never do. Others that take their room before the change still count as waiting.
-        outcome.interrupted.retain(|stay| stay.started >= CHANGE || ran.contains(&(stay.job as usize)));
+        outcome
+            .interrupted
+            .retain(|stay| stay.started >= CHANGE || ran.contains(&(stay.job as usize)));
     }
     for job in ran {
         let kind = outcome.jobs[job].job.kind as usize;
         if let Some(why) = failed.get(&kind) {
             outcome.jobs[job].state = JobState::Lost;
-            outcome.refusals[kind] = Some(Refusal { held: Some(why.clone()), ..Refusal::default() });
+            outcome.refusals[kind] = Some(Refusal {
+                held: Some(why.clone()),
+                ..Refusal::default()
+            });
         }
     }
     Ok(outcome)
@@ -58,21 +85,51 @@ pub(super) fn with_failing_jobs(
 
 /// The next Jobs that fail, if any do. These are the ones that lose too many pods with their nodes, or else the most important ones that
 /// are preempted too often: the room that they leave may spare the others.
-fn failing(cluster: &Cluster, outcome: &JobsOutcome, lost: &[&str], failed: &Failed) -> Option<Failed> {
+fn failing(
+    cluster: &Cluster,
+    outcome: &JobsOutcome,
+    lost: &[&str],
+    failed: &Failed,
+) -> Option<Failed> {
     let kinds = &cluster.workload().kinds;
-    let may_fail = |kind: &usize| cluster.owner(*kind).retries.is_some() && !failed.contains_key(kind);
-    let stays = outcome.interrupted.iter().filter(|stay| stay.ended >= CHANGE);
-    let losses = stays.map(|stay| (outcome.jobs[stay.job as usize].job.kind as usize, stay.is_preempted));
+    let may_fail =
+        |kind: &usize| cluster.owner(*kind).retries.is_some() && !failed.contains_key(kind);
+    let stays = outcome
+        .interrupted
+        .iter()
+        .filter(|stay| stay.ended >= CHANGE);
+    let losses = stays.map(|stay| {
+        (
+            outcome.jobs[stay.job as usize].job.kind as usize,
+            stay.is_preempted,
+        )
+    });
     let losses = losses.filter(|(kind, _)| may_fail(kind));
-    let losses =
-        losses.map(|(kind, is_preempted)| (cluster.owner(kind).to_string(), is_preempted)).into_group_map();
-    let is_stranded = |owner: &Owner| owner.homeless.iter().any(|(_, node)| lost.contains(&&**node));
-    let stranded =
-        (0..kinds.len()).map(|kind| cluster.owner(kind)).filter(|it| is_stranded(it)).collect_vec();
+    let losses = losses
+        .map(|(kind, is_preempted)| (cluster.owner(kind).to_string(), is_preempted))
+        .into_group_map();
+    let is_stranded = |owner: &Owner| {
+        owner
+            .homeless
+            .iter()
+            .any(|(_, node)| lost.contains(&&**node))
+    };
+    let stranded = (0..kinds.len())
+        .map(|kind| cluster.owner(kind))
+        .filter(|it| is_stranded(it))
+        .collect_vec();
     let (mut by_nodes, mut by_preemption) = (Vec::new(), Vec::new());
     for kind in (0..kinds.len()).filter(may_fail) {
-        let owner @ Owner { retries: Some(retries), .. } = cluster.owner(kind) else { continue };
-        let losses = losses.get(&owner.to_string()).map_or(&[][..], Vec::as_slice);
+        let owner @ Owner {
+            retries: Some(retries),
+            ..
+        } = cluster.owner(kind)
+        else {
+            continue;
+        };
+        let losses = losses
+            .get(&owner.to_string())
+            .map_or(&[][..], Vec::as_slice);
         let with_nodes = losses.iter().filter(|is_preempted| !**is_preempted).count();
         let is_hit = with_nodes > 0 || stranded.iter().any(|other| other.is(owner));
         if is_hit && retries.is_exceeded(with_nodes) {
@@ -84,6 +141,11 @@ fn failing(cluster: &Cluster, outcome: &JobsOutcome, lost: &[&str], failed: &Fai
             ));
         }
     }
-    let by_preemption = by_preemption.into_iter().max_set_by_key(|(kind, _)| kinds[*kind].priority);
-    [by_nodes, by_preemption].into_iter().find(|next| !next.is_empty()).map(Failed::from_iter)
+    let by_preemption = by_preemption
+        .into_iter()
+        .max_set_by_key(|(kind, _)| kinds[*kind].priority);
+    [by_nodes, by_preemption]
+        .into_iter()
+        .find(|next| !next.is_empty())
+        .map(Failed::from_iter)
 }

@@ -30,13 +30,17 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
         alike = std::cmp::min_by_key(alike, here, |alike| alike.iter().filter(|is| **is).count());
         cases.push(case);
     }
-    let first_named = cases.iter().min_by_key(|case| Reverse(case.numbers["lost"]));
+    let first_named = cases
+        .iter()
+        .min_by_key(|case| Reverse(case.numbers["lost"]));
     let cluster = cluster.at(first_named.map_or(0, |case| case.variant.moment));
     let mut sentence = sentence(&cases);
     if cluster.jobs.len() > cluster.settled() {
         let before = cluster.run(&Variant::default())?;
-        let counted: BTreeSet<_> =
-            places.iter().flat_map(|(_, nodes)| homeless(cluster, &before, nodes)).collect();
+        let counted: BTreeSet<_> = places
+            .iter()
+            .flat_map(|(_, nodes)| homeless(cluster, &before, nodes))
+            .collect();
         let waiting = before
             .jobs
             .iter()
@@ -55,15 +59,38 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
             counted(most_preempted, "pod")
         );
     }
-    if let Some(most @ 1..) = cases.iter().filter_map(|case| case.numbers.get(HELD).copied()).max() {
-        let pods = counted(most, if cases.iter().all(|case| case.yes) { "pod" } else { "more pod" });
+    if let Some(most @ 1..) = cases
+        .iter()
+        .filter_map(|case| case.numbers.get(HELD).copied())
+        .max()
+    {
+        let pods = counted(
+            most,
+            if cases.iter().all(|case| case.yes) {
+                "pod"
+            } else {
+                "more pod"
+            },
+        );
         sentence += &format!(
             " Until the lost nodes are deleted, topology spread constraints hold back up to {pods}."
         );
     }
-    sentence.extend(places.iter().find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)));
-    sentence.extend(places.iter().find_map(|(name, nodes)| without_daemons(cluster, name, nodes)));
-    let mut moments = cases.iter().filter(|case| !case.yes).map(|case| case.variant.moment).unique();
+    sentence.extend(
+        places
+            .iter()
+            .find_map(|(name, nodes)| without_control_plane(cluster, name, nodes)),
+    );
+    sentence.extend(
+        places
+            .iter()
+            .find_map(|(name, nodes)| without_daemons(cluster, name, nodes)),
+    );
+    let mut moments = cases
+        .iter()
+        .filter(|case| !case.yes)
+        .map(|case| case.variant.moment)
+        .unique();
     match (moments.next(), moments.next()) {
         (None, _) => {}
         (Some(_), None) => sentence.extend(cluster.when.as_deref()),
@@ -86,7 +113,10 @@ fn try_without(
                 gone.push(job);
             }
         }
-        let preempted = outcome.interrupted.iter().filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
+        let preempted = outcome
+            .interrupted
+            .iter()
+            .filter(|stay| stay.is_preempted && stay.ended >= CHANGE);
         Some((
             gone.len(),
             displaced.len(),
@@ -94,7 +124,10 @@ fn try_without(
             cluster.groups(outcome, gone),
         ))
     };
-    let variant = Variant { moment, ..Variant::without(nodes) };
+    let variant = Variant {
+        moment,
+        ..Variant::without(nodes)
+    };
     let seen = cluster.in_orders(ORDERS, |_| variant.clone(), see)?;
     let (order, (gone, displaced, preempted, groups)) = worst(&seen, |(gone, ..)| *gone);
     let alike = seen.iter().map(|(other, ..)| other == gone).collect();
@@ -109,30 +142,69 @@ fn try_without(
     let stranded = stranded.collect_vec();
     let (pods, lost) = (displaced + stranded.len(), gone + stranded.len());
     let mut numbers = vec![("nodes", nodes.len()), ("pods", pods), ("lost", lost)];
-    if cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes) {
+    if cluster
+        .directory()
+        .owners
+        .values()
+        .any(|owner| owner.counts_lost_nodes)
+    {
         numbers.push((HELD, held_back(cluster, nodes, order, groups)?));
     }
     let groups = [groups.clone(), stranded].concat();
-    Ok((Case::new(name, lost == 0, &numbers, groups, Variant { order, ..variant }), alike, *preempted as u64))
+    Ok((
+        Case::new(
+            name,
+            lost == 0,
+            &numbers,
+            groups,
+            Variant { order, ..variant },
+        ),
+        alike,
+        *preempted as u64,
+    ))
 }
 
 /// The jobs of pods that are bound to those of these nodes that are not ready.
 fn homeless(cluster: &Cluster, outcome: &JobsOutcome, nodes: &[ContainerId]) -> Vec<usize> {
-    let is_lost = |name: &str| cluster.container().find(name).is_some_and(|node| nodes.contains(&node));
+    let is_lost = |name: &str| {
+        cluster
+            .container()
+            .find(name)
+            .is_some_and(|node| nodes.contains(&node))
+    };
     let is_homeless = |(record, number): (&JobRecord, usize)| {
         let owner = cluster.owner(record.job.kind as usize);
-        owner.homeless.iter().any(|(position, node)| *position == number && is_lost(node))
+        owner
+            .homeless
+            .iter()
+            .any(|(position, node)| *position == number && is_lost(node))
     };
-    if !nodes.iter().any(|node| cluster.directory.not_ready.contains(&node.index())) {
+    if !nodes
+        .iter()
+        .any(|node| cluster.directory.not_ready.contains(&node.index()))
+    {
         return Vec::new();
     }
-    outcome.jobs.iter().zip(cluster.copies(outcome).1).positions(is_homeless).collect()
+    outcome
+        .jobs
+        .iter()
+        .zip(cluster.copies(outcome).1)
+        .positions(is_homeless)
+        .collect()
 }
 
 /// Says so if some DaemonSet has all its pods on these nodes.
-pub(super) fn without_daemons(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
+pub(super) fn without_daemons(
+    cluster: &Cluster,
+    name: &str,
+    nodes: &[ContainerId],
+) -> Option<String> {
     let lost = nodes.iter().map(|node| node.index()).collect();
-    let mut gone = cluster.directory.daemons.iter().filter(|(_, nodes)| nodes.is_subset(&lost));
+    let mut gone = cluster
+        .directory
+        .daemons
+        .iter()
+        .filter(|(_, nodes)| nodes.is_subset(&lost));
     let (first, _) = gone.next()?;
     let more = match gone.count() {
         0 => String::new(),
@@ -158,33 +230,61 @@ pub(super) fn held_back(
     order: u64,
     lost: &[Group],
 ) -> io::Result<usize> {
-    let outcome = cluster.run(&Variant { keeps_nodes: true, order, ..Variant::without(nodes) })?;
+    let outcome = cluster.run(&Variant {
+        keeps_nodes: true,
+        order,
+        ..Variant::without(nodes)
+    })?;
     let owners = cluster
         .displaced(&outcome)
         .1
         .into_iter()
         .map(|job| cluster.owner(outcome.jobs[job].job.kind as usize));
-    let waiting = owners.filter(|owner| owner.counts_lost_nodes).map(ToString::to_string).counts();
-    let lost = |of: &String| lost.iter().filter(|it| it.of == *of).map(|it| it.count as usize).sum();
-    Ok(waiting.iter().map(|(of, count)| count.saturating_sub(lost(of))).sum())
+    let waiting = owners
+        .filter(|owner| owner.counts_lost_nodes)
+        .map(ToString::to_string)
+        .counts();
+    let lost = |of: &String| {
+        lost.iter()
+            .filter(|it| it.of == *of)
+            .map(|it| it.count as usize)
+            .sum()
+    };
+    Ok(waiting
+        .iter()
+        .map(|(of, count)| count.saturating_sub(lost(of)))
+        .sum())
 }
 
 /// The most places that are named in a sentence.
 const MOST_PLACES: usize = 3;
 
 fn sentence(cases: &[Case]) -> String {
-    let bad = cases.iter().filter(|case| !case.yes).sorted_by_key(|case| Reverse(case.numbers["lost"]));
+    let bad = cases
+        .iter()
+        .filter(|case| !case.yes)
+        .sorted_by_key(|case| Reverse(case.numbers["lost"]));
     let is_lost = |case: &Case| {
-        let verb = if case.about.starts_with("nodes ") { "are" } else { "is" };
+        let verb = if case.about.starts_with("nodes ") {
+            "are"
+        } else {
+            "is"
+        };
         format!("if {} {verb} lost", case.about)
     };
     let Some((worst, others)) = bad.as_slice().split_first() else {
         return match cases {
-            [case] if case.numbers["pods"] == 0 => format!("Yes: {}, no pod has to move.", is_lost(case)),
+            [case] if case.numbers["pods"] == 0 => {
+                format!("Yes: {}, no pod has to move.", is_lost(case))
+            }
             [case] if case.numbers["pods"] == 1 => {
                 format!("Yes: {}, 1 pod stops and runs again.", is_lost(case))
             }
-            [case] => format!("Yes: {}, all {} pods run again.", is_lost(case), case.numbers["pods"]),
+            [case] => format!(
+                "Yes: {}, all {} pods run again.",
+                is_lost(case),
+                case.numbers["pods"]
+            ),
             [case, ..] => {
                 let label = case.about.split(' ').next().unwrap_or_default();
                 format!("Yes: whichever {label} is lost, all pods run again.")
@@ -193,14 +293,29 @@ fn sentence(cases: &[Case]) -> String {
         };
     };
     let counts = |case: &Case| format!("{} of {}", case.numbers["lost"], case.numbers["pods"]);
-    let pods = if worst.numbers["pods"] == 1 { "pod" } else { "pods" };
-    let verb = if worst.numbers["lost"] == 1 { "does" } else { "do" };
-    let mut sentence = format!("No: {}, {} {pods} {verb} not run again", is_lost(worst), counts(worst));
+    let pods = if worst.numbers["pods"] == 1 {
+        "pod"
+    } else {
+        "pods"
+    };
+    let verb = if worst.numbers["lost"] == 1 {
+        "does"
+    } else {
+        "do"
+    };
+    let mut sentence = format!(
+        "No: {}, {} {pods} {verb} not run again",
+        is_lost(worst),
+        counts(worst)
+    );
     for case in others.iter().take(MOST_PLACES - 1) {
         sentence += &format!("; if {} is, {}", case.about, counts(case));
     }
     if others.len() >= MOST_PLACES {
-        sentence += &format!("; and {} more are not safe to lose", others.len() + 1 - MOST_PLACES);
+        sentence += &format!(
+            "; and {} more are not safe to lose",
+            others.len() + 1 - MOST_PLACES
+        );
     }
     sentence + "."
 }

@@ -36,7 +36,10 @@ impl Cluster<'_> {
     /// # Errors
     /// When it was interrupted.
     pub fn before_and_after(&self, variant: &Variant) -> io::Result<[Map; 2]> {
-        let before = Variant { order: variant.order, ..Variant::default() };
+        let before = Variant {
+            order: variant.order,
+            ..Variant::default()
+        };
         let cluster = self.at(variant.moment);
         Ok([cluster.map(&before)?, cluster.map(variant)?])
     }
@@ -49,20 +52,41 @@ impl Cluster<'_> {
             let id = ContainerId::at(node);
             let amounts = (0..workload.resources.len()).map(|resource| {
                 let has = workload.amount(resource, container, id);
-                (in_units(has.saturating_sub(rooms[node].amount(resource))), in_units(has))
+                (
+                    in_units(has.saturating_sub(rooms[node].amount(resource))),
+                    in_units(has),
+                )
             });
             let is_lost = self.directory.not_ready.contains(&node) || lost.contains(&id);
-            NodeUse { name: container.name(id).to_owned(), is_lost, amounts: amounts.collect() }
+            NodeUse {
+                name: container.name(id).to_owned(),
+                is_lost,
+                amounts: amounts.collect(),
+            }
         };
         let (mut zones, mut others) = (Vec::new(), BTreeSet::from_iter(0..container.len()));
         for (zone, nodes) in self.directory.nodes_by("zone").into_iter().flatten() {
             nodes.iter().for_each(|node| _ = others.remove(node));
-            zones.push((format!("zone {zone}"), nodes.into_iter().map(node).collect_vec()));
+            zones.push((
+                format!("zone {zone}"),
+                nodes.into_iter().map(node).collect_vec(),
+            ));
         }
         if !others.is_empty() {
-            let name = if zones.is_empty() { "all nodes" } else { "no zone" };
+            let name = if zones.is_empty() {
+                "all nodes"
+            } else {
+                "no zone"
+            };
             zones.push((name.to_owned(), others.into_iter().map(node).collect()));
         }
-        Ok(Map { resources: workload.resources.iter().map(|it| it.name.to_string()).collect(), zones })
+        Ok(Map {
+            resources: workload
+                .resources
+                .iter()
+                .map(|it| it.name.to_string())
+                .collect(),
+            zones,
+        })
     }
 }

@@ -20,17 +20,32 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
     let settled = cluster.settled();
     let orders = cluster.orders(&cluster.run(&Variant::default())?);
     let see = |outcome: &JobsOutcome| {
-        let meant = outcome.jobs.iter().positions(|record| is_meant(record.job.kind as usize));
+        let meant = outcome
+            .jobs
+            .iter()
+            .positions(|record| is_meant(record.job.kind as usize));
         let (running, waiting): (Vec<_>, Vec<_>) =
             meant.partition(|job| outcome.jobs[*job].state == JobState::Running);
         let starts = running.iter().filter(|job| **job >= settled);
         let numbers = cluster.copies(outcome).1;
         let refused = starts.clone().find_map(|job| {
-            let (owner, number) = (cluster.owner(outcome.jobs[*job].job.kind as usize), numbers[*job]);
-            let name = owner.pods.get(number).filter(|_| owner.unschedulable.contains(&number))?;
+            let (owner, number) = (
+                cluster.owner(outcome.jobs[*job].job.kind as usize),
+                numbers[*job],
+            );
+            let name = owner
+                .pods
+                .get(number)
+                .filter(|_| owner.unschedulable.contains(&number))?;
             Some(format!("{name} -n {}", owner.namespace))
         });
-        Some((waiting.len(), running.len(), starts.count(), cluster.groups(outcome, waiting), refused))
+        Some((
+            waiting.len(),
+            running.len(),
+            starts.count(),
+            cluster.groups(outcome, waiting),
+            refused,
+        ))
     };
     let seen = cluster.in_orders(orders, |_| Variant::default(), see)?;
     let (order, &(waiting, running, starts, ref groups, ref refused)) =
@@ -42,21 +57,35 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
         (0, 0) => format!("No pod waits: all {all} have a node."),
         (0, _) => {
             let verb = if starts == 1 { "has" } else { "have" };
-            format!("No pod has to wait: there is room for the {starts} of {all} that {verb} no node yet.")
+            format!(
+                "No pod has to wait: there is room for the {starts} of {all} that {verb} no node yet."
+            )
         }
         (waiting, starts) => {
             let verb = if waiting == 1 { "waits" } else { "wait" };
             let pods = if all == 1 { "pod" } else { "pods" };
             let others = format!(" There is room for {starts} more without a node yet.");
-            format!("{waiting} of {all} {pods} {verb}.{}", if starts == 0 { "" } else { &others })
+            format!(
+                "{waiting} of {all} {pods} {verb}.{}",
+                if starts == 0 { "" } else { &others }
+            )
         }
     };
     // Either nodes were added to the files, or the real scheduler has a reason that is not simulated.
     sentence.extend(refused.iter().map(|pod| {
         format!(" In the cluster, the scheduler found no node for a pod that has room here: see `kubectl describe pod {pod}`.")
     }));
-    let (numbers, variant) = ([("all", all), ("waiting", waiting)], Variant { order, ..Variant::default() });
+    let (numbers, variant) = (
+        [("all", all), ("waiting", waiting)],
+        Variant {
+            order,
+            ..Variant::default()
+        },
+    );
     let case = Case::new("pods", waiting == 0, &numbers, groups.clone(), variant);
-    let alike = seen.iter().map(|(count, ..)| *count == waiting).collect_vec();
+    let alike = seen
+        .iter()
+        .map(|(count, ..)| *count == waiting)
+        .collect_vec();
     cluster.answer(["pending", "waiting"], sentence, vec![case], &alike)
 }

@@ -31,21 +31,37 @@ const FIRST_ORDERS: usize = 2;
 /// When the question was interrupted before or after the search.
 pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer> {
     let before = cluster.run(&Variant::default())?;
-    let keep = &keep.iter().map(|place| without_taints(cluster, place)).collect_vec();
+    let keep = &keep
+        .iter()
+        .map(|place| without_taints(cluster, place))
+        .collect_vec();
     let needs = Needs::new(cluster, &before);
-    let needs_at =
-        |moment: &Cluster| moment.run(&Variant::default()).map(|before| Needs::new(moment, &before));
+    let needs_at = |moment: &Cluster| {
+        moment
+            .run(&Variant::default())
+            .map(|before| Needs::new(moment, &before))
+    };
     let other_needs: Vec<Needs> = cluster.other_moments.iter().map(needs_at).try_collect()?;
     let all_needs = || std::iter::once(&needs).chain(&other_needs);
-    let nodes = cluster.container().nodes().filter(|node| !needs.stay.contains(node.index()));
+    let nodes = cluster
+        .container()
+        .nodes()
+        .filter(|node| !needs.stay.contains(node.index()));
     // Nodes that take no new pods go first.
-    let Directory { not_ready, cordoned, .. } = cluster.directory();
-    let is_open = |node: &ContainerId| [not_ready, cordoned].map(|closed| !closed.contains(&node.index()));
-    let nodes =
-        nodes.sorted_by_cached_key(|node| (is_open(node), needs.used(&before, *node), Reverse(*node)));
-    let is_alive = |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
+    let Directory {
+        not_ready,
+        cordoned,
+        ..
+    } = cluster.directory();
+    let is_open =
+        |node: &ContainerId| [not_ready, cordoned].map(|closed| !closed.contains(&node.index()));
+    let nodes = nodes
+        .sorted_by_cached_key(|node| (is_open(node), needs.used(&before, *node), Reverse(*node)));
+    let is_alive =
+        |place: &&Vec<ContainerId>| place.iter().any(|node| needs.stay.contains(node.index()));
     let places = keep.iter().filter(|place| !is_alive(place)).count();
-    let least = (needs.stay.count_ones(..) + all_needs().map(Needs::least).fold(places, Ord::max)).max(1);
+    let least =
+        (needs.stay.count_ones(..) + all_needs().map(Needs::least).fold(places, Ord::max)).max(1);
     let all = cluster.container().len();
     let may_go = |tried: &[ContainerId]| {
         tried.len() < all
@@ -73,7 +89,11 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     }
     if !gone.is_empty()
         && !cluster.control.is_cancelled()
-        && cluster.directory().owners.values().any(|owner| owner.counts_lost_nodes)
+        && cluster
+            .directory()
+            .owners
+            .values()
+            .any(|owner| owner.counts_lost_nodes)
         && let pods @ 1.. = super::lose::held_back(cluster, &gone, 0, &[])?
     {
         let pods = counted(pods as u64, "pod");
@@ -82,13 +102,18 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
         );
     }
     sentence.extend(super::lose::without_daemons(cluster, "these nodes", &gone));
-    let stays = |node: &&usize| !gone.contains(&ContainerId::at(**node)) && !needs.stay.contains(**node);
+    let stays =
+        |node: &&usize| !gone.contains(&ContainerId::at(**node)) && !needs.stay.contains(**node);
     if let nodes @ 1.. = cordoned.iter().filter(stays).count() as u64
         && !gone.is_empty()
     {
         sentence += &format!(" This keeps {}.", counted(nodes, "cordoned node"));
     }
-    let waiting = before.jobs.iter().filter(|record| record.state != JobState::Running).count();
+    let waiting = before
+        .jobs
+        .iter()
+        .filter(|record| record.state != JobState::Running)
+        .count();
     if waiting > 0 && !gone.is_empty() {
         let pods = counted(waiting as u64, "waiting pod");
         sentence += &format!(" This leaves out {pods}, which may need some of these nodes.");
@@ -96,21 +121,47 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     if let nodes @ 1.. = needs.stay.count_ones(..) as u64 {
         sentence += &format!(" The control plane keeps its {}.", counted(nodes, "node"));
     }
-    let names = gone.iter().map(|node| cluster.container().name(*node).to_owned()).sorted().collect();
+    let names = gone
+        .iter()
+        .map(|node| cluster.container().name(*node).to_owned())
+        .sorted()
+        .collect();
     let (count, total) = (gone.len() as u64, all as u64);
-    let group = Group { of: "nodes".to_owned(), count, total, names, ..Group::default() };
+    let group = Group {
+        of: "nodes".to_owned(),
+        count,
+        total,
+        names,
+        ..Group::default()
+    };
     let numbers = [("nodes", all), ("needed", left), ("bound", least)];
-    let case = Case::new("cluster", true, &numbers, vec![group], Variant::without(&gone));
+    let case = Case::new(
+        "cluster",
+        true,
+        &numbers,
+        vec![group],
+        Variant::without(&gone),
+    );
     cluster.answer(["shrink", "not needed"], sentence, vec![case], &alike)
 }
 
 /// The nodes that have no taint and are not cordoned, or else those that are ready, or else all.
 fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> {
     let container = cluster.container();
-    let taints = container.attributes().filter(|name| name.starts_with(TAINT)).collect_vec();
-    let is_open = |node: &ContainerId| taints.iter().all(|taint| container.attribute(*node, taint).is_none());
+    let taints = container
+        .attributes()
+        .filter(|name| name.starts_with(TAINT))
+        .collect_vec();
+    let is_open = |node: &ContainerId| {
+        taints
+            .iter()
+            .all(|taint| container.attribute(*node, taint).is_none())
+    };
     let is_ready = |node: &ContainerId| !cluster.directory.not_ready.contains(&node.index());
-    nodes.iter().copied().max_set_by_key(|node| (is_ready(node), is_open(node)))
+    nodes
+        .iter()
+        .copied()
+        .max_set_by_key(|node| (is_ready(node), is_open(node)))
 }
 
 /// Those of some nodes that can go, and for each order that was tried whether everything ran without them.
@@ -137,7 +188,9 @@ fn confirmed(
         match first_failure(cluster, &gone, &fresh) {
             Ok(None) => return Ok((gone, vec![true; orders.len() + fresh.len()])),
             Ok(Some(order)) => orders.insert(0, order),
-            Err(_) if cluster.control.is_cancelled() => return Ok((gone, vec![true; orders.len()])),
+            Err(_) if cluster.control.is_cancelled() => {
+                return Ok((gone, vec![true; orders.len()]));
+            }
             Err(error) => return Err(error),
         }
         next += FRESH_ORDERS;
@@ -160,7 +213,9 @@ fn search(
             let passes = may_go(&tried) && all_run_in(cluster, &tried, first_orders)?;
             Ok((!passes).then_some(()))
         };
-        let [block, later @ ..] = &blocks[map_while(blocks, fails)?.len()..] else { return Ok(()) };
+        let [block, later @ ..] = &blocks[map_while(blocks, fails)?.len()..] else {
+            return Ok(());
+        };
         blocks = later;
         if first_failure(cluster, &tried(block), other_orders)?.is_none() {
             gone.extend(*block);
@@ -185,7 +240,10 @@ fn with_halves(block: &[ContainerId]) -> Vec<&[ContainerId]> {
 fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<bool> {
     for moment in cluster.moments() {
         for &order in orders {
-            let outcome = moment.run(&Variant { order, ..Variant::without(gone) })?;
+            let outcome = moment.run(&Variant {
+                order,
+                ..Variant::without(gone)
+            })?;
             if !moment.displaced(&outcome).1.is_empty() {
                 return Ok(false);
             }
@@ -195,8 +253,14 @@ fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Re
 }
 
 /// The first of some orders of pods in which not everything runs without these nodes.
-fn first_failure(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<Option<u64>> {
-    let passed = map_while(orders, |order| Ok(all_run_in(cluster, gone, &[*order])?.then_some(())))?;
+fn first_failure(
+    cluster: &Cluster,
+    gone: &[ContainerId],
+    orders: &[u64],
+) -> io::Result<Option<u64>> {
+    let passed = map_while(orders, |order| {
+        Ok(all_run_in(cluster, gone, &[*order])?.then_some(()))
+    })?;
     Ok(orders.get(passed.len()).copied())
 }
 
@@ -214,11 +278,22 @@ impl Needs {
     fn new(cluster: &Cluster, before: &JobsOutcome) -> Self {
         let (workload, container) = (cluster.workload(), cluster.container());
         let resources = 0..workload.resources.len();
-        let amounts =
-            |node| resources.clone().map(|resource| workload.amount(resource, container, node)).collect();
-        let running = before.jobs.iter().filter(|record| record.state == JobState::Running);
+        let amounts = |node| {
+            resources
+                .clone()
+                .map(|resource| workload.amount(resource, container, node))
+                .collect()
+        };
+        let running = before
+            .jobs
+            .iter()
+            .filter(|record| record.state == JobState::Running);
         let mut sets: IndexMap<FixedBitSet, (Vec<u64>, usize)> = IndexMap::new();
-        for (number, copies) in running.counts_by(|record| record.job.kind).into_iter().sorted() {
+        for (number, copies) in running
+            .counts_by(|record| record.job.kind)
+            .into_iter()
+            .sorted()
+        {
             let kind = &workload.kinds[number as usize];
             let is_apart = kind.relations.iter().any(|relation| {
                 relation.enforce == Enforce::Hard
@@ -231,15 +306,32 @@ impl Needs {
                 set.extend(container.nodes().positions(|node| base(node).is_some()));
                 // Pods stay where they run, also if no new one may start there.
                 set.extend(kind.running.iter().map(|node| node.index()));
-                let (needed, apart) = sets.entry(set).or_insert_with(|| (vec![0; resources.len()], 0));
-                needed.iter_mut().zip(demand).for_each(|(sum, amount)| *sum += amount * copies as u64);
+                let (needed, apart) = sets
+                    .entry(set)
+                    .or_insert_with(|| (vec![0; resources.len()], 0));
+                needed
+                    .iter_mut()
+                    .zip(demand)
+                    .for_each(|(sum, amount)| *sum += amount * copies as u64);
                 // Pods that already share a node may go on doing so.
                 let sharing = kind.running.len() - kind.running.iter().unique().count();
-                *apart = if is_apart { copies.saturating_sub(sharing) } else { 0 }.max(*apart).max(1);
+                *apart = if is_apart {
+                    copies.saturating_sub(sharing)
+                } else {
+                    0
+                }
+                .max(*apart)
+                .max(1);
             }
         }
-        let stay = (0..container.len()).filter(|node| cluster.directory.is_control_plane(*node)).collect();
-        Self { amounts: container.nodes().map(amounts).collect(), stay, sets }
+        let stay = (0..container.len())
+            .filter(|node| cluster.directory.is_control_plane(*node))
+            .collect();
+        Self {
+            amounts: container.nodes().map(amounts).collect(),
+            stay,
+            sets,
+        }
     }
 
     /// How much of the cluster a node gives to pods, in billionths of the resource of which they take most.
@@ -254,25 +346,39 @@ impl Needs {
 
     /// What some nodes have of a resource together.
     fn total(&self, nodes: impl Iterator<Item = usize>, resource: usize) -> u128 {
-        nodes.map(|node| u128::from(self.amounts[node][resource])).sum()
+        nodes
+            .map(|node| u128::from(self.amounts[node][resource]))
+            .sum()
     }
 
     /// Whether all amounts are enough without some nodes, and each of the places in `keep` still has one. This is quicker to see than
     /// whether everything runs.
     fn fit_without(&self, gone: &[ContainerId], keep: &[Vec<ContainerId>]) -> bool {
         let gone: FixedBitSet = gone.iter().map(|node| node.index()).collect();
-        let is_alive = |place: &Vec<ContainerId>| place.iter().any(|node| !gone.contains(node.index()));
-        let mut sets = self.sets.iter().map(|(set, needs)| (set.difference(&gone).collect_vec(), needs));
+        let is_alive =
+            |place: &Vec<ContainerId>| place.iter().any(|node| !gone.contains(node.index()));
+        let mut sets = self
+            .sets
+            .iter()
+            .map(|(set, needs)| (set.difference(&gone).collect_vec(), needs));
         keep.iter().all(is_alive)
             && sets.all(|(left, (needed, apart))| {
                 let has = (0..).map(|resource| self.total(left.iter().copied(), resource));
-                left.len() >= *apart && needed.iter().zip(has).all(|(needed, has)| has >= u128::from(*needed))
+                left.len() >= *apart
+                    && needed
+                        .iter()
+                        .zip(has)
+                        .all(|(needed, has)| has >= u128::from(*needed))
             })
     }
 
     /// So many nodes any solution has besides those that stay: the sum over sets that share none, or the most that one set needs.
     fn least(&self) -> usize {
-        let mut needs = self.sets.keys().map(|set| (self.least_of(set), set)).collect_vec();
+        let mut needs = self
+            .sets
+            .keys()
+            .map(|set| (self.least_of(set), set))
+            .collect_vec();
         let most = needs.iter().map(|(least, _)| *least).max().unwrap_or(0);
         needs.sort_by_key(|(least, set)| (set.count_ones(..), Reverse(*least)));
         let (mut taken, mut apart) = (FixedBitSet::with_capacity(self.amounts.len()), 0);
@@ -287,18 +393,33 @@ impl Needs {
 
     /// So many nodes of a set hold the pods that can run only there, besides those that stay.
     fn least_of(&self, set: &FixedBitSet) -> usize {
-        let within = self.sets.iter().filter(|(other, _)| other.is_subset(set)).collect_vec();
+        let within = self
+            .sets
+            .iter()
+            .filter(|(other, _)| other.is_subset(set))
+            .collect_vec();
         let resources = self.amounts.first().map_or(0, Vec::len);
         let enough = |resource: usize| {
-            let needed: u128 = within.iter().map(|(_, (needed, _))| u128::from(needed[resource])).sum();
+            let needed: u128 = within
+                .iter()
+                .map(|(_, (needed, _))| u128::from(needed[resource]))
+                .sum();
             let there = self.total(set.intersection(&self.stay), resource);
             // The largest nodes are added, one after the other, as long as something is missing.
-            let amounts = set.difference(&self.stay).map(|node| u128::from(self.amounts[node][resource]));
-            let before =
-                amounts.sorted().rev().scan(there, |sum, more| Some(std::mem::replace(sum, *sum + more)));
+            let amounts = set
+                .difference(&self.stay)
+                .map(|node| u128::from(self.amounts[node][resource]));
+            let before = amounts
+                .sorted()
+                .rev()
+                .scan(there, |sum, more| Some(std::mem::replace(sum, *sum + more)));
             before.take_while(|sum| *sum < needed).count()
         };
-        let apart = within.iter().map(|(_, (_, apart))| *apart).max().unwrap_or(0);
+        let apart = within
+            .iter()
+            .map(|(_, (_, apart))| *apart)
+            .max()
+            .unwrap_or(0);
         let apart = apart.saturating_sub(set.intersection_count(&self.stay));
         (0..resources).map(enough).max().unwrap_or(0).max(apart)
     }

@@ -43,7 +43,11 @@ impl Copies {
 
     /// How many fewer are up after the upgrade.
     fn gone(&self) -> u64 {
-        if self.fails_by.is_some() { self.all } else { self.all.saturating_sub(self.last) }
+        if self.fails_by.is_some() {
+            self.all
+        } else {
+            self.all.saturating_sub(self.last)
+        }
     }
 
     /// Whether no copy is ready, and a budget keeps them all where they are.
@@ -52,7 +56,8 @@ impl Copies {
     }
 
     fn are_too_few(&self, up: u64) -> bool {
-        self.budget.is_some_and(|budget| up < budget.least.min(self.all))
+        self.budget
+            .is_some_and(|budget| up < budget.least.min(self.all))
     }
 
     /// The nodes with most copies, and how many copies stay up if the upgrade begins with these.
@@ -60,7 +65,9 @@ impl Copies {
         let (mut first, mut up) = (Vec::new(), self.nodes.iter().collect_vec());
         while first.len() < at_once {
             let counts = up.iter().copied().flatten().counts();
-            let Some((node, _)) = counts.into_iter().max_by_key(|(node, count)| (*count, Reverse(*node)))
+            let Some((node, _)) = counts
+                .into_iter()
+                .max_by_key(|(node, count)| (*count, Reverse(*node)))
             else {
                 break;
             };
@@ -72,11 +79,14 @@ impl Copies {
 
     /// What its budget asks for if that is broken, and which nodes must not go down together. Or else, how many do not run again.
     fn why(&self, cluster: &Cluster, at_once: usize) -> String {
-        let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget()) else {
+        let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget())
+        else {
             return match (self.gone(), self.fails_by) {
                 (0, _) => String::new(),
                 (_, Some(field)) => {
-                    format!("the Job fails if it still runs: it loses more pods than `{field}` allows")
+                    format!(
+                        "the Job fails if it still runs: it loses more pods than `{field}` allows"
+                    )
                 }
                 (1, _) => "1 does not run again".to_owned(),
                 (gone, _) => format!("{gone} do not run again"),
@@ -94,8 +104,14 @@ impl Copies {
         } else if first.len() > MOST_NAMED {
             return format!("its budget asks for {budget}");
         }
-        let names = first.iter().map(|node| cluster.container().name(*node).to_owned()).sorted();
-        format!("its budget asks for {budget}, which is broken without {}", list(&names.collect_vec()))
+        let names = first
+            .iter()
+            .map(|node| cluster.container().name(*node).to_owned())
+            .sorted();
+        format!(
+            "its budget asks for {budget}, which is broken without {}",
+            list(&names.collect_vec())
+        )
     }
 }
 
@@ -108,7 +124,10 @@ impl Copies {
 /// # Errors
 /// When the question was interrupted.
 pub fn upgrade(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
-    cluster.at_worst_moment(|cluster| at_one_moment(cluster, at_once), |answer| !answer.yes)
+    cluster.at_worst_moment(
+        |cluster| at_one_moment(cluster, at_once),
+        |answer| !answer.yes,
+    )
 }
 
 fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
@@ -119,8 +138,14 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         }
         nodes.sort_by_key(|node| !first.contains(node));
         let groups = nodes.chunks(at_once).zip(0..);
-        let events = groups.flat_map(|(group, step)| crash(group, CHANGE * (1 + 2 * step), Some(CHANGE)));
-        Variant { events: events.collect(), keeps_nodes: true, order, ..Variant::default() }
+        let events =
+            groups.flat_map(|(group, step)| crash(group, CHANGE * (1 + 2 * step), Some(CHANGE)));
+        Variant {
+            events: events.collect(),
+            keeps_nodes: true,
+            order,
+            ..Variant::default()
+        }
     };
     let mut variants = (0..ORDERS).map(|order| variant(order, &[])).collect_vec();
     let see = |outcome: &JobsOutcome| Some(copies(cluster, outcome));
@@ -138,34 +163,62 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         variants.push(missed);
     }
     let broken = |copies: &IndexMap<String, Copies>| {
-        copies.values().filter(|copies| copies.has_broken_budget() || copies.gone() > 0).count()
+        copies
+            .values()
+            .filter(|copies| copies.has_broken_budget() || copies.gone() > 0)
+            .count()
     };
     let gone = |copies: &IndexMap<String, Copies>| -> u64 {
-        copies.values().filter(|copies| copies.is_owner).map(Copies::gone).sum()
+        copies
+            .values()
+            .filter(|copies| copies.is_owner)
+            .map(Copies::gone)
+            .sum()
     };
     let (order, worst) = worst(&seen, |copies| (gone(copies), broken(copies)));
     // The fewest that are up are those of any order.
     let mut all = worst.clone();
     for (owner, copies) in seen.iter().flatten() {
         if let Some(known) = all.get_mut(owner) {
-            known.least = known.least.min(copies.least).min(copies.worst_start(at_once).1);
+            known.least = known
+                .least
+                .min(copies.least)
+                .min(copies.worst_start(at_once).1);
         }
     }
     all.sort_by_cached_key(|_, copies| {
-        (!copies.has_broken_budget(), copies.gone() == 0, copies.least, Reverse(copies.all))
+        (
+            !copies.has_broken_budget(),
+            copies.gone() == 0,
+            copies.least,
+            Reverse(copies.all),
+        )
     });
-    let budgets = all.values().filter(|copies| copies.has_broken_budget()).count();
+    let budgets = all
+        .values()
+        .filter(|copies| copies.has_broken_budget())
+        .count();
     let owners = || all.values().filter(|copies| copies.is_owner);
     let workloads = owners().count();
-    let down = owners().filter(|copies| copies.least == 0 && copies.all > 0).count();
+    let down = owners()
+        .filter(|copies| copies.least == 0 && copies.all > 0)
+        .count();
     let gone = gone(worst);
     let has_budgets = all.values().any(|copies| copies.budget.is_some());
-    let well = if has_budgets { "no disruption budget is broken" } else { "all pods run again" };
+    let well = if has_budgets {
+        "no disruption budget is broken"
+    } else {
+        "all pods run again"
+    };
     let mut sentence = match (budgets, gone) {
-        (0, 0) if down == 0 => format!("Yes: {well}, and every running workload always has a copy up."),
+        (0, 0) if down == 0 => {
+            format!("Yes: {well}, and every running workload always has a copy up.")
+        }
         (0, 0) => {
-            let (workloads, verb) =
-                (counted(workloads as u64, "workload"), if down == 1 { "has" } else { "have" });
+            let (workloads, verb) = (
+                counted(workloads as u64, "workload"),
+                if down == 1 { "has" } else { "have" },
+            );
             format!("Yes: {well}, but {down} of {workloads} {verb} no copy up for a moment.")
         }
         (0, 1) => "No: 1 pod does not run again.".to_owned(),
@@ -173,10 +226,18 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
         (budgets, _) => {
             let (first, copies) = &all.first().expect("some budget is broken");
             let of = if copies.is_owner { "of " } else { "" };
-            let more = if budgets == 1 { String::new() } else { format!(", and {} more", budgets - 1) };
+            let more = if budgets == 1 {
+                String::new()
+            } else {
+                format!(", and {} more", budgets - 1)
+            };
             let least = copies.budget.unwrap_or_default().least;
             let (up, all) = (copies.least, counted(copies.all, "copy"));
-            let verb = if up == 1 || copies.all == 1 { "stays" } else { "stay" };
+            let verb = if up == 1 || copies.all == 1 {
+                "stays"
+            } else {
+                "stay"
+            };
             let why = match copies.is_stuck() {
                 true => "no copy is ready, so none may be evicted".to_owned(),
                 false => format!("{up} of {all} {verb} up, and it asks for {least}"),
@@ -198,13 +259,31 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
     let yes = budgets == 0 && gone == 0;
     let group = |(owner, copies): (&String, &Copies)| {
         let why = copies.why(cluster, at_once);
-        Group { of: owner.clone(), count: copies.least, total: copies.all, why, ..Group::default() }
+        Group {
+            of: owner.clone(),
+            count: copies.least,
+            total: copies.all,
+            why,
+            ..Group::default()
+        }
     };
-    let numbers = [("workloads", workloads), ("broken_budgets", budgets), ("down", down)];
+    let numbers = [
+        ("workloads", workloads),
+        ("broken_budgets", budgets),
+        ("down", down),
+    ];
     let groups = all.iter().map(group).collect();
-    let case =
-        Case::new(&format!("{at_once} at once"), yes, &numbers, groups, variants.swap_remove(order as usize));
-    let alike = seen.iter().map(|copies| (broken(copies) == 0) == yes).collect_vec();
+    let case = Case::new(
+        &format!("{at_once} at once"),
+        yes,
+        &numbers,
+        groups,
+        variants.swap_remove(order as usize),
+    );
+    let alike = seen
+        .iter()
+        .map(|copies| (broken(copies) == 0) == yes)
+        .collect_vec();
     cluster.answer(["upgrade", "always up"], sentence, vec![case], &alike)
 }
 
@@ -214,7 +293,12 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     let groups_of = |kind: usize| {
         let owner = cluster.owner(kind);
         let mut groups = IndexMap::from([(owner.to_string(), None)]);
-        groups.extend(owner.budgets.iter().map(|(about, budget)| (about.clone(), Some(*budget))));
+        groups.extend(
+            owner
+                .budgets
+                .iter()
+                .map(|(about, budget)| (about.clone(), Some(*budget))),
+        );
         groups
     };
     let groups = (0..kinds.len()).map(groups_of).collect_vec();
@@ -227,20 +311,41 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
     // What stops at a moment stops before anything starts again.
     let mut turns: Vec<(Nanos, i64, u32)> = Vec::new();
     let (_, numbers) = cluster.copies(outcome);
-    let is_ready = |job: u32| !cluster.owner(kind_of(job)).not_ready.contains(&numbers[job as usize]);
-    let stays = outcome.stays().filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
-    for Stay { job, started, ended, places, .. } in stays.sorted_by_key(|stay| stay.job) {
+    let is_ready = |job: u32| {
+        !cluster
+            .owner(kind_of(job))
+            .not_ready
+            .contains(&numbers[job as usize])
+    };
+    let stays = outcome
+        .stays()
+        .filter(|stay| stay.ended >= CHANGE && stay.ended > stay.started);
+    for Stay {
+        job,
+        started,
+        ended,
+        places,
+        ..
+    } in stays.sorted_by_key(|stay| stay.job)
+    {
         for name in groups[kind_of(job)].keys() {
             let copies = &mut all[name];
             copies.placed += u64::from(started < CHANGE);
             if started < CHANGE && is_ready(job) {
                 copies.all += 1;
-                copies.nodes.push(places.iter().map(|place| place.node).unique().collect());
+                copies
+                    .nodes
+                    .push(places.iter().map(|place| place.node).unique().collect());
                 (copies.least, copies.last) = (copies.all, copies.all);
             }
             copies.stops += usize::from(ended < Nanos::MAX);
-            let retries = cluster.owner(kind_of(job)).retries.filter(|_| copies.is_owner);
-            copies.fails_by = retries.filter(|it| it.is_exceeded(copies.stops)).map(|it| it.field);
+            let retries = cluster
+                .owner(kind_of(job))
+                .retries
+                .filter(|_| copies.is_owner);
+            copies.fails_by = retries
+                .filter(|it| it.is_exceeded(copies.stops))
+                .map(|it| it.field);
         }
         turns.extend((started >= CHANGE && is_ready(job)).then_some((started, 1, job)));
         turns.extend((ended < Nanos::MAX && is_ready(job)).then_some((ended, -1, job)));

@@ -12,26 +12,61 @@ use super::*;
 fn events() -> Vec<Event> {
     let bid = |at, node, request, micros| {
         let credits = Credits::from_micros(micros);
-        let kind = EventKind::Bid { request: RequestId(request), credits, version: 1 };
-        Event { at, node: ContainerId(node), kind }
+        let kind = EventKind::Bid {
+            request: RequestId(request),
+            credits,
+            version: 1,
+        };
+        Event {
+            at,
+            node: ContainerId(node),
+            kind,
+        }
     };
-    let sent = Event { at: 3, node: ContainerId(0), kind: EventKind::Sent { to: ContainerId(1), bytes: 60 } };
-    vec![bid(1, 0, 0, 5_000_000), bid(2, 2, 1, 4_500_000), sent, sent, sent, sent]
+    let sent = Event {
+        at: 3,
+        node: ContainerId(0),
+        kind: EventKind::Sent {
+            to: ContainerId(1),
+            bytes: 60,
+        },
+    };
+    vec![
+        bid(1, 0, 0, 5_000_000),
+        bid(2, 2, 1, 4_500_000),
+        sent,
+        sent,
+        sent,
+        sent,
+    ]
 }
 
 fn finish(writer: RunWriter, plan: &Plan, outcome: &Outcome) -> io::Result<Summary> {
-    writer.finish(plan, outcome, crate::summarise(plan, 42, outcome, Measured::default()))
+    writer.finish(
+        plan,
+        outcome,
+        crate::summarise(plan, 42, outcome, Measured::default()),
+    )
 }
 
 fn write_run(folder: &Path, level: RecordLevel, format: EventFormat, plan: &Plan) -> Summary {
     let mut writer = RunWriter::begin(folder, level, format).unwrap();
-    events().iter().for_each(|event| writer.observe(event).unwrap());
+    events()
+        .iter()
+        .for_each(|event| writer.observe(event).unwrap());
     finish(writer, plan, &samples::outcome()).unwrap()
 }
 
 fn files(folder: &Path) -> BTreeMap<String, Vec<u8>> {
     let entries = fs::read_dir(folder).unwrap().map(Result::unwrap);
-    entries.map(|entry| (entry.file_name().into_string().unwrap(), fs::read(entry.path()).unwrap())).collect()
+    entries
+        .map(|entry| {
+            (
+                entry.file_name().into_string().unwrap(),
+                fs::read(entry.path()).unwrap(),
+            )
+        })
+        .collect()
 }
 
 #[test]
@@ -42,9 +77,15 @@ fn a_run_reads_back_from_its_folder() {
         let recording = Recording::read(folder.path()).unwrap();
         assert_eq!(recording.summary, summary);
         assert_eq!(recording.graph, GraphRecord::of(&samples::instance()));
-        assert_eq!(recording.course.unwrap().requests[1].holder, [None, Some("C".to_owned())]);
+        assert_eq!(
+            recording.course.unwrap().requests[1].holder,
+            [None, Some("C".to_owned())]
+        );
         let bids = recording.bids.unwrap().bids;
-        let bids: Vec<_> = bids.iter().map(|bid| (&*bid.bidder, bid.request, bid.credits)).collect();
+        let bids: Vec<_> = bids
+            .iter()
+            .map(|bid| (&*bid.bidder, bid.request, bid.credits))
+            .collect();
         assert_eq!(bids, [("A", 0, Some(5.0)), ("C", 1, Some(4.5))]);
     }
 }
@@ -52,8 +93,19 @@ fn a_run_reads_back_from_its_folder() {
 #[test]
 fn each_record_level_adds_its_files() {
     let expected: [(RecordLevel, &[&str]); 3] = [
-        (RecordLevel::Summary, &["graph.json", "scenario.yaml", "summary.json"]),
-        (RecordLevel::Metrics, &["graph.json", "scenario.yaml", "summary.json", "timeline.csv"]),
+        (
+            RecordLevel::Summary,
+            &["graph.json", "scenario.yaml", "summary.json"],
+        ),
+        (
+            RecordLevel::Metrics,
+            &[
+                "graph.json",
+                "scenario.yaml",
+                "summary.json",
+                "timeline.csv",
+            ],
+        ),
         (
             RecordLevel::Events,
             &[
@@ -90,8 +142,12 @@ fn the_same_run_written_twice_has_the_same_bytes() {
 #[test]
 fn an_interrupted_run_is_written_and_says_that_it_is_partial() {
     let folder = tempfile::tempdir().unwrap();
-    let writer = RunWriter::begin(folder.path(), RecordLevel::Metrics, EventFormat::Parquet).unwrap();
-    let outcome = Outcome { partial: true, ..samples::outcome() };
+    let writer =
+        RunWriter::begin(folder.path(), RecordLevel::Metrics, EventFormat::Parquet).unwrap();
+    let outcome = Outcome {
+        partial: true,
+        ..samples::outcome()
+    };
     finish(writer, &samples::plan(), &outcome).unwrap();
     assert!(Recording::read(folder.path()).unwrap().summary.partial);
 }
@@ -99,7 +155,12 @@ fn an_interrupted_run_is_written_and_says_that_it_is_partial() {
 #[test]
 fn files_of_another_run_are_refused_with_their_path() {
     let [one, other] = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
-    write_run(one.path(), RecordLevel::Events, EventFormat::Parquet, &samples::plan());
+    write_run(
+        one.path(),
+        RecordLevel::Events,
+        EventFormat::Parquet,
+        &samples::plan(),
+    );
     let small: Instance = samples::named_instance(&["A", "B"], &["x"]);
     let small = Arc::new(small);
     let plan = Plan {
@@ -110,7 +171,8 @@ fn files_of_another_run_are_refused_with_their_path() {
     let mut outcome = samples::outcome();
     outcome.request_mut().components.clear();
     outcome.request_mut().problem = small;
-    let writer = RunWriter::begin(other.path(), RecordLevel::Summary, EventFormat::Parquet).unwrap();
+    let writer =
+        RunWriter::begin(other.path(), RecordLevel::Summary, EventFormat::Parquet).unwrap();
     finish(writer, &plan, &outcome).unwrap();
     for name in ["events.parquet", "timeline.csv", "graph.json"] {
         let kept = fs::read(other.path().join("graph.json")).unwrap();
@@ -125,7 +187,12 @@ fn files_of_another_run_are_refused_with_their_path() {
 #[test]
 fn damaged_json_is_refused_with_path_and_line() {
     let folder = tempfile::tempdir().unwrap();
-    write_run(folder.path(), RecordLevel::Events, EventFormat::Parquet, &samples::plan());
+    write_run(
+        folder.path(),
+        RecordLevel::Events,
+        EventFormat::Parquet,
+        &samples::plan(),
+    );
     for name in ["graph.json", "summary.json"] {
         let path = folder.path().join(name);
         let whole = fs::read(&path).unwrap();
@@ -139,7 +206,10 @@ fn damaged_json_is_refused_with_path_and_line() {
     let graph = fs::read_to_string(&path).unwrap().replace("[1,2]", "[1,3]");
     fs::write(&path, graph).unwrap();
     let error = Recording::read(folder.path()).unwrap_err();
-    assert_eq!(error.reason.to_string(), "container edge [1, 3] names a node that does not exist");
+    assert_eq!(
+        error.reason.to_string(),
+        "container edge [1, 3] names a node that does not exist"
+    );
 }
 
 #[test]
@@ -152,17 +222,27 @@ fn a_folder_without_a_summary_is_no_run() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_full_disk_is_an_error_that_names_the_file_and_leaves_nothing_behind() {
-    for name in ["scenario.yaml", "graph.json", "timeline.csv", "summary.json", "events.parquet"] {
+    for name in [
+        "scenario.yaml",
+        "graph.json",
+        "timeline.csv",
+        "summary.json",
+        "events.parquet",
+    ] {
         let output = tempfile::tempdir().unwrap();
         let folder = RunFolder::create(output.path(), "pair", "seed42").unwrap();
         std::os::unix::fs::symlink("/dev/full", folder.path().join(name)).unwrap();
         let writer = RunWriter::begin(folder.path(), RecordLevel::Events, EventFormat::Parquet);
-        let finished = writer.and_then(|writer| finish(writer, &samples::plan(), &samples::outcome()));
+        let finished =
+            writer.and_then(|writer| finish(writer, &samples::plan(), &samples::outcome()));
         let error = finished.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::StorageFull, "{error}");
         assert!(error.to_string().contains(name), "{error}");
         drop(folder);
-        let left: Vec<_> = fs::read_dir(output.path().join("pair")).unwrap().flatten().collect();
+        let left: Vec<_> = fs::read_dir(output.path().join("pair"))
+            .unwrap()
+            .flatten()
+            .collect();
         assert_eq!(left.len(), 1, "only the lock stays: {left:?}");
     }
 }

@@ -24,7 +24,11 @@ pub enum Entry {
     /// What became of a job, as a node knows it.
     Job(u32, JobEvent),
     /// A message was sent on this link: its size, and in runs with faults the job that it is about.
-    Sent { link: LinkId, bytes: u32, about: Option<u32> },
+    Sent {
+        link: LinkId,
+        bytes: u32,
+        about: Option<u32>,
+    },
     /// The node has stopped, or takes its last step before it leaves.
     Stopped,
     /// This framework takes another host.
@@ -48,7 +52,9 @@ impl Auctions {
     pub(super) fn report(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match &self.journal {
             // Hosts must be entered in the order of their numbers.
-            Some(_) if self.is_live && matches!(entry, Entry::Taken(_)) => self.enter(now, node, entry),
+            Some(_) if self.is_live && matches!(entry, Entry::Taken(_)) => {
+                self.enter(now, node, entry)
+            }
             Some(journal) => journal.lock().push((now, node, entry)),
             None => self.enter(now, node, entry),
         }
@@ -58,7 +64,10 @@ impl Auctions {
     fn enter(&self, now: Nanos, node: ContainerId, entry: Entry) {
         match entry {
             Entry::Job(job, event) => {
-                let is_news = matches!(event, JobEvent::Started(_) | JobEvent::Refused | JobEvent::Finished);
+                let is_news = matches!(
+                    event,
+                    JobEvent::Started(_) | JobEvent::Refused | JobEvent::Finished
+                );
                 self.job_tracker().enter(now, node, job as usize, event);
                 if is_news {
                     self.pause(PausePoint::Sample, now);
@@ -66,20 +75,26 @@ impl Auctions {
             }
             Entry::Sent { link, bytes, about } => {
                 self.links.add(link, bytes, now);
-                about.into_iter().for_each(|job| self.job_tracker().sent_about(now, job as usize));
+                about
+                    .into_iter()
+                    .for_each(|job| self.job_tracker().sent_about(now, job as usize));
             }
             Entry::Stopped => {
                 self.job_tracker().stopped(now, node);
                 self.framework_tracker.lock().stopped(now, node);
             }
             Entry::Taken(framework) => {
-                let position = self.job_tracker().take(self.frameworks.host(framework as usize), now);
+                let position = self
+                    .job_tracker()
+                    .take(self.frameworks.host(framework as usize), now);
                 // Other processes number their hosts from here on.
                 self.taken.store(position as u32 + 1, Ordering::Relaxed);
             }
             Entry::Released(job) => self.job_tracker().release(job as usize, now),
             Entry::Noted(framework, note) => {
-                self.framework_tracker.lock().enter(framework as usize, now, note)
+                self.framework_tracker
+                    .lock()
+                    .enter(framework as usize, now, note)
             }
             Entry::Said(remark) => self.trace.enter(remark, now),
             Entry::Ended(job) => self.trace.ended(job),
@@ -88,14 +103,19 @@ impl Auctions {
 
     /// Takes what was noted down before a moment.
     fn take_before(&self, moment: Nanos) -> Vec<Dated> {
-        let taken = |journal: &Mutex<Vec<Dated>>| journal.lock().extract_if(.., |it| it.0 < moment).collect();
+        let taken = |journal: &Mutex<Vec<Dated>>| {
+            journal.lock().extract_if(.., |it| it.0 < moment).collect()
+        };
         self.journal.as_ref().map(taken).unwrap_or_default()
     }
 
     /// Enters what live nodes have reported before a moment, and shows it to a follower.
     pub(super) fn enter_before(&self, moment: Nanos) {
         self.enter_in_order(self.take_before(moment));
-        self.control.pass_jobs(PausePoint::Unstoppable, moment.saturating_sub(1), |at| self.glimpse_at(at));
+        self.control
+            .pass_jobs(PausePoint::Unstoppable, moment.saturating_sub(1), |at| {
+                self.glimpse_at(at)
+            });
     }
 
     /// Enters the last reports of a live run.
@@ -112,13 +132,16 @@ impl Auctions {
     pub(super) fn enter_all(&self, noted: &[Vec<u8>]) {
         let mut all: Vec<Dated> = Vec::new();
         for noted in noted {
-            all.extend(read::<Vec<Dated>>(&mut &noted[..]).expect("all processes run the same program"));
+            all.extend(
+                read::<Vec<Dated>>(&mut &noted[..]).expect("all processes run the same program"),
+            );
         }
         self.enter_in_order(all);
     }
 
     fn enter_in_order(&self, mut all: Vec<Dated>) {
         all.order_by_key(|(at, node, _)| (*at, *node));
-        all.into_iter().for_each(|(at, node, entry)| self.enter(at, node, entry));
+        all.into_iter()
+            .for_each(|(at, node, entry)| self.enter(at, node, entry));
     }
 }

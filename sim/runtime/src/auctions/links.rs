@@ -18,7 +18,9 @@ pub struct LinkCounts {
 impl LinkCounts {
     pub fn new(container: &Container) -> Self {
         Self {
-            counts: (0..container.directed_links()).map(|_| Default::default()).collect(),
+            counts: (0..container.directed_links())
+                .map(|_| Default::default())
+                .collect(),
             last_at: AtomicU64::new(0),
         }
     }
@@ -43,14 +45,23 @@ impl LinkCounts {
 
     /// The messages on all links.
     pub fn messages(&self) -> u64 {
-        self.counts.iter().map(|[messages, _]| messages.load(Ordering::Relaxed)).sum()
+        self.counts
+            .iter()
+            .map(|[messages, _]| messages.load(Ordering::Relaxed))
+            .sum()
     }
 
     /// The link with the most bytes; the lowest of several.
     pub fn busiest(&self, container: &Container) -> Option<LinkTraffic> {
-        let bytes = self.counts.iter().map(|[_, bytes]| bytes.load(Ordering::Relaxed));
+        let bytes = self
+            .counts
+            .iter()
+            .map(|[_, bytes]| bytes.load(Ordering::Relaxed));
         let (link, bytes) = (0..).zip(bytes).min_by_key(|(_, bytes)| Reverse(*bytes))?;
-        let (from, to) = (container.target(container.reverse(link)), container.target(link));
+        let (from, to) = (
+            container.target(container.reverse(link)),
+            container.target(link),
+        );
         (bytes > 0).then_some(LinkTraffic { from, to, bytes })
     }
 }

@@ -23,7 +23,10 @@ pub enum Protocol {
 }
 
 /// A node that places jobs, or obeys a scheduler.
-#[expect(clippy::large_enum_variant, reason = "all nodes of a run are of one kind, mostly of the large one")]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "all nodes of a run are of one kind, mostly of the large one"
+)]
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Node {
     Bidding(contract_net::Node),
@@ -70,7 +73,12 @@ impl Node {
 
 impl Protocol {
     /// The protocol that a plan with a workload asks for.
-    pub fn new(plan: &Plan, jobs: &Arc<[Job]>, schedule: Option<&FaultTimeline>, seed: u64) -> Self {
+    pub fn new(
+        plan: &Plan,
+        jobs: &Arc<[Job]>,
+        schedule: Option<&FaultTimeline>,
+        seed: u64,
+    ) -> Self {
         let workload = plan.workload().expect("the plan has a workload");
         let (parameters, jobs) = (&plan.bidding.parameters, Arc::clone(jobs));
         let at_the_start = [Arc::clone(&plan.instance)];
@@ -86,14 +94,20 @@ impl Protocol {
         }
         let has_losses = plan.network.impairment.worst_loss() > 0.0;
         // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
-        if let (Some(reliability), Some(schedule), Some(last)) = (&mut reliability, schedule, jobs.last())
+        if let (Some(reliability), Some(schedule), Some(last)) =
+            (&mut reliability, schedule, jobs.last())
             && has_losses
         {
-            reliability.until =
-                reliability.until.saturating_add(last.arrives.saturating_sub(schedule.last()));
+            reliability.until = reliability
+                .until
+                .saturating_add(last.arrives.saturating_sub(schedule.last()));
         }
         let plane = ControlPlane::new(workload, problems, jobs, parameters, seed, reliability);
-        Self::Central(if has_losses { plane.with_losses() } else { plane })
+        Self::Central(if has_losses {
+            plane.with_losses()
+        } else {
+            plane
+        })
     }
 
     /// Whether a job that no node looks after is gone. A control plane lets go of a job only when another node has it. Between bidders, it may
@@ -123,12 +137,30 @@ impl Protocol {
     {
         match (self, node) {
             (Self::Bidding(net), Node::Bidding(node)) => {
-                let own = |message| if let Message::Bidding(own) = message { Some(own) } else { None };
-                input.with(own).into_iter().for_each(|input| net.step(node, input, now, world));
+                let own = |message| {
+                    if let Message::Bidding(own) = message {
+                        Some(own)
+                    } else {
+                        None
+                    }
+                };
+                input
+                    .with(own)
+                    .into_iter()
+                    .for_each(|input| net.step(node, input, now, world));
             }
             (Self::Central(net), Node::Central(node)) => {
-                let own = |message| if let Message::Central(own) = message { Some(*own) } else { None };
-                input.with(own).into_iter().for_each(|input| net.step(node, input, now, world));
+                let own = |message| {
+                    if let Message::Central(own) = message {
+                        Some(*own)
+                    } else {
+                        None
+                    }
+                };
+                input
+                    .with(own)
+                    .into_iter()
+                    .for_each(|input| net.step(node, input, now, world));
             }
             _ => unreachable!("a node belongs to the protocol that made it"),
         }
@@ -155,7 +187,8 @@ impl Protocol {
 /// The longest time that a message can take, if nothing but its latency delays it.
 fn longest_latency(plan: &Plan) -> Option<Nanos> {
     let durations = Durations::new(0, &plan.network);
-    let is_known =
-        plan.run.runtime == RuntimeKind::Virtual && plan.runs_smoothly() && !plan.network.has_processing();
+    let is_known = plan.run.runtime == RuntimeKind::Virtual
+        && plan.runs_smoothly()
+        && !plan.network.has_processing();
     durations.latencies(u64::MAX).max().filter(|_| is_known)
 }

@@ -31,7 +31,11 @@ pub struct Seat {
 
 impl Seat {
     pub fn new(incarnation: u16) -> Self {
-        Self { has_stopped: incarnation > 0, schedulers: Vec::new(), wakes: Nanos::MAX }
+        Self {
+            has_stopped: incarnation > 0,
+            schedulers: Vec::new(),
+            wakes: Nanos::MAX,
+        }
     }
 
     /// Whether any frameworks have begun here.
@@ -44,12 +48,18 @@ impl Seat {
         let (auctions, now) = (outside.auctions, outside.now);
         let is_first = !self.has_stopped && now == 0;
         let here = auctions.frameworks.all.iter().enumerate();
-        let here = here.filter(|(_, framework)| framework.entry == node.id()).map(|(number, _)| number);
-        let new = here.map(|number| Scheduler::new(&auctions.frameworks, number, now, is_first)).collect();
+        let here = here
+            .filter(|(_, framework)| framework.entry == node.id())
+            .map(|(number, _)| number);
+        let new = here
+            .map(|number| Scheduler::new(&auctions.frameworks, number, now, is_first))
+            .collect();
         self.wakes = Nanos::MAX;
         for former in std::mem::replace(&mut self.schedulers, new) {
             for host in former.hosts() {
-                auctions.net.step(node, JobInput::GiveBack(host), now, outside);
+                auctions
+                    .net
+                    .step(node, JobInput::GiveBack(host), now, outside);
             }
         }
     }
@@ -62,18 +72,26 @@ impl Seat {
         let (auctions, now) = (outside.auctions, outside.now);
         let numbers = auctions.frameworks.numbers();
         let id = node.id();
-        let mut note = |number: usize, note| auctions.report(now, id, Entry::Noted(number as u32, note));
-        self.schedulers.iter_mut().for_each(|own| own.serve(&auctions.frameworks));
+        let mut note =
+            |number: usize, note| auctions.report(now, id, Entry::Noted(number as u32, note));
+        self.schedulers
+            .iter_mut()
+            .for_each(|own| own.serve(&auctions.frameworks));
         loop {
             for (host, news) in std::mem::take(&mut outside.news) {
-                let own = self.schedulers.iter_mut().find(|own| own.number() as u32 == host % numbers);
+                let own = self
+                    .schedulers
+                    .iter_mut()
+                    .find(|own| own.number() as u32 == host % numbers);
                 match (own.filter(|own| own.knows(host)), news) {
                     (Some(own), SlotChange::Granted(at)) => own.granted(host, at, now),
                     (Some(own), SlotChange::Refused) => own.refused(host, now),
                     (Some(own), SlotChange::Lost) => own.lost(host, now, &mut note),
                     // It was asked for before a pause.
                     (None, SlotChange::Granted(_)) => {
-                        auctions.net.step(node, JobInput::GiveBack(host), now, outside);
+                        auctions
+                            .net
+                            .step(node, JobInput::GiveBack(host), now, outside);
                     }
                     (None, _) => {}
                 }
@@ -88,8 +106,8 @@ impl Seat {
                         Order::Take => {
                             let _numbering = auctions.numbering.lock();
                             let number = scheduler.number();
-                            let host =
-                                auctions.taken.fetch_add(1, Ordering::Relaxed) * numbers + number as u32;
+                            let host = auctions.taken.fetch_add(1, Ordering::Relaxed) * numbers
+                                + number as u32;
                             outside.report(Entry::Taken(number as u32));
                             scheduler.asks(host);
                             JobInput::Take(host)
@@ -102,9 +120,19 @@ impl Seat {
                 break;
             }
         }
-        let next = self.schedulers.iter().filter_map(|scheduler| scheduler.next(now)).min();
+        let next = self
+            .schedulers
+            .iter()
+            .filter_map(|scheduler| scheduler.next(now))
+            .min();
         // Timers cannot be taken back, and a live run waits for the last one in real time.
-        let next = next.map(|next| if auctions.is_live { next.min(now + SECOND) } else { next });
+        let next = next.map(|next| {
+            if auctions.is_live {
+                next.min(now + SECOND)
+            } else {
+                next
+            }
+        });
         if let Some(next) = next.filter(|next| *next < self.wakes || self.wakes <= now) {
             self.wakes = next;
             outside.world.wake_after(next - now, Timer(OWN));

@@ -46,14 +46,24 @@ impl AuctionTrace {
     /// Traces the job `wanted`, or a few jobs evenly over all.
     pub fn new(instance: &Arc<Instance>, jobs: usize, wanted: Option<u32>) -> Self {
         let stride = (jobs.saturating_sub(1) / (JobsOutcome::AUCTIONS - 1)).max(1) as u32;
-        let (first, count) = wanted.map_or((0, JobsOutcome::AUCTIONS.min(jobs) as u32), |job| (job, 1));
+        let (first, count) =
+            wanted.map_or((0, JobsOutcome::AUCTIONS.min(jobs) as u32), |job| (job, 1));
         let open = |number| Open {
-            auction: Auction { job: first + number * stride, messages: Vec::new() },
+            auction: Auction {
+                job: first + number * stride,
+                messages: Vec::new(),
+            },
             fingerprints: Vec::new(),
             has_ended: false,
         };
         let auctions = Mutex::new((0..count).map(open).collect());
-        Self { instance: Arc::clone(instance), first, stride, count, auctions }
+        Self {
+            instance: Arc::clone(instance),
+            first,
+            stride,
+            count,
+            auctions,
+        }
     }
 
     /// The place of a job among those that are recorded.
@@ -72,10 +82,13 @@ impl AuctionTrace {
         message: &Message,
         is_heard: bool,
     ) -> Option<Remark> {
-        let Message::Bidding(message) = message else { return None };
+        let Message::Bidding(message) = message else {
+            return None;
+        };
         // Nearly all messages are about other jobs, or none.
         let job = message.topic().about?;
-        self.position(job).map(|_| self.remark_on(job, (node, neighbour), message, is_heard))
+        self.position(job)
+            .map(|_| self.remark_on(job, (node, neighbour), message, is_heard))
     }
 
     /// The same for a message about a job that is recorded.
@@ -88,31 +101,67 @@ impl AuctionTrace {
         is_heard: bool,
     ) -> Remark {
         let other = self.instance.container.neighbours(node)[neighbour];
-        let (from, to) = if is_heard { (other, node) } else { (node, other) };
+        let (from, to) = if is_heard {
+            (other, node)
+        } else {
+            (node, other)
+        };
         let step = match message {
             contract_net::Message::Announce { .. } => AuctionStep::Announce,
             contract_net::Message::Answer { bids, .. } if bids.is_empty() => AuctionStep::Decline,
             contract_net::Message::Answer { .. } => AuctionStep::Bid,
             _ => AuctionStep::Award,
         };
-        Remark { job, from, to, step, is_heard, fingerprint: fingerprint(message) }
+        Remark {
+            job,
+            from,
+            to,
+            step,
+            is_heard,
+            fingerprint: fingerprint(message),
+        }
     }
 
     /// Enters a remark.
     pub fn enter(&self, remark: Remark, now: Nanos) {
-        let Remark { job, from, to, step, is_heard, fingerprint } = remark;
-        let Some(position) = self.position(job) else { return };
-        let Open { auction, fingerprints, has_ended } = &mut self.auctions.lock()[position];
+        let Remark {
+            job,
+            from,
+            to,
+            step,
+            is_heard,
+            fingerprint,
+        } = remark;
+        let Some(position) = self.position(job) else {
+            return;
+        };
+        let Open {
+            auction,
+            fingerprints,
+            has_ended,
+        } = &mut self.auctions.lock()[position];
         if is_heard {
-            let sent = auction.messages.iter_mut().zip(fingerprints).find(|(said, of_sent)| {
-                said.heard.is_none() && (said.from, said.to) == (from, to) && **of_sent == fingerprint
-            });
+            let sent = auction
+                .messages
+                .iter_mut()
+                .zip(fingerprints)
+                .find(|(said, of_sent)| {
+                    said.heard.is_none()
+                        && (said.from, said.to) == (from, to)
+                        && **of_sent == fingerprint
+                });
             if let Some((said, _)) = sent {
                 said.heard = Some(now);
             }
         } else if !*has_ended && auction.messages.len() < Auction::MOST_MESSAGES {
             fingerprints.push(fingerprint);
-            auction.messages.push(Said { from, to, sent: now, heard: None, step });
+            auction.messages.push(Said {
+                from,
+                to,
+                sent: now,
+                heard: None,
+                step,
+            });
         }
     }
 
@@ -125,7 +174,11 @@ impl AuctionTrace {
 
     pub fn close(self) -> Vec<Auction> {
         let auctions = self.auctions.into_inner();
-        auctions.into_iter().map(|open| open.auction).filter(|auction| !auction.messages.is_empty()).collect()
+        auctions
+            .into_iter()
+            .map(|open| open.auction)
+            .filter(|auction| !auction.messages.is_empty())
+            .collect()
     }
 }
 

@@ -36,8 +36,9 @@ impl Central {
     /// Starts all waiting jobs that do not delay the first one.
     pub(super) fn backfill(&mut self) {
         let has_others = || self.waiting.values().flatten().nth(1).is_some();
-        let Some(first) =
-            self.first().filter(|_| self.workload.when_full == WhenFull::Backfill && has_others())
+        let Some(first) = self
+            .first()
+            .filter(|_| self.workload.when_full == WhenFull::Backfill && has_others())
         else {
             return;
         };
@@ -45,8 +46,10 @@ impl Central {
         let (mut reservation, can_start) = self.reservation(first);
         let is_up = std::mem::take(&mut reservation.is_up);
         // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
-        let needed: Vec<u32> =
-            needed_nearby(&self.workload, self.kind_of(first)).flatten().copied().collect();
+        let needed: Vec<u32> = needed_nearby(&self.workload, self.kind_of(first))
+            .flatten()
+            .copied()
+            .collect();
         let keeps_away = reservation.at < Nanos::MAX && self.has_neighbours(self.kind_of(first));
         // Which node it will get is not known if it waits for a label.
         let needs_label = !can_start
@@ -64,8 +67,10 @@ impl Central {
             if job == first || without_room.contains(&kind) || needs_label && ends == Nanos::MAX {
                 return false;
             }
-            let can_yield = central.may_preempt(first) && central.is_below(kind, central.kind_of(first));
-            let can_delay = can_start && !can_yield && (ends > reservation.at || ends == Nanos::MAX);
+            let can_yield =
+                central.may_preempt(first) && central.is_below(kind, central.kind_of(first));
+            let can_delay =
+                can_start && !can_yield && (ends > reservation.at || ends == Nanos::MAX);
             if can_delay
                 && keeps_away
                 && !needed.contains(&(kind as u32))
@@ -86,7 +91,8 @@ impl Central {
                 if !central.has_room(first, central.kind_of(first), &rest, &is_up) {
                     central.return_places(kind, &places);
                     let is_untried = !without_spare.contains(&kind);
-                    let spare = is_untried.then(|| central.beside(job, first, &reservation.rooms, &is_up));
+                    let spare =
+                        is_untried.then(|| central.beside(job, first, &reservation.rooms, &is_up));
                     let Some(spare) = spare.flatten() else {
                         without_spare.insert(kind);
                         in_the_way.extend((central.bids.turn() == attempt.1).then_some(attempt));
@@ -103,7 +109,9 @@ impl Central {
             true
         };
         let mut waiting = std::mem::take(&mut self.waiting);
-        waiting.values_mut().for_each(|jobs| jobs.retain(|job| !starts(self, *job as usize)));
+        waiting
+            .values_mut()
+            .for_each(|jobs| jobs.retain(|job| !starts(self, *job as usize)));
         self.waiting = waiting;
         // Jobs that wait for others like these may have a place now.
         if is_watched {
@@ -119,8 +127,9 @@ impl Central {
         let grows = |node: ContainerId, problem: u32| {
             let container = &self.problems[problem as usize].container;
             let mut resources = 0..self.workload.resources.len();
-            resources
-                .any(|it| self.workload.amount(it, container, node) > self.empty[node.index()].amount(it))
+            resources.any(|it| {
+                self.workload.amount(it, container, node) > self.empty[node.index()].amount(it)
+            })
         };
         let helpful = steps().filter(|NodeStep { node, step, .. }| match *step {
             Step::Up { .. } => !self.is_up[node.index()],
@@ -129,8 +138,11 @@ impl Central {
             Step::Down { .. } => false,
         });
         let helpful = Vec::from_iter(helpful);
-        let (mut reservation, can_start) =
-            if helpful.is_empty() { by_ends } else { self.first_room(job, &helpful) };
+        let (mut reservation, can_start) = if helpful.is_empty() {
+            by_ends
+        } else {
+            self.first_room(job, &helpful)
+        };
         // A label may let it start earlier.
         let opening = steps().filter(|_| can_start).find(|it| match it.step {
             Step::ProblemChanged(problem) => {
@@ -154,23 +166,40 @@ impl Central {
 
     /// Whether a hard condition of one of two kinds can keep it away from jobs of the other.
     fn avoids(&self, one: usize, other: usize) -> bool {
-        [(one, other), (other, one)].into_iter().any(|(one, other)| {
-            let mut hard = self.workload.kinds[one].relations.iter().filter(|it| it.enforce == Enforce::Hard);
-            hard.any(|it| it.composition.counts_places() && it.kinds.contains(&(other as u32)))
-        })
+        [(one, other), (other, one)]
+            .into_iter()
+            .any(|(one, other)| {
+                let mut hard = self.workload.kinds[one]
+                    .relations
+                    .iter()
+                    .filter(|it| it.enforce == Enforce::Hard);
+                hard.any(|it| it.composition.counts_places() && it.kinds.contains(&(other as u32)))
+            })
     }
 
     /// The best places for a job in what the first one will leave of `rooms`. Jobs that depend on others get none, and those of several
     /// tasks none on its nodes.
-    fn beside(&self, job: usize, first: usize, rooms: &[Room], will_be_up: &[bool]) -> Option<Vec<Place>> {
-        let kind = Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
+    fn beside(
+        &self,
+        job: usize,
+        first: usize,
+        rooms: &[Room],
+        will_be_up: &[bool],
+    ) -> Option<Vec<Place>> {
+        let kind =
+            Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
         // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change: the job may have lost its room by then.
         let both = [kind, self.kind_of(first)].map(|kind| &self.workload.kinds[kind]);
         if self.problems.len() <= 1 && is_too_much(&both, rooms) {
             return None;
         }
-        let taken = self.search(first, self.kind_of(first), rooms, will_be_up).places?;
-        let (mut is_spare, rest) = (self.is_up.clone(), self.without(rooms, self.kind_of(first), &taken));
+        let taken = self
+            .search(first, self.kind_of(first), rooms, will_be_up)
+            .places?;
+        let (mut is_spare, rest) = (
+            self.is_up.clone(),
+            self.without(rooms, self.kind_of(first), &taken),
+        );
         for node in taken.iter().map(|place| place.node.index()) {
             is_spare[node] &=
                 matches!(&self.workload.kinds[kind].demands[..], [only] if rest[node].fits(only));
@@ -178,7 +207,8 @@ impl Central {
         let places = self.search(job, kind, &self.rooms, &is_spare).places?;
         // It may get other units than those that are left over.
         let rest = self.without(rooms, kind, &places);
-        self.has_room(first, self.kind_of(first), &rest, will_be_up).then_some(places)
+        self.has_room(first, self.kind_of(first), &rest, will_be_up)
+            .then_some(places)
     }
 
     /// The first moment at which a job has room, if running jobs end as expected and these steps happen, and whether there is one.
@@ -186,12 +216,20 @@ impl Central {
         let now = self.job_tracker.load.at;
         // The jobs that it can preempt are as good as gone.
         let kind = self.kind_of(job);
-        let tenants = if self.has_victims(job) { &self.tenants[..] } else { &[] };
+        let tenants = if self.has_victims(job) {
+            &self.tenants[..]
+        } else {
+            &[]
+        };
         let tenants = tenants.iter().flatten().map(|job| *job as usize);
-        let lower: BTreeSet<usize> =
-            tenants.filter(|other| self.is_below(self.kind_of(*other), kind)).collect();
+        let lower: BTreeSet<usize> = tenants
+            .filter(|other| self.is_below(self.kind_of(*other), kind))
+            .collect();
         // One that runs longer than expected can end at any time.
-        let ends = self.expected_ends.iter().map(|(at, job)| (now.max(*at), *job));
+        let ends = self
+            .expected_ends
+            .iter()
+            .map(|(at, job)| (now.max(*at), *job));
         let ends = ends.filter(|(_, job)| !lower.contains(job));
         if steps.is_empty()
             && let Some(found) = self.first_slots(kind, &lower, ends.clone())
@@ -207,8 +245,9 @@ impl Central {
                 rooms[place.node.index()].give_back(demand, &place.held);
             }
             let gone = LazyCell::new(|| FxHashSet::from_iter(gone()));
-            let size =
-                |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
+            let size = |room: &Room| {
+                Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)))
+            };
             let mut returned = FxHashMap::default();
             for NodeStep { node, step, at } in steps.iter().take_while(|step| step.at <= at) {
                 let Step::ProblemChanged(problem) = *step else {
@@ -216,18 +255,31 @@ impl Central {
                     returned.entry(*node).or_insert(*at);
                     continue;
                 };
-                let is_away = !self.is_up[node.index()] && returned.get(node).is_none_or(|since| since == at);
-                let mut room = self.workload.room(&self.problems[problem as usize].container, *node);
-                let jobs: BTreeSet<usize> =
-                    self.tenants[node.index()].iter().map(|job| *job as usize).collect();
-                self.refill(*node, &mut room, jobs.into_iter().filter(|job| !gone.contains(job)));
+                let is_away =
+                    !self.is_up[node.index()] && returned.get(node).is_none_or(|since| since == at);
+                let mut room = self
+                    .workload
+                    .room(&self.problems[problem as usize].container, *node);
+                let jobs: BTreeSet<usize> = self.tenants[node.index()]
+                    .iter()
+                    .map(|job| *job as usize)
+                    .collect();
+                self.refill(
+                    *node,
+                    &mut room,
+                    jobs.into_iter().filter(|job| !gone.contains(job)),
+                );
                 if is_away || size(&room) > size(&rooms[node.index()]) {
                     rooms[node.index()] = room;
                 }
             }
             Reservation { at, rooms, is_up }
         };
-        let mut moments = Vec::from_iter(ends.iter().map(|(at, _)| *at).chain(steps.iter().map(|it| it.at)));
+        let mut moments = Vec::from_iter(
+            ends.iter()
+                .map(|(at, _)| *at)
+                .chain(steps.iter().map(|it| it.at)),
+        );
         moments.order();
         // Room only grows from one moment to the next, so few of them need a search.
         let has_room = |it: &Reservation| self.has_room(job, kind, &it.rooms, &it.is_up);
@@ -245,10 +297,17 @@ impl Central {
         gone: &BTreeSet<usize>,
         ends: impl Iterator<Item = (Nanos, usize)>,
     ) -> Option<(Reservation, bool)> {
-        let (slots, needed) = (self.slots(kind, &self.is_up)?, self.workload.kinds[kind].demands.len());
+        let (slots, needed) = (
+            self.slots(kind, &self.is_up)?,
+            self.workload.kinds[kind].demands.len(),
+        );
         let mut rooms = self.rooms.clone();
-        let mut free: usize =
-            self.instance.container.nodes().map(|node| slots(node, &rooms[node.index()])).sum();
+        let mut free: usize = self
+            .instance
+            .container
+            .nodes()
+            .map(|node| slots(node, &rooms[node.index()]))
+            .sum();
         let mut gain = |job: usize| -> usize {
             let gains = self.tasks(job).map(|(Place { node, held }, demand)| {
                 let room = &mut rooms[node.index()];
@@ -269,23 +328,38 @@ impl Central {
                 at = end;
             }
         }
-        Some((Reservation { at, rooms, is_up: self.is_up.clone() }, free >= needed))
+        Some((
+            Reservation {
+                at,
+                rooms,
+                is_up: self.is_up.clone(),
+            },
+            free >= needed,
+        ))
     }
 
     /// Where each task of a running job is, and what it needs.
     pub(super) fn tasks(&self, job: usize) -> impl Iterator<Item = (&Place, &Demand)> {
-        self.job_tracker.jobs[job].places.iter().zip(&self.workload.kinds[self.kind_of(job)].demands)
+        self.job_tracker.jobs[job]
+            .places
+            .iter()
+            .zip(&self.workload.kinds[self.kind_of(job)].demands)
     }
 
     /// The entry of a running job in `expected_ends`, if it has one.
     pub(super) fn planned_end(&self, job: usize) -> Option<(Nanos, usize)> {
         let record = &self.job_tracker.jobs[job];
         let is_planned = self.workload.when_full == WhenFull::Backfill && record.job.runs.is_some();
-        record.started.filter(|_| is_planned).map(|started| (expected_end(&record.job, started), job))
+        record
+            .started
+            .filter(|_| is_planned)
+            .map(|started| (expected_end(&record.job, started), job))
     }
 }
 
 /// When a job that starts now should end, if its user is right.
 fn expected_end(job: &Job, started: Nanos) -> Nanos {
-    job.estimate.or(job.runs).map_or(Nanos::MAX, |runs| started.saturating_add(runs))
+    job.estimate
+        .or(job.runs)
+        .map_or(Nanos::MAX, |runs| started.saturating_add(runs))
 }

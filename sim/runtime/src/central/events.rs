@@ -11,12 +11,29 @@ use huddle_problem::workload::placement::Place;
 pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
     let mut events = Vec::new();
     let mut tell = |job: usize, at: Nanos, node: ContainerId, change: JobChange| {
-        events.push(Event { at, node, kind: EventKind::Job { job: job as u32, change } });
+        events.push(Event {
+            at,
+            node,
+            kind: EventKind::Job {
+                job: job as u32,
+                change,
+            },
+        });
     };
-    let first = |places: &[Place], entry: ContainerId| places.first().map_or(entry, |place| place.node);
-    for (number, record) in outcome.jobs.iter().enumerate().filter(|(_, it)| it.job.arrives < Job::ON_DEMAND)
+    let first =
+        |places: &[Place], entry: ContainerId| places.first().map_or(entry, |place| place.node);
+    for (number, record) in outcome
+        .jobs
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| it.job.arrives < Job::ON_DEMAND)
     {
-        tell(number, record.job.arrives, record.job.entry, JobChange::Arrived);
+        tell(
+            number,
+            record.job.arrives,
+            record.job.entry,
+            JobChange::Arrived,
+        );
     }
     for stay in &outcome.interrupted {
         let node = first(&stay.places, outcome.jobs[stay.job as usize].job.entry);
@@ -26,14 +43,29 @@ pub fn events(outcome: &JobsOutcome) -> Vec<Event> {
     for (number, record) in outcome.jobs.iter().enumerate() {
         let entry = record.job.entry;
         if let Some(started) = record.started {
-            tell(number, started, first(&record.places, entry), JobChange::Started);
+            tell(
+                number,
+                started,
+                first(&record.places, entry),
+                JobChange::Started,
+            );
         }
         match (record.state, record.ended) {
             (JobState::Finished, Some(at)) => {
-                tell(number, at, first(&record.places, entry), JobChange::Finished);
+                tell(
+                    number,
+                    at,
+                    first(&record.places, entry),
+                    JobChange::Finished,
+                );
             }
             (state, at) if state.is_refused() => {
-                tell(number, at.unwrap_or(record.job.arrives), entry, JobChange::Refused);
+                tell(
+                    number,
+                    at.unwrap_or(record.job.arrives),
+                    entry,
+                    JobChange::Refused,
+                );
             }
             _ => {}
         }

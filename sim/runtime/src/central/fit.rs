@@ -40,8 +40,12 @@ impl Central {
             return if fits { Fit::Yes } else { Fit::No };
         }
         match self.search(job, kind, rooms, is_up) {
-            Best { places: Some(_), .. } => Fit::Yes,
-            Best { is_cut_short: true, .. } => Fit::Unknown,
+            Best {
+                places: Some(_), ..
+            } => Fit::Yes,
+            Best {
+                is_cut_short: true, ..
+            } => Fit::Unknown,
             _ => Fit::No,
         }
     }
@@ -56,12 +60,22 @@ impl Central {
         let kind = &self.workload.kinds[number];
         let (tasks, demand) = (kind.demands.len(), &kind.demands[0]);
         // In a plain shape, the only condition is that all tasks run on different nodes.
-        let most = if kind.between_tasks().next().is_some() { 1 } else { tasks };
-        let slots = move |node: ContainerId, room: &Room| {
-            let is_open = is_up[node.index()] && self.scorer.may_run(number, 0, node) && room.fits(demand);
-            if is_open { room.slots(demand).min(most as u64) as usize } else { 0 }
+        let most = if kind.between_tasks().next().is_some() {
+            1
+        } else {
+            tasks
         };
-        (tasks == 1 || self.shapes[number].is_plain && !self.workload.rule.may_decline()).then_some(slots)
+        let slots = move |node: ContainerId, room: &Room| {
+            let is_open =
+                is_up[node.index()] && self.scorer.may_run(number, 0, node) && room.fits(demand);
+            if is_open {
+                room.slots(demand).min(most as u64) as usize
+            } else {
+                0
+            }
+        };
+        (tasks == 1 || self.shapes[number].is_plain && !self.workload.rule.may_decline())
+            .then_some(slots)
     }
 
     /// The nodes that may run the first task of a kind, and have room for it.
@@ -73,7 +87,9 @@ impl Central {
     ) -> impl Iterator<Item = ContainerId> {
         let demand = &self.workload.kinds[kind].demands[0];
         self.instance.container.nodes().filter(move |node| {
-            is_up[node.index()] && self.scorer.may_run(kind, 0, *node) && rooms[node.index()].fits(demand)
+            is_up[node.index()]
+                && self.scorer.may_run(kind, 0, *node)
+                && rooms[node.index()].fits(demand)
         })
     }
 
@@ -88,9 +104,15 @@ impl Central {
             return known;
         }
         let now = self.fit(0, kind, &self.empty, &self.is_up);
-        let fits_later =
-            || self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up()) || self.will_be_opened(kind);
-        let fit = if now != Fit::Yes && !self.steps.is_empty() && fits_later() { Fit::Yes } else { now };
+        let fits_later = || {
+            self.has_room(0, kind, &self.largest_rooms(), &self.will_be_up())
+                || self.will_be_opened(kind)
+        };
+        let fit = if now != Fit::Yes && !self.steps.is_empty() && fits_later() {
+            Fit::Yes
+        } else {
+            now
+        };
         *self.fit_if_empty[kind].insert(fit)
     }
 
@@ -107,22 +129,29 @@ impl Central {
     /// For each node, whether it is up or will come back.
     pub(super) fn will_be_up(&self) -> Vec<bool> {
         let mut is_up = self.is_up.clone();
-        let returns = self.steps.iter().filter(|step| matches!(step.step, Step::Up { .. }));
+        let returns = self
+            .steps
+            .iter()
+            .filter(|step| matches!(step.step, Step::Up { .. }));
         returns.for_each(|step| is_up[step.node.index()] = true);
         is_up
     }
 
     /// The nodes that events will change, each with the problem from then on.
     fn changes(&self) -> impl Iterator<Item = (ContainerId, &Arc<Instance>)> {
-        self.steps.iter().filter_map(|NodeStep { node, step, .. }| match step {
-            Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize])),
-            _ => None,
-        })
+        self.steps
+            .iter()
+            .filter_map(|NodeStep { node, step, .. }| match step {
+                Step::ProblemChanged(problem) => Some((*node, &self.problems[*problem as usize])),
+                _ => None,
+            })
     }
 
     /// For each node, the largest room that it has or will have. A drain can end, for example.
     fn largest_rooms(&self) -> Cow<'_, [Room]> {
-        let size = |room: &Room| Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)));
+        let size = |room: &Room| {
+            Vec::from_iter((0..self.workload.resources.len()).map(|it| room.amount(it)))
+        };
         let mut rooms = Cow::Borrowed(&self.empty[..]);
         for (node, problem) in self.changes() {
             let room = self.workload.room(&problem.container, node);
@@ -136,8 +165,12 @@ impl Central {
     /// Whether a later problem lets a task of a kind run on a node on which it may not run now.
     pub(super) fn opens(&self, number: usize, node: ContainerId, problem: &Instance) -> bool {
         let kind = &self.workload.kinds[number];
-        let may_run_then = |task| kind.base(&problem.container, node, RequestId::at(task)).is_some();
-        (0..kind.demands.len()).any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
+        let may_run_then = |task| {
+            kind.base(&problem.container, node, RequestId::at(task))
+                .is_some()
+        };
+        (0..kind.demands.len())
+            .any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
     }
 
     /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
@@ -151,17 +184,26 @@ impl Central {
                     && self.workload.room(&problem.container, node).fits(demand)
             });
         }
-        let opens = |(node, problem): &(ContainerId, &Arc<Instance>)| self.opens(number, *node, problem);
-        changes.filter(opens).map(|(_, problem)| problem).dedup_by(|one, other| Arc::ptr_eq(one, other)).any(
-            |problem| {
+        let opens =
+            |(node, problem): &(ContainerId, &Arc<Instance>)| self.opens(number, *node, problem);
+        changes
+            .filter(opens)
+            .map(|(_, problem)| problem)
+            .dedup_by(|one, other| Arc::ptr_eq(one, other))
+            .any(|problem| {
                 let (scorer, rooms) = (
                     Scorer::new(&self.workload, problem, self.seed),
                     empty_rooms(&self.workload, &problem.container),
                 );
-                best_of_all((0, number, &self.shapes[number]), &scorer, &problem.container, &rooms, &is_up)
-                    .places
-                    .is_some()
-            },
-        )
+                best_of_all(
+                    (0, number, &self.shapes[number]),
+                    &scorer,
+                    &problem.container,
+                    &rooms,
+                    &is_up,
+                )
+                .places
+                .is_some()
+            })
     }
 }

@@ -24,14 +24,17 @@ impl Central {
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
         let (mut found, mut is_harmless) = (Vec::new(), false);
         for node in nodes {
-            let Some(victims) = self.victims(kind, node) else { continue };
+            let Some(victims) = self.victims(kind, node) else {
+                continue;
+            };
             is_harmless |= victims.cost(|_| 0).0 == 0;
             found.push((node, victims));
             if is_harmless && found.len() >= most {
                 break;
             }
         }
-        let rank = |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
+        let rank =
+            |(node, victims): &(_, _)| (self.loss(victims), Reverse(self.ties(job).rank(*node)));
         let (node, victims) = found.into_iter().min_by_key(rank)?;
         for victim in victims.jobs {
             self.give_back(victim as usize);
@@ -46,7 +49,9 @@ impl Central {
     pub(super) fn may_preempt(&self, job: usize) -> bool {
         let kind = &self.workload.kinds[self.kind_of(job)];
         let is_early = |time| self.job_tracker.jobs[job].job.arrives < time;
-        kind.preempts && kind.demands.len() == 1 && self.workload.preempts_before.is_none_or(is_early)
+        kind.preempts
+            && kind.demands.len() == 1
+            && self.workload.preempts_before.is_none_or(is_early)
     }
 
     /// Whether any jobs run that a job may preempt.
@@ -68,15 +73,27 @@ impl Central {
         if !fits_empty || !self.is_up[node.index()] || !self.scorer.may_run(kind, 0, node) {
             return None;
         }
-        let tenants = self.tenants[node.index()].iter().map(|job| (*job, self.kind_of(*job as usize)));
-        let mut lower: Vec<(u32, usize)> = tenants.filter(|(_, other)| self.is_below(*other, kind)).collect();
+        let tenants = self.tenants[node.index()]
+            .iter()
+            .map(|job| (*job, self.kind_of(*job as usize)));
+        let mut lower: Vec<(u32, usize)> = tenants
+            .filter(|(_, other)| self.is_below(*other, kind))
+            .collect();
         lower.order_by_key(|(job, _)| {
-            (Reverse(self.priority(*job)), self.job_tracker.jobs[*job as usize].started, *job)
+            (
+                Reverse(self.priority(*job)),
+                self.job_tracker.jobs[*job as usize].started,
+                *job,
+            )
         });
         // Nobody changes these numbers while a node is looked at.
         let running = std::mem::take(&mut self.running);
         let workload = &Arc::clone(&self.workload);
-        let mut candidate = Candidate { central: self, kind, node };
+        let mut candidate = Candidate {
+            central: self,
+            kind,
+            node,
+        };
         let victims = Victims::among(&mut candidate, &lower, workload, |kind| running[kind]);
         self.running = running;
         // A node that has room as it is did not want the job.
@@ -87,8 +104,13 @@ impl Central {
     fn loss(&self, victims: &Victims) -> impl Ord + use<> {
         let priority = |job| self.priority(job);
         let highest = victims.jobs.first().copied().map(priority);
-        let first = victims.jobs.iter().filter(|job| Some(priority(**job)) == highest);
-        let first = first.filter_map(|job| self.job_tracker.jobs[*job as usize].started).min();
+        let first = victims
+            .jobs
+            .iter()
+            .filter(|job| Some(priority(**job)) == highest);
+        let first = first
+            .filter_map(|job| self.job_tracker.jobs[*job as usize].started)
+            .min();
         (victims.cost(priority), Reverse(first))
     }
 }
@@ -105,22 +127,38 @@ impl Tenants for Candidate<'_> {
         let Self { central, node, .. } = self;
         let record = &central.job_tracker.jobs[job as usize];
         let kind = record.job.kind as usize;
-        let (demand, held) = (&central.workload.kinds[kind].demands[0], &record.places[0].held);
+        let (demand, held) = (
+            &central.workload.kinds[kind].demands[0],
+            &record.places[0].held,
+        );
         let room = &mut central.rooms[node.index()];
         if is_aside {
             room.give_back(demand, held)
         } else {
             room.take_held(demand, held)
         }
-        central.scorer.affinities().count(&mut central.tallies, kind, *node, !is_aside);
+        central
+            .scorer
+            .affinities()
+            .count(&mut central.tallies, kind, *node, !is_aside);
     }
 
     fn has_place(&self) -> bool {
-        let Self { central, kind, node } = self;
+        let Self {
+            central,
+            kind,
+            node,
+        } = self;
         let view = || {
             let is_up = |node: ContainerId| central.is_up[node.index()];
-            central.scorer.affinities().view(*kind, &central.tallies[*kind], is_up)
+            central
+                .scorer
+                .affinities()
+                .view(*kind, &central.tallies[*kind], is_up)
         };
-        central.scorer.has_place(*kind, *node, &central.rooms[node.index()]) && view().is_open(*node)
+        central
+            .scorer
+            .has_place(*kind, *node, &central.rooms[node.index()])
+            && view().is_open(*node)
     }
 }

@@ -21,7 +21,13 @@ pub(super) struct Queue {
 impl Queue {
     pub fn new(kinds: usize) -> Self {
         let kinds = vec![BTreeMap::new(); kinds];
-        Self { kinds, count: 0, ready: BTreeSet::new(), stuck: BTreeSet::new(), last: 0 }
+        Self {
+            kinds,
+            count: 0,
+            ready: BTreeSet::new(),
+            stuck: BTreeSet::new(),
+            last: 0,
+        }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -48,12 +54,16 @@ impl Queue {
     }
 
     fn change(&mut self, kind: usize, change: impl Fn(&mut BTreeMap<Position, u32>)) {
-        let first =
-            |jobs: &BTreeMap<Position, u32>| jobs.first_key_value().map(|(position, _)| (*position, kind));
+        let first = |jobs: &BTreeMap<Position, u32>| {
+            jobs.first_key_value()
+                .map(|(position, _)| (*position, kind))
+        };
         let before = first(&self.kinds[kind]);
         change(&mut self.kinds[kind]);
         if !self.stuck.contains(&kind) {
-            before.iter().for_each(|before| _ = self.ready.remove(before));
+            before
+                .iter()
+                .for_each(|before| _ = self.ready.remove(before));
             self.ready.extend(first(&self.kinds[kind]));
         }
     }
@@ -91,6 +101,8 @@ impl Queue {
 
     /// The kinds of which jobs wait.
     pub fn kinds(&self) -> Vec<usize> {
-        (0..self.kinds.len()).filter(|kind| !self.kinds[*kind].is_empty()).collect()
+        (0..self.kinds.len())
+            .filter(|kind| !self.kinds[*kind].is_empty())
+            .collect()
     }
 }

@@ -23,7 +23,11 @@ pub(super) type Line = (Reverse<i64>, Option<usize>);
 
 /// For each kind, the line in which its jobs wait.
 pub(super) fn lines(workload: &Workload) -> Vec<Line> {
-    let mut lines: Vec<Line> = workload.kinds.iter().map(|kind| (Reverse(kind.priority), None)).collect();
+    let mut lines: Vec<Line> = workload
+        .kinds
+        .iter()
+        .map(|kind| (Reverse(kind.priority), None))
+        .collect();
     // Backfilling lets others pass anyway, and keeps the room of the first job.
     if workload.when_full == WhenFull::Wait {
         for kind in 0..lines.len() {
@@ -39,7 +43,9 @@ pub(super) fn lines(workload: &Workload) -> Vec<Line> {
 
 /// For each condition that keeps a kind near jobs of other kinds, these kinds.
 pub(super) fn needed_nearby(workload: &Workload, kind: usize) -> impl Iterator<Item = &[u32]> {
-    workload.kinds[kind].needs_nearby().filter(move |kinds| !kinds.contains(&(kind as u32)))
+    workload.kinds[kind]
+        .needs_nearby()
+        .filter(move |kinds| !kinds.contains(&(kind as u32)))
 }
 
 impl Central {
@@ -53,8 +59,14 @@ impl Central {
         if !self.fits_empty(self.kind_of(job)) {
             return self.aside.push(job as u32);
         }
-        let equals = self.waiting.entry(self.lines[self.kind_of(job)]).or_default();
-        equals.insert(equals.partition_point(|other| *other < job as u32), job as u32);
+        let equals = self
+            .waiting
+            .entry(self.lines[self.kind_of(job)])
+            .or_default();
+        equals.insert(
+            equals.partition_point(|other| *other < job as u32),
+            job as u32,
+        );
     }
 
     /// Whether some job runs for each condition that keeps a kind near others.
@@ -70,15 +82,26 @@ impl Central {
 
     /// The same with its line.
     fn first_in_line(&self) -> Option<(u32, Line)> {
-        let heads = self.waiting.iter().filter_map(|(line, jobs)| Some((*jobs.front()?, *line)));
-        let mut heads = heads.filter(|(_, (_, kind))| kind.is_none_or(|kind| self.has_neighbours(kind)));
+        let heads = self
+            .waiting
+            .iter()
+            .filter_map(|(line, jobs)| Some((*jobs.front()?, *line)));
+        let mut heads =
+            heads.filter(|(_, (_, kind))| kind.is_none_or(|kind| self.has_neighbours(kind)));
         let first @ (_, (priority, _)) = heads.next()?;
-        Some(heads.take_while(|(_, (other, _))| *other == priority).fold(first, Ord::min))
+        Some(
+            heads
+                .take_while(|(_, (other, _))| *other == priority)
+                .fold(first, Ord::min),
+        )
     }
 
     /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
     pub(super) fn sort_out_waiting(&mut self) {
-        let (mut waiting, mut others) = (std::mem::take(&mut self.waiting), std::mem::take(&mut self.aside));
+        let (mut waiting, mut others) = (
+            std::mem::take(&mut self.waiting),
+            std::mem::take(&mut self.aside),
+        );
         for jobs in waiting.values_mut() {
             jobs.retain(|job| {
                 let fits = self.fits_empty(self.kind_of(*job as usize));
@@ -98,14 +121,22 @@ impl Central {
             return;
         }
         if self.workload.overtaking {
-            let next = self.queue.next().map(|_| self.job_tracker.load.at + TIME_PER_JOB);
+            let next = self
+                .queue
+                .next()
+                .map(|_| self.job_tracker.load.at + TIME_PER_JOB);
             self.next_in_queue = self.next_in_queue.or(next);
             return;
         }
         loop {
             // Those that have just been preempted may come before all that wait.
-            std::mem::take(&mut self.evicted).into_iter().for_each(|job| self.wait(job));
-            if let Some((_, line)) = self.first_in_line().filter(|(job, _)| self.start(*job as usize)) {
+            std::mem::take(&mut self.evicted)
+                .into_iter()
+                .for_each(|job| self.wait(job));
+            if let Some((_, line)) = self
+                .first_in_line()
+                .filter(|(job, _)| self.start(*job as usize))
+            {
                 self.waiting.entry(line).or_default().pop_front();
             } else if !self.start_needed() {
                 break;
@@ -117,10 +148,16 @@ impl Central {
     /// If some node would take the first job beside the jobs that it needs, it must not hold these up. Starts one of them, or one that
     /// they need in turn; returns whether one has found a place.
     pub(super) fn start_needed(&mut self) -> bool {
-        let Some((_, (_, Some(kind)))) = self.first_in_line() else { return false };
+        let Some((_, (_, Some(kind)))) = self.first_in_line() else {
+            return false;
+        };
         let (mut needed, mut looked_at) = (IndexSet::from([kind]), 0);
         while let Some(&kind) = needed.get_index(looked_at) {
-            needed.extend(needed_nearby(&self.workload, kind).flatten().map(|kind| *kind as usize));
+            needed.extend(
+                needed_nearby(&self.workload, kind)
+                    .flatten()
+                    .map(|kind| *kind as usize),
+            );
             looked_at += 1;
         }
         let next = needed.into_iter().skip(1).filter_map(|kind| {
@@ -132,14 +169,20 @@ impl Central {
             return false;
         }
         let started = next.into_iter().find(|(job, _)| self.start(*job as usize));
-        started.and_then(|(_, line)| self.waiting.get_mut(&line)?.pop_front()).is_some()
+        started
+            .and_then(|(_, line)| self.waiting.get_mut(&line)?.pop_front())
+            .is_some()
     }
 
     /// Whether some node has all that a job of a kind needs, except for other jobs nearby.
     fn lacks_only_neighbours(&self, kind: usize) -> bool {
         let is_up = |node: ContainerId| self.is_up[node.index()];
-        let view = self.scorer.affinities().view(kind, &self.tallies[kind], is_up);
-        self.nodes_with_room(kind, &self.rooms, &self.is_up).any(|node| view.lacks_only_neighbours(node))
+        let view = self
+            .scorer
+            .affinities()
+            .view(kind, &self.tallies[kind], is_up);
+        self.nodes_with_room(kind, &self.rooms, &self.is_up)
+            .any(|node| view.lacks_only_neighbours(node))
     }
 
     /// Starts the first job in the queue for which there is room; returns whether there is one.
@@ -156,8 +199,12 @@ impl Central {
 
     /// Notes why jobs still wait at the end.
     pub(super) fn explain_waiting(&mut self) {
-        let waiting =
-            self.waiting.values().flatten().chain(&self.aside).map(|job| self.kind_of(*job as usize));
+        let waiting = self
+            .waiting
+            .values()
+            .flatten()
+            .chain(&self.aside)
+            .map(|job| self.kind_of(*job as usize));
         let waiting: BTreeSet<usize> = waiting.chain(self.queue.kinds()).collect_one_by_one();
         for kind in waiting {
             self.refusals[kind] = Some(self.refusal(kind, true));

@@ -22,22 +22,32 @@ pub fn enter(
 ) -> (Vec<Job>, usize) {
     let seed = workload.seed.unwrap_or(run_seed);
     let (mut jobs, mut kept) = (Vec::new(), 0);
-    let mut running: Vec<_> = workload.kinds.iter().map(|kind| kind.running.iter()).collect();
+    let mut running: Vec<_> = workload
+        .kinds
+        .iter()
+        .map(|kind| kind.running.iter())
+        .collect();
     for (number, job) in workload.jobs(container, run_seed).into_iter().enumerate() {
         if job.arrives == 0 && running[job.kind as usize].next().is_some() {
             jobs.push(job);
             continue;
         }
         let entity = entity_at(&mobility.entities, job.arrives, seed, number as u64);
-        let terms =
-            entity.and_then(|entity| outcome.terms.get(entity)).map(Vec::as_slice).unwrap_or_default();
+        let terms = entity
+            .and_then(|entity| outcome.terms.get(entity))
+            .map(Vec::as_slice)
+            .unwrap_or_default();
         let next = terms.partition_point(|term| term.to <= job.arrives);
         let mut terms = terms[next..].iter().peekable();
         let Some(term) = terms.next() else {
             kept += usize::from(job.arrives < limit);
             continue;
         };
-        let mut leg = Job { arrives: job.arrives.max(term.from), entry: term.leader, ..job };
+        let mut leg = Job {
+            arrives: job.arrives.max(term.from),
+            entry: term.leader,
+            ..job
+        };
         while let Some(term) = terms.next_if(|_| mobility.jobs_follow) {
             let ran = term.from - leg.arrives;
             if leg.runs.is_some_and(|runs| runs <= ran) {
@@ -46,11 +56,25 @@ pub fn enter(
             if term.leader == leg.entry {
                 continue;
             }
-            jobs.push(Job { runs: Some(ran), ..leg });
+            jobs.push(Job {
+                runs: Some(ran),
+                ..leg
+            });
             let left = leg.runs.map(|runs| runs - ran);
-            let estimate =
-                leg.estimate.map(|all| if all == Nanos::MAX { all } else { all.saturating_sub(ran) });
-            leg = Job { arrives: term.from, runs: left, estimate, entry: term.leader, ..leg };
+            let estimate = leg.estimate.map(|all| {
+                if all == Nanos::MAX {
+                    all
+                } else {
+                    all.saturating_sub(ran)
+                }
+            });
+            leg = Job {
+                arrives: term.from,
+                runs: left,
+                estimate,
+                entry: term.leader,
+                ..leg
+            };
         }
         jobs.push(leg);
     }
@@ -60,12 +84,24 @@ pub fn enter(
 
 /// An entity that is on its way at a time, all equally likely; `None` if there is none.
 fn entity_at(entities: &[Entity], at: Nanos, seed: u64, job: u64) -> Option<usize> {
-    let drawn = (0..DRAWS)
-        .map(|number| below(entities.len() as u64, draw(seed, Purpose::Entity, job, number)) as usize);
-    let mut drawn = drawn.filter(|entity| entities.get(*entity).is_some_and(|entity| entity.is_there(at)));
+    let drawn = (0..DRAWS).map(|number| {
+        below(
+            entities.len() as u64,
+            draw(seed, Purpose::Entity, job, number),
+        ) as usize
+    });
+    let mut drawn = drawn.filter(|entity| {
+        entities
+            .get(*entity)
+            .is_some_and(|entity| entity.is_there(at))
+    });
     drawn.next().or_else(|| {
-        let there: Vec<usize> = (0..entities.len()).filter(|entity| entities[*entity].is_there(at)).collect();
+        let there: Vec<usize> = (0..entities.len())
+            .filter(|entity| entities[*entity].is_there(at))
+            .collect();
         let bits = draw(seed, Purpose::Entity, job, DRAWS);
-        there.get(below(there.len().max(1) as u64, bits) as usize).copied()
+        there
+            .get(below(there.len().max(1) as u64, bits) as usize)
+            .copied()
     })
 }

@@ -30,7 +30,9 @@ pub fn hear(
     let mut news: BTreeMap<Nanos, Vec<ClusterChange>> = BTreeMap::new();
     let next_beat = |at: Nanos| at.div_ceil(interval) * interval;
     for change in &history.changes {
-        news.entry(next_beat(change.at)).or_default().push(ClusterChange::Leader(change.node, change.leader));
+        news.entry(next_beat(change.at))
+            .or_default()
+            .push(ClusterChange::Leader(change.node, change.leader));
     }
     for node in (0..history.at_start.len()).map(ContainerId::at) {
         // A node that goes down again before its next beat is not heard in between.
@@ -46,20 +48,28 @@ pub fn hear(
             };
             let heard = if up == Nanos::MAX { up } else { next_beat(up) };
             if silent < heard {
-                news.entry(silent).or_default().push(ClusterChange::Silent(node, true));
-                news.entry(heard).or_default().push(ClusterChange::Silent(node, false));
+                news.entry(silent)
+                    .or_default()
+                    .push(ClusterChange::Silent(node, true));
+                news.entry(heard)
+                    .or_default()
+                    .push(ClusterChange::Silent(node, false));
             }
         }
     }
     let mut leader_of = history.at_start.clone();
     let mut is_silent = vec![false; leader_of.len()];
-    let heard = |leader_of: &[Option<ContainerId>], is_silent: &[bool]| -> Arc<[Option<ContainerId>]> {
-        let of = |(node, leader): (usize, &Option<ContainerId>)| {
-            leader.filter(|leader| !is_silent[node] && !is_silent[leader.index()])
+    let heard =
+        |leader_of: &[Option<ContainerId>], is_silent: &[bool]| -> Arc<[Option<ContainerId>]> {
+            let of = |(node, leader): (usize, &Option<ContainerId>)| {
+                leader.filter(|leader| !is_silent[node] && !is_silent[leader.index()])
+            };
+            leader_of.iter().enumerate().map(of).collect()
         };
-        leader_of.iter().enumerate().map(of).collect()
-    };
-    let mut clusters = vec![Clusters { from: 0, leader_of: heard(&leader_of, &is_silent) }];
+    let mut clusters = vec![Clusters {
+        from: 0,
+        leader_of: heard(&leader_of, &is_silent),
+    }];
     for (at, news) in news.into_iter().take_while(|(at, _)| *at <= until) {
         for news in news {
             match news {
@@ -72,7 +82,10 @@ pub fn hear(
         let heard = heard(&leader_of, &is_silent);
         if clusters.last().is_some_and(|last| last.leader_of != heard) {
             clusters.retain(|clusters| clusters.from < at);
-            clusters.push(Clusters { from: at, leader_of: heard });
+            clusters.push(Clusters {
+                from: at,
+                leader_of: heard,
+            });
         }
     }
     clusters

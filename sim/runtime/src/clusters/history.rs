@@ -50,7 +50,10 @@ impl History {
                 }
             }
         }
-        Self { at_start: leader_of, ..Self::default() }
+        Self {
+            at_start: leader_of,
+            ..Self::default()
+        }
     }
 
     /// Whom the nodes elect. The first election is over before entities set out, however long it takes. It is held among the nodes and links that
@@ -64,8 +67,14 @@ impl History {
         let (container, mut history) = (&plan.instance.container, Self::default());
         let mut run = |election, plan: &Plan| {
             let (election, mut log) = (AnyStrategy::new(election), Log::default());
-            let outcome =
-                virtual_time::run_event_by_event(&election, plan, seed, Some(&mut log), control, |_| {})?;
+            let outcome = virtual_time::run_event_by_event(
+                &election,
+                plan,
+                seed,
+                Some(&mut log),
+                control,
+                |_| {},
+            )?;
             if outcome.delivered >= plan.run.until.messages {
                 let messages = counted(outcome.delivered, "message");
                 let message = format!(
@@ -76,35 +85,60 @@ impl History {
             history.messages += outcome.messages;
             io::Result::Ok(log.0)
         };
-        let mut first = Plan { faults: Faults::default(), ..plan.clone() };
+        let mut first = Plan {
+            faults: Faults::default(),
+            ..plan.clone()
+        };
         first.run.until.time = Nanos::MAX;
         first.network.impairment.loss = 0.0;
-        first.network.impairment.links.values_mut().for_each(|link| link.loss = None);
+        first
+            .network
+            .impairment
+            .links
+            .values_mut()
+            .for_each(|link| link.loss = None);
         let mut is_open = Vec::new();
-        for (node, link) in
-            container.nodes().flat_map(|node| container.links(node).map(move |link| (node, link)))
+        for (node, link) in container
+            .nodes()
+            .flat_map(|node| container.links(node).map(move |link| (node, link)))
         {
             let other = container.target(link);
             let is_closed = schedule.is_down(node, 0)
                 || schedule.is_down(other, 0)
                 || schedule.is_cut(container, link, 0, 0);
             is_open.push(!is_closed);
-            let cut = FaultEvent { at: 0, fault: Fault::LinkDown(node, other), lasts: None };
-            first.faults.events.extend((is_closed && node < other).then_some(cut));
+            let cut = FaultEvent {
+                at: 0,
+                fault: Fault::LinkDown(node, other),
+                lasts: None,
+            };
+            first
+                .faults
+                .events
+                .extend((is_closed && node < other).then_some(cut));
         }
         let mut at_start = vec![None; container.len()];
         for Change { node, leader, .. } in run(Election::new(container, preference), &first)? {
             at_start[node.index()] = leader.filter(|_| !schedule.is_down(node, 0));
         }
-        let leaders = container.nodes().filter(|node| at_start[node.index()] == Some(*node));
+        let leaders = container
+            .nodes()
+            .filter(|node| at_start[node.index()] == Some(*node));
         // Nodes may watch each other for as long as entities move.
         let mut later = plan.clone();
         later.run.until.messages = u64::MAX;
         let changes = match beat.spans.is_empty() {
             true => Vec::new(),
-            false => run(Election::new(container, preference).after(leaders, is_open, beat), &later)?,
+            false => run(
+                Election::new(container, preference).after(leaders, is_open, beat),
+                &later,
+            )?,
         };
-        Ok(Self { at_start, changes, ..history })
+        Ok(Self {
+            at_start,
+            changes,
+            ..history
+        })
     }
 
     /// When each node leads although another leader is within so many hops.
@@ -117,7 +151,12 @@ impl History {
     ) -> Vec<Vec<(Nanos, Nanos)>> {
         let mut spans = vec![Vec::new(); container.len()];
         let mut times: Vec<Nanos> = self.changes.iter().map(|change| change.at).collect();
-        times.extend(schedule.link_changes().into_keys().chain(schedule.steps().iter().map(|step| step.at)));
+        times.extend(
+            schedule
+                .link_changes()
+                .into_keys()
+                .chain(schedule.steps().iter().map(|step| step.at)),
+        );
         times.order();
         times.dedup();
         let mut leader_of = self.at_start.clone();
@@ -127,11 +166,14 @@ impl History {
                 leader_of[change.node.index()] = change.leader;
             }
             let to = times.get(position + 1).copied().unwrap_or(ends).min(ends);
-            let leads =
-                |node: ContainerId| leader_of[node.index()] == Some(node) && !schedule.is_down(node, *from);
+            let leads = |node: ContainerId| {
+                leader_of[node.index()] == Some(node) && !schedule.is_down(node, *from)
+            };
             let is_open = |link| schedule.carries(container, link, *from);
             for node in container.nodes().filter(|node| leads(*node)) {
-                let mut near = container.by_hops(node, is_open).take_while(|(_, far)| *far <= hops.into());
+                let mut near = container
+                    .by_hops(node, is_open)
+                    .take_while(|(_, far)| *far <= hops.into());
                 if near.any(|(other, _)| other != node && leads(other)) {
                     spans[node.index()].push((*from, to));
                 }
@@ -147,8 +189,17 @@ struct Log(Vec<Change>);
 
 impl Observer for Log {
     fn observe(&mut self, event: &Event) -> io::Result<()> {
-        if let EventKind::Assigned { request: Election::ROLE, holder, .. } = event.kind {
-            self.0.push(Change { at: event.at, node: event.node, leader: holder });
+        if let EventKind::Assigned {
+            request: Election::ROLE,
+            holder,
+            ..
+        } = event.kind
+        {
+            self.0.push(Change {
+                at: event.at,
+                node: event.node,
+                leader: holder,
+            });
         }
         Ok(())
     }

@@ -36,7 +36,10 @@ impl<'a> Rules<'a> {
     }
 
     pub fn budget(&self) -> FaultBudget {
-        self.faults.as_ref().map(|faults| faults.budget).unwrap_or_default()
+        self.faults
+            .as_ref()
+            .map(|faults| faults.budget)
+            .unwrap_or_default()
     }
 }
 
@@ -91,13 +94,29 @@ impl<'a> Agents<'a> {
     pub fn of_run(rules: &'a Rules<'a>) -> Self {
         let (agents, messages, in_flight) = (Store::new(), Store::new(), Store::new());
         let (effects, fresh, memories) = Default::default();
-        Self { rules, pruned: false, remembers: false, agents, messages, in_flight, effects, fresh, memories }
+        Self {
+            rules,
+            pruned: false,
+            remembers: false,
+            agents,
+            messages,
+            in_flight,
+            effects,
+            fresh,
+            memories,
+        }
     }
 
     /// Agents for a graph. Their steps must not depend on the time.
     pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
         let (messages, in_flight) = (Store::indexed(), Store::indexed());
-        Self { pruned, remembers: true, messages, in_flight, ..Self::of_run(rules) }
+        Self {
+            pruned,
+            remembers: true,
+            messages,
+            in_flight,
+            ..Self::of_run(rules)
+        }
     }
 
     /// The agent of a node before it starts.
@@ -113,8 +132,15 @@ impl<'a> Agents<'a> {
     fn agent(&mut self, node: ContainerId, agent: AnyValue) -> AgentRef {
         let mut state = Description::default();
         state.word(node.0.into());
-        let state = self.rules.strategy.describe(node, &agent, &mut state).then_some(state);
-        let key = state.as_ref().filter(|_| self.remembers).map(Description::exact);
+        let state = self
+            .rules
+            .strategy
+            .describe(node, &agent, &mut state)
+            .then_some(state);
+        let key = state
+            .as_ref()
+            .filter(|_| self.remembers)
+            .map(Description::exact);
         let agent = self.agents.share(key, agent, |_| state);
         if self.remembers && self.memories.len() == agent.id as usize {
             self.memories.push(Memory::default());
@@ -123,12 +149,19 @@ impl<'a> Agents<'a> {
     }
 
     /// A message from a node to the neighbour at this position.
-    pub fn message(&mut self, from: ContainerId, neighbour: usize, message: AnyValue) -> MessageRef {
+    pub fn message(
+        &mut self,
+        from: ContainerId,
+        neighbour: usize,
+        message: AnyValue,
+    ) -> MessageRef {
         let to = self.rules.container().neighbours(from)[neighbour];
         let key = self.remembers.then(|| {
             let mut content = Description::default();
             content.word(u64::from(from.0) << 32 | neighbour as u64);
-            self.rules.strategy.describe_content((from, to), &message, &mut content);
+            self.rules
+                .strategy
+                .describe_content((from, to), &message, &mut content);
             content.exact()
         });
         self.messages.share(key, message, |_| ())
@@ -139,7 +172,8 @@ impl<'a> Agents<'a> {
     /// With faults, many runs reach the same state after different numbers of messages. Without these numbers, a triangle with a loss
     /// and a crash has half as many local states, and takes a quarter less time. Links that keep the order of messages need the numbers.
     pub fn name(&self, message: &MessageRef) -> Option<u32> {
-        let is_named = self.remembers && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;
+        let is_named =
+            self.remembers && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;
         is_named.then_some(IS_NAME | message.id as u32)
     }
 
@@ -151,34 +185,58 @@ impl<'a> Agents<'a> {
     /// A message that arrives in this step.
     pub fn in_flight(&mut self, message: MessageRef, arrival: Step) -> InFlightRef {
         let key = self.remembers.then_some((message.id, arrival));
-        self.in_flight.share(key, InFlight { arrival, message }, |_| ())
+        self.in_flight
+            .share(key, InFlight { arrival, message }, |_| ())
     }
 
     /// One step of the agent of a node.
-    pub fn step(&mut self, (node, agent): (ContainerId, &AgentRef), input: Input<MessageRef>) -> Reaction {
+    pub fn step(
+        &mut self,
+        (node, agent): (ContainerId, &AgentRef),
+        input: Input<MessageRef>,
+    ) -> Reaction {
         let id = agent.id as usize;
         let key = match &input {
             Input::Message { message, .. } => (Some(message.id as u32), None),
             Input::Timer(timer) => (None, Some(*timer)),
             _ => (None, None),
         };
-        if let Some(reaction) = self.memories.get(id).and_then(|memory| memory.reactions.get(&key)) {
+        if let Some(reaction) = self
+            .memories
+            .get(id)
+            .and_then(|memory| memory.reactions.get(&key))
+        {
             return Rc::clone(reaction);
         }
         let input = match input {
-            Input::Message { neighbour, message } => {
-                Input::Message { neighbour, message: message.value.clone() }
-            }
+            Input::Message { neighbour, message } => Input::Message {
+                neighbour,
+                message: message.value.clone(),
+            },
             Input::Timer(timer) => Input::Timer(timer),
             _ => Input::Start,
         };
         let (mut agent, mut outbox) = (agent.value.clone(), Outbox::new());
         self.rules.strategy.step(&mut agent, input, 0, &mut outbox);
-        let Outbox { sent, timers, notes } = outbox;
+        let Outbox {
+            sent,
+            timers,
+            notes,
+        } = outbox;
         // A graph records nothing.
         let notes = if self.remembers { Vec::new() } else { notes };
-        let sent = sent.into_iter().map(|(to, message)| (to, self.message(node, to, message))).collect();
-        let reaction = Rc::new((self.agent(node, agent), Outbox { sent, timers, notes }));
+        let sent = sent
+            .into_iter()
+            .map(|(to, message)| (to, self.message(node, to, message)))
+            .collect();
+        let reaction = Rc::new((
+            self.agent(node, agent),
+            Outbox {
+                sent,
+                timers,
+                notes,
+            },
+        ));
         if let Some(memory) = self.memories.get_mut(id) {
             memory.reactions.insert(key, Rc::clone(&reaction));
         }
@@ -210,10 +268,19 @@ impl<'a> Agents<'a> {
                 effect.word(in_flight.channel());
                 // Without a description of the agent, its states are never compared.
                 if agent.summary.is_some() {
-                    strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
+                    strategy.describe_message(
+                        (node, &agent.value),
+                        neighbour,
+                        message,
+                        &mut effect,
+                    );
                 }
                 Effect::Pending(match self.remembers {
-                    true => Rc::clone(self.effects.entry(effect.exact()).or_insert_with(|| effect.into())),
+                    true => Rc::clone(
+                        self.effects
+                            .entry(effect.exact())
+                            .or_insert_with(|| effect.into()),
+                    ),
                     false => effect.into(),
                 })
             }
@@ -236,7 +303,11 @@ pub struct Outbox<M> {
 
 impl<M> Outbox<M> {
     pub fn new() -> Self {
-        Self { sent: Vec::new(), timers: Vec::new(), notes: Vec::new() }
+        Self {
+            sent: Vec::new(),
+            timers: Vec::new(),
+            notes: Vec::new(),
+        }
     }
 }
 

@@ -94,12 +94,29 @@ impl Bare {
     pub fn new(mut local: Local, key: Key, rules: &Rules<'_>) -> Self {
         local.inbox = Vec::new();
         let own = local.events(rules, rules.order);
-        let (arrivals, kinds) = (own.len()..own.len(), own.into_iter().chain(local.suspicions(rules)));
-        let events = Vec::from_iter(kinds.map(|kind| Event { kind, awaited: None }));
+        let (arrivals, kinds) = (
+            own.len()..own.len(),
+            own.into_iter().chain(local.suspicions(rules)),
+        );
+        let events = Vec::from_iter(kinds.map(|kind| Event {
+            kind,
+            awaited: None,
+        }));
         let failure = rules.strategy.failure(&local.agent.value).map(Box::from);
         let (moves, is_down) = (vec![None; events.len()], local.is_down);
         let (short_fates, positions, other_fates) = Default::default();
-        Self { key, short_fates, moves, positions, arrivals, is_down, other_fates, events, failure, local }
+        Self {
+            key,
+            short_fates,
+            moves,
+            positions,
+            arrivals,
+            is_down,
+            other_fates,
+            events,
+            failure,
+            local,
+        }
     }
 
     /// Starts to load what it takes to try the events.
@@ -112,7 +129,11 @@ impl Bare {
     /// What becomes of a message; `None` if that is not known yet.
     #[inline(always)]
     pub fn fate(&self, message: MessageId) -> Option<Fate> {
-        match self.short_fates.get(message as usize / 4).map_or(0, |four| four >> (message % 4 * 2) & 3) {
+        match self
+            .short_fates
+            .get(message as usize / 4)
+            .map_or(0, |four| four >> (message % 4 * 2) & 3)
+        {
             0 => self.other_fates.get(&message).copied(),
             bits => Some(select_unpredictable(bits == 1, Fate::Spent, Fate::Awaited)),
         }
@@ -120,8 +141,10 @@ impl Bare {
 
     pub fn add_fate(&mut self, message: MessageId, fate: Fate) {
         if let (index @ ..SHORT_FATES_MAX, Fate::Spent | Fate::Awaited) = (message as usize, fate) {
-            self.short_fates.resize(self.short_fates.len().max(index / 4 + 1), 0);
-            self.short_fates[index / 4] |= if fate == Fate::Spent { 1 } else { 2 } << (index % 4 * 2);
+            self.short_fates
+                .resize(self.short_fates.len().max(index / 4 + 1), 0);
+            self.short_fates[index / 4] |=
+                if fate == Fate::Spent { 1 } else { 2 } << (index % 4 * 2);
         } else {
             self.other_fates.insert(message, fate);
         }
@@ -129,11 +152,26 @@ impl Bare {
 
     /// Adds the arrival of a message to the events.
     pub fn add_arrival(&mut self, awaited: Awaited) {
-        let is_before = |other: &Event| other.awaited.as_ref().is_some_and(|it| it.compare(&awaited).is_le());
-        let position = self.arrivals.start + self.events[self.arrivals.clone()].partition_point(is_before);
-        self.positions.values_mut().for_each(|other| *other += u32::from(*other as usize >= position));
-        self.positions.insert(awaited.in_flight.id as MessageId, position as u32);
-        self.events.insert(position, Event { kind: awaited.in_flight.arrival.kind, awaited: Some(awaited) });
+        let is_before = |other: &Event| {
+            other
+                .awaited
+                .as_ref()
+                .is_some_and(|it| it.compare(&awaited).is_le())
+        };
+        let position =
+            self.arrivals.start + self.events[self.arrivals.clone()].partition_point(is_before);
+        self.positions
+            .values_mut()
+            .for_each(|other| *other += u32::from(*other as usize >= position));
+        self.positions
+            .insert(awaited.in_flight.id as MessageId, position as u32);
+        self.events.insert(
+            position,
+            Event {
+                kind: awaited.in_flight.arrival.kind,
+                awaited: Some(awaited),
+            },
+        );
         self.moves.insert(position, None);
         self.arrivals.end += 1;
     }
@@ -151,7 +189,9 @@ impl Bare {
     }
 
     pub fn awaited(&self, arrivals: &[Arrival]) -> impl Iterator<Item = &Awaited> + Clone {
-        arrivals.iter().filter_map(|(position, _)| self.events[*position as usize].awaited.as_ref())
+        arrivals
+            .iter()
+            .filter_map(|(position, _)| self.events[*position as usize].awaited.as_ref())
     }
 
     /// The key of the local state with these messages: the sum of the node's key and the `keys` of those that are not spent. `None` if one
@@ -160,9 +200,13 @@ impl Bare {
     pub fn key_with(&self, inbox: &[MessageId], keys: &[Key]) -> Option<Key> {
         let mut sum = self.key;
         for &message in inbox {
-            let fate = self.fate(message).filter(|fate| !matches!(fate, Fate::Absorbed(_)))?;
+            let fate = self
+                .fate(message)
+                .filter(|fate| !matches!(fate, Fate::Absorbed(_)))?;
             // With a mask, there is no branch to mispredict.
-            sum = sum.wrapping_add(keys[message as usize] & Key::from(fate == Fate::Awaited).wrapping_neg());
+            sum = sum.wrapping_add(
+                keys[message as usize] & Key::from(fate == Fate::Awaited).wrapping_neg(),
+            );
         }
         Some(sum)
     }

@@ -41,15 +41,26 @@ pub struct State {
 impl State {
     /// The state after a burst.
     pub fn after(&self, (silent, last): Burst, pool: &mut Pool<'_>) -> Self {
-        let Action { steps, faults, sent } = pool.action(last);
-        let (events, faults) = (self.events + silent.length + steps.len() as u32, self.faults.plus(*faults));
+        let Action {
+            steps,
+            faults,
+            sent,
+        } = pool.action(last);
+        let (events, faults) = (
+            self.events + silent.length + steps.len() as u32,
+            self.faults.plus(*faults),
+        );
         let mut locals = SmallVec::from_slice(&self.locals);
         locals[steps[0].node.index()] = last.after;
         for position in 0..sent.len() {
             let (to, message) = pool.action(last).sent[position];
             locals[to.index()] = pool.expect(locals[to.index()], message);
         }
-        Self { locals, events, faults }
+        Self {
+            locals,
+            events,
+            faults,
+        }
     }
 
     /// Whether an action can happen, and the run can afford its faults.
@@ -73,9 +84,13 @@ pub enum Open {
 impl Open {
     /// These states in full.
     pub fn states(open: Vec<(StateId, Self)>, pool: &mut Pool<'_>) -> Vec<(StateId, State)> {
-        let shared = open
-            .iter()
-            .filter_map(|(_, open)| if let Self::After(before, _) = open { Some(&**before) } else { None });
+        let shared = open.iter().filter_map(|(_, open)| {
+            if let Self::After(before, _) = open {
+                Some(&**before)
+            } else {
+                None
+            }
+        });
         shared.clone().for_each(prefetch);
         shared.for_each(|before| prefetch(&before.locals[..]));
         let state = |(id, open)| match open {
@@ -127,9 +142,14 @@ impl Batches {
         states: impl Iterator<Item = ((StateId, State), &'s [Bursts])>,
         pool: &mut Pool<'_>,
     ) -> Self {
-        let (mut states, mut batch, mut batches) = (states.peekable(), Batch::default(), Vec::new());
+        let (mut states, mut batch, mut batches) =
+            (states.peekable(), Batch::default(), Vec::new());
         while let Some(((id, state), nodes)) = states.next() {
-            states.peek().iter().flat_map(|(_, nodes)| *nodes).for_each(|node| prefetch(&*node.bursts));
+            states
+                .peek()
+                .iter()
+                .flat_map(|(_, nodes)| *nodes)
+                .for_each(|node| prefetch(&*node.bursts));
             batch.add(&state, nodes, pool);
             batch.states.push(state);
             batch.ends.push((id, batch.successors.len()));
@@ -137,17 +157,25 @@ impl Batches {
                 batches.push(batch.finish(pool));
             }
         }
-        Self { batches, new_locals: take(&mut pool.described) }
+        Self {
+            batches,
+            new_locals: take(&mut pool.described),
+        }
     }
 
     pub fn successors(&self) -> u64 {
-        self.batches.iter().map(|batch| batch.successors.len() as u64).sum()
+        self.batches
+            .iter()
+            .map(|batch| batch.successors.len() as u64)
+            .sum()
     }
 
     /// Makes the keys of the successors, and enters them. All earlier batches of the pool must be entered.
     pub fn enter(self, keys: &mut Keys, graph: &mut Graph<Open>) {
         keys.add(self.new_locals);
-        self.batches.iter().for_each(|batch| batch.enter(keys, graph));
+        self.batches
+            .iter()
+            .for_each(|batch| batch.enter(keys, graph));
     }
 }
 
@@ -160,7 +188,11 @@ pub fn enter_on_second_thread(
 ) {
     thread::scope(|scope| {
         let (sender, receiver) = sync_channel::<Batches>(WAITING_MAX.div_ceil(nodes));
-        let enter = || receiver.into_iter().for_each(|batches| batches.enter(keys, graph));
+        let enter = || {
+            receiver
+                .into_iter()
+                .for_each(|batches| batches.enter(keys, graph))
+        };
         if thread::Builder::new().spawn_scoped(scope, enter).is_ok() {
             // This only fails if the thread has panicked, and then the scope panics too.
             _ = work.try_for_each(|batches| sender.send(batches));
@@ -174,18 +206,34 @@ impl Batch {
         let locals = &before.locals[..];
         for (node, own) in nodes.iter().zip(0..) {
             for &burst @ (silent, last) in &*node.bursts {
-                let action @ Action { steps, faults, sent } = pool.action(last);
+                let action @ Action {
+                    steps,
+                    faults,
+                    sent,
+                } = pool.action(last);
                 if !before.allows(action, pool) {
                     continue;
                 }
                 let successor = self.successors.len() as u32;
                 for &(to, message) in sent {
-                    let old = if to.0 == own { last.after } else { locals[to.index()] };
+                    let old = if to.0 == own {
+                        last.after
+                    } else {
+                        locals[to.index()]
+                    };
                     pool.prefetch_expected(old, message);
-                    self.changes.push(Change { successor, node: to.0, message, old, new: old });
+                    self.changes.push(Change {
+                        successor,
+                        node: to.0,
+                        message,
+                        old,
+                        new: old,
+                    });
                 }
-                let (events, faults) =
-                    (before.events + silent.length + steps.len() as u32, before.faults.plus(*faults));
+                let (events, faults) = (
+                    before.events + silent.length + steps.len() as u32,
+                    before.faults.plus(*faults),
+                );
                 self.successors.push(Successor {
                     before: self.states.len() as u32,
                     burst,
@@ -199,7 +247,12 @@ impl Batch {
 
     /// Finds the new local states of the receivers, and moves everything to another batch.
     fn finish(&mut self, pool: &mut Pool<'_>) -> Self {
-        let Self { states, ends, successors, changes } = self;
+        let Self {
+            states,
+            ends,
+            successors,
+            changes,
+        } = self;
         // A burst can send several messages to one node. So for each node, this has the last successor that changed it, and how.
         let mut latest = vec![(u32::MAX, 0); pool.agents.rules.container().len()];
         for change in &mut *changes {
@@ -221,21 +274,60 @@ impl Batch {
     }
 
     fn enter(&self, keys: &mut Keys, graph: &mut Graph<Open>) {
-        self.states.iter().flat_map(|state| &state.locals).for_each(|local| keys.prefetch(*local));
-        self.successors.iter().for_each(|next| keys.prefetch(next.burst.1.after));
-        self.changes.iter().for_each(|change| keys.prefetch(change.new));
-        let before = Vec::from_iter(self.states.iter().map(|state| keys.signature(&state.locals)));
-        let mut sums = Vec::from_iter(self.successors.iter().map(|next| before[next.before as usize]));
-        for Change { successor, old, new, .. } in &self.changes {
+        self.states
+            .iter()
+            .flat_map(|state| &state.locals)
+            .for_each(|local| keys.prefetch(*local));
+        self.successors
+            .iter()
+            .for_each(|next| keys.prefetch(next.burst.1.after));
+        self.changes
+            .iter()
+            .for_each(|change| keys.prefetch(change.new));
+        let before = Vec::from_iter(
+            self.states
+                .iter()
+                .map(|state| keys.signature(&state.locals)),
+        );
+        let mut sums = Vec::from_iter(
+            self.successors
+                .iter()
+                .map(|next| before[next.before as usize]),
+        );
+        for Change {
+            successor,
+            old,
+            new,
+            ..
+        } in &self.changes
+        {
             keys.replace(&mut sums[*successor as usize], *old, *new);
         }
-        for (Successor { before, burst: (_, last), node, .. }, sum) in self.successors.iter().zip(&mut sums) {
-            keys.replace(sum, self.states[*before as usize].locals[*node as usize], last.after);
+        for (
+            Successor {
+                before,
+                burst: (_, last),
+                node,
+                ..
+            },
+            sum,
+        ) in self.successors.iter().zip(&mut sums)
+        {
+            keys.replace(
+                sum,
+                self.states[*before as usize].locals[*node as usize],
+                last.after,
+            );
             keys.prefetch_key(*sum);
         }
         let reached = |(position, (next, sum)): (usize, (&Successor, &Signature))| {
-            let key = keys.known_key(*sum).unwrap_or_else(|| keys.key(&self.successor(position).locals));
-            Reached { key: next.faults.key_of(key), distance: next.events.into() }
+            let key = keys
+                .known_key(*sum)
+                .unwrap_or_else(|| keys.key(&self.successor(position).locals));
+            Reached {
+                key: next.faults.key_of(key),
+                distance: next.events.into(),
+            }
         };
         let reached = Vec::from_iter(self.successors.iter().zip(&sums).enumerate().map(reached));
         let mut shared = vec![None; self.states.len()];
@@ -243,7 +335,10 @@ impl Batch {
             let Successor { before, burst, .. } = self.successors[position];
             let (state, shared) = (&self.states[before as usize], &mut shared[before as usize]);
             match state.locals.spilled() {
-                true => Open::After(Arc::clone(shared.get_or_insert_with(|| Arc::new(state.clone()))), burst),
+                true => Open::After(
+                    Arc::clone(shared.get_or_insert_with(|| Arc::new(state.clone()))),
+                    burst,
+                ),
                 false => Open::Whole(self.successor(position)),
             }
         });
@@ -251,14 +346,28 @@ impl Batch {
 
     /// The successor at this position in full.
     fn successor(&self, position: usize) -> State {
-        let Successor { before, burst: (_, last), node, events, faults } = self.successors[position];
+        let Successor {
+            before,
+            burst: (_, last),
+            node,
+            events,
+            faults,
+        } = self.successors[position];
         let mut locals = SmallVec::from_slice(&self.states[before as usize].locals);
         locals[node as usize] = last.after;
-        let first = self.changes.partition_point(|change| (change.successor as usize) < position);
-        for change in self.changes[first..].iter().take_while(|change| change.successor as usize == position)
+        let first = self
+            .changes
+            .partition_point(|change| (change.successor as usize) < position);
+        for change in self.changes[first..]
+            .iter()
+            .take_while(|change| change.successor as usize == position)
         {
             locals[change.node as usize] = change.new;
         }
-        State { locals, events, faults }
+        State {
+            locals,
+            events,
+            faults,
+        }
     }
 }

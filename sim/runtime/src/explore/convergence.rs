@@ -48,7 +48,8 @@ const ROUNDS_MAX: usize = 8;
 const ROUNDS_SHOWN: usize = 3;
 
 /// Why a graph that is complete decides nothing.
-const NO_FAIR_CYCLE: &str = "cycles were found, but none in which every message arrives within a few rounds";
+const NO_FAIR_CYCLE: &str =
+    "cycles were found, but none in which every message arrives within a few rounds";
 
 /// Checks a plan. `faults` are the faults to explore, if any.
 pub fn check(
@@ -58,7 +59,12 @@ pub fn check(
     faults: Option<Faults>,
     control: &Control,
 ) -> Checked {
-    let rules = Rules { strategy, plan, order: settings.order, faults };
+    let rules = Rules {
+        strategy,
+        plan,
+        order: settings.order,
+        faults,
+    };
     let mut model = Convergence::new(&rules, settings.pruned);
     let mut checked = search(&mut model, settings, control);
     checked.budget_exhausted = model.endings.budget_exhausted;
@@ -85,10 +91,19 @@ pub struct Convergence<'a> {
 
 impl<'a> Convergence<'a> {
     pub fn new(rules: &'a Rules<'a>, pruned: bool) -> Self {
-        let Run { agents, locals, steps, faults } = Run::with(Agents::of_graph(rules, pruned)).started();
+        let Run {
+            agents,
+            locals,
+            steps,
+            faults,
+        } = Run::with(Agents::of_graph(rules, pruned)).started();
         let mut pool = Pool::new(agents);
         let locals = locals.into_iter().map(|local| pool.enter(local)).collect();
-        let start = State { locals, events: steps.len() as u32, faults };
+        let start = State {
+            locals,
+            events: steps.len() as u32,
+            faults,
+        };
         Self {
             rules,
             pool,
@@ -105,22 +120,37 @@ impl<'a> Convergence<'a> {
 
     fn reached(&mut self, state: &State) -> Reached {
         self.keys.add(take(&mut self.pool.described));
-        Reached { key: state.faults.key_of(self.keys.key(&state.locals)), distance: state.events.into() }
+        Reached {
+            key: state.faults.key_of(self.keys.key(&state.locals)),
+            distance: state.events.into(),
+        }
     }
 
     /// What can happen next at each node.
     fn bursts(&mut self, state: &State) -> Vec<Bursts> {
-        state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)).collect()
+        state
+            .locals
+            .iter()
+            .map(|local| self.pool.bursts(*local, state.faults))
+            .collect()
     }
 
     /// The same with all bursts that end alike, since they may take different messages.
     fn all_bursts(&mut self, state: &State) -> Vec<Bursts> {
-        state.locals.iter().map(|local| self.pool.all_bursts(*local, state.faults)).collect()
+        state
+            .locals
+            .iter()
+            .map(|local| self.pool.all_bursts(*local, state.faults))
+            .collect()
     }
 
     /// The successors of a state whose nodes have these bursts, each with the steps to it, and the last move of its burst.
     /// [`Batches`] have the same order.
-    fn successors(&mut self, state: &State, nodes: &[Bursts]) -> Vec<(State, Vec<Step>, Option<Move>)> {
+    fn successors(
+        &mut self,
+        state: &State,
+        nodes: &[Bursts],
+    ) -> Vec<(State, Vec<Step>, Option<Move>)> {
         let mut found = Vec::new();
         for &(silent, last) in nodes.iter().flat_map(|node| &*node.bursts) {
             if state.allows(self.pool.action(last), &self.pool) {
@@ -130,7 +160,10 @@ impl<'a> Convergence<'a> {
         }
         if state.events == self.start.events && self.rules.budget().losses > 0 {
             found.extend(
-                self.first_losses(state).into_iter().skip(1).map(|(next, losses)| (next, losses, None)),
+                self.first_losses(state)
+                    .into_iter()
+                    .skip(1)
+                    .map(|(next, losses)| (next, losses, None)),
             );
         }
         found
@@ -138,14 +171,23 @@ impl<'a> Convergence<'a> {
 
     /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
     fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
-        let locals: Vec<_> = start.locals.iter().map(|local| self.pool.local(*local)).collect();
+        let locals: Vec<_> = start
+            .locals
+            .iter()
+            .map(|local| self.pool.local(*local))
+            .collect();
         let mut found = vec![(start.clone(), Vec::new())];
-        for losses in locals.iter().flat_map(Local::inbox).map(|in_flight| in_flight.losses()) {
+        for losses in locals
+            .iter()
+            .flat_map(Local::inbox)
+            .map(|in_flight| in_flight.losses())
+        {
             for (state, before) in found.clone() {
                 found.extend(losses.into_iter().filter_map(|loss| {
                     let lost = self.pool.step(state.locals[loss.node.index()], loss.kind)?;
                     let is_allowed = state.allows(self.pool.action(lost), &self.pool);
-                    let next = is_allowed.then(|| state.after((Silent::default(), lost), &mut self.pool))?;
+                    let next = is_allowed
+                        .then(|| state.after((Silent::default(), lost), &mut self.pool))?;
                     Some((next, [&before[..], &[loss]].concat()))
                 }));
             }
@@ -157,16 +199,24 @@ impl<'a> Convergence<'a> {
     fn enter_start(&mut self, start: &State, nodes: &[Bursts], graph: &mut Graph<Open>) {
         let found = self.successors(start, nodes);
         let reached = Vec::from_iter(found.iter().map(|(next, ..)| self.reached(next)));
-        graph.enter(&reached, &[(0, found.len())], |position| Open::Whole(found[position].0.clone()));
+        graph.enter(&reached, &[(0, found.len())], |position| {
+            Open::Whole(found[position].0.clone())
+        });
     }
 
     /// Records the ends of these states, up to the first in which an agent cannot go on. Returns their bursts, by state and then by node.
     fn visit(&mut self, states: &[(StateId, State)]) -> Vec<Bursts> {
-        self.pool.prefetch(states.iter().flat_map(|(_, state)| &state.locals));
+        self.pool
+            .prefetch(states.iter().flat_map(|(_, state)| &state.locals));
         let mut bursts = Vec::with_capacity(states.len() * self.start.locals.len());
         for (id, state) in states {
             let first = bursts.len();
-            bursts.extend(state.locals.iter().map(|local| self.pool.bursts(*local, state.faults)));
+            bursts.extend(
+                state
+                    .locals
+                    .iter()
+                    .map(|local| self.pool.bursts(*local, state.faults)),
+            );
             if let Some(reason) = self.failure(state, &bursts[first..]) {
                 self.failed = Some((*id, reason));
                 bursts.truncate(first);
@@ -179,16 +229,21 @@ impl<'a> Convergence<'a> {
 
     /// Whether nothing new can be concluded with so many expanded states.
     fn is_uneventful(&self, expanded: u64) -> bool {
-        let is_due = expanded >= self.next_look || self.patience_ends.is_some_and(|end| expanded >= end);
+        let is_due =
+            expanded >= self.next_look || self.patience_ends.is_some_and(|end| expanded >= end);
         !(is_due || self.has_new_end || self.failed.is_some() || self.pool.is_too_large)
             && self.pool.is_described
     }
 
     /// Why an agent cannot go on in a state whose nodes have these bursts.
     fn failure(&self, state: &State, nodes: &[Bursts]) -> Option<String> {
-        let mut stuck =
-            nodes.iter().zip(&state.locals).filter(|(node, _)| node.bursts.len() + node.rests.len() == 0);
-        stuck.find_map(|(_, local)| self.pool.failure(*local)).map(str::to_owned)
+        let mut stuck = nodes
+            .iter()
+            .zip(&state.locals)
+            .filter(|(node, _)| node.bursts.len() + node.rests.len() == 0);
+        stuck
+            .find_map(|(_, local)| self.pool.failure(*local))
+            .map(str::to_owned)
     }
 
     /// Records the ends that a state leads to without a further message.
@@ -199,16 +254,27 @@ impl<'a> Convergence<'a> {
         // Nodes come to rest independently, so their ways to rest can be combined freely. Varying one node at a time is enough to
         // find out whether there is more than one end.
         let others = |node: usize| (1..nodes[node].rests.len()).map(move |way| (node, way));
-        for (varied, way) in [(0, 0)].into_iter().chain((0..nodes.len()).flat_map(others)) {
+        for (varied, way) in [(0, 0)]
+            .into_iter()
+            .chain((0..nodes.len()).flat_map(others))
+        {
             let (mut views, mut steps) = (Vec::new(), Vec::new());
             for (node, bursts) in nodes.iter().enumerate() {
-                let (silent, rest) =
-                    &self.pool.rests[bursts.rests.start as usize + if node == varied { way } else { 0 }];
-                views.push(self.endings.view(self.rules.strategy, self.pool.without_inbox(*rest)));
+                let (silent, rest) = &self.pool.rests
+                    [bursts.rests.start as usize + if node == varied { way } else { 0 }];
+                views.push(
+                    self.endings
+                        .view(self.rules.strategy, self.pool.without_inbox(*rest)),
+                );
                 steps.extend(self.pool.steps(*silent, None));
             }
             let cost = u64::from(state.events) + steps.len() as u64;
-            self.has_new_end |= self.endings.enter(Ending { views, cost, state: id, steps });
+            self.has_new_end |= self.endings.enter(Ending {
+                views,
+                cost,
+                state: id,
+                steps,
+            });
         }
     }
 
@@ -225,7 +291,10 @@ impl<'a> Convergence<'a> {
     }
 
     fn views(&mut self, run: &Run<'_>) -> Views {
-        run.locals.iter().map(|local| self.endings.view(self.rules.strategy, local)).collect()
+        run.locals
+            .iter()
+            .map(|local| self.endings.view(self.rules.strategy, local))
+            .collect()
     }
 
     /// The whole run to an end. `way` leads to its state.
@@ -236,14 +305,20 @@ impl<'a> Convergence<'a> {
         while let Some(step) = run.choices(self.rules.order).first() {
             run.take_all(&[*step]);
         }
-        assert_eq!(self.views(&run), ending.views, "a replay must end like the explored run");
+        assert_eq!(
+            self.views(&run),
+            ending.views,
+            "a replay must end like the explored run"
+        );
         run
     }
 
     /// Adds an end, and the run to it, to a counterexample.
     fn show(&mut self, way: &[usize], ending: &Ending, checked: &mut Checked) {
         checked.outcomes.push(self.endings.end(&ending.views));
-        checked.schedules.push(self.run_to(way, ending).schedule(Vec::new()));
+        checked
+            .schedules
+            .push(self.run_to(way, ending).schedule(Vec::new()));
     }
 
     /// Repeats the shortest cycle through a state of a component until everything that was pending there has happened. Returns the run,
@@ -283,14 +358,21 @@ impl<'a> Convergence<'a> {
     pub fn may_stay_in(&mut self, graph: &Graph<Open>, component: &[StateId]) -> bool {
         let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
         let mut is_reached = vec![false; component.len()];
-        let (mut open, mut within) = (vec![(0, self.follow(&graph.way_to(component[0])).1)], Vec::new());
+        let (mut open, mut within) = (
+            vec![(0, self.follow(&graph.way_to(component[0])).1)],
+            Vec::new(),
+        );
         is_reached[0] = true;
         while let Some((from, state)) = open.pop() {
             let nodes = self.all_bursts(&state);
             for (next, steps, last) in self.successors(&state, &nodes) {
                 // States with equal keys have the same successors, unless a strategy leaves too much out of its descriptions.
-                let Some(target) = graph.find(self.reached(&next).key) else { return true };
-                let (Some(&to), Some(last)) = (positions.get(&target), last) else { continue };
+                let Some(target) = graph.find(self.reached(&next).key) else {
+                    return true;
+                };
+                let (Some(&to), Some(last)) = (positions.get(&target), last) else {
+                    continue;
+                };
                 let mut one = Transition {
                     states: (from, to),
                     node: steps[0].node,
@@ -299,12 +381,17 @@ impl<'a> Convergence<'a> {
                 };
                 for (node, (before, after)) in state.locals.iter().zip(&*next.locals).enumerate() {
                     let messages = self.pool.waiting([*before, *after], &steps, last);
-                    let is_untouched = node != one.node.index() && messages.iter().all(|(_, waits)| *waits);
+                    let is_untouched =
+                        node != one.node.index() && messages.iter().all(|(_, waits)| *waits);
                     one.stuck.extend(
-                        (is_untouched && nodes[node].rests.is_empty()).then_some(ContainerId::at(node)),
+                        (is_untouched && nodes[node].rests.is_empty())
+                            .then_some(ContainerId::at(node)),
                     );
-                    one.waiting
-                        .extend(messages.into_iter().filter_map(|(alike, waits)| waits.then_some(alike)));
+                    one.waiting.extend(
+                        messages
+                            .into_iter()
+                            .filter_map(|(alike, waits)| waits.then_some(alike)),
+                    );
                 }
                 within.push(one);
                 if !std::mem::replace(&mut is_reached[to as usize], true) {
@@ -328,7 +415,8 @@ impl<'a> Convergence<'a> {
             let entries = component.iter().take(ENTRIES_MAX);
             let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
             if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
-                (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)]);
+                (checked.finding, checked.schedules) =
+                    (Finding::Endless, vec![run.schedule(rounds)]);
                 return true;
             }
             possible.push(component[0]);
@@ -338,7 +426,8 @@ impl<'a> Convergence<'a> {
             let (mut run, _) = self.follow(&graph.way_to(*entry));
             let source = stream(0, Purpose::Schedule, 0);
             if let Some(Sampled::Cycle(rounds)) = sample(&mut run, 0, source, &Control::default()) {
-                (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)]);
+                (checked.finding, checked.schedules) =
+                    (Finding::Endless, vec![run.schedule(rounds)]);
                 break;
             }
         }
@@ -369,7 +458,10 @@ impl Model for Convergence<'_> {
         may_go_on: impl Fn(u64) -> bool,
     ) -> Option<(StateId, String)> {
         self.has_new_end = false;
-        if strides.pop_front_if(|_| graph.expanded.is_empty()).is_some() {
+        if strides
+            .pop_front_if(|_| graph.expanded.is_empty())
+            .is_some()
+        {
             let states = [(0, self.start.clone())];
             let nodes = self.visit(&states);
             if self.failed.is_none() {
@@ -377,7 +469,8 @@ impl Model for Convergence<'_> {
             }
             return self.failed.take();
         }
-        let (mut keys, mut expanded, mut successors) = (take(&mut self.keys), graph.expanded.len() as u64, 0);
+        let (mut keys, mut expanded, mut successors) =
+            (take(&mut self.keys), graph.expanded.len() as u64, 0);
         let (nodes, mut goes_on) = (self.start.locals.len(), true);
         let takes_several = strides.len() > 1 && may_go_on(0);
         let mut work = iter::from_fn(|| {
@@ -405,16 +498,23 @@ impl Model for Convergence<'_> {
 
     fn conclude(&mut self, graph: &Graph<Open>, is_last: bool, checked: &mut Checked) -> bool {
         checked.explored.local_states = self.pool.locals.len() as u64;
-        let Explored { expanded, whole, .. } = checked.explored;
+        let Explored {
+            expanded, whole, ..
+        } = checked.explored;
         if !self.pool.is_described || self.pool.is_too_large {
             let why = match self.pool.is_described {
                 true => format!(
                     "one node can reach more than {} without a message",
                     counted(MOST_SILENT as u64, "state")
                 ),
-                false => format!("`{}` cannot describe its states here", self.rules.plan.bidding.strategy),
+                false => format!(
+                    "`{}` cannot describe its states here",
+                    self.rules.plan.bidding.strategy
+                ),
             };
-            checked.notices.push(format!("{why}, so only random schedules are tried"));
+            checked
+                .notices
+                .push(format!("{why}, so only random schedules are tried"));
             checked.explored = Explored::default();
             return true;
         }
@@ -427,42 +527,69 @@ impl Model for Convergence<'_> {
             }
         }
         if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
-            let is_shortest = graph.next_distance().is_none_or(|next| next >= ends[ends.len() - 1].cost);
-            let is_patient = expanded < *self.patience_ends.get_or_insert(expanded * PATIENCE + FIRST_LOOK);
+            let is_shortest = graph
+                .next_distance()
+                .is_none_or(|next| next >= ends[ends.len() - 1].cost);
+            let is_patient = expanded
+                < *self
+                    .patience_ends
+                    .get_or_insert(expanded * PATIENCE + FIRST_LOOK);
             if !is_shortest {
                 if is_patient && !is_last {
                     return false;
                 }
-                checked.notices.push("there may be a shorter counterexample".to_owned());
+                checked
+                    .notices
+                    .push("there may be a shorter counterexample".to_owned());
             }
             checked.finding = finding;
-            ends.iter().for_each(|end| self.show(&graph.way_to(end.state), end, checked));
+            ends.iter()
+                .for_each(|end| self.show(&graph.way_to(end.state), end, checked));
         } else if whole && may_be_endless {
             checked.notices.push(NO_FAIR_CYCLE.to_owned());
         } else if whole && !self.endings.found.is_empty() {
             (checked.finding, checked.outcomes) = (Finding::Converges, self.endings.outcomes());
             let notice = "some nodes keep each other busy for as long as an earlier message or timer is late, so runs can have any length";
-            checked.notices.extend(checked.unfair_cycles.then(|| notice.to_owned()));
+            checked
+                .notices
+                .extend(checked.unfair_cycles.then(|| notice.to_owned()));
         }
         checked.finding != Finding::Undecided
     }
 
-    fn sample(&mut self, index: u64, source: ChaCha8Rng, control: &Control, checked: &mut Checked) -> bool {
+    fn sample(
+        &mut self,
+        index: u64,
+        source: ChaCha8Rng,
+        control: &Control,
+        checked: &mut Checked,
+    ) -> bool {
         if index == 0 {
             self.endings.found.clear();
         }
         let mut run = Run::new(self.rules).started();
-        let Some(sampled) = sample(&mut run, index, source, control) else { return false };
+        let Some(sampled) = sample(&mut run, index, source, control) else {
+            return false;
+        };
         checked.outcomes.clear();
         match sampled {
             Sampled::Failed(reason) => fail(run, &reason, checked),
             Sampled::Cycle(rounds) => {
                 checked.notices.retain(|notice| notice != NO_FAIR_CYCLE);
-                (checked.finding, checked.schedules) = (Finding::Endless, vec![run.schedule(rounds)])
+                (checked.finding, checked.schedules) =
+                    (Finding::Endless, vec![run.schedule(rounds)])
             }
             Sampled::Silent => {
-                let (views, steps) = (self.views(&run), run.steps.split_off(self.start.events as usize));
-                self.endings.enter(Ending { views, cost: index, state: 0, steps });
+                let (views, steps) = (
+                    self.views(&run),
+                    run.steps.split_off(self.start.events as usize),
+                );
+                self.endings.enter(Ending {
+                    views,
+                    cost: index,
+                    state: 0,
+                    steps,
+                });
                 if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
                     checked.finding = finding;
                     ends.iter().for_each(|end| self.show(&[], end, checked));
@@ -481,6 +608,9 @@ impl Convergence<'_> {
     pub fn keys_after(&mut self, way: &[usize]) -> Vec<super::Key> {
         let (_, state) = self.follow(way);
         let nodes = self.all_bursts(&state);
-        self.successors(&state, &nodes).iter().map(|(next, ..)| self.reached(next).key).collect()
+        self.successors(&state, &nodes)
+            .iter()
+            .map(|(next, ..)| self.reached(next).key)
+            .collect()
     }
 }

@@ -23,16 +23,25 @@ pub struct Cycles {
 pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> {
     let candidates = on_or_behind_cycles(graph, known);
     let mut digraph: DiGraph<StateId, ()> = DiGraph::new();
-    let nodes: FxHashMap<StateId, _> =
-        candidates.iter().map(|state| (*state, digraph.add_node(*state))).collect();
+    let nodes: FxHashMap<StateId, _> = candidates
+        .iter()
+        .map(|state| (*state, digraph.add_node(*state)))
+        .collect();
     for state in &candidates {
-        for target in graph.successors(*state).iter().ordered().filter_map(|target| nodes.get(target)) {
+        for target in graph
+            .successors(*state)
+            .iter()
+            .ordered()
+            .filter_map(|target| nodes.get(target))
+        {
             digraph.add_edge(nodes[state], *target, ());
         }
     }
     let mut components: Vec<Vec<StateId>> = tarjan_scc(&digraph)
         .into_iter()
-        .filter(|component| component.len() > 1 || digraph.contains_edge(component[0], component[0]))
+        .filter(|component| {
+            component.len() > 1 || digraph.contains_edge(component[0], component[0])
+        })
         .map(|component| component.into_iter().map(|node| digraph[node]).collect())
         .collect();
     for component in &mut components {
@@ -46,29 +55,47 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
 fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> {
     let states = 0..graph.explored().states as StateId;
     let (mut is_seen, mut is_done) = (vec![false; states.len()], vec![true; states.len()]);
-    graph.expanded.iter().for_each(|state| is_done[*state as usize] = false);
+    graph
+        .expanded
+        .iter()
+        .for_each(|state| is_done[*state as usize] = false);
     let mut path = Vec::new();
     // A depth-first search meets its own path at least once in each component with a cycle. Most edges lead to later states, so
     // from the last state backwards it seldom goes deep, and reads memory in order.
-    for &root in graph.expanded[replace(&mut known.expanded, graph.expanded.len())..].iter().rev() {
+    for &root in graph.expanded[replace(&mut known.expanded, graph.expanded.len())..]
+        .iter()
+        .rev()
+    {
         let mut next = Some(root).filter(|root| !is_done[*root as usize]);
         loop {
             match next {
-                Some(state) if replace(&mut is_seen[state as usize], true) => _ = known.states.insert(state),
+                Some(state) if replace(&mut is_seen[state as usize], true) => {
+                    _ = known.states.insert(state)
+                }
                 Some(state) => path.push((state, graph.successors(state).iter())),
-                None => path.pop().into_iter().for_each(|(state, _)| is_done[state as usize] = true),
+                None => path
+                    .pop()
+                    .into_iter()
+                    .for_each(|(state, _)| is_done[state as usize] = true),
             }
-            let Some((_, targets)) = path.last_mut() else { break };
+            let Some((_, targets)) = path.last_mut() else {
+                break;
+            };
             next = targets.find(|target| !is_done[**target as usize]).copied();
         }
     }
-    let (mut is_behind, mut open) = (vec![false; states.len()], Vec::from_iter(known.states.iter().copied()));
+    let (mut is_behind, mut open) = (
+        vec![false; states.len()],
+        Vec::from_iter(known.states.iter().copied()),
+    );
     while let Some(state) = open.pop() {
         if !replace(&mut is_behind[state as usize], true) {
             open.extend(graph.successors(state));
         }
     }
-    states.filter(|state| is_behind[*state as usize] && !graph.successors(*state).is_empty()).collect()
+    states
+        .filter(|state| is_behind[*state as usize] && !graph.successors(*state).is_empty())
+        .collect()
 }
 
 /// The edges that lie on cycles, grouped by their strongly connected component. `ends` tells the numbers of their two states.
@@ -80,7 +107,9 @@ pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
     let graph = DiGraph::<(), ()>::from_edges(edges.iter().map(ends));
     let (components, mut component_of) = (kosaraju_scc(&graph), vec![0; graph.node_count()]);
     for (position, states) in components.iter().enumerate() {
-        states.iter().for_each(|state| component_of[state.index()] = position);
+        states
+            .iter()
+            .for_each(|state| component_of[state.index()] = position);
     }
     let mut parts = Vec::from_iter(components.iter().map(|_| Vec::new()));
     for edge in edges {
@@ -94,19 +123,29 @@ pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
 }
 
 /// The states after `entry` on a shortest way back to it within a component.
-pub fn shortest_cycle<T>(graph: &Graph<T>, component: &[StateId], entry: StateId) -> Option<Vec<StateId>> {
+pub fn shortest_cycle<T>(
+    graph: &Graph<T>,
+    component: &[StateId],
+    entry: StateId,
+) -> Option<Vec<StateId>> {
     let mut unseen: FxHashSet<StateId> = component.iter().copied().collect();
     let mut before: FxHashMap<StateId, StateId> = FxHashMap::default();
     let mut open = VecDeque::from([entry]);
     while unseen.contains(&entry) {
         let state = open.pop_front()?;
-        for target in graph.successors(state).iter().ordered().filter(|target| unseen.remove(*target)) {
+        for target in graph
+            .successors(state)
+            .iter()
+            .ordered()
+            .filter(|target| unseen.remove(*target))
+        {
             before.insert(*target, state);
             open.push_back(*target);
         }
     }
-    let back =
-        std::iter::successors(Some(entry), |state| Some(before[state]).filter(|state| *state != entry));
+    let back = std::iter::successors(Some(entry), |state| {
+        Some(before[state]).filter(|state| *state != entry)
+    });
     let mut cycle: Vec<StateId> = back.collect();
     cycle.reverse();
     Some(cycle)
@@ -131,7 +170,10 @@ mod tests {
 
     impl Listed {
         fn after(&self, state: u8) -> impl Iterator<Item = u8> {
-            self.0.iter().filter(move |(from, _)| *from == state).map(|(_, to)| *to)
+            self.0
+                .iter()
+                .filter(move |(from, _)| *from == state)
+                .map(|(_, to)| *to)
         }
 
         /// The states that can be reached in one step or more.
@@ -149,7 +191,13 @@ mod tests {
         type Violation = ();
 
         fn start(&mut self) -> (Reached, u8) {
-            (Reached { key: 0, distance: 0 }, 0)
+            (
+                Reached {
+                    key: 0,
+                    distance: 0,
+                },
+                0,
+            )
         }
 
         fn expand(
@@ -159,9 +207,13 @@ mod tests {
             _: impl Fn(u64) -> bool,
         ) -> Option<(StateId, ())> {
             for (id, state) in strides.pop_front()? {
-                let found =
-                    Vec::from_iter(self.after(state).map(|next| Reached { key: next.into(), distance: 0 }));
-                graph.enter(&found, &[(id, found.len())], |position| found[position].key as u8);
+                let found = Vec::from_iter(self.after(state).map(|next| Reached {
+                    key: next.into(),
+                    distance: 0,
+                }));
+                graph.enter(&found, &[(id, found.len())], |position| {
+                    found[position].key as u8
+                });
             }
             None
         }

@@ -43,19 +43,30 @@ impl Endings {
     /// The view of a node. Equal fingerprints are decided only once.
     pub fn view(&mut self, strategy: &AnyStrategy, local: &Local) -> Option<usize> {
         let agent = (!local.is_down).then_some(&local.agent.value)?;
-        Some(*self.of_fingerprint.entry(strategy.fingerprint(agent)).or_insert_with(|| {
-            let decision = strategy.decide(&strategy.snapshot(agent));
-            self.budget_exhausted |= decision.budget_exhausted;
-            self.stitchings.iter().position(|known| *known == decision.stitching).unwrap_or_else(|| {
-                self.stitchings.push(decision.stitching);
-                self.stitchings.len() - 1
-            })
-        }))
+        Some(
+            *self
+                .of_fingerprint
+                .entry(strategy.fingerprint(agent))
+                .or_insert_with(|| {
+                    let decision = strategy.decide(&strategy.snapshot(agent));
+                    self.budget_exhausted |= decision.budget_exhausted;
+                    self.stitchings
+                        .iter()
+                        .position(|known| *known == decision.stitching)
+                        .unwrap_or_else(|| {
+                            self.stitchings.push(decision.stitching);
+                            self.stitchings.len() - 1
+                        })
+                }),
+        )
     }
 
     /// Records an end, and keeps the shortest run to it. Returns whether this run was kept.
     pub fn enter(&mut self, ending: Ending) -> bool {
-        let is_best = self.found.get(&ending.views).is_none_or(|known| ending.cost < known.cost);
+        let is_best = self
+            .found
+            .get(&ending.views)
+            .is_none_or(|known| ending.cost < known.cost);
         if is_best {
             self.found.insert(ending.views.clone(), ending);
         }
@@ -65,25 +76,41 @@ impl Endings {
     /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that differ although the same nodes remain.
     /// The last of its ends costs most.
     pub fn counterexample(&self, rules: &Rules<'_>) -> Option<(Finding, Vec<Ending>)> {
-        let disagrees =
-            |end: &&Ending| !rules.strategy.views_are_local() && !agree(rules.container(), &end.views);
-        let disagreements =
-            self.found.values().filter(disagrees).map(|end| (Finding::Disagreement, vec![end]));
-        let pairs = self.by_nodes_gone().filter(|ends| ends.len() > 1).map(|mut ends| {
-            ends.order_by_key(|end| end.cost);
-            (Finding::SeveralOutcomes, ends[..2].to_vec())
-        });
-        let (finding, ends) = disagreements.chain(pairs).min_by_key(|(_, ends)| ends[ends.len() - 1].cost)?;
+        let disagrees = |end: &&Ending| {
+            !rules.strategy.views_are_local() && !agree(rules.container(), &end.views)
+        };
+        let disagreements = self
+            .found
+            .values()
+            .filter(disagrees)
+            .map(|end| (Finding::Disagreement, vec![end]));
+        let pairs = self
+            .by_nodes_gone()
+            .filter(|ends| ends.len() > 1)
+            .map(|mut ends| {
+                ends.order_by_key(|end| end.cost);
+                (Finding::SeveralOutcomes, ends[..2].to_vec())
+            });
+        let (finding, ends) = disagreements
+            .chain(pairs)
+            .min_by_key(|(_, ends)| ends[ends.len() - 1].cost)?;
         Some((finding, ends.into_iter().cloned().collect()))
     }
 
     /// The first end for each set of nodes that can be gone.
     pub fn outcomes(&self) -> Vec<End> {
-        self.by_nodes_gone().map(|ends| self.end(&ends[0].views)).collect()
+        self.by_nodes_gone()
+            .map(|ends| self.end(&ends[0].views))
+            .collect()
     }
 
     pub fn end(&self, views: &Views) -> End {
-        End { views: views.iter().map(|view| view.map(|view| self.stitchings[view].clone())).collect() }
+        End {
+            views: views
+                .iter()
+                .map(|view| view.map(|view| self.stitchings[view].clone()))
+                .collect(),
+        }
     }
 
     /// The ends, grouped by the nodes that are gone. Those in which all remain come first.
@@ -100,5 +127,9 @@ impl Endings {
 /// Whether the remaining nodes agree on one view in each component that they form.
 pub fn agree(container: &Container, views: &Views) -> bool {
     let left = Components::survivors(container, |node| views[node.index()].is_some(), |_| true);
-    left.all().iter().all(|nodes| nodes.iter().all(|node| views[node.index()] == views[nodes[0].index()]))
+    left.all().iter().all(|nodes| {
+        nodes
+            .iter()
+            .all(|node| views[node.index()] == views[nodes[0].index()])
+    })
 }

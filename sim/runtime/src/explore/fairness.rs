@@ -44,5 +44,8 @@ pub fn may_be_fair(transitions: &[Transition]) -> bool {
 
 /// What is in a list of each of these transitions, of which there is at least one.
 fn in_all<'a, T: PartialEq>(part: &[&'a Transition], list: fn(&Transition) -> &[T]) -> Vec<&'a T> {
-    list(part[0]).iter().filter(|item| part.iter().all(|one| list(one).contains(item))).collect()
+    list(part[0])
+        .iter()
+        .filter(|item| part.iter().all(|one| list(one).contains(item)))
+        .collect()
 }

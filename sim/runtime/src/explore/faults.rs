@@ -70,12 +70,20 @@ impl FaultCount {
     }
 
     pub fn fits(self, most: FaultBudget) -> bool {
-        self.losses <= most.losses && self.crashes <= most.crashes && self.false_alarms <= most.false_alarms
+        self.losses <= most.losses
+            && self.crashes <= most.crashes
+            && self.false_alarms <= most.false_alarms
     }
 
     /// The key of a state that was reached with these faults. A cycle must not use up the same faults again and again.
     pub fn key_of(self, nodes: Key) -> Key {
-        nodes ^ Key::from(u32::from_le_bytes([self.losses, self.crashes, self.false_alarms, 0]))
+        nodes
+            ^ Key::from(u32::from_le_bytes([
+                self.losses,
+                self.crashes,
+                self.false_alarms,
+                0,
+            ]))
     }
 }
 

@@ -14,7 +14,9 @@ use std::mem::discriminant;
 use std::sync::Arc;
 
 use huddle_agent::strategy::{Decision, Footprint, Input, Insight, Strategy, World};
-use huddle_agent::{AnyStrategy, AnyValue, Description, Packet, Resilient, ResilientAgent, TIMELESS};
+use huddle_agent::{
+    AnyStrategy, AnyValue, Description, Packet, Resilient, ResilientAgent, TIMELESS,
+};
 use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::plan::Nanos;
 use serde::{Deserialize, Serialize};
@@ -60,11 +62,34 @@ pub fn with_faults(
 ) -> (AnyStrategy, Faults) {
     let resilient = Resilient::new(vec![strategy], &instance.container, TIMELESS);
     let crashed = |incarnation| AnyValue::new(Wire::Crashed(incarnation));
-    let (suspicion, suspected) = (AnyValue::new(Wire::Suspicion), AnyValue::new(Wire::Suspected));
-    let faulty = Faulty { resilient, instance: Arc::clone(instance), crashes_last: !budget.restarts };
-    let crash_in =
-        |wire: &AnyValue| if let Wire::Crashed(number) = wire.get() { Some(*number) } else { None };
-    (AnyStrategy::new(faulty), Faults { budget, overdue, is_copy, crashed, crash_in, suspicion, suspected })
+    let (suspicion, suspected) = (
+        AnyValue::new(Wire::Suspicion),
+        AnyValue::new(Wire::Suspected),
+    );
+    let faulty = Faulty {
+        resilient,
+        instance: Arc::clone(instance),
+        crashes_last: !budget.restarts,
+    };
+    let crash_in = |wire: &AnyValue| {
+        if let Wire::Crashed(number) = wire.get() {
+            Some(*number)
+        } else {
+            None
+        }
+    };
+    (
+        AnyStrategy::new(faulty),
+        Faults {
+            budget,
+            overdue,
+            is_copy,
+            crashed,
+            crash_in,
+            suspicion,
+            suspected,
+        },
+    )
 }
 
 /// The time-out of a lost packet. Only packets that ask for an answer are sent again.
@@ -78,7 +103,9 @@ fn overdue(wire: &AnyValue) -> Option<AnyValue> {
 /// Within a run, the head of a packet says what it carries.
 fn is_copy(one: &AnyValue, other: &AnyValue) -> bool {
     let head = |wire: &Wire| {
-        let (Wire::Packet(packet) | Wire::Overdue(packet) | Wire::Probe(packet)) = wire else { return None };
+        let (Wire::Packet(packet) | Wire::Overdue(packet) | Wire::Probe(packet)) = wire else {
+            return None;
+        };
         let number = packet.body.as_ref().map(|(number, _)| *number);
         Some((
             discriminant(wire),
@@ -101,7 +128,13 @@ impl Strategy for Faulty {
         self.resilient.agent(node, incarnation)
     }
 
-    fn step<W: World<Wire>>(&self, agent: &mut Agent, input: Input<Wire>, _now: Nanos, world: &mut W) {
+    fn step<W: World<Wire>>(
+        &self,
+        agent: &mut Agent,
+        input: Input<Wire>,
+        _now: Nanos,
+        world: &mut W,
+    ) {
         let (resilient, mut outbox) = (&self.resilient, Outbox::new());
         let mut probed = None;
         match input {
@@ -120,7 +153,9 @@ impl Strategy for Faulty {
                         world.send(neighbour, Wire::Crashed(0));
                     }
                 }
-                Wire::Overdue(packet) if agent.must_probe(neighbour, &packet) => probed = Some(neighbour),
+                Wire::Overdue(packet) if agent.must_probe(neighbour, &packet) => {
+                    probed = Some(neighbour)
+                }
                 Wire::Overdue(packet) => agent.time_out(resilient, neighbour, packet, &mut outbox),
                 Wire::Crashed(incarnation) => {
                     agent.note_crash(neighbour, self.crashes_last);
@@ -143,7 +178,11 @@ impl Strategy for Faulty {
                 world.send(neighbour, Wire::Packet(packet));
             }
         }
-        for kind in outbox.timers.into_iter().filter_map(|number| agent.inner_timer(number)) {
+        for kind in outbox
+            .timers
+            .into_iter()
+            .filter_map(|number| agent.inner_timer(number))
+        {
             world.wake_after(0, kind);
         }
         outbox.notes.into_iter().for_each(|note| world.note(note));
@@ -209,7 +248,12 @@ impl Insight for Faulty {
         }
     }
 
-    fn describe_content(&self, way: (ContainerId, ContainerId), message: &Wire, state: &mut Description) {
+    fn describe_content(
+        &self,
+        way: (ContainerId, ContainerId),
+        message: &Wire,
+        state: &mut Description,
+    ) {
         let (kind, packet) = match message {
             Wire::Packet(packet) => (0, Some(packet)),
             Wire::Overdue(packet) => (1, Some(packet)),
@@ -221,14 +265,26 @@ impl Insight for Faulty {
             Wire::Answered => return,
         };
         state.word(kind);
-        let Some(Packet { incarnation, heard_incarnation, tag, asks, body, .. }) = packet else {
+        let Some(Packet {
+            incarnation,
+            heard_incarnation,
+            tag,
+            asks,
+            body,
+            ..
+        }) = packet
+        else {
             return;
         };
-        state.word(u64::from(*incarnation) << 32 | u64::from(*heard_incarnation) << 1 | u64::from(*asks));
+        state.word(
+            u64::from(*incarnation) << 32 | u64::from(*heard_incarnation) << 1 | u64::from(*asks),
+        );
         state.word(u64::from(tag.epoch));
         if let Some((number, message)) = body {
             state.word(u64::from(*number));
-            self.resilient.strategy(tag.problem).describe_content(way, message, state);
+            self.resilient
+                .strategy(tag.problem)
+                .describe_content(way, message, state);
         }
     }
 
@@ -261,9 +317,15 @@ impl Insight for Faulty {
     }
 
     fn summarise(&self, message: &Wire) -> String {
-        let (Wire::Packet(packet) | Wire::Probe(packet)) = message else { return String::new() };
+        let (Wire::Packet(packet) | Wire::Probe(packet)) = message else {
+            return String::new();
+        };
         let strategy = self.resilient.strategy(packet.tag.problem);
-        let said = packet.body.as_ref().map(|(_, message)| strategy.summarise(message)).unwrap_or_default();
+        let said = packet
+            .body
+            .as_ref()
+            .map(|(_, message)| strategy.summarise(message))
+            .unwrap_or_default();
         match (packet.tag.epoch, said.is_empty()) {
             (0, _) => said,
             (epoch, true) => format!("epoch {epoch}"),

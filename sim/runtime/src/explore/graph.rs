@@ -63,8 +63,17 @@ pub struct Graph<T> {
 impl<T> Graph<T> {
     pub fn new((start, state): (Reached, T)) -> Self {
         let (vertices, ids, origins, outgoing, edges, open, strides, expanded) = Default::default();
-        let mut graph =
-            Self { vertices, ids, origins, outgoing, edges, open, strides, stride_distance: 0, expanded };
+        let mut graph = Self {
+            vertices,
+            ids,
+            origins,
+            outgoing,
+            edges,
+            open,
+            strides,
+            stride_distance: 0,
+            expanded,
+        };
         let id = graph.add(start);
         graph.open(id, start.distance, (0, 0), state);
         graph
@@ -81,7 +90,8 @@ impl<T> Graph<T> {
     }
 
     pub fn find(&self, key: Key) -> Option<StateId> {
-        self.ids.find(bits(key), |id| self.vertices[id as usize].key == key)
+        self.ids
+            .find(bits(key), |id| self.vertices[id as usize].key == key)
     }
 
     pub fn distance(&self, state: StateId) -> u64 {
@@ -90,7 +100,11 @@ impl<T> Graph<T> {
 
     /// The distance of the next state to expand; `None` if all are expanded.
     pub fn next_distance(&self) -> Option<u64> {
-        if self.strides.is_empty() { self.open.keys().next().copied() } else { Some(self.stride_distance) }
+        if self.strides.is_empty() {
+            self.open.keys().next().copied()
+        } else {
+            Some(self.stride_distance)
+        }
     }
 
     /// The known successors of a state, each once.
@@ -126,9 +140,12 @@ impl<T> Graph<T> {
             // The rest waits, since the strides before it may lead to more states of this distance.
             for _ in 0..(states.len() / length).clamp(1, STRIDES_MAX) {
                 let mut stride = Vec::from_iter(states.drain(..length.min(states.len())));
-                stride.iter().for_each(|(id, _)| prefetch(&self.vertices[*id as usize].distance));
+                stride
+                    .iter()
+                    .for_each(|(id, _)| prefetch(&self.vertices[*id as usize].distance));
                 // A state that was reached again on a shorter way is already expanded.
-                stride.retain(|(id, _)| self.vertices[*id as usize].distance == self.stride_distance);
+                stride
+                    .retain(|(id, _)| self.vertices[*id as usize].distance == self.stride_distance);
                 self.strides.push_back(stride);
             }
             if states.is_empty() {
@@ -149,7 +166,9 @@ impl<T> Graph<T> {
         ends: &[(StateId, usize)],
         mut state: impl FnMut(usize) -> T,
     ) {
-        successors.iter().for_each(|next| self.ids.prefetch(bits(next.key)));
+        successors
+            .iter()
+            .for_each(|next| self.ids.prefetch(bits(next.key)));
         let likely = Vec::from_iter(successors.iter().map(|next| {
             let id = self.ids.get(bits(next.key)).unwrap_or(0);
             prefetch(&self.vertices[id as usize].distance);
@@ -159,7 +178,8 @@ impl<T> Graph<T> {
         for &(source, end) in ends {
             let first = self.edges.len() as u32;
             for position in start..end {
-                let (reached, mut id, known) = (&successors[position], likely[position], self.vertices.len());
+                let (reached, mut id, known) =
+                    (&successors[position], likely[position], self.vertices.len());
                 if self.vertices[id as usize].key != reached.key {
                     id = self.find(reached.key).unwrap_or_else(|| self.add(*reached));
                 }
@@ -167,7 +187,12 @@ impl<T> Graph<T> {
                     self.edges.push(id);
                 }
                 if id as usize == known || reached.distance < self.distance(id) {
-                    self.open(id, reached.distance, (source, (position - start) as u32), state(position));
+                    self.open(
+                        id,
+                        reached.distance,
+                        (source, (position - start) as u32),
+                        state(position),
+                    );
                 }
             }
             self.outgoing[source as usize] = first..self.edges.len() as u32;
@@ -184,7 +209,11 @@ impl<T> Graph<T> {
         }
         let id = self.vertices.len() as StateId;
         self.ids.add(bits(key), id);
-        self.vertices.push(Vertex { key, distance, source: StateId::MAX });
+        self.vertices.push(Vertex {
+            key,
+            distance,
+            source: StateId::MAX,
+        });
         self.origins.push((0, 0));
         self.outgoing.push(0..0);
         id
@@ -193,8 +222,14 @@ impl<T> Graph<T> {
     /// Enters the shortest way to a state so far.
     #[inline]
     fn open(&mut self, id: StateId, distance: u64, origin: (StateId, u32), state: T) {
-        (self.vertices[id as usize].distance, self.origins[id as usize]) = (distance, origin);
-        self.open.entry(distance).or_default().push_back((id, state));
+        (
+            self.vertices[id as usize].distance,
+            self.origins[id as usize],
+        ) = (distance, origin);
+        self.open
+            .entry(distance)
+            .or_default()
+            .push_back((id, state));
     }
 }
 

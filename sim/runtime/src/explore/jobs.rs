@@ -46,14 +46,27 @@ const LEASES_AFTER: u64 = 2;
 
 /// Explores all runs of a plan with a workload, moment by moment.
 pub fn check(plan: &Plan, settings: &Settings, control: &Control) -> Checked {
-    check_against(plan.workload().expect("the plan has a workload"), plan, settings, control)
+    check_against(
+        plan.workload().expect("the plan has a workload"),
+        plan,
+        settings,
+        control,
+    )
 }
 
 /// As [`check`], where nodes are judged by what a workload has `promised`.
-fn check_against(promised: &Workload, plan: &Plan, settings: &Settings, control: &Control) -> Checked {
+fn check_against(
+    promised: &Workload,
+    plan: &Plan,
+    settings: &Settings,
+    control: &Control,
+) -> Checked {
     let workload = plan.workload().expect("the plan has a workload");
     let container = &plan.instance.container;
-    let jobs = workload.jobs(container, settings.seed).into_iter().map(|job| Job { arrives: 0, ..job });
+    let jobs = workload
+        .jobs(container, settings.seed)
+        .into_iter()
+        .map(|job| Job { arrives: 0, ..job });
     let jobs: Arc<[Job]> = jobs.collect();
     let parameters = &plan.bidding.parameters;
     let lease = ContractNet::lease(parameters);
@@ -72,15 +85,33 @@ fn check_against(promised: &Workload, plan: &Plan, settings: &Settings, control:
         suspects_until: until,
     });
     let problems = [Arc::clone(&plan.instance)];
-    let net =
-        ContractNet::new(workload, &problems, Arc::clone(&jobs), parameters, settings.seed, reliability);
-    let (last_fault, last_arrival) =
-        if budget.crashes > 0 { (lease / 2, lease) } else { (Nanos::MAX, Nanos::MAX) };
+    let net = ContractNet::new(
+        workload,
+        &problems,
+        Arc::clone(&jobs),
+        parameters,
+        settings.seed,
+        reliability,
+    );
+    let (last_fault, last_arrival) = if budget.crashes > 0 {
+        (lease / 2, lease)
+    } else {
+        (Nanos::MAX, Nanos::MAX)
+    };
     let mut promises = Promises::new(promised, container, &jobs, lease);
-    net.settled().for_each(|(job, place)| promises.begin_with(job, place));
+    net.settled()
+        .for_each(|(job, place)| promises.begin_with(job, place));
     let (nodes, promises) = (Nodes::new(net), Rc::new(promises));
     let last_restart = lease * LEASES_DOWN;
-    let mut model = Jobs { nodes, container, promises, budget, last_fault, last_restart, last_arrival };
+    let mut model = Jobs {
+        nodes,
+        container,
+        promises,
+        budget,
+        last_fault,
+        last_restart,
+        last_arrival,
+    };
     search(&mut model, settings, control)
 }
 
@@ -122,12 +153,18 @@ struct InFlight {
 impl InFlight {
     /// Whether it arrives at once, since its receiver learns nothing from it.
     fn is_routine(&self, nodes: &[NodeRef]) -> bool {
-        !self.is_held_back && !nodes[self.to.index()].value.learns(self.from, &self.message.value)
+        !self.is_held_back
+            && !nodes[self.to.index()]
+                .value
+                .learns(self.from, &self.message.value)
     }
 
     /// Whether it was held back for so long that it has no effect any more.
     fn is_void(&self, nodes: &[NodeRef]) -> bool {
-        self.is_held_back && nodes[self.to.index()].value.is_void(self.from, &self.message.value)
+        self.is_held_back
+            && nodes[self.to.index()]
+                .value
+                .is_void(self.from, &self.message.value)
     }
 }
 
@@ -148,15 +185,28 @@ impl State<'_> {
         all.word(hash_of(&(self.now, &self.timers, &self.promises)));
         self.nodes.iter().for_each(|node| all.word(node.summary));
         // The order of messages does not matter.
-        let hashes = self.in_flight.iter().map(|InFlight { to, from, message, is_held_back }| {
-            mix(message.summary ^ (u64::from(to.0) << 32 | u64::from(*from) << 1 | u64::from(*is_held_back)))
-        });
+        let hashes = self.in_flight.iter().map(
+            |InFlight {
+                 to,
+                 from,
+                 message,
+                 is_held_back,
+             }| {
+                mix(message.summary
+                    ^ (u64::from(to.0) << 32 | u64::from(*from) << 1 | u64::from(*is_held_back)))
+            },
+        );
         all.word(hashes.fold(0, u64::wrapping_add));
-        Reached { key: self.faults.key_of(all.plain()), distance: self.now }
+        Reached {
+            key: self.faults.key_of(all.plain()),
+            distance: self.now,
+        }
     }
 
     fn is_quiet(&self) -> bool {
-        self.in_flight.iter().all(|in_flight| in_flight.is_held_back)
+        self.in_flight
+            .iter()
+            .all(|in_flight| in_flight.is_held_back)
     }
 
     /// What is wrong if the run can end here. What was held back may also never arrive.
@@ -169,17 +219,33 @@ impl State<'_> {
 impl<'a> Jobs<'a> {
     /// The state once all nodes have started.
     fn started(&mut self) -> State<'a> {
-        let nodes = self.container.nodes().map(|id| self.nodes.fresh(id, 0)).collect();
+        let nodes = self
+            .container
+            .nodes()
+            .map(|id| self.nodes.fresh(id, 0))
+            .collect();
         let (now, in_flight, timers, faults) = Default::default();
-        let mut state = State { now, nodes, in_flight, timers, faults, promises: Rc::clone(&self.promises) };
-        self.container.nodes().for_each(|id| drop(self.apply(&mut state, Event::Start(id))));
+        let mut state = State {
+            now,
+            nodes,
+            in_flight,
+            timers,
+            faults,
+            promises: Rc::clone(&self.promises),
+        };
+        self.container
+            .nodes()
+            .for_each(|id| drop(self.apply(&mut state, Event::Start(id))));
         state
     }
 
     /// Everything that can happen next.
     fn events(&self, state: &State) -> SmallVec<[Event; 16]> {
         let next = state.timers.first().map(|(at, id, _)| (*at, *id));
-        let due = state.timers.iter().take_while(|(at, id, _)| Some((*at, *id)) == next);
+        let due = state
+            .timers
+            .iter()
+            .take_while(|(at, id, _)| Some((*at, *id)) == next);
         let timers = (0..due.count()).map(Event::Timer);
         // Messages take some time, so all timers of a moment expire before one arrives. Which node comes first makes no difference.
         if next.is_some_and(|(at, _)| at <= state.now) {
@@ -199,10 +265,14 @@ impl<'a> Jobs<'a> {
         let has_work = next.is_some() || !state.in_flight.is_empty();
         let may_crash = may_fail && has_work && state.faults.crashes < self.budget.crashes;
         let may_restart = self.budget.restarts && state.now <= self.last_restart;
-        events.extend(self.container.nodes().filter_map(|id| match state.promises.is_down(id) {
-            true => may_restart.then_some(Event::Restart(id)),
-            false => may_crash.then_some(Event::Crash(id)),
-        }));
+        events.extend(
+            self.container
+                .nodes()
+                .filter_map(|id| match state.promises.is_down(id) {
+                    true => may_restart.then_some(Event::Restart(id)),
+                    false => may_crash.then_some(Event::Crash(id)),
+                }),
+        );
         events
     }
 
@@ -211,7 +281,9 @@ impl<'a> Jobs<'a> {
         let (id, input) = match event {
             Event::Start(id) => (id, JobInput::Start),
             Event::Arrives(position) => {
-                let InFlight { to, from, message, .. } = state.in_flight.swap_remove(position);
+                let InFlight {
+                    to, from, message, ..
+                } = state.in_flight.swap_remove(position);
                 (to, JobInput::Message(from, message))
             }
             Event::IsHeldBack(position) => {
@@ -247,8 +319,14 @@ impl<'a> Jobs<'a> {
             }
         };
         let mut broken = self.step(state, id, input);
-        while let Some(position) = state.in_flight.iter().position(|one| one.is_routine(&state.nodes)) {
-            let InFlight { to, from, message, .. } = state.in_flight.remove(position);
+        while let Some(position) = state
+            .in_flight
+            .iter()
+            .position(|one| one.is_routine(&state.nodes))
+        {
+            let InFlight {
+                to, from, message, ..
+            } = state.in_flight.remove(position);
             broken = broken.or(self.step(state, to, JobInput::Message(from, message)));
         }
         state.in_flight.retain(|one| !one.is_void(&state.nodes));
@@ -256,14 +334,24 @@ impl<'a> Jobs<'a> {
     }
 
     /// Lets a node take a step. Returns what it breaks.
-    fn step(&mut self, state: &mut State, id: ContainerId, input: JobInput<MessageRef>) -> Option<String> {
+    fn step(
+        &mut self,
+        state: &mut State,
+        id: ContainerId,
+        input: JobInput<MessageRef>,
+    ) -> Option<String> {
         let (node, outbox) = self.nodes.step(&state.nodes[id.index()], input, state.now);
         state.nodes[id.index()] = Rc::clone(node);
         for (neighbour, message) in &outbox.sent {
             let (to, from) = other_end(self.container, id, usize::from(*neighbour));
             if !state.promises.is_down(to) {
                 let (from, message) = (from as u16, Rc::clone(message));
-                state.in_flight.push(InFlight { to, from, message, is_held_back: false });
+                state.in_flight.push(InFlight {
+                    to,
+                    from,
+                    message,
+                    is_held_back: false,
+                });
             }
         }
         for (delay, timer) in &outbox.timers {
@@ -272,8 +360,10 @@ impl<'a> Jobs<'a> {
                 state.timers.insert(position, timer);
             }
         }
-        let broken =
-            outbox.events.iter().map(|(job, event)| Rc::make_mut(&mut state.promises).note(id, *job, event));
+        let broken = outbox
+            .events
+            .iter()
+            .map(|(job, event)| Rc::make_mut(&mut state.promises).note(id, *job, event));
         broken.fold(None, Option::or)
     }
 
@@ -282,17 +372,29 @@ impl<'a> Jobs<'a> {
         match event {
             Event::Start(id) => format!("{} starts", name(id)),
             Event::Arrives(position) | Event::IsHeldBack(position) => {
-                let InFlight { to, from, message, .. } = &state.in_flight[position];
-                let (to, from) = (name(*to), name(self.container.neighbours(*to)[usize::from(*from)]));
+                let InFlight {
+                    to, from, message, ..
+                } = &state.in_flight[position];
+                let (to, from) = (
+                    name(*to),
+                    name(self.container.neighbours(*to)[usize::from(*from)]),
+                );
                 let what = self.nodes.net.summarise(&message.value);
                 match event {
                     Event::Arrives(_) => format!("{to} hears {from}: {what}"),
-                    _ => format!("the message from {from} to {to} is lost, or arrives much later: {what}"),
+                    _ => format!(
+                        "the message from {from} to {to} is lost, or arrives much later: {what}"
+                    ),
                 }
             }
             Event::Timer(position) => {
                 let (at, id, timer) = state.timers[position];
-                format!("{} s: {}'s timer {} expires", at as f64 / 1e9, name(id), timer.0)
+                format!(
+                    "{} s: {}'s timer {} expires",
+                    at as f64 / 1e9,
+                    name(id),
+                    timer.0
+                )
             }
             Event::Crash(id) => format!("{} crashes", name(id)),
             Event::Restart(id) => format!("{} restarts without memory", name(id)),
@@ -310,22 +412,30 @@ impl<'a> Jobs<'a> {
         }
         let events = self.events(&state);
         // Most states have one successor, and `repeat_n` makes no copy for the last one.
-        repeat_n(state, events.len()).zip(events).enumerate().find_map(|(position, (mut next, event))| {
-            let broken = self.apply(&mut next, event);
-            visit(next);
-            Some((Some(position), broken?))
-        })
+        repeat_n(state, events.len())
+            .zip(events)
+            .enumerate()
+            .find_map(|(position, (mut next, event))| {
+                let broken = self.apply(&mut next, event);
+                visit(next);
+                Some((Some(position), broken?))
+            })
     }
 }
 
 /// Starts to load what it takes to expand these states, which come next in this order.
 /// Each turn loads what the data of the last turn points to. That saves about a tenth of `benches/check-jobs.yaml`.
 fn prefetch_states(coming: &[(StateId, Box<State<'_>>)]) {
-    let [(_, first), (_, second), (_, third), ..] = coming else { return };
+    let [(_, first), (_, second), (_, third), ..] = coming else {
+        return;
+    };
     prefetch(&**third);
     prefetch(&*second.promises);
     second.nodes.iter().for_each(|node| prefetch(&**node));
-    second.in_flight.iter().for_each(|one| prefetch(&*one.message));
+    second
+        .in_flight
+        .iter()
+        .for_each(|one| prefetch(&*one.message));
     // In most states, a timer expires.
     if let Some((_, id, _)) = first.timers.first() {
         prefetch(&*first.nodes[id.index()].value);
@@ -364,7 +474,9 @@ impl<'a> Model for Jobs<'a> {
                 None => ends.push((id, found.len())),
             }
         }
-        graph.enter(&reached, &ends, |position| found[position].take().expect("each is taken once"));
+        graph.enter(&reached, &ends, |position| {
+            found[position].take().expect("each is taken once")
+        });
         violation
     }
 
@@ -372,7 +484,10 @@ impl<'a> Model for Jobs<'a> {
         let (mut state, mut lines) = (self.started(), Vec::new());
         for position in way.iter().chain(&last) {
             let event = self.events(&state)[*position];
-            lines.push((matches!(event, Event::Timer(_)), self.in_words(&state, event)));
+            lines.push((
+                matches!(event, Event::Timer(_)),
+                self.in_words(&state, event),
+            ));
             self.apply(&mut state, event);
         }
         // Hellos go on for several leases, and would bury the rest.
@@ -385,7 +500,9 @@ impl<'a> Model for Jobs<'a> {
                         last.clone(),
                     ]);
                 }
-                _ => checked.story.extend(alike.iter().map(|(_, line)| line.clone())),
+                _ => checked
+                    .story
+                    .extend(alike.iter().map(|(_, line)| line.clone())),
             }
         }
         checked.story.push(broken);
@@ -399,7 +516,13 @@ impl<'a> Model for Jobs<'a> {
         false
     }
 
-    fn sample(&mut self, _: u64, mut source: ChaCha8Rng, _: &Control, checked: &mut Checked) -> bool {
+    fn sample(
+        &mut self,
+        _: u64,
+        mut source: ChaCha8Rng,
+        _: &Control,
+        checked: &mut Checked,
+    ) -> bool {
         self.nodes.stop_remembering();
         let (mut state, mut way, mut broken) = (self.started(), Vec::new(), None);
         loop {
@@ -434,22 +557,46 @@ mod tests {
         builder.attribute(one, "rank", 1);
         builder.undirected(one, other);
         let promised = Workload {
-            resources: vec![Resource { name: "cpu".into(), in_units: false }],
+            resources: vec![Resource {
+                name: "cpu".into(),
+                in_units: false,
+            }],
             kinds: vec![Kind::single("web", [WHOLE])],
             source: Source::Kinds,
-            until: Until { jobs: Some(2), ..Until::default() },
+            until: Until {
+                jobs: Some(2),
+                ..Until::default()
+            },
             when_full: WhenFull::Wait,
             ..Workload::default()
         };
         // B has room, but no rank to bid with. The promises do not know that it needs one.
-        let rule = Rule::Formula(Box::new(Expression::parse("rank").expect("it is a formula")));
-        let mut plan = Plan::new("jobs", Instance { container: builder.build(), ..Instance::default() });
-        plan.work = Workload { rule, ..promised.clone() }.into();
+        let rule = Rule::Formula(Box::new(
+            Expression::parse("rank").expect("it is a formula"),
+        ));
+        let mut plan = Plan::new(
+            "jobs",
+            Instance {
+                container: builder.build(),
+                ..Instance::default()
+            },
+        );
+        plan.work = Workload {
+            rule,
+            ..promised.clone()
+        }
+        .into();
         plan.bidding.parameters.insert("reach".to_owned(), 1.into());
         for states in [50_000, 1] {
-            let settings = Settings { states, ..Settings::default() };
+            let settings = Settings {
+                states,
+                ..Settings::default()
+            };
             let found = check_against(&promised, &plan, &settings, &Control::default());
-            assert_eq!((found.finding, found.searched.is_none()), (Finding::Broken, states > 1));
+            assert_eq!(
+                (found.finding, found.searched.is_none()),
+                (Finding::Broken, states > 1)
+            );
             assert!(
                 matches!(&found.story[..], [_, .., last] if last.contains("waits for ever")),
                 "{found:?}"

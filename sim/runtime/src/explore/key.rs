@@ -26,7 +26,10 @@ const ORDERS_MAX: usize = 200_000;
 /// The key of the state in which the nodes have these descriptions.
 pub fn key(nodes: &[Description]) -> Key {
     let order = order(nodes.iter().flat_map(Description::readings));
-    nodes.iter().map(Description::plain).fold(order, u128::wrapping_add)
+    nodes
+        .iter()
+        .map(Description::plain)
+        .fold(order, u128::wrapping_add)
 }
 
 /// Descriptions of local states on their way to [`Keys`].
@@ -39,7 +42,8 @@ pub struct Described {
 
 impl Described {
     pub fn push(&mut self, node: ContainerId, local: &Description) {
-        self.locals.push((node, local.plain(), local.readings().len()));
+        self.locals
+            .push((node, local.plain(), local.readings().len()));
         self.readings.extend_from_slice(local.readings());
     }
 }
@@ -75,13 +79,25 @@ impl Keys {
         for (node, plain, count) in new.locals {
             positions.clear();
             positions.extend(
-                readings.by_ref().take(count).map(|reading| self.distinct.insert_full(reading).0 as u32),
+                readings
+                    .by_ref()
+                    .take(count)
+                    .map(|reading| self.distinct.insert_full(reading).0 as u32),
             );
             let mut hash = Description::default();
             hash.words([&node.0].into_iter().chain(&positions).copied());
-            let readings = Wrapping(if positions.is_empty() { 0 } else { hash.plain() });
-            self.readings.entry(readings).or_insert_with(|| positions[..].into());
-            self.signatures.push(Signature { plain: Wrapping(plain), readings });
+            let readings = Wrapping(if positions.is_empty() {
+                0
+            } else {
+                hash.plain()
+            });
+            self.readings
+                .entry(readings)
+                .or_insert_with(|| positions[..].into());
+            self.signatures.push(Signature {
+                plain: Wrapping(plain),
+                readings,
+            });
         }
     }
 
@@ -98,7 +114,10 @@ impl Keys {
     /// Replaces one local state by another in a signature.
     #[inline]
     pub fn replace(&self, sum: &mut Signature, old: LocalId, new: LocalId) {
-        let (old, new) = (&self.signatures[old as usize], &self.signatures[new as usize]);
+        let (old, new) = (
+            &self.signatures[old as usize],
+            &self.signatures[new as usize],
+        );
         sum.plain += new.plain - old.plain;
         sum.readings += new.readings - old.readings;
     }
@@ -118,7 +137,11 @@ impl Keys {
     /// The key of a state with this signature, unless its readings have yet to be sorted.
     #[inline]
     pub fn known_key(&self, sum: Signature) -> Option<Key> {
-        let order = if sum.readings.0 == 0 { 0 } else { self.orders.get(sum.readings.0)? };
+        let order = if sum.readings.0 == 0 {
+            0
+        } else {
+            self.orders.get(sum.readings.0)?
+        };
         Some(sum.plain.0.wrapping_add(order))
     }
 
@@ -129,9 +152,14 @@ impl Keys {
             if self.orders.len() >= ORDERS_MAX {
                 self.orders = Table::default();
             }
-            let readings = |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
-            let order =
-                order(locals.iter().flat_map(readings).map(|position| &self.distinct[*position as usize]));
+            let readings =
+                |local: &LocalId| &self.readings[&self.signatures[*local as usize].readings];
+            let order = order(
+                locals
+                    .iter()
+                    .flat_map(readings)
+                    .map(|position| &self.distinct[*position as usize]),
+            );
             self.orders.add(sum.readings.0, order);
             sum.plain.0.wrapping_add(order)
         })
@@ -143,8 +171,16 @@ fn order<'r>(all: impl Iterator<Item = &'r Reading>) -> u128 {
     let mut count = 0;
     // Counter and value in one number, and the position among all readings.
     let mut readings: SmallVec<[(u128, u32); 64]> = SmallVec::new();
-    for Reading { counter, value, mark } in all {
-        readings.push((u128::from(*counter) << 64 | u128::from(*value), if *mark { MARK } else { count }));
+    for Reading {
+        counter,
+        value,
+        mark,
+    } in all
+    {
+        readings.push((
+            u128::from(*counter) << 64 | u128::from(*value),
+            if *mark { MARK } else { count },
+        ));
         count += u32::from(!mark);
     }
     if count == 0 {
@@ -155,8 +191,14 @@ fn order<'r>(all: impl Iterator<Item = &'r Reading>) -> u128 {
     let mut order = Description::default();
     for equal in readings.chunk_by(|one, other| one.0 == other.0) {
         let is_marked = equal[equal.len() - 1].1 == MARK;
-        for (index, (_, position)) in equal.iter().take_while(|(_, position)| *position != MARK).enumerate() {
-            order.word(u64::from(*position) << 2 | u64::from(index == 0) << 1 | u64::from(is_marked));
+        for (index, (_, position)) in equal
+            .iter()
+            .take_while(|(_, position)| *position != MARK)
+            .enumerate()
+        {
+            order.word(
+                u64::from(*position) << 2 | u64::from(index == 0) << 1 | u64::from(is_marked),
+            );
         }
     }
     order.plain()
@@ -175,7 +217,9 @@ mod tests {
 
     fn key_with_marks(values: [(u64, u64); 4], marked: &[(u64, u64)]) -> Key {
         let mut nodes = [(); 3].map(|()| Description::default());
-        marked.iter().for_each(|(counter, value)| nodes[0].mark(*counter, *value));
+        marked
+            .iter()
+            .for_each(|(counter, value)| nodes[0].mark(*counter, *value));
         for (position, (counter, value)) in values.into_iter().enumerate() {
             nodes[1 + position / 2].reading(counter, value);
         }
@@ -213,15 +257,29 @@ mod tests {
         let base = key(values);
         assert_eq!(base, key_with_marks(values, &[(1, 6), (1, 8), (3, 5)]));
         assert_ne!(base, key_with_marks(values, &[(1, 7)]));
-        assert_ne!(key_with_marks(values, &[(1, 5)]), key_with_marks(values, &[(1, 7)]));
-        assert_eq!(key_with_marks(values, &[(1, 5)]), key_with_marks(values, &[(1, 5), (1, 6), (1, 4)]));
+        assert_ne!(
+            key_with_marks(values, &[(1, 5)]),
+            key_with_marks(values, &[(1, 7)])
+        );
+        assert_eq!(
+            key_with_marks(values, &[(1, 5)]),
+            key_with_marks(values, &[(1, 5), (1, 6), (1, 4)])
+        );
     }
 
     #[test]
     fn only_the_order_of_readings_of_the_same_counter_matters() {
         let base = key([(1, 5), (2, 9), (1, 5), (1, 7)]);
         assert_eq!(base, key([(1, 50), (2, 1), (1, 50), (1, 51)]));
-        assert_ne!(base, key([(1, 5), (2, 9), (1, 6), (1, 7)]), "equal readings became different");
-        assert_ne!(base, key([(1, 7), (2, 9), (1, 7), (1, 5)]), "the order was reversed");
+        assert_ne!(
+            base,
+            key([(1, 5), (2, 9), (1, 6), (1, 7)]),
+            "equal readings became different"
+        );
+        assert_ne!(
+            base,
+            key([(1, 7), (2, 9), (1, 7), (1, 5)]),
+            "the order was reversed"
+        );
     }
 }

@@ -27,7 +27,10 @@ impl InFlight {
     /// Position of the sender among the receiver's neighbours.
     #[inline]
     pub fn neighbour(&self) -> usize {
-        self.arrival.kind.neighbour().expect("it comes from a neighbour") as usize
+        self.arrival
+            .kind
+            .neighbour()
+            .expect("it comes from a neighbour") as usize
     }
 
     /// Whether an agent sent it.
@@ -50,11 +53,17 @@ impl InFlight {
     /// How many messages of an inbox were sent before this one on its channel.
     fn ahead_in<'i>(&self, inbox: impl Iterator<Item = &'i Awaited>) -> usize {
         let others = inbox.map(|other| &other.in_flight);
-        others.filter(|other| other.channel() == self.channel() && other.arrival < self.arrival).count()
+        others
+            .filter(|other| other.channel() == self.channel() && other.arrival < self.arrival)
+            .count()
     }
 
     /// Whether it can be the next of an inbox to arrive.
-    pub fn may_arrive<'i>(&self, inbox: impl Iterator<Item = &'i Awaited>, order: LinkOrder) -> bool {
+    pub fn may_arrive<'i>(
+        &self,
+        inbox: impl Iterator<Item = &'i Awaited>,
+        order: LinkOrder,
+    ) -> bool {
         order == LinkOrder::Any || !self.is_message() || self.ahead_in(inbox) == 0
     }
 
@@ -66,24 +75,47 @@ impl InFlight {
         arrival: impl FnOnce(u32) -> StepKind,
     ) -> InFlightRef {
         let (node, back) = other_end(agents.rules.container(), from, neighbour);
-        agents.in_flight(message, Step { node, kind: arrival(back) })
+        agents.in_flight(
+            message,
+            Step {
+                node,
+                kind: arrival(back),
+            },
+        )
     }
 
     /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the sender does not wait for one.
     pub fn timeout(&self, agents: &mut Agents<'_>) -> Option<InFlightRef> {
-        let Step { node, kind: StepKind::Delivery { number, .. } } = self.arrival else { return None };
+        let Step {
+            node,
+            kind: StepKind::Delivery { number, .. },
+        } = self.arrival
+        else {
+            return None;
+        };
         let signal = (agents.rules.faults.as_ref()?.overdue)(&self.message.value)?;
         let signal = agents.message(node, self.neighbour(), signal);
         let number = agents.name(&signal).unwrap_or(number);
         let arrival = |neighbour| StepKind::Timeout { neighbour, number };
-        Some(Self::towards(agents, (node, self.neighbour()), signal, arrival))
+        Some(Self::towards(
+            agents,
+            (node, self.neighbour()),
+            signal,
+            arrival,
+        ))
     }
 
     /// The steps in which this message, or else its acknowledgement, is lost.
     pub fn losses(&self) -> [Step; 2] {
         let (neighbour, number) = (self.neighbour() as u32, self.arrival.kind.number());
-        let kinds = [StepKind::Loss { neighbour, number }, StepKind::Unacknowledged { neighbour, number }];
-        kinds.map(|kind| Step { kind, ..self.arrival })
+        let kinds = [
+            StepKind::Loss { neighbour, number },
+            StepKind::Unacknowledged { neighbour, number },
+        ];
+        kinds.map(|kind| Step {
+            kind,
+            ..self.arrival
+        })
     }
 }
 
@@ -110,7 +142,10 @@ impl Awaited {
 pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> (ContainerId, u32) {
     let link = container.links(node).start + neighbour as u32;
     let target = container.target(link);
-    (target, container.reverse(link) - container.links(target).start)
+    (
+        target,
+        container.reverse(link) - container.links(target).start,
+    )
 }
 
 /// What leaves a node in an event, and its notes for the recording.
@@ -142,7 +177,16 @@ impl Local {
     pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
         let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
         let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), Vec::new());
-        Self { node, agent, start_pending: false, timers, sent, incarnation: 0, is_down: false, inbox }
+        Self {
+            node,
+            agent,
+            start_pending: false,
+            timers,
+            sent,
+            incarnation: 0,
+            is_down: false,
+            inbox,
+        }
     }
 
     /// What is in flight to it.
@@ -158,7 +202,11 @@ impl Local {
     /// Whether nothing is pending.
     pub fn is_at_rest(&self, rules: &Rules<'_>) -> bool {
         let is_idle = !self.start_pending && self.timers.is_empty() && self.inbox.is_empty();
-        if self.is_down { self.is_gone(rules) } else { is_idle }
+        if self.is_down {
+            self.is_gone(rules)
+        } else {
+            is_idle
+        }
     }
 
     /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
@@ -170,20 +218,36 @@ impl Local {
         if self.start_pending {
             events.push(StepKind::Start);
         }
-        self.timers.chunk_by(Timer::eq).for_each(|equal| events.push(StepKind::Timer(equal[0])));
-        let next = self.inbox().filter(|in_flight| in_flight.may_arrive(self.inbox.iter(), order));
+        self.timers
+            .chunk_by(Timer::eq)
+            .for_each(|equal| events.push(StepKind::Timer(equal[0])));
+        let next = self
+            .inbox()
+            .filter(|in_flight| in_flight.may_arrive(self.inbox.iter(), order));
         events.extend(next.map(|in_flight| in_flight.arrival.kind));
         events
     }
 
     /// The wrong suspicions that this node can have now, if they are explored.
     pub fn suspicions(&self, rules: &Rules<'_>) -> Vec<StepKind> {
-        let faults = rules.faults.as_ref().filter(|faults| faults.budget.false_alarms > 0 && !self.is_down);
-        let Some(faults) = faults else { return Vec::new() };
-        let matters =
-            |neighbour: &usize| !rules.strategy.is_spent(&self.agent.value, *neighbour, &faults.suspicion);
+        let faults = rules
+            .faults
+            .as_ref()
+            .filter(|faults| faults.budget.false_alarms > 0 && !self.is_down);
+        let Some(faults) = faults else {
+            return Vec::new();
+        };
+        let matters = |neighbour: &usize| {
+            !rules
+                .strategy
+                .is_spent(&self.agent.value, *neighbour, &faults.suspicion)
+        };
         let neighbours = (0..self.sent.len()).filter(matters);
-        neighbours.map(|neighbour| StepKind::Suspicion { neighbour: neighbour as u32 }).collect()
+        neighbours
+            .map(|neighbour| StepKind::Suspicion {
+                neighbour: neighbour as u32,
+            })
+            .collect()
     }
 
     /// Lets an event happen. Returns `None`, and changes nothing, if it cannot happen now.
@@ -191,7 +255,8 @@ impl Local {
         let (rules, node) = (agents.rules, self.node);
         let mut probe = None;
         let input = match kind {
-            StepKind::Loss { neighbour, number } | StepKind::Unacknowledged { neighbour, number } => {
+            StepKind::Loss { neighbour, number }
+            | StepKind::Unacknowledged { neighbour, number } => {
                 let position = self.position(StepKind::Delivery { neighbour, number })?;
                 let timeout = self.inbox[position].in_flight.timeout(agents)?;
                 if matches!(kind, StepKind::Loss { .. }) {
@@ -210,17 +275,28 @@ impl Local {
                 Input::Timer(self.timers.remove(self.timers.binary_search(&timer).ok()?))
             }
             StepKind::Suspicion { neighbour } => {
-                let faults = rules.faults.as_ref().filter(|_| self.suspicions(rules).contains(&kind))?;
+                let faults = rules
+                    .faults
+                    .as_ref()
+                    .filter(|_| self.suspicions(rules).contains(&kind))?;
                 let neighbour = neighbour as usize;
                 let signal = agents.message(node, neighbour, faults.suspected.clone());
                 let arrival = |neighbour| StepKind::Probe { neighbour };
-                probe = Some(InFlight::towards(agents, (node, neighbour), signal, arrival));
+                probe = Some(InFlight::towards(
+                    agents,
+                    (node, neighbour),
+                    signal,
+                    arrival,
+                ));
                 let message = agents.message(node, neighbour, faults.suspicion.clone());
                 Input::Message { neighbour, message }
             }
             _ => {
                 let in_flight = self.inbox.remove(self.position(kind)?).in_flight;
-                Input::Message { neighbour: in_flight.neighbour(), message: Rc::clone(&in_flight.message) }
+                Input::Message {
+                    neighbour: in_flight.neighbour(),
+                    message: Rc::clone(&in_flight.message),
+                }
             }
         };
         let reaction = agents.step((node, &self.agent), input);
@@ -231,8 +307,15 @@ impl Local {
         self.arrange(agents);
         let sent = outbox.sent.iter().map(|(to, message)| {
             // The node has yet to notice this crash again.
-            if let Some(ended) = rules.faults.as_ref().and_then(|faults| (faults.crash_in)(&message.value)) {
-                let kind = StepKind::Detection { neighbour: *to as u32, incarnation: u32::from(ended) + 1 };
+            if let Some(ended) = rules
+                .faults
+                .as_ref()
+                .and_then(|faults| (faults.crash_in)(&message.value))
+            {
+                let kind = StepKind::Detection {
+                    neighbour: *to as u32,
+                    incarnation: u32::from(ended) + 1,
+                };
                 return agents.in_flight(Rc::clone(message), Step { node, kind });
             }
             let number = agents.name(message).unwrap_or_else(|| {
@@ -247,7 +330,8 @@ impl Local {
 
     /// The position in the inbox of what arrives in this event.
     fn position(&self, arrival: StepKind) -> Option<usize> {
-        self.inbox().position(|in_flight| in_flight.arrival.kind == arrival)
+        self.inbox()
+            .position(|in_flight| in_flight.arrival.kind == arrival)
     }
 
     /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight to it are lost, because its next
@@ -259,12 +343,17 @@ impl Local {
         (self.is_down, self.start_pending) = (true, false);
         self.incarnation += 1;
         self.timers.clear();
-        self.inbox.retain(|one| restarts && matches!(one.in_flight.arrival.kind, StepKind::Detection { .. }));
+        self.inbox.retain(|one| {
+            restarts && matches!(one.in_flight.arrival.kind, StepKind::Detection { .. })
+        });
         if restarts {
             self.agent = agents.fresh(node, self.incarnation);
             self.arrange(agents);
         }
-        let arrival = |neighbour| StepKind::Detection { neighbour, incarnation: self.incarnation.into() };
+        let arrival = |neighbour| StepKind::Detection {
+            neighbour,
+            incarnation: self.incarnation.into(),
+        };
         let to = |to| {
             let signal = agents.message(node, to, signal.clone());
             InFlight::towards(agents, (node, to), signal, arrival)
@@ -307,13 +396,19 @@ impl Local {
 
     /// Its incarnation, whether it is down, and whether it has yet to start, in one number.
     fn status(&self) -> u32 {
-        u32::from(self.incarnation) << 2 | u32::from(self.is_down) << 1 | u32::from(self.start_pending)
+        u32::from(self.incarnation) << 2
+            | u32::from(self.is_down) << 1
+            | u32::from(self.start_pending)
     }
 
     /// Everything except the inbox, including the message numbers that schedules need.
     pub fn pack(&self) -> Packed {
-        let mut packed =
-            Packed::from_slice(&[self.node.0, self.agent.id as u32, self.status(), self.timers.len() as u32]);
+        let mut packed = Packed::from_slice(&[
+            self.node.0,
+            self.agent.id as u32,
+            self.status(),
+            self.timers.len() as u32,
+        ]);
         packed.extend(self.timers.iter().map(|timer| timer.0));
         packed.extend_from_slice(&self.sent);
         packed
@@ -327,7 +422,9 @@ impl Local {
     ) -> Option<Description> {
         let mut state = Description::default();
         state.word(u64::from(self.node.0) << 32 | u64::from(self.status()));
-        self.timers.iter().for_each(|timer| state.word(timer.0.into()));
+        self.timers
+            .iter()
+            .for_each(|timer| state.word(timer.0.into()));
         state.word(u64::MAX);
         if !self.is_gone(rules) {
             state.part(self.agent.summary.as_ref()?);

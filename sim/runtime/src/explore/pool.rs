@@ -105,7 +105,9 @@ fn key_of(kind: u64, number: usize) -> Key {
 /// A key that no other pair has, since the factor is odd. It is never 0.
 #[inline]
 fn pair(id: LocalId, message: MessageId) -> u64 {
-    (u64::from(message + 1) << 32 | u64::from(id)).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(28)
+    (u64::from(message + 1) << 32 | u64::from(id))
+        .wrapping_mul(0x9e37_79b9_7f4a_7c15)
+        .rotate_left(28)
 }
 
 impl<'a> Pool<'a> {
@@ -140,7 +142,10 @@ impl<'a> Pool<'a> {
         let (bare, inbox) = &self.locals[id as usize];
         let (node, mut arrivals) = (&self.bare[*bare as usize], Vec::new());
         node.list_arrivals(inbox, &mut arrivals);
-        Local { inbox: node.awaited(&arrivals).cloned().collect(), ..node.local.clone() }
+        Local {
+            inbox: node.awaited(&arrivals).cloned().collect(),
+            ..node.local.clone()
+        }
     }
 
     pub fn without_inbox(&self, bare: BareId) -> &Local {
@@ -149,17 +154,22 @@ impl<'a> Pool<'a> {
 
     /// Whether the node in this local state is down for good.
     pub fn is_gone(&self, id: LocalId) -> bool {
-        self.without_inbox(self.locals[id as usize].0).is_gone(self.agents.rules)
+        self.without_inbox(self.locals[id as usize].0)
+            .is_gone(self.agents.rules)
     }
 
     /// Why the agent in this local state cannot go on.
     pub fn failure(&self, id: LocalId) -> Option<&str> {
-        self.bare[self.locals[id as usize].0 as usize].failure.as_deref()
+        self.bare[self.locals[id as usize].0 as usize]
+            .failure
+            .as_deref()
     }
 
     /// Starts to load what it takes to find the bursts of these local states.
     pub fn prefetch<'l>(&self, locals: impl Iterator<Item = &'l LocalId> + Clone) {
-        locals.clone().for_each(|local| prefetch(&self.bursts[*local as usize]));
+        locals
+            .clone()
+            .for_each(|local| prefetch(&self.bursts[*local as usize]));
         for local in locals.clone() {
             match &self.bursts[*local as usize] {
                 Some(known) => known.prefetch(),
@@ -174,7 +184,8 @@ impl<'a> Pool<'a> {
     /// The position of a local state, which is added if it is new.
     pub fn enter(&mut self, local: Local) -> LocalId {
         let first = self.inboxes.len();
-        self.inboxes.extend(local.inbox().map(|in_flight| in_flight.id as MessageId));
+        self.inboxes
+            .extend(local.inbox().map(|in_flight| in_flight.id as MessageId));
         let bare = self.bare(local);
         let draft = self.draft(bare, first..self.inboxes.len());
         self.store(draft)
@@ -183,7 +194,11 @@ impl<'a> Pool<'a> {
     /// The position of a node without its inbox, which is added if it is new.
     fn bare(&mut self, local: Local) -> BareId {
         *self.bare_ids.entry(local.pack()).or_insert_with(|| {
-            self.bare.push(Bare::new(local, key_of(0, self.bare.len()), self.agents.rules));
+            self.bare.push(Bare::new(
+                local,
+                key_of(0, self.bare.len()),
+                self.agents.rules,
+            ));
             self.bare.len() as BareId - 1
         })
     }
@@ -198,11 +213,15 @@ impl<'a> Pool<'a> {
     fn add(&mut self, Draft { key, bare, inbox }: Draft) -> LocalId {
         let (node, arrivals) = (&self.bare[bare as usize], &mut self.arrivals);
         node.list_arrivals(&self.inboxes[inbox], arrivals);
-        let description = node.local.describe(node.awaited(arrivals), self.agents.rules);
+        let description = node
+            .local
+            .describe(node.awaited(arrivals), self.agents.rules);
         self.is_described &= description.is_some();
-        self.described.push(node.local.node, &description.unwrap_or_default());
+        self.described
+            .push(node.local.node, &description.unwrap_or_default());
         self.ids.add(key, self.locals.len() as LocalId);
-        self.locals.push((bare, arrivals.iter().map(|(_, message)| *message).collect()));
+        self.locals
+            .push((bare, arrivals.iter().map(|(_, message)| *message).collect()));
         self.bursts.push(None);
         self.locals.len() as LocalId - 1
     }
@@ -218,7 +237,9 @@ impl<'a> Pool<'a> {
     #[inline(always)]
     fn draft(&mut self, mut bare: BareId, mut inbox: Range<usize>) -> Draft {
         loop {
-            match self.bare[bare as usize].key_with(&self.inboxes[inbox.clone()], &self.message_keys) {
+            match self.bare[bare as usize]
+                .key_with(&self.inboxes[inbox.clone()], &self.message_keys)
+            {
                 Some(key) => return Draft { key, bare, inbox },
                 None => (bare, inbox) = self.absorb(bare, inbox),
             }
@@ -248,7 +269,8 @@ impl<'a> Pool<'a> {
     }
 
     fn find_fate(&mut self, bare: BareId, message: MessageId) {
-        self.message_keys.extend((self.message_keys.len()..=message as usize).map(|new| key_of(1, new)));
+        self.message_keys
+            .extend((self.message_keys.len()..=message as usize).map(|new| key_of(1, new)));
         let mut local = self.without_inbox(bare).clone();
         let in_flight = Rc::clone(&self.agents.in_flight[message]);
         local.expect(&mut self.agents, in_flight);
@@ -257,7 +279,9 @@ impl<'a> Pool<'a> {
                 self.bare[bare as usize].add_arrival(awaited);
                 Fate::Awaited
             }
-            None => Some(self.bare(local)).filter(|after| *after != bare).map_or(Fate::Spent, Fate::Absorbed),
+            None => Some(self.bare(local))
+                .filter(|after| *after != bare)
+                .map_or(Fate::Spent, Fate::Absorbed),
         };
         self.bare[bare as usize].add_fate(message, fate);
     }
@@ -268,17 +292,36 @@ impl<'a> Pool<'a> {
     }
 
     /// The messages to one node, and whether a burst leaves them as they are. `before` and `after` are the local states of that node.
-    pub fn waiting(&self, [before, after]: [LocalId; 2], steps: &[Step], last: Move) -> Vec<(Alike, bool)> {
+    pub fn waiting(
+        &self,
+        [before, after]: [LocalId; 2],
+        steps: &[Step],
+        last: Move,
+    ) -> Vec<(Alike, bool)> {
         let [before, after] = [before, after].map(|local| self.local(local));
         let is_left = |one: &Awaited| {
             // A copy of the message must not be taken for the message itself.
-            let is_sent = self.action(last).sent.iter().any(|(_, sent)| u64::from(*sent) == one.in_flight.id);
-            let is_same =
-                |it: &Awaited| it.in_flight.id == one.in_flight.id && it.effect.plain() == one.effect.plain();
+            let is_sent = self
+                .action(last)
+                .sent
+                .iter()
+                .any(|(_, sent)| u64::from(*sent) == one.in_flight.id);
+            let is_same = |it: &Awaited| {
+                it.in_flight.id == one.in_flight.id && it.effect.plain() == one.effect.plain()
+            };
             !is_sent && !steps.contains(&one.in_flight.arrival) && after.inbox.iter().any(is_same)
         };
-        let alike = before.inbox.chunk_by(|one, other| one.effect.plain() == other.effect.plain());
-        alike.map(|all| ((before.node, all[0].effect.plain()), all.iter().all(is_left))).collect()
+        let alike = before
+            .inbox
+            .chunk_by(|one, other| one.effect.plain() == other.effect.plain());
+        alike
+            .map(|all| {
+                (
+                    (before.node, all[0].effect.plain()),
+                    all.iter().all(is_left),
+                )
+            })
+            .collect()
     }
 
     /// Starts to load what [`Self::expect`] reads.
@@ -291,7 +334,9 @@ impl<'a> Pool<'a> {
     #[inline(always)]
     pub fn expect(&mut self, id: LocalId, message: MessageId) -> LocalId {
         let key = pair(id, message);
-        self.expected.get(key).unwrap_or_else(|| self.expect_anew(id, message, key))
+        self.expected
+            .get(key)
+            .unwrap_or_else(|| self.expect_anew(id, message, key))
     }
 
     #[inline(never)]
@@ -306,14 +351,34 @@ impl<'a> Pool<'a> {
     pub fn step(&mut self, id: LocalId, kind: StepKind) -> Option<Move> {
         let mut local = self.local(id);
         let action = self.act(&mut local, kind)?;
-        Some(Move { action, after: self.enter(local) })
+        Some(Move {
+            action,
+            after: self.enter(local),
+        })
     }
 
     /// Lets an event happen, and returns the position of its action.
     fn act(&mut self, local: &mut Local, kind: StepKind) -> Option<u32> {
         let (sent, _) = local.step(&mut self.agents, kind)?;
-        let sent = sent.iter().map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId)).collect();
-        let (steps, faults) = (smallvec![Step { node: local.node, kind }], FaultCount::default().after(kind));
-        Some(self.actions.insert_full(Action { steps, faults, sent }).0 as u32)
+        let sent = sent
+            .iter()
+            .map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId))
+            .collect();
+        let (steps, faults) = (
+            smallvec![Step {
+                node: local.node,
+                kind
+            }],
+            FaultCount::default().after(kind),
+        );
+        Some(
+            self.actions
+                .insert_full(Action {
+                    steps,
+                    faults,
+                    sent,
+                })
+                .0 as u32,
+        )
     }
 }

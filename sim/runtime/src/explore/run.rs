@@ -29,11 +29,24 @@ impl<'a> Run<'a> {
     /// The same with agents that are going to be those of a graph.
     pub fn with(mut agents: Agents<'a>) -> Self {
         let (plan, container) = (agents.rules.plan, agents.rules.container());
-        let mut locals: Vec<_> = container.nodes().map(|node| Local::new(&mut agents, node)).collect();
-        let starts =
-            Durations::new(plan.run.seed, &plan.network).starts(container, &plan.bidding.start, None);
-        starts.iter().for_each(|(node, _)| locals[node.index()].start_pending = true);
-        Self { agents, locals, steps: Vec::new(), faults: FaultCount::default() }
+        let mut locals: Vec<_> = container
+            .nodes()
+            .map(|node| Local::new(&mut agents, node))
+            .collect();
+        let starts = Durations::new(plan.run.seed, &plan.network).starts(
+            container,
+            &plan.bidding.start,
+            None,
+        );
+        starts
+            .iter()
+            .for_each(|(node, _)| locals[node.index()].start_pending = true);
+        Self {
+            agents,
+            locals,
+            steps: Vec::new(),
+            faults: FaultCount::default(),
+        }
     }
 
     /// The run after the common start of all runs: if all nodes start at the same time, each starts before it receives anything.
@@ -41,7 +54,13 @@ impl<'a> Run<'a> {
         let plan = self.agents.rules.plan;
         if matches!(plan.bidding.start, Start::All(Distribution::Constant(_)))
             && takes_time(&plan.network.latency)
-            && plan.network.impairment.links.values().filter_map(|link| link.latency).all(|it| it.least() > 0)
+            && plan
+                .network
+                .impairment
+                .links
+                .values()
+                .filter_map(|link| link.latency)
+                .all(|it| it.least() > 0)
         {
             self.take_all(&self.choices(LinkOrder::Any));
         }
@@ -65,12 +84,16 @@ impl<'a> Run<'a> {
 
     /// Takes steps that are known to be possible.
     pub fn take_all(&mut self, steps: &[Step]) {
-        steps.iter().for_each(|step| assert!(self.take(*step).is_some(), "{step:?} is not pending"));
+        steps
+            .iter()
+            .for_each(|step| assert!(self.take(*step).is_some(), "{step:?} is not pending"));
     }
 
     /// Takes the steps of a graph with these agents.
     pub fn follow(&mut self, graph: &Agents<'_>, steps: &[Step]) {
-        steps.iter().for_each(|step| self.take_all(&[self.numbered(graph, *step)]));
+        steps
+            .iter()
+            .for_each(|step| self.take_all(&[self.numbered(graph, *step)]));
     }
 
     /// A step of a graph as this run calls it. If several copies of a [named](Agents::name) message are in flight, the oldest
@@ -85,12 +108,20 @@ impl<'a> Run<'a> {
         else {
             return step;
         };
-        let (Some(named), Some(faults)) = (graph.named(*number), &graph.rules.faults) else { return step };
-        let from_there =
-            self.locals[step.node.index()].inbox().filter(|it| it.neighbour() == *neighbour as usize);
+        let (Some(named), Some(faults)) = (graph.named(*number), &graph.rules.faults) else {
+            return step;
+        };
+        let from_there = self.locals[step.node.index()]
+            .inbox()
+            .filter(|it| it.neighbour() == *neighbour as usize);
         let copies = from_there.filter(|in_flight| (faults.is_copy)(&in_flight.message, named));
         let numbers = copies.map(|in_flight| in_flight.arrival.kind.number());
-        *number = if is_loss { numbers.max() } else { numbers.min() }.expect("the message is in flight");
+        *number = if is_loss {
+            numbers.max()
+        } else {
+            numbers.min()
+        }
+        .expect("the message is in flight");
         step
     }
 
@@ -103,10 +134,15 @@ impl<'a> Run<'a> {
     /// Every fault that may happen next.
     pub fn possible_faults(&self) -> Vec<Step> {
         let rules = self.agents.rules;
-        let Some(faults) = &rules.faults else { return Vec::new() };
+        let Some(faults) = &rules.faults else {
+            return Vec::new();
+        };
         let mut steps = Vec::new();
         for local in &self.locals {
-            steps.extend(steps_at(local.node, (!local.is_down).then_some(StepKind::Crash)));
+            steps.extend(steps_at(
+                local.node,
+                (!local.is_down).then_some(StepKind::Crash),
+            ));
             steps.extend(steps_at(local.node, local.suspicions(rules)));
             for in_flight in local.inbox().filter(|in_flight| in_flight.is_message()) {
                 if (faults.overdue)(&in_flight.message.value).is_some() {
@@ -120,7 +156,10 @@ impl<'a> Run<'a> {
 
     /// The key of the state of the nodes; `None` if the strategy cannot describe it.
     pub fn key(&self) -> Option<Key> {
-        let nodes = self.locals.iter().map(|local| local.describe(local.inbox.iter(), self.agents.rules));
+        let nodes = self
+            .locals
+            .iter()
+            .map(|local| local.describe(local.inbox.iter(), self.agents.rules));
         Some(key(&nodes.collect::<Option<Vec<_>>>()?))
     }
 
@@ -129,22 +168,34 @@ impl<'a> Run<'a> {
         let rules = self.agents.rules;
         let mut again = Self::new(rules);
         let story = self.steps.iter().map(|step| again.tell(*step)).collect();
-        Replay { resilient: rules.faults.is_some(), ..Replay::new(rules.plan, self.steps, rounds, story) }
+        Replay {
+            resilient: rules.faults.is_some(),
+            ..Replay::new(rules.plan, self.steps, rounds, story)
+        }
     }
 
     /// Takes a step, and tells it in words, such as "B hears A (message 1): ...; tells C: ...".
     fn tell(&mut self, step: Step) -> String {
         let (strategy, container) = (self.agents.rules.strategy, self.agents.rules.container());
         let local = &self.locals[step.node.index()];
-        let heard = local.inbox().find(|heard| heard.arrival == step && heard.is_message());
+        let heard = local
+            .inbox()
+            .find(|heard| heard.arrival == step && heard.is_message());
         let heard = heard.map(|heard| strategy.summarise(&heard.message.value));
         let mut line = step.in_words(container);
-        line.extend(heard.filter(|what| !what.is_empty()).map(|what| format!(": {what}")));
+        line.extend(
+            heard
+                .filter(|what| !what.is_empty())
+                .map(|what| format!(": {what}")),
+        );
         let (sent, _) = self.take(step).expect("it was taken before");
         let mut receivers: IndexMap<String, Vec<&str>> = IndexMap::new();
         for in_flight in sent.iter().filter(|in_flight| in_flight.is_message()) {
             let what = strategy.summarise(&in_flight.message.value);
-            receivers.entry(what).or_default().push(container.name(in_flight.arrival.node));
+            receivers
+                .entry(what)
+                .or_default()
+                .push(container.name(in_flight.arrival.node));
         }
         line.extend(receivers.iter().map(|(what, to)| match what.is_empty() {
             true => format!("; sends to {}", to.join(", ")),
@@ -154,7 +205,10 @@ impl<'a> Run<'a> {
     }
 }
 
-fn steps_at(node: ContainerId, events: impl IntoIterator<Item = StepKind>) -> impl Iterator<Item = Step> {
+fn steps_at(
+    node: ContainerId,
+    events: impl IntoIterator<Item = StepKind>,
+) -> impl Iterator<Item = Step> {
     events.into_iter().map(move |kind| Step { node, kind })
 }
 
@@ -163,7 +217,9 @@ fn takes_time(latency: &Latency) -> bool {
     match latency {
         Latency::PerLink(latencies) => latencies.iter().all(|latency| *latency > 0),
         Latency::Drawn(distribution) => distribution.least() > 0,
-        Latency::Overlaid { edges, shortcuts, .. } => takes_time(edges) && shortcuts.least() > 0,
+        Latency::Overlaid {
+            edges, shortcuts, ..
+        } => takes_time(edges) && shortcuts.least() > 0,
     }
 }
 

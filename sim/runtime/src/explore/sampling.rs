@@ -37,14 +37,23 @@ pub enum Sampled {
 
 /// Continues a run at random; `None` if it reaches the limit of steps, or is cancelled. The first schedule always takes the event that
 /// has been pending longest. Later ones take turns in preferring no event, new ones, and old ones.
-pub fn sample(run: &mut Run<'_>, index: u64, mut source: ChaCha8Rng, control: &Control) -> Option<Sampled> {
+pub fn sample(
+    run: &mut Run<'_>,
+    index: u64,
+    mut source: ChaCha8Rng,
+    control: &Control,
+) -> Option<Sampled> {
     let rules = run.agents.rules;
     // What can happen next, and since which step; longest pending first.
     let mut choices: Vec<(usize, Step)> = Vec::new();
     // By state, after how many steps it was visited, and what was pending then.
     let mut visits: FxHashMap<Key, Vec<(usize, Vec<Step>)>> = FxHashMap::default();
     while run.steps.len() < STEPS_MAX && !control.is_cancelled() {
-        if let Some(reason) = run.locals.iter().find_map(|local| rules.strategy.failure(&local.agent.value)) {
+        if let Some(reason) = run
+            .locals
+            .iter()
+            .find_map(|local| rules.strategy.failure(&local.agent.value))
+        {
             return Some(Sampled::Failed(reason));
         }
         let faults = run.possible_faults();
@@ -52,11 +61,16 @@ pub fn sample(run: &mut Run<'_>, index: u64, mut source: ChaCha8Rng, control: &C
             run.take_all(&[faults[source.random_range(0..faults.len() as u32) as usize]]);
             continue;
         }
-        let since: FxHashMap<Step, usize> = choices.drain(..).map(|(since, step)| (step, since)).collect();
+        let since: FxHashMap<Step, usize> = choices
+            .drain(..)
+            .map(|(since, step)| (step, since))
+            .collect();
         let dated = |step| (since.get(&step).copied().unwrap_or(run.steps.len()), step);
         choices.extend(run.choices(rules.order).into_iter().map(dated));
         choices.order();
-        let Some(newest) = choices.len().checked_sub(1) else { return Some(Sampled::Silent) };
+        let Some(newest) = choices.len().checked_sub(1) else {
+            return Some(Sampled::Silent);
+        };
         let any = source.random_range(0..=newest as u32) as usize;
         let position = match (index % 3, source.random_bool(EXCEPTION_CHANCE)) {
             _ if index == 0 => 0,
@@ -70,10 +84,14 @@ pub fn sample(run: &mut Run<'_>, index: u64, mut source: ChaCha8Rng, control: &C
             && let Some(key) = run.key()
         {
             let visits = visits.entry(run.faults.key_of(key)).or_default();
-            if let Some(first) =
-                visits.iter().position(|(from, pending)| all_happen(pending, &run.steps[*from..]))
+            if let Some(first) = visits
+                .iter()
+                .position(|(from, pending)| all_happen(pending, &run.steps[*from..]))
             {
-                let rounds = visits[first..].iter().map(|(from, _)| *from).chain([run.steps.len()]);
+                let rounds = visits[first..]
+                    .iter()
+                    .map(|(from, _)| *from)
+                    .chain([run.steps.len()]);
                 return Some(Sampled::Cycle(rounds.collect()));
             }
             if visits.len() < VISITS_MAX {

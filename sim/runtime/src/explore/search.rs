@@ -41,15 +41,31 @@ pub trait Model {
     fn refute(&mut self, way: &[usize], violation: Self::Violation, checked: &mut Checked);
 
     /// Enters what follows from the graph so far. Returns whether more states would be of no use. If it `is_last`, none will come.
-    fn conclude(&mut self, graph: &Graph<Self::State>, is_last: bool, checked: &mut Checked) -> bool;
+    fn conclude(
+        &mut self,
+        graph: &Graph<Self::State>,
+        is_last: bool,
+        checked: &mut Checked,
+    ) -> bool;
 
     /// Tries the random schedule with this index, and enters what follows from it. Returns whether it came to an end.
-    fn sample(&mut self, index: u64, source: ChaCha8Rng, control: &Control, checked: &mut Checked) -> bool;
+    fn sample(
+        &mut self,
+        index: u64,
+        source: ChaCha8Rng,
+        control: &Control,
+        checked: &mut Checked,
+    ) -> bool;
 }
 
 /// Checks a model.
 pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) -> Checked {
-    let tell = |checked: &Checked| settings.listener.iter().for_each(|listener| listener(&checked.explored));
+    let tell = |checked: &Checked| {
+        settings
+            .listener
+            .iter()
+            .for_each(|listener| listener(&checked.explored))
+    };
     let mut checked = Checked::default();
     let mut graph = Graph::new(model.start());
     loop {
@@ -61,9 +77,13 @@ pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) ->
             break;
         }
         let started = Instant::now();
-        let may_go_on = |successors| states + successors < settings.states && started.elapsed() < TURN;
+        let may_go_on =
+            |successors| states + successors < settings.states && started.elapsed() < TURN;
         if let Some((state, violation)) = graph.expand(model, STRIDE, may_go_on) {
-            checked.explored = Explored { whole: false, ..graph.explored() };
+            checked.explored = Explored {
+                whole: false,
+                ..graph.explored()
+            };
             model.refute(&graph.way_to(state), violation, &mut checked);
             break;
         }
@@ -75,8 +95,10 @@ pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) ->
         }
         let source = stream(settings.seed, Purpose::Schedule, index);
         let has_ended = model.sample(index, source, control, &mut checked);
-        let searched =
-            checked.searched.get_or_insert(Searched { seed: settings.seed, ..Searched::default() });
+        let searched = checked.searched.get_or_insert(Searched {
+            seed: settings.seed,
+            ..Searched::default()
+        });
         searched.schedules += 1;
         searched.took = started.elapsed();
         searched.unfinished += u64::from(!has_ended);

@@ -24,20 +24,38 @@ pub struct Store<K, T, D = ()> {
 
 impl<K: Hash + Eq, T, D> Store<K, T, D> {
     pub fn new() -> Self {
-        Self { by_key: FxHashMap::default(), count: 0, all: None }
+        Self {
+            by_key: FxHashMap::default(),
+            count: 0,
+            all: None,
+        }
     }
 
     /// A store that keeps all values, so that their numbers can be used as an index.
     pub fn indexed() -> Self {
-        Self { all: Some(Vec::new()), ..Self::new() }
+        Self {
+            all: Some(Vec::new()),
+            ..Self::new()
+        }
     }
 
     /// The stored value with this key. If there is none, it is this value. One without a key is never shared.
-    pub fn share(&mut self, key: Option<K>, value: T, summarise: impl FnOnce(&T) -> D) -> Rc<Stored<T, D>> {
+    pub fn share(
+        &mut self,
+        key: Option<K>,
+        value: T,
+        summarise: impl FnOnce(&T) -> D,
+    ) -> Rc<Stored<T, D>> {
         let new = || {
-            let stored = Rc::new(Stored { id: self.count, summary: summarise(&value), value });
+            let stored = Rc::new(Stored {
+                id: self.count,
+                summary: summarise(&value),
+                value,
+            });
             self.count += 1;
-            self.all.iter_mut().for_each(|all| all.push(Rc::clone(&stored)));
+            self.all
+                .iter_mut()
+                .for_each(|all| all.push(Rc::clone(&stored)));
             stored
         };
         match key {

@@ -16,7 +16,10 @@ struct Slot<K, V>(K, V);
 
 impl<K: Copy + Default, V: Copy + Default> Default for Table<K, V> {
     fn default() -> Self {
-        Self { slots: vec![Slot::default(); 16], count: 0 }
+        Self {
+            slots: vec![Slot::default(); 16],
+            count: 0,
+        }
     }
 }
 
@@ -48,7 +51,8 @@ impl<K: Copy + Default + Eq + Into<u128>, V: Copy + Default> Table<K, V> {
         if self.count * 2 > self.slots.len() {
             let larger = vec![Slot::default(); self.slots.len() * 2];
             let old = std::mem::replace(&mut self.slots, larger).into_iter();
-            old.filter(|&Slot(key, _)| key != K::default()).for_each(|slot| self.place(slot));
+            old.filter(|&Slot(key, _)| key != K::default())
+                .for_each(|slot| self.place(slot));
         }
         self.place(Slot(key, value));
     }

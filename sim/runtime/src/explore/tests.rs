@@ -31,14 +31,24 @@ use crate::schedule::{Step, StepKind};
 /// Everything in a state, as bytes.
 fn exact(locals: &[Local]) -> Vec<u8> {
     let local = |local: &Local| {
-        let inbox = local.inbox().map(|one| write(&(format!("{:?}", one.arrival), &one.message.value)));
-        write(&(&local.agent.value, &local.timers, local.start_pending, BTreeSet::from_iter(inbox)))
+        let inbox = local
+            .inbox()
+            .map(|one| write(&(format!("{:?}", one.arrival), &one.message.value)));
+        write(&(
+            &local.agent.value,
+            &local.timers,
+            local.start_pending,
+            BTreeSet::from_iter(inbox),
+        ))
     };
     locals.iter().flat_map(local).collect()
 }
 
 fn is_loss(step: &Step) -> bool {
-    matches!(step.kind, StepKind::Loss { .. } | StepKind::Unacknowledged { .. })
+    matches!(
+        step.kind,
+        StepKind::Loss { .. } | StepKind::Unacknowledged { .. }
+    )
 }
 
 /// The successors of a state with the steps to them, the fingerprints of its nodes, and the way to it.
@@ -46,7 +56,12 @@ type Behaviour = (BTreeMap<Key, Vec<Step>>, Vec<u64>, Vec<Step>);
 
 /// Checks that states with equal descriptions behave alike. Returns how many pairs were compared.
 fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usize) -> usize {
-    let rules = Rules { strategy, plan, order: LinkOrder::Any, faults };
+    let rules = Rules {
+        strategy,
+        plan,
+        order: LinkOrder::Any,
+        faults,
+    };
     let mut run = Run::new(&rules).started();
     let start = run.locals.clone();
     // The nodes after some steps, their key, and everything that can happen next.
@@ -54,7 +69,11 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
         (run.locals, run.faults) = (locals.to_vec(), Default::default());
         run.take_all(steps);
         let everything = [run.choices(LinkOrder::Any), run.possible_faults()].concat();
-        (run.locals.clone(), run.key().expect("it can be described"), everything)
+        (
+            run.locals.clone(),
+            run.key().expect("it can be described"),
+            everything,
+        )
     };
     let mut seen: FxHashSet<Vec<u8>> = FxHashSet::from_iter([exact(&start)]);
     let mut behaviour: FxHashMap<Key, Behaviour> = FxHashMap::default();
@@ -77,7 +96,9 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
             }
         }
         let up = locals.iter().filter(|local| !local.is_down);
-        let views = up.map(|local| strategy.fingerprint(&local.agent.value)).collect();
+        let views = up
+            .map(|local| strategy.fingerprint(&local.agent.value))
+            .collect();
         let found = (successors, views, way);
         match behaviour.get(&key) {
             Some(known) => {
@@ -101,9 +122,17 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
 }
 
 fn tiny(seed: u64) -> Plan {
-    let mix = Mix { nodes: 2..=3, requests: 2..=2, ..Mix::small() };
+    let mix = Mix {
+        nodes: 2..=3,
+        requests: 2..=2,
+        ..Mix::small()
+    };
     let mut plan = Plan::new("tiny", instances::feasible(seed, &mix));
-    plan.bidding.gossip_interval = if seed.is_multiple_of(2) { 0 } else { plan.bidding.gossip_interval };
+    plan.bidding.gossip_interval = if seed.is_multiple_of(2) {
+        0
+    } else {
+        plan.bidding.gossip_interval
+    };
     plan
 }
 
@@ -123,27 +152,48 @@ fn states_with_equal_descriptions_behave_alike() {
         compared[0] += alike(&coalition(&plan), &plan, None, 500);
         compared[1] += alike(&classic(&plan), &plan, None, 250);
     }
-    assert!(compared.iter().all(|compared| *compared > 20), "hardly any states were alike: {compared:?}");
+    assert!(
+        compared.iter().all(|compared| *compared > 20),
+        "hardly any states were alike: {compared:?}"
+    );
 }
 
 /// Unlimited faults, so that states do not differ in how many are left.
-const WITHOUT_END: FaultBudget =
-    FaultBudget { losses: u8::MAX, crashes: u8::MAX, restarts: true, false_alarms: u8::MAX };
+const WITHOUT_END: FaultBudget = FaultBudget {
+    losses: u8::MAX,
+    crashes: u8::MAX,
+    restarts: true,
+    false_alarms: u8::MAX,
+};
 
 #[test]
 fn states_with_equal_descriptions_behave_alike_under_losses_and_crashes() {
     let mut compared = [0, 0];
     for seed in 0..12 {
         let plan = tiny(seed);
-        let lasting = FaultBudget { restarts: false, ..WITHOUT_END };
-        for budget in [WITHOUT_END, lasting, FaultBudget { false_alarms: 0, ..WITHOUT_END }] {
-            for (position, strategy, most) in [(0, coalition(&plan), 300), (1, classic(&plan), 200)] {
+        let lasting = FaultBudget {
+            restarts: false,
+            ..WITHOUT_END
+        };
+        for budget in [
+            WITHOUT_END,
+            lasting,
+            FaultBudget {
+                false_alarms: 0,
+                ..WITHOUT_END
+            },
+        ] {
+            for (position, strategy, most) in [(0, coalition(&plan), 300), (1, classic(&plan), 200)]
+            {
                 let (strategy, faults) = with_faults(strategy, &plan.instance, budget);
                 compared[position] += alike(&strategy, &plan, Some(faults), most);
             }
         }
     }
-    assert!(compared.iter().all(|compared| *compared > 20), "hardly any states were alike: {compared:?}");
+    assert!(
+        compared.iter().all(|compared| *compared > 20),
+        "hardly any states were alike: {compared:?}"
+    );
 }
 
 #[test]
@@ -151,16 +201,33 @@ fn gossip_that_never_resends_lost_messages_is_refuted() {
     let mut refuted = 0;
     for seed in 0..8 {
         let plan = tiny(seed);
-        let budget = FaultBudget { losses: 1, ..FaultBudget::default() };
+        let budget = FaultBudget {
+            losses: 1,
+            ..FaultBudget::default()
+        };
         let [(faulty, sound), (_, same)] =
             [(); 2].map(|()| with_faults(coalition(&plan), &plan.instance, budget));
         // Instead of the time-out, the sender receives a signal without effect.
-        let forgetful = Faults { overdue: |_| Some(AnyValue::new(Wire::Answered)), ..same };
-        let settings = Settings { schedules: 0, states: 20_000, ..Settings::default() };
-        let [sound, forgetful] = [sound, forgetful]
-            .map(|faults| check(&faulty, &plan, &settings, Some(faults), &Control::default()).finding);
-        assert!(matches!(sound, Finding::Converges | Finding::Undecided), "seed {seed}: {sound:?}");
-        refuted += usize::from(matches!(forgetful, Finding::Disagreement | Finding::SeveralOutcomes));
+        let forgetful = Faults {
+            overdue: |_| Some(AnyValue::new(Wire::Answered)),
+            ..same
+        };
+        let settings = Settings {
+            schedules: 0,
+            states: 20_000,
+            ..Settings::default()
+        };
+        let [sound, forgetful] = [sound, forgetful].map(|faults| {
+            check(&faulty, &plan, &settings, Some(faults), &Control::default()).finding
+        });
+        assert!(
+            matches!(sound, Finding::Converges | Finding::Undecided),
+            "seed {seed}: {sound:?}"
+        );
+        refuted += usize::from(matches!(
+            forgetful,
+            Finding::Disagreement | Finding::SeveralOutcomes
+        ));
     }
     assert!(refuted >= 4, "only {refuted} of 8 were refuted");
 }
@@ -172,8 +239,11 @@ fn path(nodes: usize, requests: usize) -> Plan {
     let mut instance = huddle_samples::named_instance(&container, &request);
     if requests > 1 {
         let nodes = (0..requests).map(RequestId::at).collect();
-        let condition =
-            CompositionCondition { nodes, composition: Composition::Diff, enforce: Enforce::Hard };
+        let condition = CompositionCondition {
+            nodes,
+            composition: Composition::Diff,
+            enforce: Enforce::Hard,
+        };
         instance.conditions.push(Condition::Composition(condition));
     }
     Plan::new("path", instance)
@@ -183,7 +253,12 @@ fn path(nodes: usize, requests: usize) -> Plan {
 /// ends.
 fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64) -> bool {
     let (faulty, faults) = with_faults(strategy, &plan.instance, budget);
-    let rules = Rules { strategy: &faulty, plan, order: LinkOrder::Any, faults: Some(faults) };
+    let rules = Rules {
+        strategy: &faulty,
+        plan,
+        order: LinkOrder::Any,
+        faults: Some(faults),
+    };
     let mut model = Convergence::new(&rules, true);
     let mut graph = Graph::new(model.start());
     while !graph.explored().whole && graph.explored().expanded < states {
@@ -194,41 +269,89 @@ fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64)
         // This panics if the run ends with other views.
         model.run_to(&graph.way_to(ending.state), ending);
     }
-    found.keys().all(|views| agree(&plan.instance.container, views))
+    found
+        .keys()
+        .all(|views| agree(&plan.instance.container, views))
 }
 
 #[test]
 fn a_run_replayed_event_by_event_ends_as_it_was_explored() {
-    let one_loss = FaultBudget { losses: 1, ..FaultBudget::default() };
-    let one_crash = FaultBudget { crashes: 1, ..FaultBudget::default() };
-    let one_restart = FaultBudget { restarts: true, ..one_crash };
-    let one_alarm = FaultBudget { false_alarms: 1, ..FaultBudget::default() };
-    let one_of_each = FaultBudget { losses: 1, false_alarms: 1, ..one_restart };
-    let paths =
-        [(path(3, 1), one_restart), (path(4, 2), one_loss), (path(3, 2), one_loss), (path(3, 1), one_alarm)];
+    let one_loss = FaultBudget {
+        losses: 1,
+        ..FaultBudget::default()
+    };
+    let one_crash = FaultBudget {
+        crashes: 1,
+        ..FaultBudget::default()
+    };
+    let one_restart = FaultBudget {
+        restarts: true,
+        ..one_crash
+    };
+    let one_alarm = FaultBudget {
+        false_alarms: 1,
+        ..FaultBudget::default()
+    };
+    let one_of_each = FaultBudget {
+        losses: 1,
+        false_alarms: 1,
+        ..one_restart
+    };
+    let paths = [
+        (path(3, 1), one_restart),
+        (path(4, 2), one_loss),
+        (path(3, 2), one_loss),
+        (path(3, 1), one_alarm),
+    ];
     let budgets = [one_loss, one_crash, one_restart, one_alarm, one_of_each];
     let drawn = (0..10).map(|seed| (tiny(seed), budgets[seed as usize % 5]));
-    let (paths, drawn) = (paths.into_iter().zip(iter::repeat(10_000)), drawn.zip(iter::repeat(1_000)));
+    let (paths, drawn) = (
+        paths.into_iter().zip(iter::repeat(10_000)),
+        drawn.zip(iter::repeat(1_000)),
+    );
     for ((plan, budget), states) in paths.chain(drawn) {
-        assert!(replays(coalition(&plan), &plan, budget, states), "{}: {budget:?}", plan.name);
+        assert!(
+            replays(coalition(&plan), &plan, budget, states),
+            "{}: {budget:?}",
+            plan.name
+        );
         replays(classic(&plan), &plan, budget, states / 10);
     }
 }
 
 #[test]
 fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
-    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
+    let lasting = FaultBudget {
+        losses: 1,
+        crashes: 1,
+        ..FaultBudget::default()
+    };
     let budgets = [
         lasting,
-        FaultBudget { restarts: true, ..lasting },
-        FaultBudget { losses: 2, false_alarms: 1, ..FaultBudget::default() },
+        FaultBudget {
+            restarts: true,
+            ..lasting
+        },
+        FaultBudget {
+            losses: 2,
+            false_alarms: 1,
+            ..FaultBudget::default()
+        },
     ];
     let (plan, makers) = (path(2, 2), [coalition, classic]);
-    for (budget, make, order, pruned) in
-        iproduct!(budgets, makers, [LinkOrder::Any, LinkOrder::Fifo], [true, false])
-    {
+    for (budget, make, order, pruned) in iproduct!(
+        budgets,
+        makers,
+        [LinkOrder::Any, LinkOrder::Fifo],
+        [true, false]
+    ) {
         let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
-        let rules = Rules { strategy: &strategy, plan: &plan, order, faults: Some(faults) };
+        let rules = Rules {
+            strategy: &strategy,
+            plan: &plan,
+            order,
+            faults: Some(faults),
+        };
         let mut model = Convergence::new(&rules, pruned);
         let mut graph = Graph::new(model.start());
         while !graph.explored().whole && graph.explored().states < 1_000 {
@@ -239,69 +362,133 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
             let (run, _) = model.follow(&graph.way_to(state));
             // A single run keeps the messages without effect, so only a graph that is not pruned has the same keys.
             let key = run.faults.key_of(run.key().expect("it can be described"));
-            assert!(pruned || graph.find(key) == Some(state), "{budget:?}, {order:?}: {:?}", run.steps);
+            assert!(
+                pruned || graph.find(key) == Some(state),
+                "{budget:?}, {order:?}: {:?}",
+                run.steps
+            );
         }
     }
 }
 
 #[test]
 fn batches_give_a_state_one_edge_for_each_state_that_any_of_its_bursts_leads_to() {
-    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
-    let budgets = [lasting, FaultBudget { restarts: true, false_alarms: 1, ..lasting }];
+    let lasting = FaultBudget {
+        losses: 1,
+        crashes: 1,
+        ..FaultBudget::default()
+    };
+    let budgets = [
+        lasting,
+        FaultBudget {
+            restarts: true,
+            false_alarms: 1,
+            ..lasting
+        },
+    ];
     // Open states of five nodes are kept in another form than smaller ones.
     let plans = (0..4).map(tiny).chain([path(5, 1)]).enumerate();
     for ((number, plan), budget, make) in iproduct!(plans, budgets, [coalition, classic]) {
         let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
-        let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults: Some(faults) };
+        let rules = Rules {
+            strategy: &strategy,
+            plan: &plan,
+            order: LinkOrder::Any,
+            faults: Some(faults),
+        };
         let mut model = Convergence::new(&rules, true);
         let mut graph = Graph::new(model.start());
         while !graph.explored().whole && graph.explored().expanded < 300 {
             assert!(graph.expand(&mut model, 256, |_| false).is_none());
         }
         for state in &graph.expanded {
-            let expected = model.keys_after(&graph.way_to(*state)).into_iter().map(|key| graph.find(key));
+            let expected = model
+                .keys_after(&graph.way_to(*state))
+                .into_iter()
+                .map(|key| graph.find(key));
             let edges = graph.successors(*state).iter().copied().map(Some);
-            assert!(edges.eq(expected.unique()), "plan {number}, {budget:?}, state {state}");
+            assert!(
+                edges.eq(expected.unique()),
+                "plan {number}, {budget:?}, state {state}"
+            );
         }
     }
 }
 
 #[test]
 fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
-    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
+    let lasting = FaultBudget {
+        losses: 1,
+        crashes: 1,
+        ..FaultBudget::default()
+    };
     let (mut fair, mut ruled_out) = (0, 0);
-    for (seed, budget, pruned) in iproduct!(0..40, [FaultBudget::default(), lasting], [true, false]) {
+    for (seed, budget, pruned) in iproduct!(0..40, [FaultBudget::default(), lasting], [true, false])
+    {
         let plan = tiny(seed);
         let (strategy, faults) = with_faults(classic(&plan), &plan.instance, budget);
-        let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults: Some(faults) };
+        let rules = Rules {
+            strategy: &strategy,
+            plan: &plan,
+            order: LinkOrder::Any,
+            faults: Some(faults),
+        };
         let mut model = Convergence::new(&rules, pruned);
         let mut graph = Graph::new(model.start());
         while !graph.explored().whole && graph.explored().states < 1_000 {
             assert!(graph.expand(&mut model, 64, |_| false).is_none());
         }
-        for component in components(&graph, &mut Default::default()).iter().filter(|_| graph.explored().whole)
+        for component in components(&graph, &mut Default::default())
+            .iter()
+            .filter(|_| graph.explored().whole)
         {
-            let is_fair = component.iter().any(|entry| model.go_round(&graph, component, *entry).is_some());
+            let is_fair = component
+                .iter()
+                .any(|entry| model.go_round(&graph, component, *entry).is_some());
             let may_stay = model.may_stay_in(&graph, component);
-            assert!(may_stay || !is_fair, "seed {seed}, {budget:?}, {component:?}");
+            assert!(
+                may_stay || !is_fair,
+                "seed {seed}, {budget:?}, {component:?}"
+            );
             fair += usize::from(is_fair);
             ruled_out += usize::from(!may_stay);
         }
     }
-    assert!(fair >= 3 && ruled_out >= 10, "only {fair} were fair, and {ruled_out} were ruled out");
+    assert!(
+        fair >= 3 && ruled_out >= 10,
+        "only {fair} were fair, and {ruled_out} were ruled out"
+    );
 }
 
 #[test]
 fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
-    let lasting = FaultBudget { losses: 1, crashes: 1, ..FaultBudget::default() };
-    let plans = (0..12).map(tiny).chain([path(3, 2), path(4, 2), path(5, 1), path(6, 2)]);
+    let lasting = FaultBudget {
+        losses: 1,
+        crashes: 1,
+        ..FaultBudget::default()
+    };
+    let plans = (0..12)
+        .map(tiny)
+        .chain([path(3, 2), path(4, 2), path(5, 1), path(6, 2)]);
     let (mut turns, mut findings) = ([0, 0], BTreeSet::new());
-    for (plan, budget, make) in iproduct!(plans, [FaultBudget::default(), lasting], [coalition, classic]) {
+    for (plan, budget, make) in iproduct!(
+        plans,
+        [FaultBudget::default(), lasting],
+        [coalition, classic]
+    ) {
         let [alone, together] = [false, true].map(|has_thread| {
             let (strategy, faults) = with_faults(make(&plan), &plan.instance, budget);
-            let (strategy, faults) =
-                if budget.is_empty() { (make(&plan), None) } else { (strategy, Some(faults)) };
-            let rules = Rules { strategy: &strategy, plan: &plan, order: LinkOrder::Any, faults };
+            let (strategy, faults) = if budget.is_empty() {
+                (make(&plan), None)
+            } else {
+                (strategy, Some(faults))
+            };
+            let rules = Rules {
+                strategy: &strategy,
+                plan: &plan,
+                order: LinkOrder::Any,
+                faults,
+            };
             let (mut model, mut checked) = (Convergence::new(&rules, true), Checked::default());
             let mut graph = Graph::new(model.start());
             loop {
@@ -311,28 +498,57 @@ fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
                 if model.conclude(&graph, is_last, &mut checked) || is_last {
                     break;
                 }
-                graph.expand(&mut model, 8, |successors| has_thread && states + successors < 8_000);
+                graph.expand(&mut model, 8, |successors| {
+                    has_thread && states + successors < 8_000
+                });
                 turns[usize::from(has_thread)] += 1;
             }
             findings.insert(checked.finding.name());
-            let state = |state: &StateId| (*state, graph.successors(*state).to_vec(), graph.way_to(*state));
-            (format!("{checked:?}"), Vec::from_iter(graph.expanded.iter().map(state)))
+            let state = |state: &StateId| {
+                (
+                    *state,
+                    graph.successors(*state).to_vec(),
+                    graph.way_to(*state),
+                )
+            };
+            (
+                format!("{checked:?}"),
+                Vec::from_iter(graph.expanded.iter().map(state)),
+            )
         });
         assert_eq!(alone.0, together.0, "{budget:?}");
         assert!(alone.1 == together.1, "the graphs differ with {budget:?}");
     }
-    assert!(turns[0] > 3 * turns[1], "the second thread was hardly used: {turns:?}");
+    assert!(
+        turns[0] > 3 * turns[1],
+        "the second thread was hardly used: {turns:?}"
+    );
     assert!(findings.len() >= 3, "only {findings:?}");
 }
 
 #[test]
 fn a_bare_node_remembers_the_fates_of_early_and_of_late_messages() {
     let plan = tiny(0);
-    let rules = Rules { strategy: &coalition(&plan), plan: &plan, order: LinkOrder::Any, faults: None };
+    let rules = Rules {
+        strategy: &coalition(&plan),
+        plan: &plan,
+        order: LinkOrder::Any,
+        faults: None,
+    };
     let mut bare = Bare::new(Run::new(&rules).locals[0].clone(), 0, &rules);
-    let fates = [Some(Fate::Spent), None, Some(Fate::Awaited), Some(Fate::Absorbed(7)), None];
+    let fates = [
+        Some(Fate::Spent),
+        None,
+        Some(Fate::Awaited),
+        Some(Fate::Absorbed(7)),
+        None,
+    ];
     let fate = |message: u32| fates[message as usize % fates.len()];
-    (0..5_000).rev().for_each(|message| fate(message).into_iter().for_each(|it| bare.add_fate(message, it)));
+    (0..5_000).rev().for_each(|message| {
+        fate(message)
+            .into_iter()
+            .for_each(|it| bare.add_fate(message, it))
+    });
     assert!((0..5_000).all(|message| bare.fate(message) == fate(message)));
     assert!(bare.fate(5_000).is_none());
 }

@@ -21,7 +21,10 @@ pub struct Allowance {
 
 impl Default for Allowance {
     fn default() -> Self {
-        Self { faults: MOST_DRAWN, cut_off: MOST_CUT_OFF }
+        Self {
+            faults: MOST_DRAWN,
+            cut_off: MOST_CUT_OFF,
+        }
     }
 }
 
@@ -29,10 +32,14 @@ impl Allowance {
     /// Counts a fault.
     fn take(&mut self, fault: &Fault) -> Result<(), String> {
         let few = |most| format!("`events` draw more than {most}; use a lower rate");
-        self.faults = self.faults.checked_sub(1).ok_or_else(|| few(format!("{MOST_DRAWN} events")))?;
+        self.faults = self
+            .faults
+            .checked_sub(1)
+            .ok_or_else(|| few(format!("{MOST_DRAWN} events")))?;
         if let Fault::Partition(side) = fault {
             let rest = self.cut_off.checked_sub(side.len());
-            self.cut_off = rest.ok_or_else(|| few(format!("{MOST_CUT_OFF} nodes into partitions")))?;
+            self.cut_off =
+                rest.ok_or_else(|| few(format!("{MOST_CUT_OFF} nodes into partitions")))?;
         }
         Ok(())
     }
@@ -51,14 +58,20 @@ pub fn faults(
 ) -> Result<Vec<FaultEvent>, String> {
     let mut events = Vec::new();
     let mut at = churn.from as f64;
-    let nodes: Vec<ContainerId> =
-        if churn.nodes.is_empty() { container.nodes().collect() } else { churn.nodes.clone() };
+    let nodes: Vec<ContainerId> = if churn.nodes.is_empty() {
+        container.nodes().collect()
+    } else {
+        churn.nodes.clone()
+    };
     // Each link is as likely as any other, however many links its ends have. A node is a pair with itself.
     let candidates: Vec<(ContainerId, ContainerId)> = match churn.kind {
         ChurnKind::Link => {
             let ends = |node: &ContainerId| {
                 let node = *node;
-                container.neighbours(node).iter().map(move |other| (node.min(*other), node.max(*other)))
+                container
+                    .neighbours(node)
+                    .iter()
+                    .map(move |other| (node.min(*other), node.max(*other)))
             };
             nodes.iter().flat_map(ends).ordered().dedup().collect()
         }
@@ -74,8 +87,15 @@ pub fn faults(
         let drawn = candidates[below(candidates.len() as u64, bits(1)) as usize];
         let fault = fault(&churn.kind, drawn, container, bits(2));
         allowance.take(&fault)?;
-        let lasts = churn.lasts.as_ref().map(|lasts| sample_distribution(lasts, bits(3)));
-        events.push(FaultEvent { at: at as Nanos, fault, lasts });
+        let lasts = churn
+            .lasts
+            .as_ref()
+            .map(|lasts| sample_distribution(lasts, bits(3)));
+        events.push(FaultEvent {
+            at: at as Nanos,
+            fault,
+            lasts,
+        });
     }
     Ok(events)
 }
@@ -95,7 +115,10 @@ fn fault(
         ChurnKind::Partition { hops } => Fault::Partition(within(container, node, *hops)),
         ChurnKind::Attribute { name, values } => {
             let value = values[below(values.len() as u64, bits) as usize].clone();
-            Fault::Attributes { node, values: BTreeMap::from([(name.clone(), Some(value))]) }
+            Fault::Attributes {
+                node,
+                values: BTreeMap::from([(name.clone(), Some(value))]),
+            }
         }
     }
 }
@@ -104,7 +127,10 @@ fn fault(
 /// not depend on the gossip overlay.
 fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerId> {
     let reached = container.by_hops(node, |link| !container.is_shortcut(link));
-    let mut near: Vec<_> = reached.take_while(|(_, away)| *away <= hops).map(|(node, _)| node).collect();
+    let mut near: Vec<_> = reached
+        .take_while(|(_, away)| *away <= hops)
+        .map(|(node, _)| node)
+        .collect();
     near.order();
     near
 }
@@ -118,32 +144,67 @@ mod tests {
     fn all_links_fail_equally_often() {
         // A link to a leaf was once drawn three times as often as the one between the two hubs.
         let mut builder = ContainerBuilder::default();
-        let nodes: Vec<ContainerId> = (0..10).map(|node| builder.node(format!("n{node}"))).collect();
+        let nodes: Vec<ContainerId> = (0..10)
+            .map(|node| builder.node(format!("n{node}")))
+            .collect();
         (1..10).for_each(|node| builder.undirected(nodes[usize::from(node > 5)], nodes[node]));
         let (kind, nodes) = (ChurnKind::Link, Vec::new());
-        let churn = Churn { per_second: 9_000.0, from: 0, until: SECOND, kind, lasts: None, nodes };
+        let churn = Churn {
+            per_second: 9_000.0,
+            from: 0,
+            until: SECOND,
+            kind,
+            lasts: None,
+            nodes,
+        };
         let events = faults(&churn, 0, &builder.build(), 7, &mut Allowance::default()).unwrap();
-        let counts = events.iter().counts_by(|event| format!("{:?}", event.fault));
-        assert!(counts.len() == 9 && counts.values().all(|count| (880..1_120).contains(count)), "{counts:?}");
+        let counts = events
+            .iter()
+            .counts_by(|event| format!("{:?}", event.fault));
+        assert!(
+            counts.len() == 9 && counts.values().all(|count| (880..1_120).contains(count)),
+            "{counts:?}"
+        );
     }
 
     fn drawn(kind: ChurnKind, mut allowance: Allowance) -> Result<usize, String> {
         let mut builder = ContainerBuilder::default();
-        let nodes: Vec<ContainerId> = (0..10).map(|node| builder.node(format!("n{node}"))).collect();
-        nodes.windows(2).for_each(|pair| builder.undirected(pair[0], pair[1]));
-        let churn = Churn { per_second: 100.0, from: 0, until: SECOND, kind, lasts: None, nodes: Vec::new() };
+        let nodes: Vec<ContainerId> = (0..10)
+            .map(|node| builder.node(format!("n{node}")))
+            .collect();
+        nodes
+            .windows(2)
+            .for_each(|pair| builder.undirected(pair[0], pair[1]));
+        let churn = Churn {
+            per_second: 100.0,
+            from: 0,
+            until: SECOND,
+            kind,
+            lasts: None,
+            nodes: Vec::new(),
+        };
         faults(&churn, 0, &builder.build(), 7, &mut allowance).map(|events| events.len())
     }
 
     #[test]
     fn links_fail_at_their_rate_although_most_nodes_have_none() {
         let mut builder = ContainerBuilder::default();
-        let nodes: Vec<ContainerId> = (0..10).map(|node| builder.node(format!("n{node}"))).collect();
+        let nodes: Vec<ContainerId> = (0..10)
+            .map(|node| builder.node(format!("n{node}")))
+            .collect();
         builder.undirected(nodes[0], nodes[1]);
         let kind = ChurnKind::Link;
-        let churn =
-            Churn { per_second: 1_000.0, from: 0, until: SECOND, kind, lasts: None, nodes: Vec::new() };
-        let count = faults(&churn, 0, &builder.build(), 7, &mut Allowance::default()).unwrap().len();
+        let churn = Churn {
+            per_second: 1_000.0,
+            from: 0,
+            until: SECOND,
+            kind,
+            lasts: None,
+            nodes: Vec::new(),
+        };
+        let count = faults(&churn, 0, &builder.build(), 7, &mut Allowance::default())
+            .unwrap()
+            .len();
         assert!((900..1_100).contains(&count), "{count}");
     }
 
@@ -152,12 +213,48 @@ mod tests {
         let crash = || ChurnKind::Crash { memory: false };
         let count = drawn(crash(), Allowance::default()).unwrap();
         assert!((50..200).contains(&count), "{count}");
-        assert_eq!(drawn(crash(), Allowance { faults: count, cut_off: 0 }), Ok(count));
-        let few = drawn(crash(), Allowance { faults: count - 1, cut_off: 0 }).unwrap_err();
-        assert_eq!(few, "`events` draw more than 1000000 events; use a lower rate");
+        assert_eq!(
+            drawn(
+                crash(),
+                Allowance {
+                    faults: count,
+                    cut_off: 0
+                }
+            ),
+            Ok(count)
+        );
+        let few = drawn(
+            crash(),
+            Allowance {
+                faults: count - 1,
+                cut_off: 0,
+            },
+        )
+        .unwrap_err();
+        assert_eq!(
+            few,
+            "`events` draw more than 1000000 events; use a lower rate"
+        );
         let whole = ChurnKind::Partition { hops: 9 };
-        let count = drawn(whole.clone(), Allowance { faults: count, cut_off: 10 * count }).unwrap();
-        let wide = drawn(whole, Allowance { faults: count, cut_off: 10 * count - 1 }).unwrap_err();
-        assert_eq!(wide, "`events` draw more than 20000000 nodes into partitions; use a lower rate");
+        let count = drawn(
+            whole.clone(),
+            Allowance {
+                faults: count,
+                cut_off: 10 * count,
+            },
+        )
+        .unwrap();
+        let wide = drawn(
+            whole,
+            Allowance {
+                faults: count,
+                cut_off: 10 * count - 1,
+            },
+        )
+        .unwrap_err();
+        assert_eq!(
+            wide,
+            "`events` draw more than 20000000 nodes into partitions; use a lower rate"
+        );
     }
 }

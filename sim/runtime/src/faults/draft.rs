@@ -31,17 +31,28 @@ const ABSENT: usize = usize::MAX;
 pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
     let (mut events, mut allowance) = (plan.faults.events.clone(), churn::Allowance::default());
     for (entry, churn) in plan.faults.churn.iter().enumerate() {
-        events.extend(churn::faults(churn, entry, &plan.instance.container, seed, &mut allowance)?);
+        events.extend(churn::faults(
+            churn,
+            entry,
+            &plan.instance.container,
+            seed,
+            &mut allowance,
+        )?);
     }
     // When each fault begins and ends. At the same time, faults keep the order of the scenario.
     let mut moments = Vec::new();
     for (number, event) in events.iter().enumerate() {
         use Fault::{Crash, Drain, Leave, LinkDown, Partition, Pause};
-        let can_last =
-            matches!(event.fault, Crash(_) | Leave(_) | Pause(_) | Drain(_) | LinkDown(..) | Partition(_));
+        let can_last = matches!(
+            event.fault,
+            Crash(_) | Leave(_) | Pause(_) | Drain(_) | LinkDown(..) | Partition(_)
+        );
         moments.push((event.at, number, false));
         moments.extend(
-            event.lasts.filter(|_| can_last).map(|lasts| (event.at.saturating_add(lasts), number, true)),
+            event
+                .lasts
+                .filter(|_| can_last)
+                .map(|lasts| (event.at.saturating_add(lasts), number, true)),
         );
     }
     moments.order_by_key(|(at, ..)| *at);
@@ -49,7 +60,11 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
     for (at, number, is_end) in moments {
         draft.timeline.last = at;
         let fault = &events[number].fault;
-        if is_end { draft.end(number, fault)? } else { draft.begin(number, fault)? }
+        if is_end {
+            draft.end(number, fault)?
+        } else {
+            draft.begin(number, fault)?
+        }
     }
     draft.finish()
 }
@@ -84,8 +99,10 @@ struct Draft<'a> {
 impl<'a> Draft<'a> {
     /// The beginning of a run.
     fn new(plan: &'a Plan) -> Self {
-        let mut timeline =
-            FaultTimeline { problems: vec![Arc::clone(&plan.instance)], ..FaultTimeline::default() };
+        let mut timeline = FaultTimeline {
+            problems: vec![Arc::clone(&plan.instance)],
+            ..FaultTimeline::default()
+        };
         for node in plan.faults.absent() {
             timeline.absent.insert(node);
             timeline.nodes.entry(node).or_default().begin(0);
@@ -110,18 +127,35 @@ impl<'a> Draft<'a> {
         match *fault {
             Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node) => {
                 if self.add_cause(Outage::Node(node), number) {
-                    self.timeline.nodes.entry(node).or_default().begin(self.timeline.last);
-                    self.add_step(node, Step::Down { leaves: matches!(fault, Fault::Leave(_)) });
+                    self.timeline
+                        .nodes
+                        .entry(node)
+                        .or_default()
+                        .begin(self.timeline.last);
+                    self.add_step(
+                        node,
+                        Step::Down {
+                            leaves: matches!(fault, Fault::Leave(_)),
+                        },
+                    );
                 }
             }
             Fault::Restart { node, memory } => self.start(node, memory),
             Fault::Join(node) => self.start(node, false),
-            Fault::LinkDown(from, to) => {
-                self.pair(from, to).into_iter().for_each(|pair| self.cut(pair, number))
-            }
+            Fault::LinkDown(from, to) => self
+                .pair(from, to)
+                .into_iter()
+                .for_each(|pair| self.cut(pair, number)),
             Fault::LinkUp(from, to) => {
-                let Some(pair) = self.pair(from, to) else { return Ok(()) };
-                for cause in self.causes.get(&Outage::Link(pair)).cloned().unwrap_or_default() {
+                let Some(pair) = self.pair(from, to) else {
+                    return Ok(());
+                };
+                for cause in self
+                    .causes
+                    .get(&Outage::Link(pair))
+                    .cloned()
+                    .unwrap_or_default()
+                {
                     if !self.partitions.contains_key(&cause) {
                         self.mend(pair, cause);
                     }
@@ -131,7 +165,9 @@ impl<'a> Draft<'a> {
                 let (container, side) = (self.container, FxHashSet::from_iter(side));
                 let links = side.iter().flat_map(|node| container.links(**node));
                 let border = links.filter(|link| !side.contains(&container.target(*link)));
-                let border: Vec<LinkId> = border.map(|link| link.min(container.reverse(link))).collect();
+                let border: Vec<LinkId> = border
+                    .map(|link| link.min(container.reverse(link)))
+                    .collect();
                 border.iter().for_each(|pair| self.cut(*pair, number));
                 self.partitions.insert(number, border);
             }
@@ -140,34 +176,53 @@ impl<'a> Draft<'a> {
                     border.into_iter().for_each(|pair| self.mend(pair, number));
                 }
             }
-            Fault::Drain(node) if self.add_cause(Outage::Resources(node), number) => self.drain(node)?,
+            Fault::Drain(node) if self.add_cause(Outage::Resources(node), number) => {
+                self.drain(node)?
+            }
             Fault::Drain(_) => {}
             Fault::Attributes { node, ref values } => {
                 for (attribute, value) in values {
                     // A drained node has its resources later.
-                    match self.drained.get_mut(&node).and_then(|amounts| amounts.get_mut(attribute)) {
+                    match self
+                        .drained
+                        .get_mut(&node)
+                        .and_then(|amounts| amounts.get_mut(attribute))
+                    {
                         Some(kept) => kept.clone_from(value),
-                        None => self.problem()?.container.set_attribute(node, attribute, value.clone()),
+                        None => {
+                            self.problem()?
+                                .container
+                                .set_attribute(node, attribute, value.clone())
+                        }
                     }
                 }
                 self.tell(node);
                 // Bids for jobs do not say where a node is. Whoever awards a job looks that up.
-                let relates = |name: &String| self.plan.workload().is_some_and(|it| it.relates_by(name));
-                let is_looked_up =
-                    self.plan.bidding.strategy == ContractNet::spec().name && values.keys().any(relates);
+                let relates =
+                    |name: &String| self.plan.workload().is_some_and(|it| it.relates_by(name));
+                let is_looked_up = self.plan.bidding.strategy == ContractNet::spec().name
+                    && values.keys().any(relates);
                 // Neither do bids for a request say which places count for `spread`.
                 let is_spread = |condition: &Condition| match condition {
-                    Condition::Composition(it) => matches!(it.composition, Composition::Spread { .. }),
+                    Condition::Composition(it) => {
+                        matches!(it.composition, Composition::Spread { .. })
+                    }
                     _ => false,
                 };
-                let mut conditions = self.timeline.problems.last().into_iter().flat_map(|it| &it.conditions);
+                let mut conditions = self
+                    .timeline
+                    .problems
+                    .last()
+                    .into_iter()
+                    .flat_map(|it| &it.conditions);
                 if is_looked_up || conditions.any(is_spread) {
                     self.container.nodes().for_each(|node| self.tell(node));
                 }
             }
             Fault::Request(ref change) => {
                 let problem = self.problem()?;
-                (problem.request, problem.conditions) = (change.request.clone(), change.conditions.clone());
+                (problem.request, problem.conditions) =
+                    (change.request.clone(), change.conditions.clone());
                 self.container.nodes().for_each(|node| self.tell(node));
             }
         }
@@ -178,7 +233,9 @@ impl<'a> Draft<'a> {
     fn end(&mut self, number: usize, fault: &Fault) -> Result<(), String> {
         match *fault {
             Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node) => {
-                let Some(causes) = self.causes.get_mut(&Outage::Node(node)) else { return Ok(()) };
+                let Some(causes) = self.causes.get_mut(&Outage::Node(node)) else {
+                    return Ok(());
+                };
                 let is_cause = causes.remove(&number);
                 if is_cause && !matches!(fault, Fault::Pause(_)) {
                     self.erased.insert(node);
@@ -190,14 +247,16 @@ impl<'a> Draft<'a> {
             Fault::Drain(node) if self.remove_cause(Outage::Resources(node), number) => {
                 let amounts = self.drained.remove(&node).unwrap_or_default();
                 let container = &mut self.problem()?.container;
-                for (resource, amount) in amounts.into_iter().filter(|(_, amount)| amount.is_some()) {
+                for (resource, amount) in amounts.into_iter().filter(|(_, amount)| amount.is_some())
+                {
                     container.set_attribute(node, &resource, amount);
                 }
                 self.tell(node);
             }
-            Fault::LinkDown(from, to) => {
-                self.pair(from, to).into_iter().for_each(|pair| self.mend(pair, number))
-            }
+            Fault::LinkDown(from, to) => self
+                .pair(from, to)
+                .into_iter()
+                .for_each(|pair| self.mend(pair, number)),
             Fault::Partition(_) => {
                 self.partitions
                     .remove(&number)
@@ -219,20 +278,30 @@ impl<'a> Draft<'a> {
 
     /// Returns whether the outage ends with this fault.
     fn remove_cause(&mut self, outage: Outage, number: usize) -> bool {
-        let was_last =
-            self.causes.get_mut(&outage).is_some_and(|causes| causes.remove(&number) && causes.is_empty());
+        let was_last = self
+            .causes
+            .get_mut(&outage)
+            .is_some_and(|causes| causes.remove(&number) && causes.is_empty());
         was_last && self.causes.remove(&outage).is_some()
     }
 
     fn add_step(&mut self, node: ContainerId, step: Step) {
-        self.timeline.steps.push(NodeStep { at: self.timeline.last, node, step });
+        self.timeline.steps.push(NodeStep {
+            at: self.timeline.last,
+            node,
+            step,
+        });
     }
 
     /// Brings up a node that is down, whatever keeps it down.
     fn start(&mut self, node: ContainerId, memory: bool) {
         if self.causes.remove(&Outage::Node(node)).is_some() {
             self.erased.remove(&node);
-            self.timeline.nodes.entry(node).or_default().end(self.timeline.last);
+            self.timeline
+                .nodes
+                .entry(node)
+                .or_default()
+                .end(self.timeline.last);
             self.add_step(node, Step::Up { memory });
             self.told.remove(&node);
             self.tell(node);
@@ -241,24 +310,38 @@ impl<'a> Draft<'a> {
 
     /// The lower of the two directed links between two nodes, if they are neighbours.
     fn pair(&self, from: ContainerId, to: ContainerId) -> Option<LinkId> {
-        self.container.link(from, to).map(|link| link.min(self.container.reverse(link)))
+        self.container
+            .link(from, to)
+            .map(|link| link.min(self.container.reverse(link)))
     }
 
     fn cut(&mut self, pair: LinkId, number: usize) {
         if self.add_cause(Outage::Link(pair), number) {
-            self.timeline.links.entry(pair).or_default().begin(self.timeline.last);
+            self.timeline
+                .links
+                .entry(pair)
+                .or_default()
+                .begin(self.timeline.last);
         }
     }
 
     fn mend(&mut self, pair: LinkId, number: usize) {
         if self.remove_cause(Outage::Link(pair), number) {
-            self.timeline.links.entry(pair).or_default().end(self.timeline.last);
+            self.timeline
+                .links
+                .entry(pair)
+                .or_default()
+                .end(self.timeline.last);
         }
     }
 
     /// Takes all resources from a node.
     fn drain(&mut self, node: ContainerId) -> Result<(), String> {
-        let resources = self.plan.workload().into_iter().flat_map(|workload| &workload.resources);
+        let resources = self
+            .plan
+            .workload()
+            .into_iter()
+            .flat_map(|workload| &workload.resources);
         let (container, mut amounts) = (&mut self.problem()?.container, BTreeMap::new());
         for resource in resources {
             let amount = container.attribute(node, &resource.name).cloned();
@@ -274,7 +357,12 @@ impl<'a> Draft<'a> {
 
     /// The problem from now on. All changes at one moment make one version.
     fn problem(&mut self) -> Result<&mut Instance, String> {
-        let FaultTimeline { problems, changes, last: now, .. } = &mut self.timeline;
+        let FaultTimeline {
+            problems,
+            changes,
+            last: now,
+            ..
+        } = &mut self.timeline;
         if changes.last() != Some(now) {
             let nodes = self.container.len();
             // The first problem is not a change.
@@ -288,7 +376,9 @@ impl<'a> Draft<'a> {
             changes.push(*now);
             problems.extend(problems.last().cloned());
         }
-        Ok(Arc::make_mut(problems.last_mut().expect("a run starts with a problem")))
+        Ok(Arc::make_mut(
+            problems.last_mut().expect("a run starts with a problem"),
+        ))
     }
 
     /// Tells a node that is up about the latest problem, once.
@@ -296,8 +386,16 @@ impl<'a> Draft<'a> {
         let problem = self.timeline.problems.len() as u32 - 1;
         if problem > 0 && !self.causes.contains_key(&Outage::Node(node)) && self.told.insert(node) {
             self.add_step(node, Step::ProblemChanged(problem));
-            let FaultTimeline { nodes, told_at_start, last: now, .. } = &mut self.timeline;
-            if nodes.get(&node).and_then(|outages| outages.spans().last()).is_some_and(|(_, end)| end == now)
+            let FaultTimeline {
+                nodes,
+                told_at_start,
+                last: now,
+                ..
+            } = &mut self.timeline;
+            if nodes
+                .get(&node)
+                .and_then(|outages| outages.spans().last())
+                .is_some_and(|(_, end)| end == now)
             {
                 told_at_start.insert((*now, node));
             }
@@ -306,36 +404,69 @@ impl<'a> Draft<'a> {
 
     /// Finds out what is left at the end. Refuses timelines in which a node restarts more often than its incarnation number can count.
     fn finish(self) -> Result<FaultTimeline, String> {
-        let Self { plan, container, mut timeline, .. } = self;
-        let (mut restarts, most) = (FxHashMap::<ContainerId, usize>::default(), usize::from(u16::MAX));
-        for step in timeline.steps.iter().filter(|step| step.step == Step::Up { memory: false }) {
+        let Self {
+            plan,
+            container,
+            mut timeline,
+            ..
+        } = self;
+        let (mut restarts, most) = (
+            FxHashMap::<ContainerId, usize>::default(),
+            usize::from(u16::MAX),
+        );
+        for step in timeline
+            .steps
+            .iter()
+            .filter(|step| step.step == Step::Up { memory: false })
+        {
             *restarts.entry(step.node).or_default() += 1;
         }
-        if let Some((node, _)) = restarts.into_iter().filter(|(_, count)| *count > most).min() {
+        if let Some((node, _)) = restarts
+            .into_iter()
+            .filter(|(_, count)| *count > most)
+            .min()
+        {
             return Err(format!(
                 "`events` restart `{}` without memory more than {most} times",
                 container.name(node)
             ));
         }
-        timeline.problems.iter_mut().skip(1).for_each(|problem| Arc::make_mut(problem).find_places());
+        timeline
+            .problems
+            .iter_mut()
+            .skip(1)
+            .for_each(|problem| Arc::make_mut(problem).find_places());
         // Nothing happens after the time limit, so a request is judged by what is there then.
         let limit = plan.run.until.time;
         let is_cut_short = limit < timeline.last && matches!(plan.work, Work::Request);
         let is_any_up = || container.nodes().any(|node| !timeline.is_down(node, limit));
-        let end = if is_cut_short && is_any_up() { limit } else { FaultTimeline::END };
+        let end = if is_cut_short && is_any_up() {
+            limit
+        } else {
+            FaultTimeline::END
+        };
         let is_alive = |node| !timeline.is_down(node, end);
         let carries = |link: LinkId| !timeline.is_cut(container, link, end, end);
         let last = &timeline.problems[timeline.problems.len() - 1];
-        let last = if is_cut_short { timeline.problem(limit) } else { last };
+        let last = if is_cut_short {
+            timeline.problem(limit)
+        } else {
+            last
+        };
         let (judged, left) = what_is_left(last, is_alive, carries);
         // What becomes of jobs and entities can be said even if no node is left. If that depends on the seed, it is a result and not a mistake.
         let is_mistake = matches!(plan.work, Work::Request) && plan.faults.churn.is_empty();
         if judged.all().is_empty() && !container.is_empty() && is_mistake {
             return Err(
-                "no container node is alive at the end of `events`: there is nothing to judge".to_owned()
+                "no container node is alive at the end of `events`: there is nothing to judge"
+                    .to_owned(),
             );
         }
-        Ok(FaultTimeline { judged, left, ..timeline })
+        Ok(FaultTimeline {
+            judged,
+            left,
+            ..timeline
+        })
     }
 }
 

@@ -55,26 +55,43 @@ impl NodeChange {
     }
 
     fn is_loss(self) -> bool {
-        matches!(self, Self::Crashes | Self::Leaves | Self::Drained | Self::Shrinks)
+        matches!(
+            self,
+            Self::Crashes | Self::Leaves | Self::Drained | Self::Shrinks
+        )
     }
 }
 
 /// All that happens in a run, by time. `resources` are the attributes that jobs use.
-pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str]) -> Vec<FaultNotice> {
+pub fn news(
+    schedule: &FaultTimeline,
+    container: &Container,
+    resources: &[&str],
+) -> Vec<FaultNotice> {
     let mut known = vec![0; container.len()];
-    let mut down: BTreeSet<ContainerId> =
-        container.nodes().filter(|node| !schedule.is_present_at_start(*node)).collect_one_by_one();
+    let mut down: BTreeSet<ContainerId> = container
+        .nodes()
+        .filter(|node| !schedule.is_present_at_start(*node))
+        .collect_one_by_one();
     let amounts = |problem: usize, node: ContainerId| -> Vec<f64> {
         let container = &schedule.problems()[problem].container;
-        let amount = |name: &&str| container.attribute(node, name).and_then(Value::number).unwrap_or(0.0);
+        let amount = |name: &&str| {
+            container
+                .attribute(node, name)
+                .and_then(Value::number)
+                .unwrap_or(0.0)
+        };
         resources.iter().map(amount).collect()
     };
     let is_drained = |amounts: &[f64]| amounts.iter().all(|amount| *amount == 0.0);
     let mut all = Vec::new();
     for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
         let (at, mut changes) = (steps[0].at, BTreeMap::<NodeChange, Vec<ContainerId>>::new());
-        let returned: FxHashSet<_> =
-            steps.iter().filter(|it| matches!(it.step, Step::Up { .. })).map(|it| it.node).collect();
+        let returned: FxHashSet<_> = steps
+            .iter()
+            .filter(|it| matches!(it.step, Step::Up { .. }))
+            .map(|it| it.node)
+            .collect();
         for step in steps {
             let (node, before) = (step.node, amounts(known[step.node.index()], step.node));
             let change = match step.step {
@@ -93,7 +110,9 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
                         _ if returned.contains(&node) || now == before => continue,
                         (false, true) => NodeChange::Drained,
                         (true, false) => NodeChange::Filled,
-                        _ if now.iter().zip(&before).any(|(now, before)| now < before) => NodeChange::Shrinks,
+                        _ if now.iter().zip(&before).any(|(now, before)| now < before) => {
+                            NodeChange::Shrinks
+                        }
                         _ => NodeChange::Grows,
                     }
                 }
@@ -106,27 +125,42 @@ pub fn news(schedule: &FaultTimeline, container: &Container, resources: &[&str])
             changes.entry(change).or_default().push(node);
         }
         for (change, mut nodes) in changes {
-            let is_gone = matches!(change, NodeChange::Crashes | NodeChange::Leaves | NodeChange::Stops);
+            let is_gone = matches!(
+                change,
+                NodeChange::Crashes | NodeChange::Leaves | NodeChange::Stops
+            );
             // The same can happen to a node twice in one moment.
             let mut hit = FxHashSet::default();
             nodes.retain(|node| hit.insert(*node));
-            let is_hit = |node: ContainerId| hit.contains(&node) || (is_gone && down.contains(&node));
+            let is_hit =
+                |node: ContainerId| hit.contains(&node) || (is_gone && down.contains(&node));
             let (who, is_one, count) = named(container, &nodes, resources, is_hit);
             let [one, many] = change.words();
             let text = format!("{who} {}{count}", if is_one { one } else { many });
-            all.push(FaultNotice { at, text, is_loss: change.is_loss(), nodes });
+            all.push(FaultNotice {
+                at,
+                text,
+                is_loss: change.is_loss(),
+                nodes,
+            });
         }
     }
     for (at, (failed, mended)) in schedule.link_changes() {
-        for (links, words, is_loss) in
-            [(failed, ["fails", "fail"], true), (mended, ["works again", "work again"], false)]
-        {
+        for (links, words, is_loss) in [
+            (failed, ["fails", "fail"], true),
+            (mended, ["works again", "work again"], false),
+        ] {
             if links > 0 {
                 let text = match links {
                     1 => format!("1 link {}", words[0]),
                     _ => format!("{links} links {}", words[1]),
                 };
-                all.push(FaultNotice { at, text, is_loss, nodes: Vec::new() });
+                all.push(FaultNotice {
+                    at,
+                    text,
+                    is_loss,
+                    nodes: Vec::new(),
+                });
             }
         }
     }
@@ -148,32 +182,41 @@ fn named(
     if let [node] = nodes {
         // `0 crashes` would read as a count.
         let name = container.name(*node);
-        let noun = if name.parse::<u64>().is_ok() { "node " } else { "" };
+        let noun = if name.parse::<u64>().is_ok() {
+            "node "
+        } else {
+            ""
+        };
         return (format!("{noun}{name}"), true, String::new());
     }
     // Of several attributes that fit, the zone says most.
-    let names = container.attributes().filter(|name| !resources.contains(name));
-    let shared = names.sorted_by_key(|name| !name.ends_with("zone")).find_map(|name| {
-        let value = |node: &ContainerId| container.attribute(*node, name);
-        let mut values: Vec<&Value> = Vec::new();
-        for node in nodes {
-            let own = value(node)?;
-            if !values.contains(&own) {
-                values.push(own);
+    let names = container
+        .attributes()
+        .filter(|name| !resources.contains(name));
+    let shared = names
+        .sorted_by_key(|name| !name.ends_with("zone"))
+        .find_map(|name| {
+            let value = |node: &ContainerId| container.attribute(*node, name);
+            let mut values: Vec<&Value> = Vec::new();
+            for node in nodes {
+                let own = value(node)?;
+                if !values.contains(&own) {
+                    values.push(own);
+                }
+                if values.len() > MOST_VALUES {
+                    return None;
+                }
             }
-            if values.len() > MOST_VALUES {
-                return None;
-            }
-        }
-        let has_one = |node: &ContainerId| value(node).is_some_and(|own| values.contains(&own));
-        let is_exact = values.len() < nodes.len() && container.nodes().filter(has_one).all(&is_hit);
-        // The domain before the name of a label says little.
-        let name = name.rsplit('/').next().unwrap_or(name);
-        let is_one = values.len() == 1;
-        let values: Vec<String> = values.into_iter().map(Value::to_string).collect();
-        let count = format!(" ({} nodes)", nodes.len());
-        is_exact.then(|| (format!("{name} {}", values.join(", ")), is_one, count))
-    });
+            let has_one = |node: &ContainerId| value(node).is_some_and(|own| values.contains(&own));
+            let is_exact =
+                values.len() < nodes.len() && container.nodes().filter(has_one).all(&is_hit);
+            // The domain before the name of a label says little.
+            let name = name.rsplit('/').next().unwrap_or(name);
+            let is_one = values.len() == 1;
+            let values: Vec<String> = values.into_iter().map(Value::to_string).collect();
+            let count = format!(" ({} nodes)", nodes.len());
+            is_exact.then(|| (format!("{name} {}", values.join(", ")), is_one, count))
+        });
     match shared {
         Some(shared) => shared,
         None if nodes.len() <= 3 => {

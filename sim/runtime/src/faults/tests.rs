@@ -17,11 +17,21 @@ fn path(nodes: usize) -> Plan {
             builder.undirected(ContainerId::at(position - 1), node);
         }
     }
-    Plan::new("path", Instance { container: builder.build(), ..Instance::default() })
+    Plan::new(
+        "path",
+        Instance {
+            container: builder.build(),
+            ..Instance::default()
+        },
+    )
 }
 
 fn at(at: u64, fault: Fault) -> FaultEvent {
-    FaultEvent { at, fault, lasts: None }
+    FaultEvent {
+        at,
+        fault,
+        lasts: None,
+    }
 }
 
 const A: ContainerId = ContainerId(0);
@@ -60,12 +70,19 @@ fn a_link_comes_back_only_when_every_fault_that_cut_it_is_over() {
     let link = container.links(A).start;
     let cut = |at| schedule.is_cut(container, link, at, at);
     assert_eq!([0, 1, 3, 4, 5].map(cut), [false, true, true, true, false]);
-    assert!(schedule.is_cut(container, container.reverse(link), 0, 9), "both ways, messages in flight too");
+    assert!(
+        schedule.is_cut(container, container.reverse(link), 0, 9),
+        "both ways, messages in flight too"
+    );
     assert_eq!(schedule.judged().all(), [[A, B, C]]);
 }
 
 fn lasting(from: u64, lasts: u64, fault: Fault) -> FaultEvent {
-    FaultEvent { at: from, fault, lasts: Some(lasts) }
+    FaultEvent {
+        at: from,
+        fault,
+        lasts: Some(lasts),
+    }
 }
 
 /// When a node goes down and comes up.
@@ -74,7 +91,9 @@ fn ups_and_downs(events: Vec<FaultEvent>, node: ContainerId) -> Vec<(u64, bool)>
     plan.faults.events = events;
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
     let steps = schedule.steps().iter().filter(|step| step.node == node);
-    steps.map(|step| (step.at, matches!(step.step, Step::Up { .. }))).collect()
+    steps
+        .map(|step| (step.at, matches!(step.step, Step::Up { .. })))
+        .collect()
 }
 
 #[test]
@@ -86,26 +105,51 @@ fn a_node_stays_down_while_any_of_its_outages_lasts() {
         lasting(20, 9, Fault::Crash(B)),
         lasting(21, 30, Fault::Crash(B)),
     ];
-    let expected = [(1, false), (11, true), (11, false), (15, true), (20, false), (51, true)];
+    let expected = [
+        (1, false),
+        (11, true),
+        (11, false),
+        (15, true),
+        (20, false),
+        (51, true),
+    ];
     assert_eq!(ups_and_downs(events, B), expected);
     // A temporary outage does not end a permanent one.
-    assert_eq!(ups_and_downs(vec![at(1, Fault::Crash(B)), lasting(2, 1, Fault::Crash(B))], B), [(1, false)]);
+    assert_eq!(
+        ups_and_downs(
+            vec![at(1, Fault::Crash(B)), lasting(2, 1, Fault::Crash(B))],
+            B
+        ),
+        [(1, false)]
+    );
 }
 
 #[test]
 fn a_restart_ends_all_earlier_outages_of_a_node() {
     let events = vec![
         lasting(1, 10, Fault::Crash(B)),
-        at(3, Fault::Restart { node: B, memory: true }),
+        at(
+            3,
+            Fault::Restart {
+                node: B,
+                memory: true,
+            },
+        ),
         lasting(5, 20, Fault::Crash(B)),
     ];
-    assert_eq!(ups_and_downs(events, B), [(1, false), (3, true), (5, false), (25, true)]);
+    assert_eq!(
+        ups_and_downs(events, B),
+        [(1, false), (3, true), (5, false), (25, true)]
+    );
 }
 
 #[test]
 fn an_outage_without_duration_ends_at_once() {
     for fault in [Fault::Crash(A), Fault::Leave(A)] {
-        assert_eq!(ups_and_downs(vec![lasting(4, 0, fault)], A), [(4, false), (4, true)]);
+        assert_eq!(
+            ups_and_downs(vec![lasting(4, 0, fault)], A),
+            [(4, false), (4, true)]
+        );
     }
     for fault in [Fault::LinkDown(A, B), Fault::Partition(vec![A])] {
         let mut plan = path(3);
@@ -118,7 +162,10 @@ fn an_outage_without_duration_ends_at_once() {
 #[test]
 fn a_link_stays_down_while_any_of_its_outages_lasts() {
     let mut plan = path(3);
-    plan.faults.events = vec![lasting(1, 9, Fault::LinkDown(A, B)), lasting(2, 1, Fault::LinkDown(B, A))];
+    plan.faults.events = vec![
+        lasting(1, 9, Fault::LinkDown(A, B)),
+        lasting(2, 1, Fault::LinkDown(B, A)),
+    ];
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
     let container = &plan.instance.container;
     let cut = |at| schedule.is_cut(container, container.links(A).start, at, at);
@@ -155,61 +202,142 @@ fn a_node_loses_its_memory_if_any_of_its_overlapping_outages_erases_it() {
 #[test]
 fn dead_nodes_are_not_judged_and_cut_off_nodes_form_parts_of_their_own() {
     let mut plan = path(5);
-    plan.faults.events = vec![at(1, Fault::Crash(B)), at(2, Fault::LinkDown(ContainerId(3), ContainerId(4)))];
+    plan.faults.events = vec![
+        at(1, Fault::Crash(B)),
+        at(2, Fault::LinkDown(ContainerId(3), ContainerId(4))),
+    ];
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
-    assert_eq!(schedule.judged().all(), [vec![A], vec![C, ContainerId(3)], vec![ContainerId(4)]]);
+    assert_eq!(
+        schedule.judged().all(),
+        [vec![A], vec![C, ContainerId(3)], vec![ContainerId(4)]]
+    );
     assert_eq!(schedule.judged().of(B), None);
 }
 
 #[test]
 fn a_node_whose_first_event_is_to_join_is_absent_until_then() {
     let mut plan = path(3);
-    plan.faults.events = vec![at(7, Fault::Join(C)), at(9, Fault::Join(B)), at(8, Fault::Leave(B))];
+    plan.faults.events = vec![
+        at(7, Fault::Join(C)),
+        at(9, Fault::Join(B)),
+        at(8, Fault::Leave(B)),
+    ];
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
     assert!(!schedule.is_present_at_start(C) && schedule.is_present_at_start(B));
     assert!(schedule.is_down(C, 6) && !schedule.is_down(C, 7));
-    let steps: Vec<_> = schedule.steps().iter().map(|step| (step.at, step.node, step.step)).collect();
+    let steps: Vec<_> = schedule
+        .steps()
+        .iter()
+        .map(|step| (step.at, step.node, step.step))
+        .collect();
     let up = Step::Up { memory: false };
-    assert_eq!(steps, [(7, C, up), (8, B, Step::Down { leaves: true }), (9, B, up)]);
+    assert_eq!(
+        steps,
+        [(7, C, up), (8, B, Step::Down { leaves: true }), (9, B, up)]
+    );
 }
 
 #[test]
 fn a_node_that_is_down_when_the_problem_changes_learns_of_it_when_it_returns() {
     let mut plan = path(2);
-    let values = |rank: i64| [("rank".to_owned(), Some(Value::Integer(rank)))].into_iter().collect();
+    let values = |rank: i64| {
+        [("rank".to_owned(), Some(Value::Integer(rank)))]
+            .into_iter()
+            .collect()
+    };
     plan.faults.events = vec![
         at(1, Fault::Crash(B)),
-        at(2, Fault::Attributes { node: B, values: values(7) }),
-        at(3, Fault::Restart { node: B, memory: true }),
+        at(
+            2,
+            Fault::Attributes {
+                node: B,
+                values: values(7),
+            },
+        ),
+        at(
+            3,
+            Fault::Restart {
+                node: B,
+                memory: true,
+            },
+        ),
     ];
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
     let steps: Vec<Step> = schedule.steps().iter().map(|step| step.step).collect();
-    assert_eq!(steps, [Step::Down { leaves: false }, Step::Up { memory: true }, Step::ProblemChanged(1)]);
-    assert_eq!(schedule.final_problem().container.attribute(B, "rank"), Some(&Value::Integer(7)));
+    assert_eq!(
+        steps,
+        [
+            Step::Down { leaves: false },
+            Step::Up { memory: true },
+            Step::ProblemChanged(1)
+        ]
+    );
+    assert_eq!(
+        schedule.final_problem().container.attribute(B, "rank"),
+        Some(&Value::Integer(7))
+    );
     assert_eq!(schedule.problems()[0].container.attribute(B, "rank"), None);
 }
 
 #[test]
 fn a_drained_node_has_nothing_for_jobs_until_the_last_drain_ends() {
     let mut plan = path(3);
-    let resources = vec![Resource { name: "cpu".into(), in_units: false }];
-    plan.work = Workload { resources, ..Workload::default() }.into();
+    let resources = vec![Resource {
+        name: "cpu".into(),
+        in_units: false,
+    }];
+    plan.work = Workload {
+        resources,
+        ..Workload::default()
+    }
+    .into();
     let cpu = |amount: i64| BTreeMap::from([("cpu".to_owned(), Some(Value::Integer(amount)))]);
-    let drain = |from, node, lasts| FaultEvent { at: from, fault: Fault::Drain(node), lasts: Some(lasts) };
+    let drain = |from, node, lasts| FaultEvent {
+        at: from,
+        fault: Fault::Drain(node),
+        lasts: Some(lasts),
+    };
     plan.faults.events = vec![
-        at(1, Fault::Attributes { node: A, values: cpu(4) }),
-        at(1, Fault::Attributes { node: B, values: cpu(5) }),
+        at(
+            1,
+            Fault::Attributes {
+                node: A,
+                values: cpu(4),
+            },
+        ),
+        at(
+            1,
+            Fault::Attributes {
+                node: B,
+                values: cpu(5),
+            },
+        ),
         drain(2, A, 4),
         drain(2, B, 1),
         drain(4, A, 4),
-        at(5, Fault::Attributes { node: A, values: cpu(7) }),
+        at(
+            5,
+            Fault::Attributes {
+                node: A,
+                values: cpu(7),
+            },
+        ),
     ];
     let schedule = FaultTimeline::new(&plan, 0).unwrap();
     let versions = schedule.problems().iter().map(|problem| {
-        [A, B].map(|node| problem.container.attribute(node, "cpu").and_then(Value::number).unwrap_or(0.0))
+        [A, B].map(|node| {
+            problem
+                .container
+                .attribute(node, "cpu")
+                .and_then(Value::number)
+                .unwrap_or(0.0)
+        })
     });
     let versions: Vec<[f64; 2]> = versions.collect();
-    assert_eq!(versions, [[0.0, 0.0], [4.0, 5.0], [0.0, 0.0], [0.0, 5.0], [7.0, 5.0]]);
+    assert_eq!(
+        versions,
+        [[0.0, 0.0], [4.0, 5.0], [0.0, 0.0], [0.0, 5.0], [7.0, 5.0]]
+    );
     let texts: Vec<String> = news(&schedule, &plan.instance.container, &["cpu"])
         .into_iter()
         .map(|news| format!("{} {}", news.at, news.text))
@@ -229,8 +357,12 @@ fn a_drained_node_has_nothing_for_jobs_until_the_last_drain_ends() {
 fn a_schedule_with_more_restarts_than_incarnation_numbers_is_refused() {
     let crash = |memory, lives: u64| {
         let mut plan = path(2);
-        let restart =
-            |life| [at(2 * life, Fault::Crash(B)), at(2 * life + 1, Fault::Restart { node: B, memory })];
+        let restart = |life| {
+            [
+                at(2 * life, Fault::Crash(B)),
+                at(2 * life + 1, Fault::Restart { node: B, memory }),
+            ]
+        };
         plan.faults.events = (0..lives).flat_map(restart).collect();
         FaultTimeline::new(&plan, 0)
     };
@@ -244,7 +376,10 @@ fn a_schedule_with_more_restarts_than_incarnation_numbers_is_refused() {
 fn a_schedule_that_leaves_no_node_alive_is_refused() {
     let mut plan = path(2);
     plan.faults.events = vec![at(1, Fault::Crash(A)), at(1, Fault::Leave(B))];
-    assert_eq!(FaultTimeline::new(&plan, 0).unwrap_err().kind(), std::io::ErrorKind::InvalidInput);
+    assert_eq!(
+        FaultTimeline::new(&plan, 0).unwrap_err().kind(),
+        std::io::ErrorKind::InvalidInput
+    );
 }
 
 #[test]
@@ -252,13 +387,23 @@ fn churn_keeps_to_its_rate_and_period_and_depends_only_on_the_seed() {
     let mut plan = Plan::new("churn", instances::random(3, &Mix::small()));
     let lasts = Some(Distribution::Constant(1));
     let (from, until) = (5 * SECOND, 1005 * SECOND);
-    plan.faults.churn =
-        vec![Churn { per_second: 2.0, from, until, kind: ChurnKind::Leave, lasts, nodes: Vec::new() }];
+    plan.faults.churn = vec![Churn {
+        per_second: 2.0,
+        from,
+        until,
+        kind: ChurnKind::Leave,
+        lasts,
+        nodes: Vec::new(),
+    }];
     let steps = |seed| FaultTimeline::new(&plan, seed).unwrap().steps().to_vec();
     let leaves = steps(1).len() / 2;
     // 2,000 expected, with a standard deviation of 45.
     assert!((1_800..2_200).contains(&leaves), "{leaves}");
-    assert!(steps(1).iter().all(|step| (from..=until).contains(&step.at)));
+    assert!(
+        steps(1)
+            .iter()
+            .all(|step| (from..=until).contains(&step.at))
+    );
     assert_eq!(steps(1), steps(1));
     assert_ne!(steps(1), steps(2));
 }

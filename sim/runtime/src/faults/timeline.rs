@@ -66,8 +66,11 @@ impl FaultTimeline {
     /// too often.
     pub fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
         super::draft::timeline(plan, seed).map_err(|message| {
-            let drawn =
-                if plan.faults.churn.is_empty() { String::new() } else { format!("with seed {seed}, ") };
+            let drawn = if plan.faults.churn.is_empty() {
+                String::new()
+            } else {
+                format!("with seed {seed}, ")
+            };
             io::Error::new(io::ErrorKind::InvalidInput, drawn + &message)
         })
     }
@@ -80,10 +83,13 @@ impl FaultTimeline {
     /// Whether the step at this position stops a node that does not return with its memory.
     pub fn loses_memory(&self, position: usize) -> bool {
         let (step, later) = (self.steps()[position], &self.steps()[position + 1..]);
-        let mut returns = later.iter().filter(|it| it.node == step.node).filter_map(|it| match it.step {
-            Step::Up { memory } => Some(memory),
-            _ => None,
-        });
+        let mut returns = later
+            .iter()
+            .filter(|it| it.node == step.node)
+            .filter_map(|it| match it.step {
+                Step::Up { memory } => Some(memory),
+                _ => None,
+            });
         matches!(step.step, Step::Down { .. }) && returns.next() != Some(true)
     }
 
@@ -95,7 +101,9 @@ impl FaultTimeline {
     /// Whether a link is down at any time from `from` to `to`.
     pub fn is_cut(&self, container: &Container, link: LinkId, from: Nanos, to: Nanos) -> bool {
         let pair = link.min(container.reverse(link));
-        self.links.get(&pair).is_some_and(|outages| outages.overlap(from, to))
+        self.links
+            .get(&pair)
+            .is_some_and(|outages| outages.overlap(from, to))
     }
 
     /// Whether a link works at a moment, and the node to which it leads is up.
@@ -105,12 +113,16 @@ impl FaultTimeline {
 
     /// When a link is down.
     pub fn cuts(&self, container: &Container, link: LinkId) -> &[(Nanos, Nanos)] {
-        self.links.get(&link.min(container.reverse(link))).map_or(&[], Outages::spans)
+        self.links
+            .get(&link.min(container.reverse(link)))
+            .map_or(&[], Outages::spans)
     }
 
     /// Whether some link stays down for ever.
     pub fn loses_links(&self) -> bool {
-        self.links.values().any(|outages| outages.overlap(Self::END, Self::END))
+        self.links
+            .values()
+            .any(|outages| outages.overlap(Self::END, Self::END))
     }
 
     /// When links fail and when they work again, with the numbers of both.
@@ -133,7 +145,13 @@ impl FaultTimeline {
             let [one, other] =
                 [*link, container.reverse(*link)].map(|it| self.judged.of(container.target(it)));
             if one != other && outages.overlap(end.min(Self::END), end.min(Self::END)) {
-                splits.extend(outages.spans().iter().map(|(start, _)| *start).rfind(|start| *start <= end));
+                splits.extend(
+                    outages
+                        .spans()
+                        .iter()
+                        .map(|(start, _)| *start)
+                        .rfind(|start| *start <= end),
+                );
             }
         }
         Vec::from_iter(splits)
@@ -141,13 +159,23 @@ impl FaultTimeline {
 
     /// When the last of the links that fail at a moment works again; `None` if one never does.
     pub fn links_return(&self, at: Nanos) -> Option<Nanos> {
-        let spans = self.links.values().flat_map(Outages::spans).filter(|(start, _)| *start == at);
-        spans.map(|(_, end)| *end).max().filter(|end| *end < Nanos::MAX)
+        let spans = self
+            .links
+            .values()
+            .flat_map(Outages::spans)
+            .filter(|(start, _)| *start == at);
+        spans
+            .map(|(_, end)| *end)
+            .max()
+            .filter(|end| *end < Nanos::MAX)
     }
 
     /// When a node is down.
     pub fn outages(&self, node: ContainerId) -> Vec<(Nanos, Nanos)> {
-        self.nodes.get(&node).map(|outages| outages.spans().to_vec()).unwrap_or_default()
+        self.nodes
+            .get(&node)
+            .map(|outages| outages.spans().to_vec())
+            .unwrap_or_default()
     }
 
     /// Whether a node is down at a moment.
@@ -157,7 +185,9 @@ impl FaultTimeline {
 
     /// Whether a node is down at any time from `from` to `to`.
     pub fn is_down_during(&self, node: ContainerId, from: Nanos, to: Nanos) -> bool {
-        self.nodes.get(&node).is_some_and(|outages| outages.overlap(from, to))
+        self.nodes
+            .get(&node)
+            .is_some_and(|outages| outages.overlap(from, to))
     }
 
     /// The problem at the start, and after each change.

@@ -59,8 +59,14 @@ pub fn slow_hop(plan: &Plan) -> Nanos {
 
 /// The time after which an answer is overdue, also over the slowest link.
 fn long_round_trip(plan: &Plan) -> Nanos {
-    let round_trip = longest_way(plan).saturating_mul(2).saturating_add(sending(plan, HEADER_BYTES.into()));
-    let spare = if plan.run.runtime == RuntimeKind::Live { LATE_WHEN_LIVE } else { MILLISECOND };
+    let round_trip = longest_way(plan)
+        .saturating_mul(2)
+        .saturating_add(sending(plan, HEADER_BYTES.into()));
+    let spare = if plan.run.runtime == RuntimeKind::Live {
+        LATE_WHEN_LIVE
+    } else {
+        MILLISECOND
+    };
     round_trip.saturating_add(spare).min(LONGEST_RETRY)
 }
 
@@ -74,33 +80,51 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let retry = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
-    let retry_most = (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
+    let retry_most =
+        (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
     // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all its time on needless repeats.
     let processed = retry / 2 / processing(plan).max(1);
     let detector = plan.faults.detector;
     // A probe may have to wait behind a long message.
     let silence = retry.saturating_add(sending(plan, long_message(plan)));
-    let longest = detector.lost_after.map_or(Nanos::MAX, |lost_after| lost_after / 2);
-    let interval = detector.interval.unwrap_or(PROBE_INTERVAL.max(silence).min(longest));
-    let patience = interval.saturating_mul(2 + rounds(loss, FALSE_ALARM)).saturating_add(silence);
+    let longest = detector
+        .lost_after
+        .map_or(Nanos::MAX, |lost_after| lost_after / 2);
+    let interval = detector
+        .interval
+        .unwrap_or(PROBE_INTERVAL.max(silence).min(longest));
+    let patience = interval
+        .saturating_mul(2 + rounds(loss, FALSE_ALARM))
+        .saturating_add(silence);
     // After a fault, all nodes send their bids again, and probes wait behind these in the queue of a node with many neighbours.
     let patience = patience.saturating_add(processing(plan).saturating_mul(LONG_QUEUE / 2));
     let lost_after = detector.lost_after.unwrap_or(patience);
     let watched = schedule.has_outages();
     // The last probes of a node that has failed are still on their way, however short the user's `lost_after` is.
-    let noticed = lost_after.max(retry).saturating_add(lost_after).saturating_add(2 * interval);
+    let noticed = lost_after
+        .max(retry)
+        .saturating_add(lost_after)
+        .saturating_add(2 * interval);
     let declare_until = schedule.last().saturating_add(noticed);
     // On a slow link, every probe may have to wait.
-    let search = interval.max(silence).saturating_mul(2 + rounds(loss, NEVER)).saturating_add(silence);
+    let search = interval
+        .max(silence)
+        .saturating_mul(2 + rounds(loss, NEVER))
+        .saturating_add(silence);
     Timing {
         retry,
         retry_most,
         attempts_most: attempts as u32 + SPARE_ATTEMPTS,
-        resent_most: ((processed as f64 / (1.0 - loss) / (1.0 - loss)) as usize).clamp(1, MOST_RESENT),
+        resent_most: ((processed as f64 / (1.0 - loss) / (1.0 - loss)) as usize)
+            .clamp(1, MOST_RESENT),
         probe_interval: interval,
         lost_after,
         declare_until: if watched { declare_until } else { 0 },
-        probe_until: if watched { declare_until.saturating_add(search) } else { 0 },
+        probe_until: if watched {
+            declare_until.saturating_add(search)
+        } else {
+            0
+        },
     }
 }
 
@@ -130,19 +154,33 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
         false => ContractNet::lease(parameters),
     };
     let lease = lease.max(round_trip.saturating_mul(ROUND_TRIPS_PER_LEASE));
-    let loses_nodes = plan.instance.container.nodes().any(|node| schedule.is_down(node, FaultTimeline::END));
-    let leases = if loses_nodes && !has_servers { LEASES_AFTER_LOSS } else { LEASES_AFTER };
+    let loses_nodes = plan
+        .instance
+        .container
+        .nodes()
+        .any(|node| schedule.is_down(node, FaultTimeline::END));
+    let leases = if loses_nodes && !has_servers {
+        LEASES_AFTER_LOSS
+    } else {
+        LEASES_AFTER
+    };
     let until = schedule.last().saturating_add(lease.saturating_mul(leases));
     // A link that stays down must be noticed, and the last hello over it may wait in a long queue.
     let is_short_of_time = !loses_nodes && schedule.loses_links();
-    let spare = if is_short_of_time { 0 } else { lease.saturating_mul(LEASES_TO_FIND_AGAIN) };
+    let spare = if is_short_of_time {
+        0
+    } else {
+        lease.saturating_mul(LEASES_TO_FIND_AGAIN)
+    };
     Reliability {
         round_trip,
         attempts: 1 + rounds(1.0 - (1.0 - loss) * (1.0 - loss), MISSED) as u32,
         // A job that must leave for another one is like one whose node is lost: its news must not get lost, too.
         has_outages: schedule.has_outages()
             || schedule.problems().len() > 1
-            || plan.workload().is_some_and(|workload| workload.has_priorities()),
+            || plan
+                .workload()
+                .is_some_and(|workload| workload.has_priorities()),
         has_queues: slow_hop(plan) - longest_way(plan) > longest_way(plan) / 10,
         drops_any: loss > 0.0,
         has_duplicates: plan.network.impairment.duplication > 0.0,
@@ -159,8 +197,17 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
 
 /// A notice if the leases of `contract_net` matter in a run, and slow links make them longer than the strategy says.
 pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
-    let Reliability { lease, round_trip, has_outages, has_queues, .. } = reliability(plan, schedule);
-    let sets_pauses = has_queues && plan.workload().is_some_and(|it| it.when_full != WhenFull::Refuse);
+    let Reliability {
+        lease,
+        round_trip,
+        has_outages,
+        has_queues,
+        ..
+    } = reliability(plan, schedule);
+    let sets_pauses = has_queues
+        && plan
+            .workload()
+            .is_some_and(|it| it.when_full != WhenFull::Refuse);
     let parameters = &plan.bidding.parameters;
     let asked = ((has_outages || sets_pauses) && !ControlPlane::is_meant(parameters))
         .then(|| ContractNet::lease(parameters));
@@ -173,33 +220,55 @@ pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
 
 /// Number of messages of which all are lost with at most this chance.
 fn rounds(loss: f64, chance: f64) -> u64 {
-    if loss <= 0.0 { 1 } else { (libm::log(chance) / libm::log(loss)).ceil().clamp(1.0, 1e6) as u64 }
+    if loss <= 0.0 {
+        1
+    } else {
+        (libm::log(chance) / libm::log(loss)).ceil().clamp(1.0, 1e6) as u64
+    }
 }
 
 /// How long some bytes take to leave on the slowest link.
 fn sending(plan: &Plan, bytes: u64) -> Nanos {
-    plan.network.impairment.least_bandwidth().map_or(0, |least| sending_time(bytes, least))
+    plan.network
+        .impairment
+        .least_bandwidth()
+        .map_or(0, |least| sending_time(bytes, least))
 }
 
 /// The size of a long message: one bid for each request node from as many nodes as there are request nodes.
 fn long_message(plan: &Plan) -> u64 {
     let requests = plan.instance.request.nodes.len() as u64;
     let bidders = requests.min(plan.instance.container.len() as u64);
-    requests.saturating_mul(bidders).saturating_mul(BID_BYTES).saturating_add(HEADER_BYTES.into())
+    requests
+        .saturating_mul(bidders)
+        .saturating_mul(BID_BYTES)
+        .saturating_add(HEADER_BYTES.into())
 }
 
 /// A long time for one message to arrive: latency, reordering delay, and the time in which a node processes a message from each of
 /// its neighbours. One drawn time in a thousand is longer.
 fn longest_way(plan: &Plan) -> Nanos {
     let network = &plan.network;
-    let latency = Durations::new(0, network).latencies(RARE).max().unwrap_or(0);
-    let held_back = network.impairment.held_back().map_or(0, |delay| sample_distribution(&delay, RARE));
-    latency.saturating_add(processing(plan)).saturating_add(held_back)
+    let latency = Durations::new(0, network)
+        .latencies(RARE)
+        .max()
+        .unwrap_or(0);
+    let held_back = network
+        .impairment
+        .held_back()
+        .map_or(0, |delay| sample_distribution(&delay, RARE));
+    latency
+        .saturating_add(processing(plan))
+        .saturating_add(held_back)
 }
 
 /// A long time in which a node processes a message from each of its neighbours.
 fn processing(plan: &Plan) -> Nanos {
     let container = &plan.instance.container;
-    let most_links = container.nodes().map(|node| container.neighbours(node).len()).max().unwrap_or(0) as u64;
+    let most_links = container
+        .nodes()
+        .map(|node| container.neighbours(node).len())
+        .max()
+        .unwrap_or(0) as u64;
     sample_distribution(&plan.network.processing, RARE).saturating_mul(most_links)
 }

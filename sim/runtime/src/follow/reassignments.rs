@@ -41,7 +41,12 @@ impl Reassignments {
             if self.last.len() == Self::CHANGES_MAX {
                 self.last.pop_front();
             }
-            self.last.push_back(HolderChange { at, request: RequestId::at(position), from, to: *after });
+            self.last.push_back(HolderChange {
+                at,
+                request: RequestId::at(position),
+                from,
+                to: *after,
+            });
             self.total += 1;
         }
     }
@@ -59,9 +64,15 @@ mod tests {
             hands.note(change.into(), &[Some(ContainerId(change)), None]);
             hands.note(change.into(), &[Some(ContainerId(change)), None]);
         }
-        assert_eq!((hands.total(), hands.last().len()), (changes.into(), Reassignments::CHANGES_MAX));
+        assert_eq!(
+            (hands.total(), hands.last().len()),
+            (changes.into(), Reassignments::CHANGES_MAX)
+        );
         let last = hands.last().last().unwrap();
-        assert_eq!((last.from, last.to), (Some(ContainerId(changes - 1)), Some(ContainerId(changes))));
+        assert_eq!(
+            (last.from, last.to),
+            (Some(ContainerId(changes - 1)), Some(ContainerId(changes)))
+        );
         assert_eq!(hands.last().next().unwrap().at, 51);
     }
 }

@@ -49,9 +49,22 @@ impl Trail {
 
     /// Adds a moment, unless thinning skips it.
     pub(super) fn add(&mut self, glimpse: &Glimpse) {
-        let Glimpse { at, welfare, stitched, traffic, .. } = *glimpse;
+        let Glimpse {
+            at,
+            welfare,
+            stitched,
+            traffic,
+            ..
+        } = *glimpse;
         let (sent, in_flight) = (traffic.sent, traffic.in_flight());
-        self.0.push(Point { at, agreement: glimpse.agreement(), welfare, stitched, sent, in_flight });
+        self.0.push(Point {
+            at,
+            agreement: glimpse.agreement(),
+            welfare,
+            stitched,
+            sent,
+            in_flight,
+        });
     }
 }
 
@@ -79,7 +92,10 @@ mod tests {
         let at: Vec<Nanos> = trail.points().iter().map(|point| point.at).collect();
         let gap = at[1] - at[0];
         assert!(at.windows(2).all(|pair| pair[1] - pair[0] == gap), "{at:?}");
-        assert!(at[0] == 0 && at.len() >= Trail::POINTS_MAX / 2 && at.last() > Some(&99_000), "{at:?}");
+        assert!(
+            at[0] == 0 && at.len() >= Trail::POINTS_MAX / 2 && at.last() > Some(&99_000),
+            "{at:?}"
+        );
         assert_eq!(trail.points()[0].agreement, 0.25);
         assert!(trail.thinned() > 0);
     }

@@ -41,15 +41,29 @@ enum Change {
 }
 
 impl WorkingHosts {
-    pub fn new(framework: &Framework, instance: &Arc<Instance>, faults: &Arc<FaultTimeline>) -> Self {
-        let times = faults.steps().iter().map(|step| step.at).chain(faults.link_changes().into_keys());
+    pub fn new(
+        framework: &Framework,
+        instance: &Arc<Instance>,
+        faults: &Arc<FaultTimeline>,
+    ) -> Self {
+        let times = faults
+            .steps()
+            .iter()
+            .map(|step| step.at)
+            .chain(faults.link_changes().into_keys());
         let mut phases: Vec<Nanos> = times.chain([0]).ordered().collect();
         phases.dedup();
         let resources = &framework.workload.resources;
         let (mut changes, mut rooms) = (FxHashMap::<_, Vec<_>>::default(), FxHashMap::default());
         for &NodeStep { at, node, step, .. } in faults.steps() {
-            let Step::ProblemChanged(problem) = step else { continue };
-            let room = Room::of(resources, &faults.problems()[problem as usize].container, node);
+            let Step::ProblemChanged(problem) = step else {
+                continue;
+            };
+            let room = Room::of(
+                resources,
+                &faults.problems()[problem as usize].container,
+                node,
+            );
             let before = rooms
                 .insert(node, room.clone())
                 .unwrap_or_else(|| Room::of(resources, &instance.container, node));
@@ -63,35 +77,57 @@ impl WorkingHosts {
             changes.entry(node).or_default().push((at, change));
         }
         let (faults, instance) = (Arc::clone(faults), Arc::clone(instance));
-        Self { entry: framework.entry, faults, instance, phases, changes, latest: Mutex::default() }
+        Self {
+            entry: framework.entry,
+            faults,
+            instance,
+            phases,
+            changes,
+            latest: Mutex::default(),
+        }
     }
 
     /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or without room for it since the host was
     /// `granted`, or was cut off all the time. If the node has shrunk and been cut off ever since, nobody knows which of its hosts are left.
     pub fn is_silent(&self, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
         let phase = |at| self.phases.partition_point(|from| *from <= at) - 1;
-        let is_cut_off_from =
-            |from| (phase(from)..=phase(ends)).rev().all(|phase| !self.reaches(phase, node));
+        let is_cut_off_from = |from| {
+            (phase(from)..=phase(ends))
+                .rev()
+                .all(|phase| !self.reaches(phase, node))
+        };
         let changes = self.changes.get(&node).map_or(&[][..], Vec::as_slice);
         // The last change before the grant counts too: it may have come while the grant was on its way.
-        let [first, end] = [granted, ends].map(|until| changes.partition_point(|(at, _)| *at <= until));
-        let is_gone = changes[first.saturating_sub(1)..end].iter().any(|(at, change)| match change {
-            Change::AllStay => false,
-            Change::SomeMayGo => is_cut_off_from(*at),
-            Change::AllGo => true,
-        });
+        let [first, end] =
+            [granted, ends].map(|until| changes.partition_point(|(at, _)| *at <= until));
+        let is_gone =
+            changes[first.saturating_sub(1)..end]
+                .iter()
+                .any(|(at, change)| match change {
+                    Change::AllStay => false,
+                    Change::SomeMayGo => is_cut_off_from(*at),
+                    Change::AllGo => true,
+                });
         is_gone || self.faults.is_down_during(node, granted, ends) || is_cut_off_from(started)
     }
 
     /// Whether the framework's entry reaches a node in the phase at this position.
     fn reaches(&self, position: usize, node: ContainerId) -> bool {
-        let (from, container, mut latest) =
-            (self.phases[position], &self.instance.container, self.latest.lock());
+        let (from, container, mut latest) = (
+            self.phases[position],
+            &self.instance.container,
+            self.latest.lock(),
+        );
         latest.take_if(|phase| phase.from != from);
         let phase = latest.get_or_insert_with(|| {
             let is_open = |link| self.faults.carries(container, link, from);
-            let reached = container.by_hops(self.entry, is_open).map(|(node, _)| node.index());
-            Phase { from, reached: reached.collect() }
+            let reached = container
+                .by_hops(self.entry, is_open)
+                .map(|(node, _)| node.index());
+            Phase {
+                from,
+                reached: reached.collect(),
+            }
         });
         phase.reached.contains(node.index())
     }

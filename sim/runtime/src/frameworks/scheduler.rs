@@ -83,9 +83,22 @@ impl Scheduler {
     /// A framework whose entry starts at `now`. Jobs that came earlier are not its own.
     pub fn new(frameworks: &Arc<Frameworks>, number: usize, now: Nanos, is_first: bool) -> Self {
         let jobs = &frameworks.queues[number];
-        let arrived = if is_first { 0 } else { jobs.partition_point(|(job, _)| job.arrives <= now) };
-        let (frameworks, others_end_at) = (Arc::clone(frameworks), frameworks.others_end_at(number));
-        Self { frameworks, number, arrived, next_step: now, active: now, others_end_at, ..Self::default() }
+        let arrived = if is_first {
+            0
+        } else {
+            jobs.partition_point(|(job, _)| job.arrives <= now)
+        };
+        let (frameworks, others_end_at) =
+            (Arc::clone(frameworks), frameworks.others_end_at(number));
+        Self {
+            frameworks,
+            number,
+            arrived,
+            next_step: now,
+            active: now,
+            others_end_at,
+            ..Self::default()
+        }
     }
 
     /// Gives it the frameworks of the run, which a scheduler that was saved has lost.
@@ -105,7 +118,9 @@ impl Scheduler {
     /// How many hosts the controller wants.
     fn ask_controller(&mut self) {
         let queue = self.queue();
-        self.wanted = self.frameworks.all[self.number].controller.hosts(&queue, &mut self.memory);
+        self.wanted = self.frameworks.all[self.number]
+            .controller
+            .hosts(&queue, &mut self.memory);
     }
 
     fn jobs(&self) -> &[(Job, u32)] {
@@ -119,7 +134,11 @@ impl Scheduler {
 
     /// The hosts that have a node.
     pub fn hosts(&self) -> impl Iterator<Item = u32> {
-        let free = self.idle.iter().chain(&self.starting).map(|(_, host)| *host);
+        let free = self
+            .idle
+            .iter()
+            .chain(&self.starting)
+            .map(|(_, host)| *host);
         free.chain(self.running.values().flatten().copied())
     }
 
@@ -139,8 +158,14 @@ impl Scheduler {
         self.nodes.insert(host, (node, now));
         (self.pause, self.yields_since) = (None, None);
         let startup = &self.frameworks.all[self.number].startup;
-        let bits = draw(self.frameworks.seed, Purpose::Startup, self.number as u64, host.into());
-        self.starting.insert((now + sample_distribution(startup, bits), host));
+        let bits = draw(
+            self.frameworks.seed,
+            Purpose::Startup,
+            self.number as u64,
+            host.into(),
+        );
+        self.starting
+            .insert((now + sample_distribution(startup, bits), host));
         if self.held() > self.most_held {
             (self.most_held, self.active) = (self.held(), now);
         }
@@ -151,7 +176,9 @@ impl Scheduler {
         self.asked.remove(&host);
         // Several hosts can be refused together.
         if self.pauses_until <= now {
-            let pause = self.pause.map_or(PAUSE, |pause| (2 * pause).min(LONGEST_PAUSE));
+            let pause = self
+                .pause
+                .map_or(PAUSE, |pause| (2 * pause).min(LONGEST_PAUSE));
             self.pause = Some(pause);
             self.pauses_until = now + pause;
         }
@@ -159,7 +186,11 @@ impl Scheduler {
 
     /// The node of a host is gone, and the cluster looks for another one. The job that ran there is the first to run again.
     pub fn lost(&mut self, host: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
-        let on_it = self.running.iter().find(|(_, hosts)| hosts.contains(&host)).map(|(job, _)| *job);
+        let on_it = self
+            .running
+            .iter()
+            .find(|(_, hosts)| hosts.contains(&host))
+            .map(|(job, _)| *job);
         match on_it {
             // The host was there until the last moment of the job, unless this news is late.
             Some(job) if self.frameworks.working.is_empty() && self.ends.remove(&(now, job)) => {
@@ -178,7 +209,8 @@ impl Scheduler {
     fn interrupt(&mut self, job: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         self.leave(job, now);
         self.ends.retain(|(_, known)| *known != job);
-        self.waiting.insert(self.waiting.partition_point(|other| *other < job), job);
+        self.waiting
+            .insert(self.waiting.partition_point(|other| *other < job), job);
         self.needed += self.jobs()[job as usize].1;
         note(self.number, Note::Interrupted(job));
     }
@@ -206,7 +238,11 @@ impl Scheduler {
             self.next_step = now + interval.max(1);
         }
         // Jobs run on no more hosts than the controller wants. Without steps, it wants what jobs need.
-        let most = if interval.is_some() { self.wanted } else { u32::MAX };
+        let most = if interval.is_some() {
+            self.wanted
+        } else {
+            u32::MAX
+        };
         self.start_jobs(most, now, note);
         // Jobs that were cancelled while they waited take no time, and make room at once.
         while self.finish_jobs(now, note, &mut orders) {
@@ -226,7 +262,14 @@ impl Scheduler {
                 self.nodes.remove(host);
             }
         }
-        note(self.number, Note::State { queue, held: self.held(), wanted: self.wanted });
+        note(
+            self.number,
+            Note::State {
+                queue,
+                held: self.held(),
+                wanted: self.wanted,
+            },
+        );
         orders
     }
 
@@ -244,10 +287,20 @@ impl Scheduler {
             self.ends.pop_first();
             let started = at - self.jobs()[job as usize].0.runs.unwrap_or(0);
             let is_silent = |host: &u32| {
-                let known = self.frameworks.working.get(self.number).zip(self.nodes.get(host));
-                known.is_some_and(|(hosts, (node, since))| hosts.is_silent(*node, [*since, started, at]))
+                let known = self
+                    .frameworks
+                    .working
+                    .get(self.number)
+                    .zip(self.nodes.get(host));
+                known.is_some_and(|(hosts, (node, since))| {
+                    hosts.is_silent(*node, [*since, started, at])
+                })
             };
-            let silent: Vec<u32> = self.running[&job].iter().copied().filter(is_silent).collect();
+            let silent: Vec<u32> = self.running[&job]
+                .iter()
+                .copied()
+                .filter(is_silent)
+                .collect();
             if silent.is_empty() {
                 self.leave(job, at);
                 note(self.number, Note::Finished(job));
@@ -261,9 +314,13 @@ impl Scheduler {
     }
 
     fn receive(&mut self, now: Nanos, note: &mut impl FnMut(usize, Note)) {
-        let most = self.frameworks.most[self.number].min(self.controller().most().unwrap_or(u32::MAX));
-        while let Some((_, needs)) =
-            self.jobs().get(self.arrived).copied().filter(|(job, _)| job.arrives <= now)
+        let most =
+            self.frameworks.most[self.number].min(self.controller().most().unwrap_or(u32::MAX));
+        while let Some((_, needs)) = self
+            .jobs()
+            .get(self.arrived)
+            .copied()
+            .filter(|(job, _)| job.arrives <= now)
         {
             let job = self.arrived as u32;
             self.arrived += 1;
@@ -282,7 +339,8 @@ impl Scheduler {
         while let Some(job) = self.waiting.front().copied().filter(|_| !self.is_stuck) {
             let (description, needs) = self.jobs()[job as usize];
             let fits = now < self.frameworks.last_event || !self.is_first_too_large();
-            if fits && (self.idle.len() < needs as usize || self.busy.saturating_add(needs) > most) {
+            if fits && (self.idle.len() < needs as usize || self.busy.saturating_add(needs) > most)
+            {
                 break;
             }
             self.waiting.pop_front();
@@ -293,9 +351,17 @@ impl Scheduler {
                 continue;
             }
             // Hosts that have been idle for long can be given back soon.
-            let hosts: Vec<u32> =
-                (0..needs).filter_map(|_| self.idle.pop_last()).map(|(_, host)| host).collect();
-            note(self.number, Note::Started { job, hosts: hosts.clone() });
+            let hosts: Vec<u32> = (0..needs)
+                .filter_map(|_| self.idle.pop_last())
+                .map(|(_, host)| host)
+                .collect();
+            note(
+                self.number,
+                Note::Started {
+                    job,
+                    hosts: hosts.clone(),
+                },
+            );
             self.busy += needs;
             self.running.insert(job, hosts);
             self.active = now;
@@ -315,7 +381,10 @@ impl Scheduler {
             waiting: self.waiting.len() as u32,
             running: self.running.len() as u32,
             busy: self.busy,
-            next: self.waiting.front().map_or(0, |job| self.jobs()[*job as usize].1),
+            next: self
+                .waiting
+                .front()
+                .map_or(0, |job| self.jobs()[*job as usize].1),
             needed: self.needed,
             all: self.frameworks.most[self.number],
         }
@@ -323,19 +392,36 @@ impl Scheduler {
 
     /// Whether it will never need a host again.
     fn is_over(&self) -> bool {
-        let is_done = self.waiting.is_empty() && self.running.is_empty() && self.arrived == self.jobs().len();
+        let is_done =
+            self.waiting.is_empty() && self.running.is_empty() && self.arrived == self.jobs().len();
         is_done || self.is_stuck
     }
 
     /// When it stops to wait for hosts that never come.
     fn gives_up_at(&self) -> Option<Nanos> {
-        let waits_alone =
-            self.arrived == self.jobs().len() && self.running.is_empty() && !self.waiting.is_empty();
-        let steps = self.controller().interval().unwrap_or(PAUSE).saturating_mul(PATIENCE_STEPS);
+        let waits_alone = self.arrived == self.jobs().len()
+            && self.running.is_empty()
+            && !self.waiting.is_empty();
+        let steps = self
+            .controller()
+            .interval()
+            .unwrap_or(PAUSE)
+            .saturating_mul(PATIENCE_STEPS);
         // After a refusal, it waits for as long as other frameworks may need their hosts.
-        let since = if self.pause.is_some() { self.active.max(self.others_end_at) } else { self.active };
-        let since = self.starting.last().map_or(since, |(ready, _)| since.max(*ready));
-        waits_alone.then(|| since.max(self.frameworks.last_event).saturating_add(PATIENCE.max(steps)))
+        let since = if self.pause.is_some() {
+            self.active.max(self.others_end_at)
+        } else {
+            self.active
+        };
+        let since = self
+            .starting
+            .last()
+            .map_or(since, |(ready, _)| since.max(*ready));
+        waits_alone.then(|| {
+            since
+                .max(self.frameworks.last_event)
+                .saturating_add(PATIENCE.max(steps))
+        })
     }
 
     /// How many more hosts it would take now.
@@ -368,10 +454,21 @@ impl Scheduler {
         if hoards && !orders.is_empty() {
             // Whoever comes back first gets all. Hosts may fall due one by one, and the longest of many draws would be alike for all.
             // The pause after a refusal is alike, too, so the random one comes on top.
-            let from = if self.yields_since.is_none() { self.pauses_until.max(now) } else { now };
+            let from = if self.yields_since.is_none() {
+                self.pauses_until.max(now)
+            } else {
+                now
+            };
             let since = *self.yields_since.get_or_insert(now);
-            let bits = draw(self.frameworks.seed, Purpose::Pause, self.number as u64, since);
-            self.pauses_until = self.pauses_until.max(from + 1 + below(patience.max(PAUSE), bits));
+            let bits = draw(
+                self.frameworks.seed,
+                Purpose::Pause,
+                self.number as u64,
+                since,
+            );
+            self.pauses_until = self
+                .pauses_until
+                .max(from + 1 + below(patience.max(PAUSE), bits));
         }
         if self.pauses_until <= now {
             // After a refusal, one host shows whether there is room again.
@@ -392,7 +489,11 @@ impl Scheduler {
         let arrival = self.jobs().get(self.arrived).map(|(job, _)| job.arrives);
         let patience = self.frameworks.all[self.number].idle;
         // Those that are due and still here are wanted.
-        let idle = self.idle.iter().map(|(since, _)| since.saturating_add(patience)).find(|at| *at > now);
+        let idle = self
+            .idle
+            .iter()
+            .map(|(since, _)| since.saturating_add(patience))
+            .find(|at| *at > now);
         let times = [
             arrival,
             first(&self.ends),
@@ -401,7 +502,8 @@ impl Scheduler {
             self.controller().interval().map(|_| self.next_step),
             (self.lacks() > 0).then_some(self.pauses_until),
             self.gives_up_at(),
-            self.is_first_too_large().then_some(self.frameworks.last_event),
+            self.is_first_too_large()
+                .then_some(self.frameworks.last_event),
         ];
         times.into_iter().flatten().filter(|at| *at > now).min()
     }

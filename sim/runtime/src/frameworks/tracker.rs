@@ -30,7 +30,11 @@ pub enum Note {
     /// It no longer waits for hosts.
     GaveUp,
     /// The state from now on.
-    State { queue: Queue, held: u32, wanted: u32 },
+    State {
+        queue: Queue,
+        held: u32,
+        wanted: u32,
+    },
 }
 
 /// The courses of all frameworks of a run.
@@ -72,37 +76,39 @@ impl FrameworkTracker {
     pub fn new(frameworks: &Arc<Frameworks>, schedule: Option<&FaultTimeline>) -> Self {
         // A node does not receive a job in the moment of its return.
         let is_missed = |entry, at: Nanos| {
-            schedule.is_some_and(|it| it.is_down(entry, at) || it.is_down(entry, at.saturating_sub(1)))
+            schedule
+                .is_some_and(|it| it.is_down(entry, at) || it.is_down(entry, at.saturating_sub(1)))
         };
-        let record = |(number, framework): (usize, &huddle_problem::framework::Framework)| FrameworkRecord {
-            jobs: frameworks.queues[number]
-                .iter()
-                .map(|(job, needs)| QueuedJob {
-                    job: *job,
-                    needs: *needs,
-                    // A live run may reach its limit before the framework has seen the last job.
-                    state: if is_missed(framework.entry, job.arrives) {
-                        JobState::EntryDown
-                    } else {
-                        JobState::Waiting
+        let record =
+            |(number, framework): (usize, &huddle_problem::framework::Framework)| FrameworkRecord {
+                jobs: frameworks.queues[number]
+                    .iter()
+                    .map(|(job, needs)| QueuedJob {
+                        job: *job,
+                        needs: *needs,
+                        // A live run may reach its limit before the framework has seen the last job.
+                        state: if is_missed(framework.entry, job.arrives) {
+                            JobState::EntryDown
+                        } else {
+                            JobState::Waiting
+                        },
+                        started: None,
+                        ended: None,
+                    })
+                    .collect(),
+                stints: Vec::new(),
+                open: FxHashMap::default(),
+                disturbed: FxHashSet::default(),
+                course: Course::new(&Moment::default(), FrameworkOutcome::MOST_MOMENTS),
+                last: Moment::default(),
+                ratio: Ratio {
+                    course: RatioCourse {
+                        last_outside: framework.controller.target().map(|_| 0),
+                        ..RatioCourse::default()
                     },
-                    started: None,
-                    ended: None,
-                })
-                .collect(),
-            stints: Vec::new(),
-            open: FxHashMap::default(),
-            disturbed: FxHashSet::default(),
-            course: Course::new(&Moment::default(), FrameworkOutcome::MOST_MOMENTS),
-            last: Moment::default(),
-            ratio: Ratio {
-                course: RatioCourse {
-                    last_outside: framework.controller.target().map(|_| 0),
-                    ..RatioCourse::default()
+                    ..Ratio::default()
                 },
-                ..Ratio::default()
-            },
-        };
+            };
         Self {
             records: frameworks.all.iter().enumerate().map(record).collect(),
             gave_up_at: 0,
@@ -114,7 +120,11 @@ impl FrameworkTracker {
     pub fn enter(&mut self, framework: usize, now: Nanos, note: Note) {
         match note {
             Note::Arrived { job, fits } => {
-                let state = if fits { JobState::Waiting } else { JobState::TooLarge };
+                let state = if fits {
+                    JobState::Waiting
+                } else {
+                    JobState::TooLarge
+                };
                 self.records[framework].jobs[job as usize].state = state;
             }
             Note::Started { job, hosts } => self.records[framework].started(job, hosts, now),
@@ -123,16 +133,28 @@ impl FrameworkTracker {
             Note::TooLarge(job) => {
                 let record = &mut self.records[framework];
                 let has_run = record.disturbed.contains(&job);
-                record.jobs[job as usize].state = if has_run { JobState::Lost } else { JobState::TooLarge };
+                record.jobs[job as usize].state = if has_run {
+                    JobState::Lost
+                } else {
+                    JobState::TooLarge
+                };
             }
             Note::GaveUp => self.gave_up_at = self.gave_up_at.max(now),
-            Note::State { queue, held, wanted } => self.sample(framework, now, &queue, held, wanted),
+            Note::State {
+                queue,
+                held,
+                wanted,
+            } => self.sample(framework, now, &queue, held, wanted),
         }
     }
 
     /// A node has stopped, and so have the frameworks whose entry it is.
     pub fn stopped(&mut self, at: Nanos, node: ContainerId) {
-        for framework in Arc::clone(&self.frameworks).all.iter().positions(|it| it.entry == node) {
+        for framework in Arc::clone(&self.frameworks)
+            .all
+            .iter()
+            .positions(|it| it.entry == node)
+        {
             let record = &mut self.records[framework];
             // As everywhere, jobs end before the faults of the same moment. If hosts may be gone unnoticed, only their framework could tell.
             let is_due = |job: &u32| {
@@ -142,9 +164,19 @@ impl FrameworkTracker {
                     .is_some_and(|(started, runs)| started.saturating_add(runs) == at)
             };
             let is_sure = self.frameworks.working.is_empty();
-            let due: Vec<u32> = record.open.keys().copied().filter(|job| is_sure && is_due(job)).collect();
+            let due: Vec<u32> = record
+                .open
+                .keys()
+                .copied()
+                .filter(|job| is_sure && is_due(job))
+                .collect();
             due.into_iter().for_each(|job| record.finished(job));
-            for (job, number) in record.jobs.iter_mut().take_while(|job| job.job.arrives <= at).zip(0..) {
+            for (job, number) in record
+                .jobs
+                .iter_mut()
+                .take_while(|job| job.job.arrives <= at)
+                .zip(0..)
+            {
                 job.state = match job.state {
                     JobState::Running => JobState::Lost,
                     JobState::Waiting if record.disturbed.contains(&number) => JobState::Lost,
@@ -172,8 +204,22 @@ impl FrameworkTracker {
         let record = &mut self.records[framework];
         let (waiting, running) = (queue.waiting, queue.running);
         let ratio = controller.ratio().of(queue);
-        let moment = Moment { at: now, waiting, running, held, wanted, ratio, ..Moment::default() };
-        if moment == (Moment { at: now, ..record.last }) && !record.course.is_empty() {
+        let moment = Moment {
+            at: now,
+            waiting,
+            running,
+            held,
+            wanted,
+            ratio,
+            ..Moment::default()
+        };
+        if moment
+            == (Moment {
+                at: now,
+                ..record.last
+            })
+            && !record.course.is_empty()
+        {
             return;
         }
         record.ratio.pass(&record.last, now, controller.target());
@@ -184,25 +230,52 @@ impl FrameworkTracker {
 
     /// What became of all frameworks, by position.
     pub fn close(self, ended_at: Nanos) -> Vec<FrameworkOutcome> {
-        let close = |(mut record, framework): (FrameworkRecord, &huddle_problem::framework::Framework)| {
-            record.ratio.pass(&record.last, ended_at, framework.controller.target());
-            // A job that was lost while it waited to run again keeps its last start.
-            for Stint { job, from, .. } in &record.stints {
-                let job = &mut record.jobs[*job as usize];
-                job.started = if job.state == JobState::Lost { Some(*from) } else { job.started };
-            }
-            record.jobs.truncate(record.jobs.partition_point(|job| job.job.arrives <= ended_at));
-            let mut course = record.course.rows(&record.last, FrameworkOutcome::MOST_MOMENTS);
-            let mut until = ended_at;
-            for moment in course.iter_mut().rev() {
-                moment.mean_ratio = record.ratio.mean(moment.at, until).or(moment.ratio);
-                until = moment.at;
-            }
-            let [mean, late] = [0, ended_at / 4 * 3].map(|from| record.ratio.mean(from, ended_at));
-            let ratio = RatioCourse { mean, late, ..record.ratio.course };
-            FrameworkOutcome { jobs: record.jobs, stints: record.stints, course, ratio }
-        };
-        self.records.into_iter().zip(self.frameworks.all.iter()).map(close).collect()
+        let close =
+            |(mut record, framework): (FrameworkRecord, &huddle_problem::framework::Framework)| {
+                record
+                    .ratio
+                    .pass(&record.last, ended_at, framework.controller.target());
+                // A job that was lost while it waited to run again keeps its last start.
+                for Stint { job, from, .. } in &record.stints {
+                    let job = &mut record.jobs[*job as usize];
+                    job.started = if job.state == JobState::Lost {
+                        Some(*from)
+                    } else {
+                        job.started
+                    };
+                }
+                record.jobs.truncate(
+                    record
+                        .jobs
+                        .partition_point(|job| job.job.arrives <= ended_at),
+                );
+                let mut course = record
+                    .course
+                    .rows(&record.last, FrameworkOutcome::MOST_MOMENTS);
+                let mut until = ended_at;
+                for moment in course.iter_mut().rev() {
+                    moment.mean_ratio = record.ratio.mean(moment.at, until).or(moment.ratio);
+                    until = moment.at;
+                }
+                let [mean, late] =
+                    [0, ended_at / 4 * 3].map(|from| record.ratio.mean(from, ended_at));
+                let ratio = RatioCourse {
+                    mean,
+                    late,
+                    ..record.ratio.course
+                };
+                FrameworkOutcome {
+                    jobs: record.jobs,
+                    stints: record.stints,
+                    course,
+                    ratio,
+                }
+            };
+        self.records
+            .into_iter()
+            .zip(self.frameworks.all.iter())
+            .map(close)
+            .collect()
     }
 }
 
@@ -211,13 +284,21 @@ impl FrameworkRecord {
         let record = &mut self.jobs[job as usize];
         (record.state, record.started) = (JobState::Running, Some(now));
         self.open.insert(job, self.stints.len());
-        self.stints.push(Stint { job, hosts, from: now, to: None });
+        self.stints.push(Stint {
+            job,
+            hosts,
+            from: now,
+            to: None,
+        });
     }
 
     fn finished(&mut self, job: u32) {
         let record = &mut self.jobs[job as usize];
         record.state = JobState::Finished;
-        record.ended = record.started.zip(record.job.runs).map(|(started, runs)| started + runs);
+        record.ended = record
+            .started
+            .zip(record.job.runs)
+            .map(|(started, runs)| started + runs);
         if let Some(stint) = self.open.remove(&job) {
             self.stints[stint].to = record.ended;
         }
@@ -239,7 +320,9 @@ impl Ratio {
         let Some(ratio) = last.ratio else { return };
         let passed = now.saturating_sub(last.at);
         match self.spans.last_mut() {
-            Some((_, until, same)) if (*until, *same) == (last.at, ratio) => *until = now.max(last.at),
+            Some((_, until, same)) if (*until, *same) == (last.at, ratio) => {
+                *until = now.max(last.at)
+            }
             _ => self.spans.push((last.at, now.max(last.at), ratio)),
         }
         self.time += passed as f64;
@@ -248,7 +331,11 @@ impl Ratio {
                 (self.course.last_outside, self.outside) = (Some(now), self.time);
             }
             if ratio >= target {
-                self.course.highest = Some(self.course.highest.map_or(ratio, |highest| highest.max(ratio)));
+                self.course.highest = Some(
+                    self.course
+                        .highest
+                        .map_or(ratio, |highest| highest.max(ratio)),
+                );
             }
             // A ratio that swings can be near its target by chance when the run ends.
             self.course.has_settled = self.outside <= self.time * 0.9;
@@ -259,7 +346,10 @@ impl Ratio {
     fn mean(&self, from: Nanos, to: Nanos) -> Option<f64> {
         let first = self.spans.partition_point(|(_, end, _)| *end <= from);
         let (mut sum, mut time) = (0.0, 0.0);
-        for (start, end, ratio) in self.spans[first..].iter().take_while(|(start, ..)| *start < to) {
+        for (start, end, ratio) in self.spans[first..]
+            .iter()
+            .take_while(|(start, ..)| *start < to)
+        {
             let passed = to.min(*end).saturating_sub(from.max(*start)) as f64;
             (sum, time) = (sum + ratio * passed, time + passed);
         }
@@ -273,10 +363,15 @@ impl State for Moment {
     }
 
     fn values(&self) -> impl Iterator<Item = u64> {
-        [self.waiting, self.running, self.held, self.wanted].into_iter().map(u64::from)
+        [self.waiting, self.running, self.held, self.wanted]
+            .into_iter()
+            .map(u64::from)
     }
 
     fn with_means(&self, means: &[f64]) -> Self {
-        Self { means: std::array::from_fn(|position| means[position]), ..*self }
+        Self {
+            means: std::array::from_fn(|position| means[position]),
+            ..*self
+        }
     }
 }

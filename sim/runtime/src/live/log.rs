@@ -66,12 +66,21 @@ impl Log {
         while state.entries.len() >= MOST_WAITING && !self.is_closed() {
             self.changed.wait(&mut state);
         }
-        let State { entries, status, .. } = &mut *state;
+        let State {
+            entries, status, ..
+        } = &mut *state;
         status.pending = status.pending + scheduled - 1;
         status.traffic.add(&report.traffic);
         status.at = status.at.max(report.latest);
         if !report.notes.is_empty() || snapshot.is_some() {
-            entries.push((Report { latest: status.at, traffic: status.traffic, ..report }, snapshot));
+            entries.push((
+                Report {
+                    latest: status.at,
+                    traffic: status.traffic,
+                    ..report
+                },
+                snapshot,
+            ));
         }
         if status.pending == 0 || entries.len() == MOST_WAITING {
             self.changed.notify_all();
@@ -88,7 +97,9 @@ impl Log {
         let text = panic.downcast_ref::<&str>().copied();
         let text = text.or_else(|| panic.downcast_ref::<String>().map(String::as_str));
         let text = text.unwrap_or("without a message");
-        self.fail(io::Error::other(format!("the agent of node {node} panicked: {text}")));
+        self.fail(io::Error::other(format!(
+            "the agent of node {node} panicked: {text}"
+        )));
     }
 
     /// Ends the run with an error.
@@ -103,7 +114,8 @@ impl Log {
     /// Fails if an agent has failed or panicked.
     pub fn read(&self, patience: Duration) -> io::Result<(Vec<LoggedReport>, Status)> {
         let mut state = self.state.lock();
-        if state.status.pending > 0 && state.failure.is_none() && state.entries.len() < MOST_WAITING {
+        if state.status.pending > 0 && state.failure.is_none() && state.entries.len() < MOST_WAITING
+        {
             self.changed.wait_for(&mut state, patience);
         }
         let entries = std::mem::take(&mut state.entries);

@@ -32,7 +32,10 @@ pub type Agenda = VecDeque<(Nanos, Task)>;
 
 /// Adds a task to an agenda, after all that are due at the same time.
 pub fn add_task(agenda: &mut Agenda, at: Nanos, task: Task) {
-    agenda.insert(agenda.partition_point(|(other, _)| *other <= at), (at, task));
+    agenda.insert(
+        agenda.partition_point(|(other, _)| *other <= at),
+        (at, task),
+    );
 }
 
 impl Message for Arrival {
@@ -50,17 +53,28 @@ pub struct Node {
 impl Node {
     pub fn new(run: &Arc<Run>, id: ContainerId, agenda: Agenda) -> Self {
         let nodes = Nodes::new(&run.strategy, &run.environment, &[id]);
-        Self { run: Arc::clone(run), id, nodes, agenda }
+        Self {
+            run: Arc::clone(run),
+            id,
+            nodes,
+            agenda,
+        }
     }
 
     fn horizon(&self) -> Option<&AtomicU64> {
-        self.run.horizons.as_ref().map(|horizons| &horizons[self.id.index()])
+        self.run
+            .horizons
+            .as_ref()
+            .map(|horizons| &horizons[self.id.index()])
     }
 
     /// Until something arrives, the next step is the first on the agenda.
     fn rest(&self) {
         if let Some(horizon) = self.horizon() {
-            horizon.store(self.agenda.front().map_or(Nanos::MAX, |(at, _)| *at), Ordering::SeqCst);
+            horizon.store(
+                self.agenda.front().map_or(Nanos::MAX, |(at, _)| *at),
+                Ordering::SeqCst,
+            );
         }
     }
 
@@ -77,25 +91,43 @@ impl Node {
         if run.log.is_closed() {
             return;
         }
-        let Run { strategy, environment, log, .. } = &**run;
+        let Run {
+            strategy,
+            environment,
+            log,
+            ..
+        } = &**run;
         let goes_down = matches!(task, Task::Fault(Step::Down { .. }));
         let act = || {
             match task {
                 Task::Event(Scheduled { key, event }) => {
-                    nodes.handle(strategy, environment, Scheduled { key: Key { at, ..key }, event });
+                    nodes.handle(
+                        strategy,
+                        environment,
+                        Scheduled {
+                            key: Key { at, ..key },
+                            event,
+                        },
+                    );
                 }
-                Task::Fault(step) => nodes.apply(strategy, environment, NodeStep { at, node, step }),
+                Task::Fault(step) => {
+                    nodes.apply(strategy, environment, NodeStep { at, node, step })
+                }
             }
             (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(node.0)))
         };
-        let Some(snapshot) = run.guard(node, act) else { return };
+        let Some(snapshot) = run.guard(node, act) else {
+            return;
+        };
         let mut report = std::mem::take(&mut nodes.report);
         if let Some((place, reason)) = report.failure.take() {
             log.fail(AgentFailure::error(&environment.plan, place, reason, None));
         }
         log.enter(report, snapshot, nodes.scheduled.len());
         for scheduled in std::mem::take(&mut nodes.scheduled) {
-            let Key { at: due, receiver, .. } = scheduled.key;
+            let Key {
+                at: due, receiver, ..
+            } = scheduled.key;
             // Timers of gossip wait in the mailbox, so that a busy node tells more news at once.
             let is_planned = match scheduled.event {
                 Pending::Timer(..) => environment.plan.workload().is_some(),
@@ -123,7 +155,13 @@ impl Node {
         if returns != Some(true) {
             let tasks = self.agenda.len();
             self.agenda.retain(|(_, task)| {
-                !matches!(task, Task::Event(Scheduled { event: Pending::Timer(..), .. }))
+                !matches!(
+                    task,
+                    Task::Event(Scheduled {
+                        event: Pending::Timer(..),
+                        ..
+                    })
+                )
             });
             self.run.log.cancel(tasks - self.agenda.len());
         }

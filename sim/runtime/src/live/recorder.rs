@@ -89,32 +89,69 @@ impl<'a> Recorder<'a> {
     /// # Errors
     /// As [`Recorder::follow`].
     pub fn finish(mut self, ending: Ending) -> io::Result<Outcome> {
-        let (entries, Status { at, traffic, footprints, .. }) = self.run.log.read(Duration::ZERO)?;
+        let (
+            entries,
+            Status {
+                at,
+                traffic,
+                footprints,
+                ..
+            },
+        ) = self.run.log.read(Duration::ZERO)?;
         self.record(entries)?;
         if self.tracker.has_changes() && self.latest.0 < at {
             self.sample()?;
         }
-        let at = if ending == Ending::Cancelled { at.max(self.run.now()) } else { at };
+        let at = if ending == Ending::Cancelled {
+            at.max(self.run.now())
+        } else {
+            at
+        };
         let mut notices = self.run.strategy.notices();
         notices.extend(ending.notices(&traffic, footprints.backlog, &self.run.environment.plan));
-        let ended = Ended { ending, at, traffic, footprints, cycle: None, notices };
-        self.tracker.finish(ended, &mut |states| Ok(decide(self.run, &self.snapshots, states)))
+        let ended = Ended {
+            ending,
+            at,
+            traffic,
+            footprints,
+            cycle: None,
+            notices,
+        };
+        self.tracker.finish(ended, &mut |states| {
+            Ok(decide(self.run, &self.snapshots, states))
+        })
     }
 
     fn record(&mut self, entries: Vec<LoggedReport>) -> io::Result<()> {
-        for (Report { latest: at, traffic, changes, notes, .. }, snapshot) in entries {
+        for (
+            Report {
+                latest: at,
+                traffic,
+                changes,
+                notes,
+                ..
+            },
+            snapshot,
+        ) in entries
+        {
             if let Some(observer) = &mut self.observer {
-                notes.into_iter().try_for_each(|event| observer.observe(&Event { at, ..event }))?;
+                notes
+                    .into_iter()
+                    .try_for_each(|event| observer.observe(&Event { at, ..event }))?;
             }
             // States that a node holds only between two samples are never decided.
             let is_affordable = self.sampling <= SAMPLING_FREE + at / SAMPLING_SHARE;
             if is_affordable && self.tracker.is_due(self.latest.0, at) {
                 self.sample()?;
             }
-            let Some((_, node, _)) = changes.first() else { continue };
+            let Some((_, node, _)) = changes.first() else {
+                continue;
+            };
             self.latest = (at, traffic);
             self.snapshots[node.index()] = snapshot;
-            changes.into_iter().for_each(|(_, node, change)| self.tracker.enter(at, node, change));
+            changes
+                .into_iter()
+                .for_each(|(_, node, change)| self.tracker.enter(at, node, change));
         }
         Ok(())
     }
@@ -122,7 +159,9 @@ impl<'a> Recorder<'a> {
     /// Takes a sample at the time of the last change.
     fn sample(&mut self) -> io::Result<()> {
         let (begun, (at, traffic)) = (Instant::now(), self.latest);
-        self.tracker.sample(at, traffic, &mut |states| Ok(decide(self.run, &self.snapshots, states)))?;
+        self.tracker.sample(at, traffic, &mut |states| {
+            Ok(decide(self.run, &self.snapshots, states))
+        })?;
         self.sampling += begun.elapsed().as_nanos() as Nanos;
         Ok(())
     }
@@ -131,5 +170,6 @@ impl<'a> Recorder<'a> {
 /// The view that follows from the first of these states.
 fn decide(run: &Run, snapshots: &[Option<AnyValue>], states: &[ChangedState]) -> Decision {
     let snapshot = snapshots[states[0].node.index()].as_ref();
-    run.strategy.decide(snapshot.expect("every change comes with a snapshot"))
+    run.strategy
+        .decide(snapshot.expect("every change comes with a snapshot"))
 }

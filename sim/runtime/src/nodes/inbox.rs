@@ -15,7 +15,10 @@ pub struct Inbox<E> {
 impl<E> Inbox<E> {
     /// The inbox of an idle node.
     pub fn new() -> Self {
-        Self { begun: 0, received: VecDeque::new() }
+        Self {
+            begun: 0,
+            received: VecDeque::new(),
+        }
     }
 
     /// Receives a message. Returns whether the node is free to [begin](Self::begin) with it.

@@ -47,28 +47,49 @@ impl Links {
         let container = environment.container();
         let link = |link| {
             let target = container.target(link);
-            Link { target, back: container.reverse(link) - container.links(target).start, sent: 0 }
+            Link {
+                target,
+                back: container.reverse(link) - container.links(target).start,
+                sent: 0,
+            }
         };
         let ids = nodes.iter().flat_map(|node| container.links(*node));
         let (mut links, first_id) = (Vec::with_capacity(count), container.links(nodes[0]).start);
         links.extend(ids.clone().map(link));
         let moved = match environment.slots.0.is_empty() {
             true => Vec::new(),
-            false => ids.zip(&links).map(|(id, link)| (id, environment.slots.of(link.target))).collect(),
+            false => ids
+                .zip(&links)
+                .map(|(id, link)| (id, environment.slots.of(link.target)))
+                .collect(),
         };
-        let is_limited = environment.plan.network.impairment.least_bandwidth().is_some();
-        Self { free_at: vec![0; if is_limited { links.len() } else { 0 }], links, first_id, moved }
+        let is_limited = environment
+            .plan
+            .network
+            .impairment
+            .least_bandwidth()
+            .is_some();
+        Self {
+            free_at: vec![0; if is_limited { links.len() } else { 0 }],
+            links,
+            first_id,
+            moved,
+        }
     }
 
     #[inline]
     fn id(&self, position: u32) -> LinkId {
-        self.moved.get(position as usize).map_or(self.first_id + position, |(id, _)| *id)
+        self.moved
+            .get(position as usize)
+            .map_or(self.first_id + position, |(id, _)| *id)
     }
 
     /// The [slot](Environment::slots) of the node that a link leads to.
     #[inline]
     pub fn slot_of_target(&self, position: u32) -> u32 {
-        self.moved.get(position as usize).map_or(self.links[position as usize].target.0, |(_, slot)| *slot)
+        self.moved
+            .get(position as usize)
+            .map_or(self.links[position as usize].target.0, |(_, slot)| *slot)
     }
 
     /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.
@@ -81,16 +102,34 @@ impl Links {
         position: u32,
         bytes: u32,
     ) -> (Link, Arrivals) {
-        let link @ Link { target: to, sent: number, .. } = self.links[position as usize];
+        let link @ Link {
+            target: to,
+            sent: number,
+            ..
+        } = self.links[position as usize];
         self.links[position as usize].sent += 1;
         report.traffic.send(bytes);
         report.peak = report.peak.max(Some(report.traffic.balance()));
         report.note(environment, now, node, EventKind::Sent { to, bytes });
         match &environment.faults {
-            None => (link, [Some(now + environment.durations().travel(self.id(position), number)), None]),
-            Some(faults) => {
-                (link, self.arrivals(environment, faults, report, (node, now), (position, link), bytes))
-            }
+            None => (
+                link,
+                [
+                    Some(now + environment.durations().travel(self.id(position), number)),
+                    None,
+                ],
+            ),
+            Some(faults) => (
+                link,
+                self.arrivals(
+                    environment,
+                    faults,
+                    report,
+                    (node, now),
+                    (position, link),
+                    bytes,
+                ),
+            ),
         }
     }
 
@@ -102,13 +141,20 @@ impl Links {
         faults: &FaultTimeline,
         report: &mut Report,
         (node, now): (ContainerId, Nanos),
-        (position, Link { target: to, sent: number, .. }): (u32, Link),
+        (
+            position,
+            Link {
+                target: to,
+                sent: number,
+                ..
+            },
+        ): (u32, Link),
         bytes: u32,
     ) -> Arrivals {
         let left = self.depart(environment, position, bytes, now);
         let drawn = draw_arrivals(environment, self.id(position), number, left);
-        let arrivals =
-            drawn.map(|at| at.filter(|at| self.gets_through(environment, faults, position, now, *at)));
+        let arrivals = drawn
+            .map(|at| at.filter(|at| self.gets_through(environment, faults, position, now, *at)));
         let is_doubled = drawn[1].is_some();
         if is_doubled {
             report.traffic.doubled += 1;
@@ -123,11 +169,23 @@ impl Links {
     }
 
     /// When the last byte has left, after all earlier messages on the link.
-    fn depart(&mut self, environment: &Environment, position: u32, bytes: u32, now: Nanos) -> Nanos {
+    fn depart(
+        &mut self,
+        environment: &Environment,
+        position: u32,
+        bytes: u32,
+        now: Nanos,
+    ) -> Nanos {
         let link = self.id(position);
-        let Some(free_at) = self.free_at.get_mut(position as usize) else { return now };
-        let Some(bandwidth) = environment.plan.network.impairment.bandwidth_on(link) else { return now };
-        *free_at = now.max(*free_at).saturating_add(sending_time(bytes.into(), bandwidth));
+        let Some(free_at) = self.free_at.get_mut(position as usize) else {
+            return now;
+        };
+        let Some(bandwidth) = environment.plan.network.impairment.bandwidth_on(link) else {
+            return now;
+        };
+        *free_at = now
+            .max(*free_at)
+            .saturating_add(sending_time(bytes.into(), bandwidth));
         *free_at
     }
 
@@ -143,7 +201,8 @@ impl Links {
     ) -> bool {
         let (link, left) = (self.id(position), self.busy_until(position));
         let container = environment.container();
-        let is_stranded = |sender| !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left);
+        let is_stranded =
+            |sender| !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left);
         !(left > sent && is_stranded(container.target(container.reverse(link)))
             || faults.is_cut(container, link, sent, arrives)
             || faults.is_down(container.target(link), arrives))
@@ -169,7 +228,10 @@ impl Links {
     #[inline]
     pub fn prefetch(&self, position: u32) {
         prefetch_bytes(self.links.as_ptr().wrapping_add(position as usize), 64);
-        self.moved.get(position as usize).into_iter().for_each(prefetch);
+        self.moved
+            .get(position as usize)
+            .into_iter()
+            .for_each(prefetch);
     }
 }
 
@@ -177,18 +239,22 @@ impl Links {
 fn draw_arrivals(environment: &Environment, link: LinkId, number: u32, left: Nanos) -> Arrivals {
     let impairment = &environment.plan.network.impairment;
     let bits = |purpose, number: u32| draw(environment.seed, purpose, link.into(), number.into());
-    let happens = |purpose, number, chance: f64| chance > 0.0 && unit(bits(purpose, number)) < chance;
+    let happens =
+        |purpose, number, chance: f64| chance > 0.0 && unit(bits(purpose, number)) < chance;
     let arrival = |number| {
-        let reordering = impairment.reordering.filter(|it| happens(Purpose::Reordering, number, it.share));
-        let held_back =
-            reordering.map_or(0, |it| sample_distribution(&it.delay, bits(Purpose::Delay, number)));
+        let reordering = impairment
+            .reordering
+            .filter(|it| happens(Purpose::Reordering, number, it.share));
+        let held_back = reordering.map_or(0, |it| {
+            sample_distribution(&it.delay, bits(Purpose::Delay, number))
+        });
         left + environment.durations().travel(link, number) + held_back
     };
     if happens(Purpose::Loss, number, impairment.loss_on(link)) {
         return [None, None];
     }
     // Copies use the upper half of the numbers.
-    let copy =
-        happens(Purpose::Duplication, number, impairment.duplication).then(|| arrival(number | 1 << 31));
+    let copy = happens(Purpose::Duplication, number, impairment.duplication)
+        .then(|| arrival(number | 1 << 31));
     [Some(arrival(number)), copy]
 }

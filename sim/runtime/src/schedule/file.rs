@@ -56,20 +56,39 @@ impl Replay {
         for line in remark.lines() {
             let _ = writeln!(text, "# {}", escaped(line));
         }
-        let [scenario, strategy] = [&self.scenario, &self.strategy].map(|name| scalar(&json!(name)));
-        let _ = writeln!(text, "version: {VERSION}\nscenario: {scenario}\nstrategy: {strategy}");
+        let [scenario, strategy] =
+            [&self.scenario, &self.strategy].map(|name| scalar(&json!(name)));
+        let _ = writeln!(
+            text,
+            "version: {VERSION}\nscenario: {scenario}\nstrategy: {strategy}"
+        );
         if self.resilient {
-            text.push_str("# Nodes use resilient gossip, as in runs with faults.\nresilient: true\n");
+            text.push_str(
+                "# Nodes use resilient gossip, as in runs with faults.\nresilient: true\n",
+            );
         }
         if !self.rounds.is_empty() {
-            text.push_str("# A cycle: steps after which each round begins, and the last one ends.\n");
+            text.push_str(
+                "# A cycle: steps after which each round begins, and the last one ends.\n",
+            );
             let _ = writeln!(text, "rounds: {:?}", self.rounds);
         }
         text.push_str("steps:\n");
-        let written: Vec<String> = self.steps.iter().map(|step| write_step(container, *step)).collect();
-        let width = written.iter().map(|step| step.chars().count()).max().unwrap_or(0);
+        let written: Vec<String> = self
+            .steps
+            .iter()
+            .map(|step| write_step(container, *step))
+            .collect();
+        let width = written
+            .iter()
+            .map(|step| step.chars().count())
+            .max()
+            .unwrap_or(0);
         for (position, step) in written.iter().enumerate() {
-            let told = self.story.get(position).map_or(String::new(), |told| escaped(told));
+            let told = self
+                .story
+                .get(position)
+                .map_or(String::new(), |told| escaped(told));
             let _ = writeln!(text, "  - {step:<width$}  # {}. {told}", position + 1);
         }
         text
@@ -82,23 +101,34 @@ impl Replay {
     // This way, the reader of YAML is compiled with the caller, and not optimised with this crate: that takes long, and gains nothing.
     #[inline]
     pub fn read(text: &str, plan: &Plan) -> Result<Self, String> {
-        let document: Document =
-            serde_yaml::from_str(text).map_err(|error| error.to_string().lines().map(escaped).join("\n"))?;
+        let document: Document = serde_yaml::from_str(text)
+            .map_err(|error| error.to_string().lines().map(escaped).join("\n"))?;
         if document.version != VERSION {
-            return Err(format!("version {} is unknown; expected version {VERSION}", document.version));
+            return Err(format!(
+                "version {} is unknown; expected version {VERSION}",
+                document.version
+            ));
         }
         for (what, found, own) in [
             ("scenario", &document.scenario, &plan.name),
             ("strategy", &document.strategy, &plan.bidding.strategy),
         ] {
             if found != own {
-                return Err(format!("it is for the {what} `{}`, not `{own}`", escaped(found)));
+                return Err(format!(
+                    "it is for the {what} `{}`, not `{own}`",
+                    escaped(found)
+                ));
             }
         }
         let container = &plan.instance.container;
-        let steps = document.steps.iter().enumerate().map(|(position, written)| {
-            read_step(container, written).map_err(|message| format!("step {}: {message}", position + 1))
-        });
+        let steps = document
+            .steps
+            .iter()
+            .enumerate()
+            .map(|(position, written)| {
+                read_step(container, written)
+                    .map_err(|message| format!("step {}: {message}", position + 1))
+            });
         let steps: Vec<Step> = steps.collect::<Result<_, _>>()?;
         let rounds = document.rounds;
         if !rounds.is_sorted() || rounds.last().is_some_and(|last| *last > steps.len()) {
@@ -107,7 +137,11 @@ impl Replay {
                 steps.len()
             ));
         }
-        Ok(Self { rounds, resilient: document.resilient, ..Self::new(plan, steps, Vec::new(), Vec::new()) })
+        Ok(Self {
+            rounds,
+            resilient: document.resilient,
+            ..Self::new(plan, steps, Vec::new(), Vec::new())
+        })
     }
 }
 
@@ -136,8 +170,14 @@ fn keys(kind: StepKind, other: &str) -> Vec<(&'static str, Json)> {
 
 fn write_step(container: &Container, step: Step) -> String {
     let (node, other) = step.names(container);
-    let keys = keys(step.kind, other).into_iter().map(|(key, value)| format!(", {key}: {}", scalar(&value)));
-    format!("{{node: {}{}}}", scalar(&json!(node)), String::from_iter(keys))
+    let keys = keys(step.kind, other)
+        .into_iter()
+        .map(|(key, value)| format!(", {key}: {}", scalar(&value)));
+    format!(
+        "{{node: {}{}}}",
+        scalar(&json!(node)),
+        String::from_iter(keys)
+    )
 }
 
 /// The keys that a step can have beside `node`.
@@ -148,21 +188,47 @@ const FITTING: &str = "beside `node`, a step needs one of `start: true`, `timer:
 /// Finds the step that is written with exactly the given keys.
 fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, String> {
     let find = |name: &str| {
-        container.find(name).ok_or_else(|| format!("the container has no node `{}`", escaped(name)))
+        container
+            .find(name)
+            .ok_or_else(|| format!("the container has no node `{}`", escaped(name)))
     };
     let node = find(&written.node)?;
-    let WrittenStep { from, to, notices, suspects, probes, .. } = written;
-    let other = [from, to, notices, suspects, probes].into_iter().find_map(Option::as_deref);
+    let WrittenStep {
+        from,
+        to,
+        notices,
+        suspects,
+        probes,
+        ..
+    } = written;
+    let other = [from, to, notices, suspects, probes]
+        .into_iter()
+        .find_map(Option::as_deref);
     let position = other.map_or(Ok(0), |other| {
         let id = find(other)?;
-        let position = container.neighbours(node).iter().position(|neighbour| *neighbour == id);
-        position
-            .ok_or_else(|| format!("`{}` is not a neighbour of `{}`", escaped(other), escaped(&written.node)))
+        let position = container
+            .neighbours(node)
+            .iter()
+            .position(|neighbour| *neighbour == id);
+        position.ok_or_else(|| {
+            format!(
+                "`{}` is not a neighbour of `{}`",
+                escaped(other),
+                escaped(&written.node)
+            )
+        })
     });
-    let numbers =
-        [written.timer, written.message, written.unacknowledged, written.timeout, written.incarnation];
-    let (neighbour, number) =
-        (position.clone().unwrap_or(0) as u32, numbers.into_iter().flatten().next().unwrap_or(0));
+    let numbers = [
+        written.timer,
+        written.message,
+        written.unacknowledged,
+        written.timeout,
+        written.incarnation,
+    ];
+    let (neighbour, number) = (
+        position.clone().unwrap_or(0) as u32,
+        numbers.into_iter().flatten().next().unwrap_or(0),
+    );
     let kinds = [
         StepKind::Start,
         StepKind::Timer(Timer(number)),
@@ -170,14 +236,19 @@ fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, Strin
         StepKind::Loss { neighbour, number },
         StepKind::Unacknowledged { neighbour, number },
         StepKind::Timeout { neighbour, number },
-        StepKind::Detection { neighbour, incarnation: number },
+        StepKind::Detection {
+            neighbour,
+            incarnation: number,
+        },
         StepKind::Suspicion { neighbour },
         StepKind::Probe { neighbour },
         StepKind::Crash,
         StepKind::Restart,
     ];
     let given = json!(written);
-    let count = given.as_object().map_or(0, |keys| keys.values().filter(|value| !value.is_null()).count());
+    let count = given.as_object().map_or(0, |keys| {
+        keys.values().filter(|value| !value.is_null()).count()
+    });
     let kind = kinds.into_iter().find(|kind| {
         let keys = keys(*kind, other.unwrap_or_default());
         keys.len() + 1 == count && keys.iter().all(|(key, value)| given[key] == *value)
@@ -194,17 +265,37 @@ mod tests {
     #[test]
     fn a_schedule_with_unusual_node_names_reads_back() {
         let mut builder = huddle_problem::model::ContainerBuilder::default();
-        let names = ["a\u{9b}\u{7f}\n\u{202e}", "\u{fffe}\u{feff}\"\\", "\u{85}\u{2028}é😀"];
+        let names = [
+            "a\u{9b}\u{7f}\n\u{202e}",
+            "\u{fffe}\u{feff}\"\\",
+            "\u{85}\u{2028}é😀",
+        ];
         let nodes = names.map(|name| builder.node(name));
         builder.undirected(nodes[0], nodes[1]);
-        let instance = huddle_problem::model::Instance { container: builder.build(), ..Default::default() };
+        let instance = huddle_problem::model::Instance {
+            container: builder.build(),
+            ..Default::default()
+        };
         let plan = Plan::new("named", instance);
-        let start = |node| Step { node, kind: StepKind::Start };
-        let heard = Step { node: nodes[1], kind: StepKind::Delivery { neighbour: 0, number: 1 } };
+        let start = |node| Step {
+            node,
+            kind: StepKind::Start,
+        };
+        let heard = Step {
+            node: nodes[1],
+            kind: StepKind::Delivery {
+                neighbour: 0,
+                number: 1,
+            },
+        };
         let steps = vec![start(nodes[0]), heard, start(nodes[2])];
         let schedule = Replay::new(&plan, steps, Vec::new(), Vec::new());
         let text = schedule.write(&plan.instance.container, "names");
-        assert_eq!(Replay::read(&text, &plan).expect("it reads back"), schedule, "{text}");
+        assert_eq!(
+            Replay::read(&text, &plan).expect("it reads back"),
+            schedule,
+            "{text}"
+        );
     }
 
     #[test]

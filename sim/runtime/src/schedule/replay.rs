@@ -30,7 +30,12 @@ pub fn replay(
     observer: Option<&mut dyn Observer>,
     control: &Control,
 ) -> io::Result<Outcome> {
-    let rules = Rules { strategy, plan, order: LinkOrder::Any, faults };
+    let rules = Rules {
+        strategy,
+        plan,
+        order: LinkOrder::Any,
+        faults,
+    };
     let (judged, left) = schedule.judged(&plan.instance);
     let mut replay = Replayer {
         run: Run::new(&rules),
@@ -44,18 +49,37 @@ pub fn replay(
     // The key of the state at the beginning of each round.
     let mut rounds: Vec<Option<Key>> = Vec::new();
     for position in 0..=schedule.steps.len() {
-        rounds.extend(schedule.rounds.contains(&position).then(|| replay.run.key()));
-        let Some(step) = schedule.steps.get(position) else { break };
+        rounds.extend(
+            schedule
+                .rounds
+                .contains(&position)
+                .then(|| replay.run.key()),
+        );
+        let Some(step) = schedule.steps.get(position) else {
+            break;
+        };
         if control.is_cancelled() {
             return replay.finish(Ending::Cancelled);
         }
         replay.take(*step, position)?;
         let (delivered, in_flight) = (replay.traffic.delivered, replay.traffic.in_flight());
-        control.report(Progress { at: replay.now, delivered, in_flight });
+        control.report(Progress {
+            at: replay.now,
+            delivered,
+            in_flight,
+        });
     }
-    let ending = if replay.run.locals.iter().all(|local| local.is_at_rest(&rules)) {
+    let ending = if replay
+        .run
+        .locals
+        .iter()
+        .all(|local| local.is_at_rest(&rules))
+    {
         Ending::Silent
-    } else if rounds.windows(2).any(|keys| keys[0].is_some() && keys[0] == keys[1]) {
+    } else if rounds
+        .windows(2)
+        .any(|keys| keys[0].is_some() && keys[0] == keys[1])
+    {
         Ending::Oscillating
     } else {
         Ending::Limit
@@ -83,16 +107,22 @@ impl Replayer<'_> {
         let before = strategy.fingerprint(self.run.agent(node));
         // As in the check that found the schedule, no time passes for the nodes. It only does in the record.
         let taken = self.run.take(step);
-        let (sent, notes) = taken.ok_or_else(|| misfit(&plan.instance.container, step, position))?;
+        let (sent, notes) =
+            taken.ok_or_else(|| misfit(&plan.instance.container, step, position))?;
         match step.kind {
             StepKind::Delivery { .. } => self.deliver(step)?,
-            StepKind::Loss { neighbour, number } => {
-                self.lose(Step { node, kind: StepKind::Delivery { neighbour, number } })?
-            }
+            StepKind::Loss { neighbour, number } => self.lose(Step {
+                node,
+                kind: StepKind::Delivery { neighbour, number },
+            })?,
             StepKind::Crash => {
                 self.observe(node, EventKind::Stopped)?;
-                let lost: Vec<Step> =
-                    self.in_flight.keys().filter(|lost| lost.node == node).copied().collect();
+                let lost: Vec<Step> = self
+                    .in_flight
+                    .keys()
+                    .filter(|lost| lost.node == node)
+                    .copied()
+                    .collect();
                 lost.into_iter().try_for_each(|lost| self.lose(lost))?;
             }
             StepKind::Restart => {
@@ -101,18 +131,25 @@ impl Replayer<'_> {
             }
             _ => {}
         }
-        notes.into_iter().try_for_each(|note| self.observe(node, note))?;
-        sent.iter().filter(|sent| sent.is_message()).try_for_each(|sent| self.send(node, sent))?;
+        notes
+            .into_iter()
+            .try_for_each(|note| self.observe(node, note))?;
+        sent.iter()
+            .filter(|sent| sent.is_message())
+            .try_for_each(|sent| self.send(node, sent))?;
         if let Some(reason) = strategy.failure(self.run.agent(node)) {
             return Err(AgentFailure::error(plan, (node, self.now), reason, None));
         }
         let fingerprint = strategy.fingerprint(self.run.agent(node));
         if fingerprint != before {
-            self.tracker.enter(self.now, node, ViewChange::State(fingerprint));
+            self.tracker
+                .enter(self.now, node, ViewChange::State(fingerprint));
             self.observe(node, EventKind::StateChanged { fingerprint })?;
         }
         if self.tracker.is_due(self.now, self.now + MILLISECOND) {
-            self.tracker.sample(self.now, self.traffic, &mut |states| Ok(decide(&self.run, states)))?;
+            self.tracker.sample(self.now, self.traffic, &mut |states| {
+                Ok(decide(&self.run, states))
+            })?;
             self.traffic.most_in_flight = self.traffic.in_flight();
         }
         Ok(())
@@ -120,38 +157,80 @@ impl Replayer<'_> {
 
     fn send(&mut self, from: ContainerId, sent: &InFlight) -> io::Result<()> {
         let (rules, to) = (self.run.agents.rules, sent.arrival.node);
-        let (bytes, topic) =
-            (rules.strategy.wire_bytes(&sent.message.value), rules.strategy.topic(&sent.message.value));
+        let (bytes, topic) = (
+            rules.strategy.wire_bytes(&sent.message.value),
+            rules.strategy.topic(&sent.message.value),
+        );
         self.traffic.send(bytes);
         self.traffic.watch_in_flight();
-        self.in_flight.insert(sent.arrival, (from, bytes, self.hops[from.index()] + 1, topic));
+        self.in_flight.insert(
+            sent.arrival,
+            (from, bytes, self.hops[from.index()] + 1, topic),
+        );
         self.observe(from, EventKind::Sent { to, bytes })?;
-        if self.run.locals[to.index()].is_gone(rules) { self.lose(sent.arrival) } else { Ok(()) }
+        if self.run.locals[to.index()].is_gone(rules) {
+            self.lose(sent.arrival)
+        } else {
+            Ok(())
+        }
     }
 
     fn deliver(&mut self, delivery: Step) -> io::Result<()> {
-        let (from, bytes, hops, topic) = self.in_flight.remove(&delivery).expect("it was in flight");
-        self.traffic.deliver(hops, &mut self.hops[delivery.node.index()]);
-        self.observe(delivery.node, EventKind::Delivered { from, bytes, hops, topic })
+        let (from, bytes, hops, topic) =
+            self.in_flight.remove(&delivery).expect("it was in flight");
+        self.traffic
+            .deliver(hops, &mut self.hops[delivery.node.index()]);
+        self.observe(
+            delivery.node,
+            EventKind::Delivered {
+                from,
+                bytes,
+                hops,
+                topic,
+            },
+        )
     }
 
     fn lose(&mut self, delivery: Step) -> io::Result<()> {
         let (from, bytes, ..) = self.in_flight.remove(&delivery).expect("it was in flight");
         self.traffic.lost += 1;
-        self.observe(from, EventKind::Lost { to: delivery.node, bytes })
+        self.observe(
+            from,
+            EventKind::Lost {
+                to: delivery.node,
+                bytes,
+            },
+        )
     }
 
     fn observe(&mut self, node: ContainerId, kind: EventKind) -> io::Result<()> {
         let at = self.now;
-        self.observer.as_mut().map_or(Ok(()), |observer| observer.observe(&Event { at, node, kind }))
+        self.observer.as_mut().map_or(Ok(()), |observer| {
+            observer.observe(&Event { at, node, kind })
+        })
     }
 
     fn finish(self, ending: Ending) -> io::Result<Outcome> {
-        let Self { run, tracker, now: at, traffic, .. } = self;
+        let Self {
+            run,
+            tracker,
+            now: at,
+            traffic,
+            ..
+        } = self;
         let strategy = run.agents.rules.strategy;
         let mut footprints = Footprints::default();
-        run.locals.iter().for_each(|local| footprints.add(&strategy.footprint(&local.agent.value)));
-        let ended = Ended { ending, at, traffic, footprints, cycle: None, notices: strategy.notices() };
+        run.locals
+            .iter()
+            .for_each(|local| footprints.add(&strategy.footprint(&local.agent.value)));
+        let ended = Ended {
+            ending,
+            at,
+            traffic,
+            footprints,
+            cycle: None,
+            notices: strategy.notices(),
+        };
         tracker.finish(ended, &mut |states| Ok(decide(&run, states)))
     }
 }
@@ -167,22 +246,33 @@ fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
     let message = match step.kind {
         StepKind::Start => format!("`{name}` does not start by itself, or has already started"),
         StepKind::Timer(_) => format!("`{name}` has no pending timer {number}"),
-        StepKind::Delivery { .. } => format!("no message {number} from `{other}` to `{name}` is in flight"),
+        StepKind::Delivery { .. } => {
+            format!("no message {number} from `{other}` to `{name}` is in flight")
+        }
         StepKind::Loss { .. } | StepKind::Unacknowledged { .. } => {
-            format!("no message {number} from `{other}` to `{name}` is in flight that must be acknowledged")
+            format!(
+                "no message {number} from `{other}` to `{name}` is in flight that must be acknowledged"
+            )
         }
         StepKind::Timeout { .. } => {
             format!("`{name}` does not wait for `{other}` to acknowledge message {number}")
         }
         StepKind::Detection { .. } => {
-            format!("incarnation {number} of `{other}` has not ended, or `{name}` has already noticed it")
+            format!(
+                "incarnation {number} of `{other}` has not ended, or `{name}` has already noticed it"
+            )
         }
         StepKind::Suspicion { .. } => {
             format!("`{name}` already takes `{other}` for dead, or is down or has not started")
         }
-        StepKind::Probe { .. } => format!("`{other}` has not taken `{name}` for dead, or was already probed"),
+        StepKind::Probe { .. } => {
+            format!("`{other}` has not taken `{name}` for dead, or was already probed")
+        }
         StepKind::Crash => format!("`{name}` is already down, or the schedule is not `resilient`"),
         StepKind::Restart => format!("`{name}` is not down"),
     };
-    io::Error::new(io::ErrorKind::InvalidInput, format!("step {}: {message}", position + 1))
+    io::Error::new(
+        io::ErrorKind::InvalidInput,
+        format!("step {}: {message}", position + 1),
+    )
 }

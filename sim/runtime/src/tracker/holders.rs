@@ -29,7 +29,15 @@ impl Holders {
         let (named, present) = (vec![FxHashMap::default(); requests], vec![None; requests]);
         let (is_absent, was_held) = (absent(first, requests), vec![false; requests]);
         let comes = is_absent.clone();
-        Self { named, present, flips: vec![0; requests], is_absent, comes, was_held, are_counted: false }
+        Self {
+            named,
+            present,
+            flips: vec![0; requests],
+            is_absent,
+            comes,
+            was_held,
+            are_counted: false,
+        }
     }
 
     /// The request changes. A request node that is removed needs no holder any more, and losing it is not a flip.
@@ -48,7 +56,9 @@ impl Holders {
                 *named.entry(node).or_default() += 1;
             }
             if let Some(node) = before {
-                let count = named.get_mut(&node).expect("every node that a view names has a count");
+                let count = named
+                    .get_mut(&node)
+                    .expect("every node that a view names has a count");
                 *count -= 1;
                 if *count == 0 {
                     named.remove(&node);
@@ -61,11 +71,14 @@ impl Holders {
     pub fn settle(&mut self) {
         let mut is_full = true;
         for (request, named) in self.named.iter().enumerate() {
-            let most =
-                named.iter().max_by_key(|(node, count)| (**count, Reverse(**node))).map(|(node, _)| *node);
+            let most = named
+                .iter()
+                .max_by_key(|(node, count)| (**count, Reverse(**node)))
+                .map(|(node, _)| *node);
             let is_requested = !self.is_absent[request];
             let was_held = self.was_held[request] && is_requested;
-            self.flips[request] += u64::from(self.are_counted && was_held && most != self.present[request]);
+            self.flips[request] +=
+                u64::from(self.are_counted && was_held && most != self.present[request]);
             (self.present[request], self.was_held[request]) =
                 (most, was_held || is_requested && most.is_some());
             is_full &= most.is_some() || self.comes[request] || !is_requested;
@@ -77,6 +90,8 @@ impl Holders {
 /// For each of so many request nodes, whether a request leaves it out.
 fn absent(request: &Request, requests: usize) -> Vec<bool> {
     let mut is_absent = vec![true; requests];
-    request.requested().for_each(|there| is_absent[there.index()] = false);
+    request
+        .requested()
+        .for_each(|there| is_absent[there.index()] = false);
     is_absent
 }

@@ -57,8 +57,11 @@ impl LoggedSample {
         if is_exact {
             self.sample.in_flight = self.sample.in_flight.max(earlier.sample.in_flight);
         }
-        let latest: FxHashMap<ViewKey, u32> =
-            earlier.changes.into_iter().chain(self.changes.drain(..)).collect();
+        let latest: FxHashMap<ViewKey, u32> = earlier
+            .changes
+            .into_iter()
+            .chain(self.changes.drain(..))
+            .collect();
         self.changes.extend(latest);
     }
 }
@@ -77,13 +80,18 @@ impl Samples {
             samples: Vec::new(),
             phases: Vec::new(),
         };
-        (0..).zip(sizes).for_each(|(component, size)| samples.count(component, view, size));
+        (0..)
+            .zip(sizes)
+            .for_each(|(component, size)| samples.count(component, view, size));
         samples
     }
 
     /// Logs how many nodes of a component now hold the view with this hash.
     pub fn count(&mut self, component: u32, view: u64, holders: u32) {
-        let (key, size) = (combine(view, component.into()), self.sizes[component as usize]);
+        let (key, size) = (
+            combine(view, component.into()),
+            self.sizes[component as usize],
+        );
         if holders > size / RESOLUTION || size <= RESOLUTION {
             self.logged.insert(key);
             self.changes.insert(key, holders);
@@ -102,7 +110,12 @@ impl Samples {
             sample.in_flight = sample.in_flight.max(peak);
         }
         let changes = self.changes.drain().collect();
-        self.keep(LoggedSample { sample, phase: self.phases.len(), live, changes });
+        self.keep(LoggedSample {
+            sample,
+            phase: self.phases.len(),
+            live,
+            changes,
+        });
         if self.samples.len() >= Course::MOST_SAMPLES {
             self.thin();
         }
@@ -110,9 +123,14 @@ impl Samples {
 
     /// Adds a sample, in place of an earlier one in the same span. The very first one stays.
     fn keep(&mut self, mut new: LoggedSample) {
-        let span = new.sample.at.checked_div(self.kept_every).filter(|_| self.samples.len() > 1);
-        if let Some(last) =
-            self.samples.pop_if(|last| span.is_some_and(|span| last.sample.at / self.kept_every == span))
+        let span = new
+            .sample
+            .at
+            .checked_div(self.kept_every)
+            .filter(|_| self.samples.len() > 1);
+        if let Some(last) = self
+            .samples
+            .pop_if(|last| span.is_some_and(|span| last.sample.at / self.kept_every == span))
         {
             new.absorb(last, self.is_exact);
         }
@@ -122,7 +140,9 @@ impl Samples {
     /// Keeps fewer samples, also from now on. Small containers are still sampled at every change.
     fn thin(&mut self) {
         self.kept_every = longer_span(self.kept_every, self.samples.iter().map(|it| it.sample.at));
-        std::mem::take(&mut self.samples).into_iter().for_each(|sample| self.keep(sample));
+        std::mem::take(&mut self.samples)
+            .into_iter()
+            .for_each(|sample| self.keep(sample));
         if !self.is_exact {
             let even = self.last_at().unwrap_or(0) / Course::MOST_SAMPLES as Nanos;
             self.interval = (self.interval * 2).max(even.next_power_of_two());
@@ -132,9 +152,16 @@ impl Samples {
     /// Ends a phase. `leading` gives the components with the hash of the view that most of their nodes hold.
     pub fn end_phase(&mut self, leading: impl FnOnce() -> Vec<(u32, u64)>) {
         // Several nodes can crash at once; a phase without samples needs no views.
-        if self.samples.last().is_some_and(|sample| sample.phase == self.phases.len()) {
+        if self
+            .samples
+            .last()
+            .is_some_and(|sample| sample.phase == self.phases.len())
+        {
             self.phases.push(
-                leading().into_iter().map(|(component, view)| combine(view, component.into())).collect(),
+                leading()
+                    .into_iter()
+                    .map(|(component, view)| combine(view, component.into()))
+                    .collect(),
             );
         }
     }
@@ -143,7 +170,13 @@ impl Samples {
     pub fn course(self) -> Course {
         let mut counts: FxHashMap<ViewKey, u32> = FxHashMap::default();
         let (mut present_phase, mut holding, mut samples) = (None, 0, Vec::new());
-        for LoggedSample { sample, phase, live, changes } in self.samples {
+        for LoggedSample {
+            sample,
+            phase,
+            live,
+            changes,
+        } in self.samples
+        {
             let wanted = &self.phases[phase];
             if present_phase.replace(phase) != Some(phase) {
                 holding = wanted.iter().filter_map(|key| counts.get(key)).sum();
@@ -154,8 +187,15 @@ impl Samples {
                     holding = holding + count - before;
                 }
             }
-            samples.push(Sample { agreement: f64::from(holding) / f64::from(live.max(1)), ..sample });
+            samples.push(Sample {
+                agreement: f64::from(holding) / f64::from(live.max(1)),
+                ..sample
+            });
         }
-        Course { interval: self.interval.max(self.kept_every), watched: None, samples }
+        Course {
+            interval: self.interval.max(self.kept_every),
+            watched: None,
+            samples,
+        }
     }
 }

@@ -17,12 +17,23 @@ fn crowded() -> Arc<Instance> {
         }
     }
     let small = instances::random(1, &Mix::small());
-    Arc::new(Instance { container: container.build(), request: small.request, ..Instance::default() })
+    Arc::new(Instance {
+        container: container.build(),
+        request: small.request,
+        ..Instance::default()
+    })
 }
 
 fn silent(at: Nanos) -> Ended {
     let (traffic, footprints) = Default::default();
-    Ended { ending: Ending::Silent, at, traffic, footprints, cycle: None, notices: Vec::new() }
+    Ended {
+        ending: Ending::Silent,
+        at,
+        traffic,
+        footprints,
+        cycle: None,
+        notices: Vec::new(),
+    }
 }
 
 fn nothing(instance: &Instance) -> io::Result<Decision> {
@@ -33,20 +44,39 @@ fn nothing(instance: &Instance) -> io::Result<Decision> {
 fn nodes_that_are_down_are_not_sampled() {
     let instance = crowded();
     let mut tracker = Tracker::new(&instance, instance.container.division().clone());
-    let (stays, falls): (Vec<ContainerId>, Vec<ContainerId>) =
-        instance.container.nodes().partition(|node| node.0.is_multiple_of(2));
-    stays.iter().chain(&falls).for_each(|node| tracker.enter(1, *node, ViewChange::State(node.0.into())));
-    falls.iter().for_each(|node| tracker.enter(1, *node, ViewChange::Gone));
+    let (stays, falls): (Vec<ContainerId>, Vec<ContainerId>) = instance
+        .container
+        .nodes()
+        .partition(|node| node.0.is_multiple_of(2));
+    stays
+        .iter()
+        .chain(&falls)
+        .for_each(|node| tracker.enter(1, *node, ViewChange::State(node.0.into())));
+    falls
+        .iter()
+        .for_each(|node| tracker.enter(1, *node, ViewChange::Gone));
     let asked = std::cell::Cell::new(0);
     let mut decide = |states: &[ChangedState]| {
-        assert!(stays.binary_search(&states[0].node).is_ok(), "{} is down", states[0].node);
+        assert!(
+            stays.binary_search(&states[0].node).is_ok(),
+            "{} is down",
+            states[0].node
+        );
         asked.set(asked.get() + 1);
         nothing(&instance)
     };
-    tracker.sample(GRID, Traffic::default(), &mut decide).unwrap();
-    assert!((3_000..5_500).contains(&asked.get()), "{asked:?} of about 4,096 watched nodes that are up");
+    tracker
+        .sample(GRID, Traffic::default(), &mut decide)
+        .unwrap();
+    assert!(
+        (3_000..5_500).contains(&asked.get()),
+        "{asked:?} of about 4,096 watched nodes that are up"
+    );
     let outcome = tracker.finish(silent(2 * GRID), &mut decide).unwrap();
-    assert_eq!(outcome.request().components[0].nodes, stays.len() + falls.len());
+    assert_eq!(
+        outcome.request().components[0].nodes,
+        stays.len() + falls.len()
+    );
     assert_eq!(outcome.request().agreement, 1.0, "of those that are up");
 }
 
@@ -57,15 +87,32 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
     for peak in [3, 77, 1_022, 1_023, 1_024, 1_401] {
         let mut tracker = Tracker::new(&instance, instance.container.division().clone());
         for sample in 0..3_000 {
-            let traffic =
-                Traffic { most_in_flight: if sample == peak { 500 } else { 10 }, ..Traffic::default() };
-            tracker.sample(sample, traffic, &mut |_| nothing(&instance)).unwrap();
+            let traffic = Traffic {
+                most_in_flight: if sample == peak { 500 } else { 10 },
+                ..Traffic::default()
+            };
+            tracker
+                .sample(sample, traffic, &mut |_| nothing(&instance))
+                .unwrap();
         }
-        let outcome = tracker.finish(silent(3_000), &mut |_| nothing(&instance)).unwrap();
+        let outcome = tracker
+            .finish(silent(3_000), &mut |_| nothing(&instance))
+            .unwrap();
         let samples = &outcome.request().course.samples;
         assert!(samples.len() <= Course::MOST_SAMPLES);
-        assert_eq!(samples.iter().map(|sample| sample.in_flight).max(), Some(500), "sample {peak}");
-        assert_eq!(samples.iter().filter(|sample| sample.in_flight == 500).count(), 1, "sample {peak}");
+        assert_eq!(
+            samples.iter().map(|sample| sample.in_flight).max(),
+            Some(500),
+            "sample {peak}"
+        );
+        assert_eq!(
+            samples
+                .iter()
+                .filter(|sample| sample.in_flight == 500)
+                .count(),
+            1,
+            "sample {peak}"
+        );
     }
 }
 
@@ -75,11 +122,20 @@ fn thinning_does_not_make_brief_states_look_long() {
     let mut tracker = Tracker::new(&instance, instance.container.division().clone());
     // Four of five states last for 1 ns, and together for 0.4 % of the time.
     for (round, step) in (0..5_000).cartesian_product(0..5) {
-        tracker.sample(round * 1_000 + step, Traffic::default(), &mut |_| nothing(&instance)).unwrap();
+        tracker
+            .sample(round * 1_000 + step, Traffic::default(), &mut |_| {
+                nothing(&instance)
+            })
+            .unwrap();
     }
-    let outcome = tracker.finish(silent(5_000_000), &mut |_| nothing(&instance)).unwrap();
+    let outcome = tracker
+        .finish(silent(5_000_000), &mut |_| nothing(&instance))
+        .unwrap();
     let samples = outcome.request().course.samples.iter().tuple_windows();
-    let brief: u64 = samples.filter(|(it, _)| it.at % 1_000 < 4).map(|(it, next)| next.at - it.at).sum();
+    let brief: u64 = samples
+        .filter(|(it, _)| it.at % 1_000 < 4)
+        .map(|(it, next)| next.at - it.at)
+        .sum();
     assert!(brief < 100_000, "{brief} of 5,000,000 ns");
 }
 
@@ -91,18 +147,33 @@ fn many_components_with_costly_decisions_agree() {
         container.undirected(one, other);
     }
     let request = instances::random(1, &Mix::small()).request;
-    let instance = Arc::new(Instance { container: container.build(), request, ..Instance::default() });
+    let instance = Arc::new(Instance {
+        container: container.build(),
+        request,
+        ..Instance::default()
+    });
     let mut tracker = Tracker::new(&instance, instance.container.division().clone());
     instance
         .container
         .nodes()
         .for_each(|node| tracker.enter(1, node, ViewChange::State((node.0 / 2).into())));
     let mut decide = |states: &[ChangedState]| {
-        let mut decision = Decision { steps: SAMPLE_STEPS, ..nothing(&instance)? };
-        decision.stitching.set(huddle_problem::model::RequestId(0), Some(states[0].node));
+        let mut decision = Decision {
+            steps: SAMPLE_STEPS,
+            ..nothing(&instance)?
+        };
+        decision
+            .stitching
+            .set(huddle_problem::model::RequestId(0), Some(states[0].node));
         Ok(decision)
     };
     let outcome = tracker.finish(silent(2), &mut decide).unwrap();
     assert_eq!(outcome.verdict, Verdict::Converged);
-    assert!(outcome.request().components.iter().all(|component| component.stitching.stitched() == 1));
+    assert!(
+        outcome
+            .request()
+            .components
+            .iter()
+            .all(|component| component.stitching.stitched() == 1)
+    );
 }

@@ -35,7 +35,10 @@ pub struct Views {
 impl Views {
     /// No node holds a view yet.
     pub fn new(instance: &Arc<Instance>) -> Self {
-        Self { instance: Arc::clone(instance), held: FxHashMap::default() }
+        Self {
+            instance: Arc::clone(instance),
+            held: FxHashMap::default(),
+        }
     }
 
     /// Changes the number of holders of a view in a component, and returns it. A view without holders is dropped.
@@ -50,7 +53,11 @@ impl Views {
             }),
         };
         view.holders = view.holders.strict_add_signed(change);
-        let count = view.by_component.remove(&component).unwrap_or(0).strict_add_signed(change);
+        let count = view
+            .by_component
+            .remove(&component)
+            .unwrap_or(0)
+            .strict_add_signed(change);
         if count > 0 {
             view.by_component.insert(component, count);
         } else if view.holders == 0 {
@@ -68,12 +75,27 @@ impl Views {
     pub fn leading(&self, earlier: Option<&Instance>) -> (Credits, usize, u32) {
         let views = || self.held.values();
         let most = views().map(|view| view.holders).max();
-        let leading = views().filter(|view| Some(view.holders) == most).min_by_key(|view| view.rank());
-        leading.map_or_else(Default::default, |View { stitching, welfare, holders, .. }| {
-            // In a live run, a view can be a moment ahead of its sample.
-            let earlier = earlier.filter(|problem| stitching.entries().len() <= problem.request.len());
-            (earlier.map_or(*welfare, |problem| problem.welfare(stitching)), stitching.stitched(), *holders)
-        })
+        let leading = views()
+            .filter(|view| Some(view.holders) == most)
+            .min_by_key(|view| view.rank());
+        leading.map_or_else(
+            Default::default,
+            |View {
+                 stitching,
+                 welfare,
+                 holders,
+                 ..
+             }| {
+                // In a live run, a view can be a moment ahead of its sample.
+                let earlier =
+                    earlier.filter(|problem| stitching.entries().len() <= problem.request.len());
+                (
+                    earlier.map_or(*welfare, |problem| problem.welfare(stitching)),
+                    stitching.stitched(),
+                    *holders,
+                )
+            },
+        )
     }
 
     /// For each component in which any node is up, its most common view and how many nodes hold it.

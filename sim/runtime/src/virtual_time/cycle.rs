@@ -33,7 +33,8 @@ impl Recurrence {
     /// `None` if the container is too large, or if anything is random per message: the run may then continue differently from the same state.
     pub fn new(environment: &Environment) -> Option<Self> {
         let plan = &environment.plan;
-        let is_fixed = environment.durations().are_constant() && plan.network.impairment.is_absent();
+        let is_fixed =
+            environment.durations().are_constant() && plan.network.impairment.is_absent();
         if !is_fixed || environment.container().len() > MOST_WATCHED_NODES {
             return None;
         }
@@ -41,12 +42,19 @@ impl Recurrence {
             Auction::English => 0,
             Auction::Dutch { duration, .. } => duration + 1,
         };
-        let faults = environment.faults.as_ref().map_or(0, |faults| faults.last() + 1);
+        let faults = environment
+            .faults
+            .as_ref()
+            .map_or(0, |faults| faults.last() + 1);
         let starts = environment.starts().into_iter().map(|(_, at)| at);
         // The clock begins no later than the first node.
         let clock = starts.clone().min().unwrap_or(0) + clock;
         let from = starts.fold(clock.max(faults), Nanos::max);
-        Some(Self { from, next_check: 1, seen: FxHashMap::default() })
+        Some(Self {
+            from,
+            next_check: 1,
+            seen: FxHashMap::default(),
+        })
     }
 
     pub fn is_due(&self, now: Nanos, delivered: u64) -> bool {
@@ -81,8 +89,19 @@ pub struct CycleWatch {
 
 impl CycleWatch {
     /// Starts when a state has recurred after `period`, with the holders at that moment.
-    pub fn new(now: Nanos, period: Nanos, view_changes: u64, holders: &[Option<ContainerId>]) -> Self {
-        Self { since: now, period, view_changes, present: holders.to_vec(), changes: Vec::new() }
+    pub fn new(
+        now: Nanos,
+        period: Nanos,
+        view_changes: u64,
+        holders: &[Option<ContainerId>],
+    ) -> Self {
+        Self {
+            since: now,
+            period,
+            view_changes,
+            present: holders.to_vec(),
+            changes: Vec::new(),
+        }
     }
 
     /// Records which holders have changed.
@@ -91,7 +110,12 @@ impl CycleWatch {
             if from != to && self.changes.len() <= MOST_CHANGES {
                 let (from, to) = (*from, *to);
                 let at = now - self.since;
-                self.changes.push(HolderChange { at, request: RequestId::at(request), from, to });
+                self.changes.push(HolderChange {
+                    at,
+                    request: RequestId::at(request),
+                    from,
+                    to,
+                });
             }
         }
         self.present.copy_from_slice(holders);
@@ -129,8 +153,13 @@ impl CycleWatch {
         };
         let repeats = |rounds: &usize| {
             let (first, time) = (all / rounds, self.period / *rounds as u64);
-            let later = self.changes.iter().map(|change| HolderChange { at: change.at + time, ..*change });
-            later.zip(&self.changes[first..]).all(|(expected, found)| expected == *found)
+            let later = self.changes.iter().map(|change| HolderChange {
+                at: change.at + time,
+                ..*change
+            });
+            later
+                .zip(&self.changes[first..])
+                .all(|(expected, found)| expected == *found)
         };
         (1..=all).rev().filter(divides).find(repeats).unwrap_or(1)
     }
@@ -151,7 +180,11 @@ mod tests {
         assert!(!watch.is_over(189) && watch.is_over(190));
         let cycle = watch.cycle(13).expect("it has few changes");
         assert_eq!((cycle.period, cycle.view_changes), (30, 2));
-        let changes: Vec<_> = cycle.changes.iter().map(|change| (change.at, change.to)).collect();
+        let changes: Vec<_> = cycle
+            .changes
+            .iter()
+            .map(|change| (change.at, change.to))
+            .collect();
         assert_eq!(changes, [(10, holders[1]), (25, holders[0])]);
     }
 }

@@ -55,8 +55,18 @@ impl Windows {
     /// The widest windows possible.
     pub fn of(plan: &Plan) -> Self {
         let least = Durations::new(0, &plan.network).least().clamp(1, GRID);
-        let shard = plan.instance.container.len().div_ceil(SHARDS).max(SMALLEST_SHARD).next_power_of_two();
-        Self { width: 1 << least.ilog2(), shard, quick: Duration::from_micros(250) }
+        let shard = plan
+            .instance
+            .container
+            .len()
+            .div_ceil(SHARDS)
+            .max(SMALLEST_SHARD)
+            .next_power_of_two();
+        Self {
+            width: 1 << least.ilog2(),
+            shard,
+            quick: Duration::from_micros(250),
+        }
     }
 }
 
@@ -79,8 +89,12 @@ impl Division {
     /// Divides the nodes so that every process has about as much work. Without windows, each gets a range.
     pub fn new(container: &Container, windows: Option<Windows>, peers: Option<&dyn Peers>) -> Self {
         let (own, processes) = peers.map_or((0, 1), |peers| (peers.own(), peers.count()));
-        let grouped =
-            |owners: Vec<u32>| in_groups(processes, owners.iter().copied().zip((0..).map(ContainerId)));
+        let grouped = |owners: Vec<u32>| {
+            in_groups(
+                processes,
+                owners.iter().copied().zip((0..).map(ContainerId)),
+            )
+        };
         let (bounds, nodes) = match (processes, windows) {
             (1, _) => (vec![0, container.len() as u32], container.nodes().collect()),
             (_, None) => grouped(in_ranges(container, processes)),
@@ -102,8 +116,18 @@ impl Division {
                 }
             }
         }
-        let (own, slots) = (first_shards[own]..first_shards[own + 1], Slots(slots.into()));
-        Self { windows, own, slots, nodes, first_nodes, first_shards }
+        let (own, slots) = (
+            first_shards[own]..first_shards[own + 1],
+            Slots(slots.into()),
+        );
+        Self {
+            windows,
+            own,
+            slots,
+            nodes,
+            first_nodes,
+            first_shards,
+        }
     }
 
     /// The number of shards of all processes.
@@ -129,7 +153,11 @@ impl Division {
     pub fn shard_at(&self, slot: u32) -> usize {
         match self.windows {
             Some(windows) => (slot / windows.shard as u32) as usize,
-            None => self.first_nodes.partition_point(|first| *first <= slot as usize) - 1,
+            None => {
+                self.first_nodes
+                    .partition_point(|first| *first <= slot as usize)
+                    - 1
+            }
         }
     }
 

@@ -46,14 +46,20 @@ pub fn prepare(
     observer: Option<&(dyn Observer + '_)>,
     control: &Control,
 ) -> io::Result<(Environment, Division)> {
-    let (mut environment, container) = (Environment::new(plan.clone(), seed)?, &plan.instance.container);
+    let (mut environment, container) = (
+        Environment::new(plan.clone(), seed)?,
+        &plan.instance.container,
+    );
     if let Some(observer) = observer {
-        let wanted = container.nodes().filter(|node| windows.is_none() || observer.wants(*node));
+        let wanted = container
+            .nodes()
+            .filter(|node| windows.is_none() || observer.wants(*node));
         environment.observed.extend(wanted.map(ContainerId::index));
     }
     if let Some(peers) = control.peers() {
         let all: Vec<FixedBitSet> = gather(peers, || environment.observed.clone())?;
-        all.iter().for_each(|observed| environment.observed.union_with(observed));
+        all.iter()
+            .for_each(|observed| environment.observed.union_with(observed));
     }
     let division = Division::new(container, windows, control.peers());
     environment.slots = division.slots.clone();
@@ -69,7 +75,8 @@ pub fn run(
     control: &Control,
 ) -> io::Result<Outcome> {
     let plan = &environment.plan;
-    let is_exact = plan.instance.container.len() <= Course::EXACT_NODES && plan.workload().is_none();
+    let is_exact =
+        plan.instance.container.len() <= Course::EXACT_NODES && plan.workload().is_none();
     thread::scope(|scope| {
         let mut engine = Engine {
             simulation,
@@ -78,7 +85,9 @@ pub fn run(
             control,
             observer: observer.map(|observer| observer as &mut dyn Observer),
             workers: Workers::new(scope, division.own.len().min(plan.run.threads as usize)),
-            team: control.peers().map(|peers| Team::new(peers, simulation, environment, division)),
+            team: control
+                .peers()
+                .map(|peers| Team::new(peers, simulation, environment, division)),
             reports_moments: is_exact && control.peers().is_some() && division.windows.is_none(),
             tracker: environment.tracker(),
             recurrence: Recurrence::new(environment),
@@ -135,21 +144,34 @@ impl Engine<'_> {
         let (limits, mut is_cut_short) = (self.environment.plan.run.until, false);
         let (simulation, mut starts) = (self.simulation, self.environment.starts());
         starts.sort_unstable();
-        self.workers.share(self.division.own.clone(), move |shard| simulation.begin(shard, &starts));
+        self.workers.share(self.division.own.clone(), move |shard| {
+            simulation.begin(shard, &starts)
+        });
         self.end_turn(Vec::new())?;
         loop {
             self.report_progress();
-            if self.team.as_ref().map_or(self.control.is_cancelled(), |team| team.is_cancelled) {
+            if self
+                .team
+                .as_ref()
+                .map_or(self.control.is_cancelled(), |team| team.is_cancelled)
+            {
                 self.control.cancel();
                 return Ok(Ending::Cancelled);
             }
             // Faults come before everything else at the same moment, so a node that comes back has restarted before it hears anything.
-            let fault = self.faults.first().filter(|fault| self.next.is_none_or(|next| fault.at <= next.at));
+            let fault = self
+                .faults
+                .first()
+                .filter(|fault| self.next.is_none_or(|next| fault.at <= next.at));
             let Some(next) = fault.map(|fault| Key::first_at(fault.at)).or(self.next) else {
                 return Ok(Ending::Silent);
             };
             if is_cut_short || next.at > limits.time || self.traffic.delivered >= limits.messages {
-                return Ok(if self.watch.is_some() { Ending::Oscillating } else { Ending::Limit });
+                return Ok(if self.watch.is_some() {
+                    Ending::Oscillating
+                } else {
+                    Ending::Limit
+                });
             }
             self.sample_before(next.at)?;
             if next.at > self.now && self.has_gone_round()? {
@@ -178,7 +200,8 @@ impl Engine<'_> {
         {
             self.unreported_events = 0;
             self.control.report(Progress::of(self.now, &self.traffic));
-            self.control.pass(PausePoint::Between, self.now, &self.tracker, self.traffic);
+            self.control
+                .pass(PausePoint::Between, self.now, &self.tracker, self.traffic);
         }
     }
 
@@ -195,7 +218,10 @@ impl Engine<'_> {
             None => Nanos::MAX,
             // A message counts once it is processed. If that takes time, the queue does not tell which will be the last.
             Some(team) if team.lookahead == 0 || is_limit_near && plan.network.has_processing() => {
-                return Ok(Turn { last: next, events_max: 1 });
+                return Ok(Turn {
+                    last: next,
+                    events_max: 1,
+                });
             }
             Some(team) => team.lookahead,
         };
@@ -203,14 +229,23 @@ impl Engine<'_> {
         let ends = [
             is_sampled.then(|| self.tracker.next_due(next.at)),
             // States are compared when all events of a moment are over.
-            self.recurrence.as_ref().map(|recurrence| recurrence.from.max(next.at + 1)),
+            self.recurrence
+                .as_ref()
+                .map(|recurrence| recurrence.from.max(next.at + 1)),
             self.faults.first().map(|fault| fault.at),
         ];
-        let last = ends.into_iter().flatten().fold(next.at.saturating_add(lookahead), Nanos::min) - 1;
+        let last = ends
+            .into_iter()
+            .flatten()
+            .fold(next.at.saturating_add(lookahead), Nanos::min)
+            - 1;
         let last = Key::last_at(last.clamp(next.at, plan.run.until.time));
         match self.team {
             Some(_) => self.turn_until(last),
-            None => Ok(Turn { last, events_max: left.min(EVENTS_PER_TURN) }),
+            None => Ok(Turn {
+                last,
+                events_max: left.min(EVENTS_PER_TURN),
+            }),
         }
     }
 
@@ -226,12 +261,19 @@ impl Engine<'_> {
                 last = *keys.select_nth_unstable(left as usize - 1).1;
             }
         }
-        Ok(Turn { last, events_max: u64::MAX })
+        Ok(Turn {
+            last,
+            events_max: u64::MAX,
+        })
     }
 
     /// The shards that this process simulates now. A run that is resumed first goes through its log.
     fn simulated(&self) -> std::ops::Range<usize> {
-        if self.team.as_ref().is_some_and(Team::is_replaying) { 0..0 } else { self.division.own.clone() }
+        if self.team.as_ref().is_some_and(Team::is_replaying) {
+            0..0
+        } else {
+            self.division.own.clone()
+        }
     }
 
     fn apply(&mut self, fault: NodeStep) -> Vec<Report> {
@@ -246,19 +288,37 @@ impl Engine<'_> {
 
     fn advance(&mut self, turn: Turn) -> Vec<Report> {
         let (simulation, mut reports) = (self.simulation, Vec::new());
-        let next = move |shard: usize| simulation.next(shard..shard + 1).filter(|next| *next <= turn.last);
-        if self.division.windows.is_some_and(|windows| self.last_window >= windows.quick) {
+        let next = move |shard: usize| {
+            simulation
+                .next(shard..shard + 1)
+                .filter(|next| *next <= turn.last)
+        };
+        if self
+            .division
+            .windows
+            .is_some_and(|windows| self.last_window >= windows.quick)
+        {
             self.workers.share(self.simulated(), move |shard| {
                 if next(shard).is_some() {
                     simulation.advance(shard, turn);
                 }
             });
-            return self.simulated().map(|shard| simulation.take_report(shard)).collect();
+            return self
+                .simulated()
+                .map(|shard| simulation.take_report(shard))
+                .collect();
         }
         for shard in self.simulated() {
             while let Some(Key { at, receiver, .. }) = next(shard) {
-                let moment = Key { receiver, ..Key::last_at(at) };
-                let last = if self.reports_moments { turn.last.min(moment) } else { turn.last };
+                let moment = Key {
+                    receiver,
+                    ..Key::last_at(at)
+                };
+                let last = if self.reports_moments {
+                    turn.last.min(moment)
+                } else {
+                    turn.last
+                };
                 simulation.advance(shard, Turn { last, ..turn });
                 reports.push(self.take_report(shard));
                 if last == turn.last {
@@ -281,25 +341,35 @@ impl Engine<'_> {
     fn end_turn(&mut self, mut reports: Vec<Report>) -> io::Result<()> {
         let windows = self.division.windows;
         if let Some(steps) = &mut self.steps {
-            reports.iter_mut().for_each(|report| steps.append(&mut report.steps));
-            self.steps.take_if(|steps| steps.len() > REMEMBERED_STEPS_MAX);
+            reports
+                .iter_mut()
+                .for_each(|report| steps.append(&mut report.steps));
+            self.steps
+                .take_if(|steps| steps.len() > REMEMBERED_STEPS_MAX);
         }
         let failure = reports.iter_mut().find_map(|report| report.failure.take());
         if windows.is_some() {
             reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
             // Whatever an event causes at the same moment happens at the same node. So this restores the order of the run.
-            reports.iter_mut().for_each(|report| report.notes.sort_by_cached_key(|event| event.at));
+            reports
+                .iter_mut()
+                .for_each(|report| report.notes.sort_by_cached_key(|event| event.at));
         }
         self.next = self.simulation.next(0..self.division.shards());
         if let Some(team) = &mut self.team {
-            (self.next, reports) = team.exchange(self.next, reports, self.control.is_cancelled())?;
+            (self.next, reports) =
+                team.exchange(self.next, reports, self.control.is_cancelled())?;
             if self.reports_moments {
                 reports.sort_by_cached_key(|report| report.latest);
             } else {
                 reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
                 // This is the order that a single process has.
-                let order = |(at, node, _): &(Nanos, ContainerId, _)| windows.map_or(*at, |_| node.0.into());
-                reports.iter_mut().for_each(|report| report.changes.sort_by_key(order));
+                let order = |(at, node, _): &(Nanos, ContainerId, _)| {
+                    windows.map_or(*at, |_| node.0.into())
+                };
+                reports
+                    .iter_mut()
+                    .for_each(|report| report.changes.sort_by_key(order));
             }
         }
         if let (Some(windows), Some(next)) = (windows, &mut self.next) {
@@ -311,57 +381,91 @@ impl Engine<'_> {
             }
             self.enter(report)?;
         }
-        let Some((place, reason)) = failure else { return Ok(()) };
-        Err(AgentFailure::error(&self.environment.plan, place, reason, self.steps.take()))
+        let Some((place, reason)) = failure else {
+            return Ok(());
+        };
+        Err(AgentFailure::error(
+            &self.environment.plan,
+            place,
+            reason,
+            self.steps.take(),
+        ))
     }
 
     fn enter(&mut self, report: Report) -> io::Result<()> {
         self.now = self.now.max(report.latest);
         self.unreported_events += report.events;
-        let peak = report.peak.map_or(0, |peak| self.traffic.in_flight().saturating_add_signed(peak));
+        let peak = report.peak.map_or(0, |peak| {
+            self.traffic.in_flight().saturating_add_signed(peak)
+        });
         self.traffic.most_in_flight = self.traffic.most_in_flight.max(peak);
         self.traffic.add(&report.traffic);
-        report.changes.into_iter().for_each(|(at, node, change)| self.tracker.enter(at, node, change));
-        let Some(observer) = &mut self.observer else { return Ok(()) };
-        report.notes.iter().try_for_each(|event| observer.observe(event))
+        report
+            .changes
+            .into_iter()
+            .for_each(|(at, node, change)| self.tracker.enter(at, node, change));
+        let Some(observer) = &mut self.observer else {
+            return Ok(());
+        };
+        report
+            .notes
+            .iter()
+            .try_for_each(|event| observer.observe(event))
     }
 
     /// Takes a sample, if one is due before the next event.
     fn sample_before(&mut self, next: Nanos) -> io::Result<()> {
         if self.tracker.is_due(self.now, next) {
             self.sample()?;
-            self.control.pass(PausePoint::Sample, self.now, &self.tracker, self.traffic);
+            self.control
+                .pass(PausePoint::Sample, self.now, &self.tracker, self.traffic);
         }
         Ok(())
     }
 
     fn sample(&mut self) -> io::Result<()> {
-        self.tracker.sample(self.now, self.traffic, &mut decider(self.simulation, &mut self.team))?;
+        self.tracker.sample(
+            self.now,
+            self.traffic,
+            &mut decider(self.simulation, &mut self.team),
+        )?;
         self.traffic.most_in_flight = self.traffic.in_flight();
         Ok(())
     }
 
     /// Looks for a cycle at the end of a moment. Returns whether one period of it is over.
     fn has_gone_round(&mut self) -> io::Result<bool> {
-        let period = if self.watch.is_none() { self.period()? } else { None };
+        let period = if self.watch.is_none() {
+            self.period()?
+        } else {
+            None
+        };
         if (self.watch.is_some() || period.is_some()) && self.tracker.has_changes() {
             self.sample()?;
         }
         let (holders, view_changes) = (self.tracker.holders(), self.tracker.view_changes());
         let Some(watch) = &mut self.watch else {
-            self.watch = period.map(|period| CycleWatch::new(self.now, period, view_changes, holders));
+            self.watch =
+                period.map(|period| CycleWatch::new(self.now, period, view_changes, holders));
             return Ok(false);
         };
         watch.note(self.now, holders);
         let is_over = watch.is_over(self.now);
-        self.cycle = self.watch.take_if(|_| is_over).and_then(|watch| watch.cycle(view_changes));
+        self.cycle = self
+            .watch
+            .take_if(|_| is_over)
+            .and_then(|watch| watch.cycle(view_changes));
         Ok(is_over)
     }
 
     /// The time since the run had the same state, if it is time to compare states and views have changed in between.
     fn period(&mut self) -> io::Result<Option<Nanos>> {
         let (now, delivered) = (self.now, self.traffic.delivered);
-        let Some(recurrence) = self.recurrence.as_mut().filter(|it| it.is_due(now, delivered)) else {
+        let Some(recurrence) = self
+            .recurrence
+            .as_mut()
+            .filter(|it| it.is_due(now, delivered))
+        else {
             return Ok(None);
         };
         let state = match &self.team {
@@ -391,9 +495,16 @@ impl Engine<'_> {
             ));
         }
         notices.extend(ending.notices(&self.traffic, footprints.backlog, plan));
-        let ended =
-            Ended { ending, at: self.now, traffic: self.traffic, footprints, cycle: self.cycle, notices };
-        self.tracker.finish(ended, &mut decider(self.simulation, &mut self.team))
+        let ended = Ended {
+            ending,
+            at: self.now,
+            traffic: self.traffic,
+            footprints,
+            cycle: self.cycle,
+            notices,
+        };
+        self.tracker
+            .finish(ended, &mut decider(self.simulation, &mut self.team))
     }
 }
 

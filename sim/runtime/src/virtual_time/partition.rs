@@ -40,21 +40,40 @@ pub fn in_ranges(container: &Container, processes: usize) -> Vec<u32> {
 
 /// The process of each node, so that all have about the same load, and few links are cut.
 pub fn by_neighbours(container: &Container, processes: usize) -> Vec<u32> {
-    let (ranges, streamed) = (in_ranges(container, processes), stream(container, processes));
-    if cut(container, &streamed) < cut(container, &ranges) { streamed } else { ranges }
+    let (ranges, streamed) = (
+        in_ranges(container, processes),
+        stream(container, processes),
+    );
+    if cut(container, &streamed) < cut(container, &ranges) {
+        streamed
+    } else {
+        ranges
+    }
 }
 
 fn stream(container: &Container, processes: usize) -> Vec<u32> {
     let lead = whole_load(container) / processes / PARTS;
     // The last count is for neighbours that have no process yet.
-    let (mut owners, mut counts) = (vec![processes as u32; container.len()], vec![0_u32; processes + 1]);
+    let (mut owners, mut counts) = (
+        vec![processes as u32; container.len()],
+        vec![0_u32; processes + 1],
+    );
     for _ in 0..PASSES {
         let mut loads = vec![0; processes];
         for node in container.nodes() {
             counts.fill(0);
-            container.neighbours(node).iter().for_each(|other| counts[owners[other.index()] as usize] += 1);
+            container
+                .neighbours(node)
+                .iter()
+                .for_each(|other| counts[owners[other.index()] as usize] += 1);
             let most = loads.iter().min().map_or(0, |least| least + lead);
-            let rank = |process: &usize| (loads[*process] > most, Reverse(counts[*process]), loads[*process]);
+            let rank = |process: &usize| {
+                (
+                    loads[*process] > most,
+                    Reverse(counts[*process]),
+                    loads[*process],
+                )
+            };
             let best = (0..processes).min_by_key(rank).expect("there is a process");
             loads[best] += load(container, node);
             owners[node.index()] = best as u32;
@@ -66,7 +85,11 @@ fn stream(container: &Container, processes: usize) -> Vec<u32> {
 /// The number of directed links between processes.
 fn cut(container: &Container, owners: &[u32]) -> usize {
     let of = |(node, own): (ContainerId, &u32)| {
-        container.neighbours(node).iter().filter(|other| owners[other.index()] != *own).count()
+        container
+            .neighbours(node)
+            .iter()
+            .filter(|other| owners[other.index()] != *own)
+            .count()
     };
     container.nodes().zip(owners).map(of).sum()
 }
@@ -84,7 +107,8 @@ mod tests {
     fn tree(parent: impl Fn(u32) -> u32) -> Container {
         let mut builder = ContainerBuilder::default();
         (0..NODES).for_each(|node| _ = builder.node(node.to_string()));
-        (1..NODES).for_each(|node| builder.undirected(ContainerId(node), ContainerId(parent(node))));
+        (1..NODES)
+            .for_each(|node| builder.undirected(ContainerId(node), ContainerId(parent(node))));
         builder.build()
     }
 

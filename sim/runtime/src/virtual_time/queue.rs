@@ -91,7 +91,10 @@ impl<M> Queue<M> {
             None => self.new_bucket(number),
         };
         bucket.push(Some(scheduled));
-        prefetch_bytes(bucket.as_ptr().wrapping_add(bucket.len() + WRITTEN_AHEAD), 1);
+        prefetch_bytes(
+            bucket.as_ptr().wrapping_add(bucket.len() + WRITTEN_AHEAD),
+            1,
+        );
     }
 
     #[cold]
@@ -104,7 +107,10 @@ impl<M> Queue<M> {
     #[cold]
     fn new_bucket(&mut self, number: u64) -> &mut Bucket<M> {
         self.numbers.push(Reverse(number));
-        let bucket = self.spare.pop_if(|_| number - self.opened.unwrap_or(0) <= NEAR).unwrap_or_default();
+        let bucket = self
+            .spare
+            .pop_if(|_| number - self.opened.unwrap_or(0) <= NEAR)
+            .unwrap_or_default();
         self.buckets.entry(number).or_insert(bucket)
     }
 
@@ -121,8 +127,10 @@ impl<M> Queue<M> {
 
     #[inline(never)]
     fn open_bucket(&mut self, number: u64) {
-        let mut emptied =
-            std::mem::replace(&mut self.events, self.buckets.remove(&number).unwrap_or_default());
+        let mut emptied = std::mem::replace(
+            &mut self.events,
+            self.buckets.remove(&number).unwrap_or_default(),
+        );
         if emptied.capacity() <= SPARE_CAPACITY && self.spare.len() < NEAR as usize {
             emptied.clear();
             self.spare.push(emptied);
@@ -130,7 +138,9 @@ impl<M> Queue<M> {
         (self.opened, self.is_whole) = (Some(number), true);
         let (order, start) = (self.order, number << self.shift);
         let events = self.events.iter().flatten().zip(0..);
-        self.sorted.extend(events.map(|(scheduled, position)| rank(order, start, scheduled.key, position)));
+        self.sorted.extend(
+            events.map(|(scheduled, position)| rank(order, start, scheduled.key, position)),
+        );
         self.sorted.sort_unstable_by(|one, other| other.cmp(one));
     }
 
@@ -147,9 +157,18 @@ impl<M> Queue<M> {
     /// The key of the next event in the open bucket. If there is none, a key at the start of the next bucket.
     #[inline(always)]
     pub fn peek(&self) -> Option<Key> {
-        let late = self.late.peek().map(|Reverse((key, _))| *key).filter(|_| self.is_late_next());
-        let start = || self.numbers.peek().map(|Reverse(number)| Key::first_at(number << self.shift));
-        late.or(self.next().map(|scheduled| scheduled.key)).or_else(start)
+        let late = self
+            .late
+            .peek()
+            .map(|Reverse((key, _))| *key)
+            .filter(|_| self.is_late_next());
+        let start = || {
+            self.numbers
+                .peek()
+                .map(|Reverse(number)| Key::first_at(number << self.shift))
+        };
+        late.or(self.next().map(|scheduled| scheduled.key))
+            .or_else(start)
     }
 
     /// Takes the next event of the open bucket.
@@ -159,13 +178,19 @@ impl<M> Queue<M> {
             return self.events[position(self.sorted.pop()?)].take();
         }
         let Reverse((key, number)) = self.late.pop()?;
-        Some(Scheduled { key, event: self.late_events.remove(&number)? })
+        Some(Scheduled {
+            key,
+            event: self.late_events.remove(&number)?,
+        })
     }
 
     fn is_late_next(&self) -> bool {
-        let Some(Reverse((late, _))) = self.late.peek() else { return false };
+        let Some(Reverse((late, _))) = self.late.peek() else {
+            return false;
+        };
         let is_other_node = |key: Key| self.order == Order::Node && key.receiver != late.receiver;
-        self.next().is_none_or(|next| *late < next.key || is_other_node(next.key))
+        self.next()
+            .is_none_or(|next| *late < next.key || is_other_node(next.key))
     }
 
     /// The events of the open bucket that have just come among the next `count`: all of these if none has left yet, and then the last one.
@@ -181,23 +206,47 @@ impl<M> Queue<M> {
     /// All events up to the `last` one, in no particular order. In node order, the open bucket must be empty.
     pub fn until(&self, last: Key) -> impl Iterator<Item = (Key, &Pending<M>)> {
         let open = self.sorted.iter().rev().filter_map(|rank| self.event(rank));
-        let buckets = self.buckets.iter().filter(move |(number, _)| **number <= last.at >> self.shift);
-        let later = buckets.flat_map(|(_, bucket)| bucket).flatten().filter(move |it| it.key <= last);
-        let late = self.late.iter().filter(move |Reverse((key, _))| *key <= last);
+        let buckets = self
+            .buckets
+            .iter()
+            .filter(move |(number, _)| **number <= last.at >> self.shift);
+        let later = buckets
+            .flat_map(|(_, bucket)| bucket)
+            .flatten()
+            .filter(move |it| it.key <= last);
+        let late = self
+            .late
+            .iter()
+            .filter(move |Reverse((key, _))| *key <= last);
         let late = late.map(|Reverse((key, number))| (*key, &self.late_events[number]));
-        open.take_while(move |it| it.key <= last).chain(later).map(|it| (it.key, &it.event)).chain(late)
+        open.take_while(move |it| it.key <= last)
+            .chain(later)
+            .map(|it| (it.key, &it.event))
+            .chain(late)
     }
 }
 
 /// The place of an event in a bucket that begins at `start`, as one number: sorting these needs no branches, and moves no event. It ends
 /// with the position of the event in the bucket.
 #[inline]
-fn rank(order: Order, start: Nanos, Key { at, receiver, sender, .. }: Key, position: u32) -> u128 {
+fn rank(
+    order: Order,
+    start: Nanos,
+    Key {
+        at,
+        receiver,
+        sender,
+        ..
+    }: Key,
+    position: u32,
+) -> u128 {
     let digits = match order {
         Order::Time => [(at - start) as u32, receiver.0, sender.0, position],
         Order::Node => [receiver.0, (at - start) as u32, sender.0, position],
     };
-    digits.into_iter().fold(0, |rank, digit| rank << 32 | u128::from(digit))
+    digits
+        .into_iter()
+        .fold(0, |rank, digit| rank << 32 | u128::from(digit))
 }
 
 #[inline]
@@ -216,7 +265,10 @@ mod tests {
 
     fn start(at: Nanos, node: u32) -> Scheduled<()> {
         let key = Key::own(at, ContainerId(node), node);
-        Scheduled { key, event: Pending::Start }
+        Scheduled {
+            key,
+            event: Pending::Start,
+        }
     }
 
     fn next(queue: &mut Queue<()>) -> Option<Key> {
@@ -278,18 +330,32 @@ mod tests {
                 ..Key::own(7, ContainerId(number % 3), number % 3)
             };
             let (mut queue, keys) = (Queue::new(order, 100), (0..200).map(key));
-            keys.clone().for_each(|key| queue.push(Scheduled { key, event: Pending::Start }));
-            assert!(std::iter::from_fn(|| next(&mut queue)).eq(BTreeSet::from_iter(keys)), "{order:?}");
+            keys.clone().for_each(|key| {
+                queue.push(Scheduled {
+                    key,
+                    event: Pending::Start,
+                })
+            });
+            assert!(
+                std::iter::from_fn(|| next(&mut queue)).eq(BTreeSet::from_iter(keys)),
+                "{order:?}"
+            );
         }
     }
 
     #[test]
     fn a_timer_within_the_window_expires_before_the_next_node_has_its_turn() {
         let mut queue = Queue::new(Order::Node, 100);
-        [start(10, 0), start(30, 0), start(5, 1)].into_iter().for_each(|event| queue.push(event));
+        [start(10, 0), start(30, 0), start(5, 1)]
+            .into_iter()
+            .for_each(|event| queue.push(event));
         next(&mut queue);
-        [start(40, 0), start(20, 0)].into_iter().for_each(|event| queue.push(event));
-        let times: Vec<Nanos> = std::iter::from_fn(|| next(&mut queue)).map(|key| key.at).collect();
+        [start(40, 0), start(20, 0)]
+            .into_iter()
+            .for_each(|event| queue.push(event));
+        let times: Vec<Nanos> = std::iter::from_fn(|| next(&mut queue))
+            .map(|key| key.at)
+            .collect();
         assert_eq!(times, [20, 30, 40, 5]);
     }
 }

@@ -30,13 +30,20 @@ pub struct Segment {
 impl Segment {
     /// An empty segment. It is saved with the nodes, if these are.
     pub fn new(checkpoints: Option<&Checkpoints>) -> Self {
-        Self { log: Log::new(checkpoints.map(Checkpoints::events)), turn: 0 }
+        Self {
+            log: Log::new(checkpoints.map(Checkpoints::events)),
+            turn: 0,
+        }
     }
 
     /// Ends a turn, which had these events.
     pub fn end_turn(&mut self, events: Vec<Event>) -> io::Result<()> {
         self.turn += 1;
-        if events.is_empty() { Ok(()) } else { self.log.add(&write(&(self.turn, events))) }
+        if events.is_empty() {
+            Ok(())
+        } else {
+            self.log.add(&write(&(self.turn, events)))
+        }
     }
 
     /// Puts the segments of all processes together, and tells the observer all events in the order of the run.
@@ -54,27 +61,46 @@ impl Segment {
         while let Some(least) = told.iter().copied().min().filter(|least| *least < u64::MAX) {
             // Only those that are behind go on, so that little has to wait.
             let own = told[peers.own()];
-            let (until, turns) = if own == least { page(&mut entries)? } else { (own, Vec::new()) };
-            let give = |is_observing: &bool| {
-                [&write(&until)[..], if *is_observing { &turns[..] } else { &[] }].concat()
+            let (until, turns) = if own == least {
+                page(&mut entries)?
+            } else {
+                (own, Vec::new())
             };
-            for (process, bytes) in peers.exchange(observing.iter().map(give).collect())?.iter().enumerate() {
+            let give = |is_observing: &bool| {
+                [
+                    &write(&until)[..],
+                    if *is_observing { &turns[..] } else { &[] },
+                ]
+                .concat()
+            };
+            for (process, bytes) in peers
+                .exchange(observing.iter().map(give).collect())?
+                .iter()
+                .enumerate()
+            {
                 let bytes = &mut &bytes[..];
                 told[process] = read(bytes)?;
                 while !bytes.is_empty() {
                     let (turn, events) = read(bytes)?;
-                    waiting.entry(turn).or_insert_with(|| vec![Vec::new(); told.len()])[process] = events;
+                    waiting
+                        .entry(turn)
+                        .or_insert_with(|| vec![Vec::new(); told.len()])[process] = events;
                 }
             }
-            let Some(observer) = &mut observer else { continue };
-            while let Some(turn) =
-                waiting.first_entry().filter(|turn| told.iter().all(|last| turn.key() <= last))
+            let Some(observer) = &mut observer else {
+                continue;
+            };
+            while let Some(turn) = waiting
+                .first_entry()
+                .filter(|turn| told.iter().all(|last| turn.key() <= last))
             {
                 // With windows, a process can have any nodes. Without, processes are in node order already, and sorting by node would
                 // misplace a loss, which is noted for its sender.
                 let mut events = turn.remove().concat();
                 events.sort_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
-                events.iter().try_for_each(|event| observer.observe(event))?;
+                events
+                    .iter()
+                    .try_for_each(|event| observer.observe(event))?;
             }
         }
         Ok(())

@@ -149,8 +149,16 @@ impl<'a, S: Speed> Shards<'a, S> {
                 outboxes: Vec::new(),
             })
         };
-        let mailbox = |_| Mutex::new(Mailbox { messages: Vec::new(), next: None });
-        let (own, mailboxes) = (division.own.clone().map(shard), (0..division.shards()).map(mailbox));
+        let mailbox = |_| {
+            Mutex::new(Mailbox {
+                messages: Vec::new(),
+                next: None,
+            })
+        };
+        let (own, mailboxes) = (
+            division.own.clone().map(shard),
+            (0..division.shards()).map(mailbox),
+        );
         Self {
             strategy,
             environment,
@@ -164,7 +172,12 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// Shows the agents of this process, in node order.
     pub fn inspect(&self, inspect: &mut dyn FnMut(&[&S::Agent])) {
         let shards: Vec<_> = self.own.iter().map(Mutex::lock).collect();
-        inspect(&shards.iter().flat_map(|shard| shard.nodes.agents()).collect::<Vec<_>>());
+        inspect(
+            &shards
+                .iter()
+                .flat_map(|shard| shard.nodes.agents())
+                .collect::<Vec<_>>(),
+        );
     }
 
     fn lock(&self, shard: usize) -> MutexGuard<'_, Shard<S>> {
@@ -179,14 +192,19 @@ impl<'a, S: Speed> Shards<'a, S> {
         shard.outboxes.resize_with(self.mailboxes.len(), Vec::new);
         let result = act(&mut shard);
         self.send_mail(position, &mut shard);
-        self.spare_outboxes.lock().push(std::mem::take(&mut shard.outboxes));
+        self.spare_outboxes
+            .lock()
+            .push(std::mem::take(&mut shard.outboxes));
         result
     }
 
     fn take_own_mail(&self, position: usize, shard: &mut Shard<S>) {
         let mut mailbox = self.mailboxes[position].lock();
         mailbox.next = None;
-        mailbox.messages.drain(..).for_each(|message| shard.queue.push(message));
+        mailbox
+            .messages
+            .drain(..)
+            .for_each(|message| shard.queue.push(message));
         mailbox.messages.shrink_to(KEPT_CAPACITY);
     }
 
@@ -203,22 +221,31 @@ impl<'a, S: Speed> Shards<'a, S> {
     }
 
     fn handle(&self, position: usize, shard: &mut Shard<S>, scheduled: Scheduled<S::Message>) {
-        shard.nodes.handle(self.strategy, self.environment, scheduled);
+        shard
+            .nodes
+            .handle(self.strategy, self.environment, scheduled);
         shard.route(position, self.division);
     }
 
     /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
     #[inline(always)]
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
-        shard.nodes.prefetch(self.strategy, [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)]);
+        shard.nodes.prefetch(
+            self.strategy,
+            [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)],
+        );
         shard.queue.pop()
     }
 
     fn advance_in_time_order(&self, position: usize, shard: &mut Shard<S>, turn: Turn) {
         for _ in 0..turn.events_max {
             shard.queue.open();
-            let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else { return };
-            let Some(scheduled) = self.pop(shard) else { return };
+            let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else {
+                return;
+            };
+            let Some(scheduled) = self.pop(shard) else {
+                return;
+            };
             self.handle(position, shard, scheduled);
             if key == turn.last || shard.nodes.report.failure.is_some() {
                 return;
@@ -240,23 +267,40 @@ impl<'a, S: Speed> Shards<'a, S> {
             }
             self.handle(position, shard, scheduled);
         }
-        left_over.into_iter().for_each(|scheduled| shard.queue.push(scheduled));
+        left_over
+            .into_iter()
+            .for_each(|scheduled| shard.queue.push(scheduled));
     }
 
     /// See [`Simulation::state`].
     fn state_of(&self, shards: &[&Shard<S>], now: Nanos) -> Option<(u64, usize)> {
-        let agents: Vec<_> = shards.iter().flat_map(|shard| shard.nodes.agents()).collect();
-        let pending = shards.iter().flat_map(|shard| shard.queue.until(Key::last_at(Nanos::MAX)));
+        let agents: Vec<_> = shards
+            .iter()
+            .flat_map(|shard| shard.nodes.agents())
+            .collect();
+        let pending = shards
+            .iter()
+            .flat_map(|shard| shard.queue.until(Key::last_at(Nanos::MAX)));
         let pending: Vec<_> = pending.ordered_by_key(|(key, _)| *key).collect();
-        let received = shards.iter().flat_map(|shard| shard.nodes.received()).map(|it| (it.key, &it.event));
+        let received = shards
+            .iter()
+            .flat_map(|shard| shard.nodes.received())
+            .map(|it| (it.key, &it.event));
         let (mut messages, mut rest) = (Vec::new(), Vec::new());
         for (key, event) in pending.iter().copied().chain(received) {
-            if let Pending::Delivery { neighbour, message, .. } = event {
+            if let Pending::Delivery {
+                neighbour, message, ..
+            } = event
+            {
                 messages.push((key.receiver, *neighbour as usize, message));
             }
         }
         for (key, event) in &pending {
-            let timer = if let Pending::Timer(timer, _) = event { Some(*timer) } else { None };
+            let timer = if let Pending::Timer(timer, _) = event {
+                Some(*timer)
+            } else {
+                None
+            };
             rest.push((key.at - now, key.receiver, key.sender, timer));
         }
         let state = self.strategy.recurrence(&agents, &messages)?;
@@ -279,21 +323,29 @@ impl<S: Speed> Shard<S> {
 
 impl<S: Speed> Simulation for Shards<'_, S> {
     fn next(&self, shards: Range<usize>) -> Option<Key> {
-        self.mailboxes[shards].iter().filter_map(|mailbox| mailbox.lock().next).min()
+        self.mailboxes[shards]
+            .iter()
+            .filter_map(|mailbox| mailbox.lock().next)
+            .min()
     }
 
     fn begin(&self, position: usize, starts: &[(ContainerId, Nanos)]) {
         let nodes = self.division.nodes_of(position);
         let first = starts.partition_point(|(node, _)| *node < nodes[0]);
-        let starts = starts[first..].iter().take_while(|(node, _)| Some(node) <= nodes.last());
+        let starts = starts[first..]
+            .iter()
+            .take_while(|(node, _)| Some(node) <= nodes.last());
         self.visit(position, |shard| {
             shard.nodes = Nodes::new(self.strategy, self.environment, nodes);
             // A later start can be the last event of a run, and then tells when it ends.
             let matters = |(node, at): &&(_, Nanos)| *at > 0 || !self.strategy.ignores_start(*node);
-            for (node, at) in
-                starts.filter(matters).filter(|(node, _)| self.division.shard_of(*node) == position)
+            for (node, at) in starts
+                .filter(matters)
+                .filter(|(node, _)| self.division.shard_of(*node) == position)
             {
-                shard.nodes.schedule(self.environment.own_key(*at, *node), Pending::Start);
+                shard
+                    .nodes
+                    .schedule(self.environment.own_key(*at, *node), Pending::Start);
                 shard.route(position, self.division);
             }
         });
@@ -319,16 +371,24 @@ impl<S: Speed> Simulation for Shards<'_, S> {
 
     fn deliveries(&self, last: Key) -> Vec<Key> {
         let mut keys = Vec::new();
-        let key = |(key, event): (Key, &Pending<_>)| matches!(event, Pending::Delivery { .. }).then_some(key);
+        let key = |(key, event): (Key, &Pending<_>)| {
+            matches!(event, Pending::Delivery { .. }).then_some(key)
+        };
         for shard in self.division.own.clone() {
-            self.visit(shard, |shard| keys.extend(shard.queue.until(last).filter_map(key)));
+            self.visit(shard, |shard| {
+                keys.extend(shard.queue.until(last).filter_map(key))
+            });
         }
         keys
     }
 
     fn decide(&self, node: ContainerId) -> Decision {
         let shard = self.lock(self.division.shard_of(node));
-        self.strategy.decide(&self.strategy.snapshot(shard.nodes.agent(self.division.slots.of(node))))
+        self.strategy.decide(
+            &self
+                .strategy
+                .snapshot(shard.nodes.agent(self.division.slots.of(node))),
+        )
     }
 
     fn take_mail(&self, shards: Range<usize>) -> Vec<u8> {
@@ -342,7 +402,10 @@ impl<S: Speed> Simulation for Shards<'_, S> {
 
     fn receive_mail(&self, bytes: &mut &[u8]) -> io::Result<()> {
         let mail: Vec<Vec<_>> = read(bytes)?;
-        for (mut messages, mailbox) in mail.into_iter().zip(&self.mailboxes[self.division.own.clone()]) {
+        for (mut messages, mailbox) in mail
+            .into_iter()
+            .zip(&self.mailboxes[self.division.own.clone()])
+        {
             mailbox.lock().add(&mut messages);
         }
         Ok(())
@@ -361,9 +424,13 @@ impl<S: Speed> Simulation for Shards<'_, S> {
     }
 
     fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>> {
-        let Some(saved) = saved else { return Ok(self.state_of(&[&self.lock(0)], now)) };
-        let shards =
-            saved.iter().map(|saved| read(&mut &saved[..])).collect::<io::Result<Vec<Shard<S>>>>()?;
+        let Some(saved) = saved else {
+            return Ok(self.state_of(&[&self.lock(0)], now));
+        };
+        let shards = saved
+            .iter()
+            .map(|saved| read(&mut &saved[..]))
+            .collect::<io::Result<Vec<Shard<S>>>>()?;
         Ok(self.state_of(&shards.iter().collect::<Vec<_>>(), now))
     }
 
@@ -371,7 +438,9 @@ impl<S: Speed> Simulation for Shards<'_, S> {
         let mut footprints = Footprints::default();
         for shard in &self.own {
             let nodes = &shard.lock().nodes;
-            nodes.agents().for_each(|agent| footprints.add(&self.strategy.footprint(agent)));
+            nodes
+                .agents()
+                .for_each(|agent| footprints.add(&self.strategy.footprint(agent)));
             footprints.backlog = footprints.backlog.max(nodes.backlog(self.environment, now));
         }
         footprints

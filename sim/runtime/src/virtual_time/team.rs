@@ -64,14 +64,22 @@ impl<'a> Team<'a> {
         division: &'a Division,
     ) -> Self {
         // Frameworks number their hosts together.
-        let shards: Vec<_> =
-            environment.plan.frameworks().iter().map(|it| division.shard_of(it.entry)).collect();
+        let shards: Vec<_> = environment
+            .plan
+            .frameworks()
+            .iter()
+            .map(|it| division.shard_of(it.entry))
+            .collect();
         let are_frameworks_apart = shards.iter().any(|shard| *shard != shards[0]);
         Self {
             peers,
             simulation,
             division,
-            lookahead: if are_frameworks_apart { 0 } else { environment.durations().least() },
+            lookahead: if are_frameworks_apart {
+                0
+            } else {
+                environment.durations().least()
+            },
             is_cancelled: false,
             segment: Segment::new(peers.checkpoints()),
             known: FxHashMap::default(),
@@ -81,7 +89,9 @@ impl<'a> Team<'a> {
 
     /// Whether the run is resumed, and nothing is simulated yet.
     pub fn is_replaying(&self) -> bool {
-        self.peers.checkpoints().is_some_and(Checkpoints::is_replaying)
+        self.peers
+            .checkpoints()
+            .is_some_and(Checkpoints::is_replaying)
     }
 
     /// Ends a turn. Returns the next event of all processes, and their reports in the order of the processes.
@@ -91,11 +101,27 @@ impl<'a> Team<'a> {
         mut reports: Vec<Report>,
         is_cancelled: bool,
     ) -> io::Result<(Option<Key>, Vec<Report>)> {
-        self.segment.end_turn(reports.iter_mut().flat_map(|report| report.notes.drain(..)).collect())?;
-        let (decisions, job_reports) = (std::mem::take(&mut self.untold), self.simulation.take_job_reports());
+        self.segment.end_turn(
+            reports
+                .iter_mut()
+                .flat_map(|report| report.notes.drain(..))
+                .collect(),
+        )?;
+        let (decisions, job_reports) = (
+            std::mem::take(&mut self.untold),
+            self.simulation.take_job_reports(),
+        );
         let is_saved = self.peers.checkpoints().is_some_and(Checkpoints::is_due);
-        let own = write(&TurnReport { next, reports, decisions, job_reports, is_cancelled, is_saved });
-        let (mut next, mut reports, mut job_reports, mut is_saved) = (None, Vec::new(), Vec::new(), false);
+        let own = write(&TurnReport {
+            next,
+            reports,
+            decisions,
+            job_reports,
+            is_cancelled,
+            is_saved,
+        });
+        let (mut next, mut reports, mut job_reports, mut is_saved) =
+            (None, Vec::new(), Vec::new(), false);
         for bytes in told(self.peers, || self.exchange_with_mail(&own))? {
             let report: TurnReport = read(&mut &bytes[..])?;
             next = next.into_iter().chain(report.next).min();
@@ -107,7 +133,11 @@ impl<'a> Team<'a> {
         }
         self.simulation.enter_job_reports(job_reports);
         // A run that resumes from a cancelled turn would replay it, and stop again.
-        if let Some(checkpoints) = self.peers.checkpoints().filter(|_| is_saved && !self.is_cancelled) {
+        if let Some(checkpoints) = self
+            .peers
+            .checkpoints()
+            .filter(|_| is_saved && !self.is_cancelled)
+        {
             self.save_or_restore(checkpoints)?;
         }
         Ok((next, reports))
@@ -116,7 +146,11 @@ impl<'a> Team<'a> {
     /// Gives every process its mail and the same report. Returns the reports of all.
     fn exchange_with_mail(&self, report: &[u8]) -> io::Result<Vec<Vec<u8>>> {
         let give = |process| {
-            let shards = if process == self.peers.own() { 0..0 } else { self.division.shards_of(process) };
+            let shards = if process == self.peers.own() {
+                0..0
+            } else {
+                self.division.shards_of(process)
+            };
             let mut bytes = self.simulation.take_mail(shards);
             bytes.extend_from_slice(report);
             bytes
@@ -138,10 +172,15 @@ impl<'a> Team<'a> {
         let mut shards = self.division.own.clone();
         if !checkpoints.is_replaying() {
             let recorded = write(&self.segment.log.save()?);
-            return checkpoints
-                .save([recorded].into_iter().chain(shards.map(|shard| self.simulation.save(shard))));
+            return checkpoints.save(
+                [recorded]
+                    .into_iter()
+                    .chain(shards.map(|shard| self.simulation.save(shard))),
+            );
         }
-        let Some(mut saved) = checkpoints.restore()? else { return Ok(()) };
+        let Some(mut saved) = checkpoints.restore()? else {
+            return Ok(());
+        };
         self.segment.log.resume(read(&mut &saved.read()?[..])?)?;
         // The events are not needed until the run is over. Damage should not wait that long to be found.
         let mut events = self.segment.log.entries()?;
@@ -153,10 +192,13 @@ impl<'a> Team<'a> {
 
     /// Decides the view that a node has after this report, for a sample that is taken when the node has moved on.
     pub fn decide_ahead(&mut self, report: &Report) {
-        if let Some(&(_, node, ViewChange::State(state) | ViewChange::Back(state))) = report.changes.last()
+        if let Some(&(_, node, ViewChange::State(state) | ViewChange::Back(state))) =
+            report.changes.last()
             && !self.known.contains_key(&state)
         {
-            self.untold.entry(state).or_insert_with(|| self.simulation.decide(node));
+            self.untold
+                .entry(state)
+                .or_insert_with(|| self.simulation.decide(node));
         }
     }
 
@@ -176,8 +218,9 @@ impl<'a> Team<'a> {
 
     fn decide_own(&self, states: &[ChangedState]) -> FxHashMap<u64, Decision> {
         let (mut decisions, mut steps) = (FxHashMap::default(), 0);
-        for &ChangedState { node, fingerprint } in
-            states.iter().filter(|state| self.division.holds(state.node))
+        for &ChangedState { node, fingerprint } in states
+            .iter()
+            .filter(|state| self.division.holds(state.node))
         {
             if steps <= SAMPLE_STEPS && !self.known.contains_key(&fingerprint) {
                 decisions.entry(fingerprint).or_insert_with(|| {
@@ -195,8 +238,15 @@ impl<'a> Team<'a> {
         if !self.simulation.can_recur() {
             return Ok(None);
         }
-        let save = || self.division.own.clone().map(|shard| self.simulation.save(shard)).collect::<Vec<_>>();
-        self.simulation.state(now, Some(gather(self.peers, save)?.concat()))
+        let save = || {
+            self.division
+                .own
+                .clone()
+                .map(|shard| self.simulation.save(shard))
+                .collect::<Vec<_>>()
+        };
+        self.simulation
+            .state(now, Some(gather(self.peers, save)?.concat()))
     }
 
     /// Tells the observer all events of the run, which is over. Returns the memory of all agents.
@@ -205,8 +255,11 @@ impl<'a> Team<'a> {
         now: Nanos,
         observer: Option<&mut (dyn Observer + '_)>,
     ) -> io::Result<Footprints> {
-        self.segment.tell(self.peers, self.division.windows.is_some(), observer)?;
+        self.segment
+            .tell(self.peers, self.division.windows.is_some(), observer)?;
         let all = gather(self.peers, || self.simulation.footprints(now))?;
-        Ok(all.into_iter().fold(Footprints::default(), Footprints::join))
+        Ok(all
+            .into_iter()
+            .fold(Footprints::default(), Footprints::join))
     }
 }

@@ -18,9 +18,14 @@ impl<'scope> Workers<'scope> {
     pub fn new(scope: &'scope Scope<'scope, '_>, threads: usize) -> Self {
         let spawn = |_| {
             let ((give, jobs), (tell, results)) = (channel::<Job<'scope>>(), channel());
-            let work =
-                move || jobs.iter().try_for_each(|job| tell.send(catch_unwind(AssertUnwindSafe(&*job))).ok());
-            thread::Builder::new().spawn_scoped(scope, work).ok().map(|_| (give, results))
+            let work = move || {
+                jobs.iter()
+                    .try_for_each(|job| tell.send(catch_unwind(AssertUnwindSafe(&*job))).ok())
+            };
+            thread::Builder::new()
+                .spawn_scoped(scope, work)
+                .ok()
+                .map(|_| (give, results))
         };
         Self((1..threads).map_while(spawn).collect())
     }
@@ -28,8 +33,13 @@ impl<'scope> Workers<'scope> {
     /// Lets all threads share these pieces of work, and returns when all are done. If a piece panics, this panics too.
     pub fn share(&self, pieces: Range<usize>, work: impl Fn(usize) + Send + Sync + 'scope) {
         let pieces = Mutex::new(pieces);
-        let job: Job<'scope> = Arc::new(move || std::iter::from_fn(|| pieces.lock().next()).for_each(&work));
-        let busy: Vec<_> = self.0.iter().filter(|(give, _)| give.send(Arc::clone(&job)).is_ok()).collect();
+        let job: Job<'scope> =
+            Arc::new(move || std::iter::from_fn(|| pieces.lock().next()).for_each(&work));
+        let busy: Vec<_> = self
+            .0
+            .iter()
+            .filter(|(give, _)| give.send(Arc::clone(&job)).is_ok())
+            .collect();
         job();
         for result in busy.into_iter().flat_map(|(_, results)| results.recv()) {
             result.unwrap_or_else(|panic| resume_unwind(panic));
@@ -57,7 +67,11 @@ mod tests {
             });
             for (piece, done) in done.iter().enumerate() {
                 let rounds = (0..50).filter(|round| piece < round * 2).count();
-                assert_eq!(done.load(Ordering::Relaxed), rounds, "piece {piece}, {threads} threads");
+                assert_eq!(
+                    done.load(Ordering::Relaxed),
+                    rounds,
+                    "piece {piece}, {threads} threads"
+                );
             }
         }
     }

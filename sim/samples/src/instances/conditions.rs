@@ -1,8 +1,8 @@
 //! Random conditions of every kind.
 
 use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Credits, Enforce, Ordering, Places,
-    RequestId, TYPE_ATTRIBUTE, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, Credits, Enforce, Ordering,
+    Places, RequestId, TYPE_ATTRIBUTE, Test, Value,
 };
 use huddle_solver::instances::{GROUPINGS, RANK, members, type_pattern};
 use rand::RngExt;
@@ -11,13 +11,24 @@ use rand_chacha::ChaCha8Rng;
 use super::Mix;
 
 /// Random conditions for this many request nodes and container types, in random order.
-pub(super) fn conditions(source: &mut ChaCha8Rng, mix: &Mix, requests: u32, types: u32) -> Vec<Condition> {
+pub(super) fn conditions(
+    source: &mut ChaCha8Rng,
+    mix: &Mix,
+    requests: u32,
+    types: u32,
+) -> Vec<Condition> {
     let mut conditions: Vec<Condition> = Vec::new();
     for _ in 0..source.random_range(mix.attribute_conditions.clone()) {
-        conditions.push(Condition::Attribute(attribute_condition(source, mix, requests, types)));
+        conditions.push(Condition::Attribute(attribute_condition(
+            source, mix, requests, types,
+        )));
     }
     // A composition needs two request nodes.
-    let compositions = if requests < 2 { 0 } else { source.random_range(mix.compositions.clone()) };
+    let compositions = if requests < 2 {
+        0
+    } else {
+        source.random_range(mix.compositions.clone())
+    };
     for _ in 0..compositions {
         let condition = Condition::Composition(composition_condition(source, mix, requests));
         let position = source.random_range(0..=conditions.len() as u32);
@@ -26,11 +37,21 @@ pub(super) fn conditions(source: &mut ChaCha8Rng, mix: &Mix, requests: u32, type
     conditions
 }
 
-fn attribute_condition(source: &mut ChaCha8Rng, mix: &Mix, requests: u32, types: u32) -> AttributeCondition {
+fn attribute_condition(
+    source: &mut ChaCha8Rng,
+    mix: &Mix,
+    requests: u32,
+    types: u32,
+) -> AttributeCondition {
     let node = RequestId(source.random_range(0..requests));
     if source.random_bool(mix.soft) {
         let (test, enforce) = (comparison(source), Enforce::Soft(Credits::ZERO));
-        return AttributeCondition { node, attribute: RANK.to_owned(), test, enforce };
+        return AttributeCondition {
+            node,
+            attribute: RANK.to_owned(),
+            test,
+            enforce,
+        };
     }
     let grouping = GROUPINGS[source.random_range(0..2_u32) as usize];
     let (attribute, test) = match source.random_range(0..7_u32) {
@@ -41,22 +62,39 @@ fn attribute_condition(source: &mut ChaCha8Rng, mix: &Mix, requests: u32, types:
         4 => (TYPE_ATTRIBUTE, Test::Regex(type_pattern(source, types))),
         _ => (RANK, comparison(source)),
     };
-    AttributeCondition { node, attribute: attribute.to_owned(), test, enforce: Enforce::Hard }
+    AttributeCondition {
+        node,
+        attribute: attribute.to_owned(),
+        test,
+        enforce: Enforce::Hard,
+    }
 }
 
 fn comparison(source: &mut ChaCha8Rng) -> Test {
     let orderings = [Ordering::Lt, Ordering::Lte, Ordering::Gt, Ordering::Gte];
     let ordering = orderings[source.random_range(0..4_u32) as usize];
-    Test::Compare { ordering, threshold: f64::from(source.random_range(0..4_u32)) }
+    Test::Compare {
+        ordering,
+        threshold: f64::from(source.random_range(0..4_u32)),
+    }
 }
 
 fn small(source: &mut ChaCha8Rng) -> Value {
     Value::Integer(i64::from(source.random_range(0..3_u32)))
 }
 
-fn composition_condition(source: &mut ChaCha8Rng, mix: &Mix, requests: u32) -> CompositionCondition {
+fn composition_condition(
+    source: &mut ChaCha8Rng,
+    mix: &Mix,
+    requests: u32,
+) -> CompositionCondition {
     let attribute = GROUPINGS[source.random_range(0..2_u32) as usize].to_owned();
-    let [same, diff, share, nshare] = [mix.kinds.same, mix.kinds.diff, mix.kinds.share, mix.kinds.nshare];
+    let [same, diff, share, nshare] = [
+        mix.kinds.same,
+        mix.kinds.diff,
+        mix.kinds.share,
+        mix.kinds.nshare,
+    ];
     let drawn = source.random_range(0..same + diff + share + nshare);
     let composition = if drawn < same {
         Composition::Same
@@ -68,7 +106,11 @@ fn composition_condition(source: &mut ChaCha8Rng, mix: &Mix, requests: u32) -> C
         Composition::Nshare(attribute)
     };
     let nodes = members(source, requests, requests);
-    CompositionCondition { nodes, composition, enforce: Enforce::Hard }
+    CompositionCondition {
+        nodes,
+        composition,
+        enforce: Enforce::Hard,
+    }
 }
 
 /// Random conditions of the kinds in [`Mix::further`]. Latencies are up to 9 ns on each link.
@@ -76,7 +118,11 @@ pub(super) fn further(source: &mut ChaCha8Rng, count: u32, requests: u32) -> Vec
     let one = |source: &mut ChaCha8Rng| {
         let attribute = GROUPINGS[source.random_range(0..2_u32) as usize].to_owned();
         let soft = Enforce::Soft(Credits::from_micros(source.random_range(0..=6) * 500_000));
-        let enforce = if source.random_bool(0.5) { soft } else { Enforce::Hard };
+        let enforce = if source.random_bool(0.5) {
+            soft
+        } else {
+            Enforce::Hard
+        };
         let test = match source.random_range(0..12_u32) {
             0 => Some((Test::NotIn(vec![small(source), small(source)]), enforce)),
             1 => Some((Test::NotExists, soft)),
@@ -86,7 +132,12 @@ pub(super) fn further(source: &mut ChaCha8Rng, count: u32, requests: u32) -> Vec
         };
         if let Some((test, enforce)) = test {
             let node = RequestId(source.random_range(0..requests));
-            return Condition::Attribute(AttributeCondition { node, attribute, test, enforce });
+            return Condition::Attribute(AttributeCondition {
+                node,
+                attribute,
+                test,
+                enforce,
+            });
         }
         let some = source.random_bool(0.7).then(|| attribute.clone());
         let (composition, enforce) = match source.random_range(0..11_u32) {
@@ -94,17 +145,42 @@ pub(super) fn further(source: &mut ChaCha8Rng, count: u32, requests: u32) -> Vec
             1 => (Composition::Diff, soft),
             2 => (Composition::Share(attribute), soft),
             3 => (Composition::Nshare(attribute), soft),
-            4 | 5 => (Composition::AtMost { attribute: some, count: source.random_range(1..=2) }, enforce),
+            4 | 5 => (
+                Composition::AtMost {
+                    attribute: some,
+                    count: source.random_range(1..=2),
+                },
+                enforce,
+            ),
             6 => (Composition::Together, Enforce::Hard),
             7 => (Composition::Near(source.random_range(1..=20)), enforce),
             _ => {
-                let (skew, listed) = (source.random_range(1..=2), some.is_some() && source.random_bool(0.3));
-                let values = if listed { vec![Value::Integer(0), Value::Integer(1)] } else { Vec::new() };
-                (Composition::Spread { attribute: some, skew, values, among: Places::default() }, enforce)
+                let (skew, listed) = (
+                    source.random_range(1..=2),
+                    some.is_some() && source.random_bool(0.3),
+                );
+                let values = if listed {
+                    vec![Value::Integer(0), Value::Integer(1)]
+                } else {
+                    Vec::new()
+                };
+                (
+                    Composition::Spread {
+                        attribute: some,
+                        skew,
+                        values,
+                        among: Places::default(),
+                    },
+                    enforce,
+                )
             }
         };
         let nodes = members(source, requests, requests);
-        Condition::Composition(CompositionCondition { nodes, composition, enforce })
+        Condition::Composition(CompositionCondition {
+            nodes,
+            composition,
+            enforce,
+        })
     };
     (0..count).map(|_| one(source)).collect()
 }

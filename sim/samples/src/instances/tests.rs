@@ -18,7 +18,13 @@ fn sizes_stay_within_the_mix() {
         assert_eq!(instance.container.components().len(), 1);
         assert!(instance.composition_conditions().count() <= 4);
     }
-    assert!((0..50).any(|seed| random(seed, &Mix::everything()).container.components().len() > 1));
+    assert!((0..50).any(|seed| {
+        random(seed, &Mix::everything())
+            .container
+            .components()
+            .len()
+            > 1
+    }));
 }
 
 /// The key and the members of every composition of one instance.
@@ -26,14 +32,17 @@ type Compositions<'a> = [(&'a str, &'a [RequestId])];
 
 fn compositions(instance: &Instance) -> Vec<(&str, &[RequestId])> {
     let conditions = instance.composition_conditions();
-    conditions.map(|(_, condition)| (condition.composition.key(), condition.nodes.as_slice())).collect()
+    conditions
+        .map(|(_, condition)| (condition.composition.key(), condition.nodes.as_slice()))
+        .collect()
 }
 
 /// Whether a composition of one kind and one of another have two members in common.
 fn overlap(list: &Compositions<'_>, one: &str, another: &str) -> bool {
     let of = |kind| list.iter().filter(move |(key, _)| *key == kind);
     of(one).any(|(_, left)| {
-        of(another).any(|(_, right)| right.iter().filter(|member| left.contains(member)).count() > 1)
+        of(another)
+            .any(|(_, right)| right.iter().filter(|member| left.contains(member)).count() > 1)
     })
 }
 
@@ -52,13 +61,27 @@ fn feasible_instances_couple_compositions_in_every_way() {
     for mix in [Mix::small(), Mix::coupled()] {
         let instances: Vec<Instance> = (0..300).map(|seed| feasible(seed, &mix)).collect();
         let has = |wanted: &dyn Fn(&Compositions<'_>) -> bool| {
-            instances.iter().any(|instance| wanted(&compositions(instance)))
+            instances
+                .iter()
+                .any(|instance| wanted(&compositions(instance)))
         };
-        let pairs = [("share", "diff"), ("share", "same"), ("nshare", "diff"), ("share", "nshare")];
+        let pairs = [
+            ("share", "diff"),
+            ("share", "same"),
+            ("nshare", "diff"),
+            ("share", "nshare"),
+        ];
         for (one, another) in pairs {
-            assert!(has(&|list| overlap(list, one, another)), "{one} with {another}");
+            assert!(
+                has(&|list| overlap(list, one, another)),
+                "{one} with {another}"
+            );
         }
-        assert!(has(&|list| list.iter().filter(|(key, _)| *key == "share").count() > 1));
+        assert!(has(&|list| list
+            .iter()
+            .filter(|(key, _)| *key == "share")
+            .count()
+            > 1));
         assert!(has(&|list| list.len() == 4));
         assert_eq!(has(&|list| list.is_empty()), mix == Mix::small());
         assert!(instances.iter().any(shares_over_two_attributes));

@@ -1,8 +1,8 @@
 //! Random conditions of given kinds; on request, all of them are met by a given stitching.
 
 use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Enforce, Ordering,
-    RequestId, Stitching, TYPE_ATTRIBUTE, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, Container, Credits, Enforce,
+    Ordering, RequestId, Stitching, TYPE_ATTRIBUTE, Test, Value,
 };
 use huddle_solver::instances::{GROUPINGS, RANK, members, type_pattern};
 use itertools::Itertools;
@@ -37,8 +37,17 @@ pub enum TestKind {
 
 impl TestKind {
     /// All of them.
-    pub const ALL: [Self; 9] =
-        [Self::Eq, Self::Neq, Self::Lt, Self::Lte, Self::Gt, Self::Gte, Self::Regex, Self::In, Self::Exists];
+    pub const ALL: [Self; 9] = [
+        Self::Eq,
+        Self::Neq,
+        Self::Lt,
+        Self::Lte,
+        Self::Gt,
+        Self::Gte,
+        Self::Regex,
+        Self::In,
+        Self::Exists,
+    ];
 
     /// Its key in a scenario.
     pub fn key(self) -> &'static str {
@@ -100,12 +109,24 @@ pub(super) fn holding(
     for _ in 0..recipe.conditions {
         let kind = kind(source, &recipe.tests);
         // Only one of all groups is the right one.
-        let groups = if matches!(kind, TestKind::Eq | TestKind::In) { recipe.groups } else { 0 };
+        let groups = if matches!(kind, TestKind::Eq | TestKind::In) {
+            recipe.groups
+        } else {
+            0
+        };
         let draws = DRAWS_MAX.saturating_mul(1 + groups / 100);
-        conditions.push((0..draws).map(|_| attribute_condition(source, recipe, kind)).find(&is_met)?);
+        conditions.push(
+            (0..draws)
+                .map(|_| attribute_condition(source, recipe, kind))
+                .find(&is_met)?,
+        );
     }
     for kind in &recipe.compositions {
-        conditions.push((0..DRAWS_MAX).map(|_| composition_condition(source, recipe, *kind)).find(&is_met)?);
+        conditions.push(
+            (0..DRAWS_MAX)
+                .map(|_| composition_condition(source, recipe, *kind))
+                .find(&is_met)?,
+        );
     }
     Some(conditions)
 }
@@ -115,16 +136,26 @@ pub(super) fn is_met(condition: &Condition, container: &Container, stitching: &S
     match condition {
         Condition::Attribute(condition) => {
             let node = stitching.get(condition.node);
-            node.is_some_and(|node| condition.admits(container.attribute(node, &condition.attribute)))
+            node.is_some_and(|node| {
+                condition.admits(container.attribute(node, &condition.attribute))
+            })
         }
         Condition::Composition(condition) => condition.broken_by(stitching, container).is_none(),
     }
 }
 
 fn kind(source: &mut ChaCha8Rng, weights: &[(TestKind, u32)]) -> TestKind {
-    let sum = |count: usize| weights[..count].iter().map(|(_, weight)| u64::from(*weight)).sum::<u64>();
+    let sum = |count: usize| {
+        weights[..count]
+            .iter()
+            .map(|(_, weight)| u64::from(*weight))
+            .sum::<u64>()
+    };
     let drawn = source.random_range(0..sum(weights.len()));
-    weights[(1..weights.len()).take_while(|count| sum(*count) <= drawn).count()].0
+    weights[(1..weights.len())
+        .take_while(|count| sum(*count) <= drawn)
+        .count()]
+    .0
 }
 
 fn attribute_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: TestKind) -> Condition {
@@ -134,17 +165,32 @@ fn attribute_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: TestKind)
     let (attribute, test) = match kind {
         TestKind::Eq => (grouping, Test::Eq(group())),
         TestKind::Neq => (grouping, Test::Neq(group())),
-        TestKind::In => (grouping, Test::In([group(), group()].into_iter().dedup().collect())),
+        TestKind::In => (
+            grouping,
+            Test::In([group(), group()].into_iter().dedup().collect()),
+        ),
         TestKind::Exists => (grouping, Test::Exists),
-        TestKind::Regex => (TYPE_ATTRIBUTE, Test::Regex(type_pattern(source, recipe.types))),
+        TestKind::Regex => (
+            TYPE_ATTRIBUTE,
+            Test::Regex(type_pattern(source, recipe.types)),
+        ),
         TestKind::Lt => (RANK, comparison(source, Ordering::Lt)),
         TestKind::Lte => (RANK, comparison(source, Ordering::Lte)),
         TestKind::Gt => (RANK, comparison(source, Ordering::Gt)),
         TestKind::Gte => (RANK, comparison(source, Ordering::Gte)),
     };
     let is_soft = matches!(test, Test::Compare { .. }) && source.random_bool(recipe.soft);
-    let enforce = if is_soft { Enforce::Soft(Credits::ZERO) } else { Enforce::Hard };
-    Condition::Attribute(AttributeCondition { node, attribute: attribute.to_owned(), test, enforce })
+    let enforce = if is_soft {
+        Enforce::Soft(Credits::ZERO)
+    } else {
+        Enforce::Hard
+    };
+    Condition::Attribute(AttributeCondition {
+        node,
+        attribute: attribute.to_owned(),
+        test,
+        enforce,
+    })
 }
 
 /// A comparison of a rank that about half of the nodes or more meet.
@@ -154,10 +200,17 @@ fn comparison(source: &mut ChaCha8Rng, ordering: Ordering) -> Test {
         Ordering::Lt | Ordering::Lte => source.random_range(half..=RANK_MAX),
         Ordering::Gt | Ordering::Gte => source.random_range(0..=half),
     };
-    Test::Compare { ordering, threshold: f64::from(threshold) }
+    Test::Compare {
+        ordering,
+        threshold: f64::from(threshold),
+    }
 }
 
-fn composition_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: CompositionKind) -> Condition {
+fn composition_condition(
+    source: &mut ChaCha8Rng,
+    recipe: &Recipe,
+    kind: CompositionKind,
+) -> Condition {
     let nodes = members(source, recipe.requests, recipe.requests.min(MEMBERS_MAX));
     let attribute = GROUPINGS[source.random_range(0..2_u32) as usize].to_owned();
     let composition = match kind {
@@ -166,5 +219,9 @@ fn composition_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: Composi
         CompositionKind::Share => Composition::Share(attribute),
         CompositionKind::Nshare => Composition::Nshare(attribute),
     };
-    Condition::Composition(CompositionCondition { nodes, composition, enforce: Enforce::Hard })
+    Condition::Composition(CompositionCondition {
+        nodes,
+        composition,
+        enforce: Enforce::Hard,
+    })
 }

@@ -25,20 +25,31 @@ impl DrawnContainer {
         let topology = topology(&recipe.topology.replace('-', "_"), recipe.nodes)?;
         topology.check()?;
         if topology.nodes() < u64::from(recipe.types) {
-            return Err(format!("{} types are more than the {} nodes", recipe.types, topology.nodes()));
+            return Err(format!(
+                "{} types are more than the {} nodes",
+                recipe.types,
+                topology.nodes()
+            ));
         }
         let types: Vec<Value> = (0..recipe.types).map(type_name).collect();
         let list = writing::brackets(types.iter().map(writing::value));
         let choice = Overlay::Choice(types.iter().map(|kind| (kind.clone(), 1.0)).collect());
         let drawn = Self::with_types(recipe, topology, &choice, &format!("choice: {list}"))?;
         // In a small container a type may be missing by chance. Types given in turn are complete.
-        if types
-            .iter()
-            .all(|kind| drawn.container.nodes().any(|node| drawn.container.kind(node) == Some(kind)))
-        {
+        if types.iter().all(|kind| {
+            drawn
+                .container
+                .nodes()
+                .any(|node| drawn.container.kind(node) == Some(kind))
+        }) {
             return Ok(drawn);
         }
-        Self::with_types(recipe, topology, &Overlay::Cycle(types), &format!("cycle: {list}"))
+        Self::with_types(
+            recipe,
+            topology,
+            &Overlay::Cycle(types),
+            &format!("cycle: {list}"),
+        )
     }
 
     /// Lays the types over the topology, and then the numbers. `written` is how the scenario gives the types.
@@ -54,10 +65,19 @@ impl DrawnContainer {
         let groups = GROUPINGS.map(|grouping| (grouping, 0, recipe.groups - 1));
         let slots = recipe.capacity.map(|capacity| (SLOTS, 1, capacity.max(1)));
         for (name, least, most) in groups.into_iter().chain([(RANK, 0, RANK_MAX)]).chain(slots) {
-            attributes::lay(&mut builder, name, &Overlay::UniformInt(least, most.into()), recipe.seed)?;
+            attributes::lay(
+                &mut builder,
+                name,
+                &Overlay::UniformInt(least, most.into()),
+                recipe.seed,
+            )?;
             attributes += &format!("    {name}: {{uniform_int: [{least}, {most}]}}\n");
         }
-        Ok(Self { topology, attributes, container: builder.build() })
+        Ok(Self {
+            topology,
+            attributes,
+            container: builder.build(),
+        })
     }
 }
 
@@ -71,7 +91,9 @@ fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
     };
     if nodes < least {
         let advice = "ask for more, or for another topology such as `path`";
-        return Err(format!("the topology `{name}` needs at least {least} nodes, not {nodes}; {advice}"));
+        return Err(format!(
+            "the topology `{name}` needs at least {least} nodes, not {nodes}; {advice}"
+        ));
     }
     // Two digits are as good as more, and easier to read and to change.
     let rounded = |number: f64| format!("{number:.1e}").parse().unwrap_or(number);
@@ -90,7 +112,9 @@ fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
         _ => nodes.into(),
     };
     Topology::named(name, number).ok_or_else(|| {
-        let hint = hint(name, topology_names()).map(|hint| format!(" ({hint})")).unwrap_or_default();
+        let hint = hint(name, topology_names())
+            .map(|hint| format!(" ({hint})"))
+            .unwrap_or_default();
         format!("unknown topology `{name}`{hint}")
     })
 }
@@ -100,7 +124,11 @@ fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
 fn rectangle(nodes: u32, least: u32) -> (u32, u32) {
     let side = nodes.isqrt().max(least);
     let fits = |rows: &u32| nodes.is_multiple_of(*rows) && nodes / rows >= least;
-    let rows = (least..=side).rev().find(fits).filter(|rows| rows * 2 >= side).unwrap_or(side);
+    let rows = (least..=side)
+        .rev()
+        .find(fits)
+        .filter(|rows| rows * 2 >= side)
+        .unwrap_or(side);
     (rows, nodes.div_ceil(rows).max(least))
 }
 

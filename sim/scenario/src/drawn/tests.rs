@@ -40,28 +40,51 @@ fn plan(text: &str) -> Plan {
 #[test]
 fn a_random_scenario_as_people_read_it() {
     insta::assert_snapshot!(drawn(&recipe()));
-    insta::assert_snapshot!(drawn(&Recipe { feasible: true, capacity: Some(2), ..recipe() }));
+    insta::assert_snapshot!(drawn(&Recipe {
+        feasible: true,
+        capacity: Some(2),
+        ..recipe()
+    }));
 }
 
 #[test]
 fn a_recipe_gives_the_same_text_and_another_seed_another() {
-    let feasible = Recipe { feasible: true, ..recipe() };
+    let feasible = Recipe {
+        feasible: true,
+        ..recipe()
+    };
     assert_eq!(drawn(&feasible), drawn(&feasible));
-    assert_ne!(drawn(&feasible), drawn(&Recipe { seed: 8, ..feasible.clone() }));
+    assert_ne!(
+        drawn(&feasible),
+        drawn(&Recipe {
+            seed: 8,
+            ..feasible.clone()
+        })
+    );
 }
 
 #[test]
 fn every_topology_has_about_the_size_asked_for_and_one_part() {
     for name in topology_names() {
         for nodes in [6, 25, 97, 400] {
-            let plan = plan(&drawn(&Recipe { topology: name.to_owned(), nodes, ..recipe() }));
+            let plan = plan(&drawn(&Recipe {
+                topology: name.to_owned(),
+                nodes,
+                ..recipe()
+            }));
             let container = &plan.instance.container;
             assert_eq!(container.components().len(), 1, "{name}");
             let found = container.len() as f64 / f64::from(nodes);
             let most = if name == "fat_tree" { 4.0 } else { 1.7 };
-            assert!((1.0 / most..=most).contains(&found), "{name}: {} for {nodes}", container.len());
+            assert!(
+                (1.0 / most..=most).contains(&found),
+                "{name}: {} for {nodes}",
+                container.len()
+            );
             assert!((0..3).all(|kind| {
-                container.nodes().any(|node| container.kind(node) == Some(&instances::type_name(kind)))
+                container
+                    .nodes()
+                    .any(|node| container.kind(node) == Some(&instances::type_name(kind)))
             }));
         }
     }
@@ -69,28 +92,58 @@ fn every_topology_has_about_the_size_asked_for_and_one_part() {
 
 #[test]
 fn the_mix_is_what_was_asked_for() {
-    let only = |kind| Recipe { conditions: 6, tests: vec![(kind, 2)], compositions: Vec::new(), ..recipe() };
+    let only = |kind| Recipe {
+        conditions: 6,
+        tests: vec![(kind, 2)],
+        compositions: Vec::new(),
+        ..recipe()
+    };
     for kind in TestKind::ALL {
         let plan = plan(&drawn(&only(kind)));
-        let keys: Vec<_> =
-            plan.instance.attribute_conditions().map(|(_, condition)| condition.test.key()).collect();
+        let keys: Vec<_> = plan
+            .instance
+            .attribute_conditions()
+            .map(|(_, condition)| condition.test.key())
+            .collect();
         assert_eq!(keys, [kind.key(); 6]);
     }
     for (soft, enforce) in [(0.0, Enforce::Hard), (1.0, Enforce::Soft(Credits::ZERO))] {
-        let plan = plan(&drawn(&Recipe { soft, ..only(TestKind::Gte) }));
-        assert!(plan.instance.attribute_conditions().all(|(_, condition)| { condition.enforce == enforce }));
+        let plan = plan(&drawn(&Recipe {
+            soft,
+            ..only(TestKind::Gte)
+        }));
+        assert!(
+            plan.instance
+                .attribute_conditions()
+                .all(|(_, condition)| { condition.enforce == enforce })
+        );
     }
-    let all = CompositionKind::ALL.into_iter().chain([CompositionKind::Diff]).collect();
-    let plan = plan(&drawn(&Recipe { compositions: all, conditions: 0, ..recipe() }));
-    let keys: Vec<_> =
-        plan.instance.composition_conditions().map(|(_, condition)| condition.composition.key()).collect();
+    let all = CompositionKind::ALL
+        .into_iter()
+        .chain([CompositionKind::Diff])
+        .collect();
+    let plan = plan(&drawn(&Recipe {
+        compositions: all,
+        conditions: 0,
+        ..recipe()
+    }));
+    let keys: Vec<_> = plan
+        .instance
+        .composition_conditions()
+        .map(|(_, condition)| condition.composition.key())
+        .collect();
     assert_eq!(keys, ["same", "diff", "share", "nshare", "diff"]);
 }
 
 #[test]
 fn the_exact_solver_finds_a_complete_stitching_of_feasible_scenarios() {
     for seed in 0..40 {
-        let compositions = CompositionKind::ALL.into_iter().cycle().skip(seed as usize % 4).take(3).collect();
+        let compositions = CompositionKind::ALL
+            .into_iter()
+            .cycle()
+            .skip(seed as usize % 4)
+            .take(3)
+            .collect();
         let recipe = Recipe {
             seed,
             feasible: true,
@@ -108,28 +161,82 @@ fn the_exact_solver_finds_a_complete_stitching_of_feasible_scenarios() {
 
 #[test]
 fn a_feasible_scenario_is_found_although_each_node_takes_one_request_node() {
-    let recipe = Recipe { feasible: true, nodes: 200, requests: 40, capacity: Some(1), ..recipe() };
-    drawn(&Recipe { conditions: 0, compositions: Vec::new(), ..recipe });
+    let recipe = Recipe {
+        feasible: true,
+        nodes: 200,
+        requests: 40,
+        capacity: Some(1),
+        ..recipe()
+    };
+    drawn(&Recipe {
+        conditions: 0,
+        compositions: Vec::new(),
+        ..recipe
+    });
 }
 
 #[test]
 fn invalid_recipes_are_refused_with_a_reason() {
     let refused = [
-        Recipe { topology: "barabasi".to_owned(), ..recipe() },
-        Recipe { nodes: 2, ..recipe() },
-        Recipe { nodes: 0, types: 1, ..recipe() },
-        Recipe { nodes: u32::MAX, ..recipe() },
-        Recipe { topology: "complete".to_owned(), nodes: 1_000_000, ..recipe() },
-        Recipe { topology: "ring".to_owned(), nodes: 2, types: 1, ..recipe() },
-        Recipe { requests: 0, ..recipe() },
-        Recipe { requests: 1, ..recipe() },
-        Recipe { types: 27, ..recipe() },
-        Recipe { soft: f64::NAN, ..recipe() },
-        Recipe { tests: vec![(TestKind::Eq, 0)], ..recipe() },
-        Recipe { feasible: true, groups: 1, compositions: vec![CompositionKind::Nshare], ..recipe() },
+        Recipe {
+            topology: "barabasi".to_owned(),
+            ..recipe()
+        },
+        Recipe {
+            nodes: 2,
+            ..recipe()
+        },
+        Recipe {
+            nodes: 0,
+            types: 1,
+            ..recipe()
+        },
+        Recipe {
+            nodes: u32::MAX,
+            ..recipe()
+        },
+        Recipe {
+            topology: "complete".to_owned(),
+            nodes: 1_000_000,
+            ..recipe()
+        },
+        Recipe {
+            topology: "ring".to_owned(),
+            nodes: 2,
+            types: 1,
+            ..recipe()
+        },
+        Recipe {
+            requests: 0,
+            ..recipe()
+        },
+        Recipe {
+            requests: 1,
+            ..recipe()
+        },
+        Recipe {
+            types: 27,
+            ..recipe()
+        },
+        Recipe {
+            soft: f64::NAN,
+            ..recipe()
+        },
+        Recipe {
+            tests: vec![(TestKind::Eq, 0)],
+            ..recipe()
+        },
+        Recipe {
+            feasible: true,
+            groups: 1,
+            compositions: vec![CompositionKind::Nshare],
+            ..recipe()
+        },
     ];
     let reported = refused.map(|recipe| {
-        draw(&recipe, "drawn", "huddle generate", &strategies()).expect_err("refused").to_string()
+        draw(&recipe, "drawn", "huddle generate", &strategies())
+            .expect_err("refused")
+            .to_string()
     });
     insta::assert_snapshot!(reported.join("\n"));
 }

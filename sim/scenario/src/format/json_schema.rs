@@ -12,7 +12,10 @@ use crate::tree::{self, Content};
 
 /// Renders a format.
 pub fn render(root: &Section, strategies: &[StrategySpec]) -> Value {
-    let mut renderer = Renderer { strategies, definitions: json!({}) };
+    let mut renderer = Renderer {
+        strategies,
+        definitions: json!({}),
+    };
     let mut schema = renderer.section(root);
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["$id"] = json!(format!("urn:huddle:{}:1", root.name));
@@ -29,7 +32,11 @@ struct Renderer<'s> {
 impl Renderer<'_> {
     /// A section with all of its keys; what they refer to becomes definitions.
     fn section(&mut self, section: &Section) -> Value {
-        let properties = section.keys.iter().map(|key| (key.name, self.key(key))).collect();
+        let properties = section
+            .keys
+            .iter()
+            .map(|key| (key.name, self.key(key)))
+            .collect();
         let mut schema = object(section.may_be_empty(), properties);
         schema["description"] = section.about.into();
         if let Some(others) = section.others {
@@ -38,7 +45,10 @@ impl Renderer<'_> {
         for key in section.keys.iter().filter(|key| key.is_required) {
             push(&mut schema["required"], json!(key.name));
         }
-        section.rules.iter().for_each(|rule| apply(rule, &mut schema));
+        section
+            .rules
+            .iter()
+            .for_each(|rule| apply(rule, &mut schema));
         schema
     }
 
@@ -49,7 +59,9 @@ impl Renderer<'_> {
         if let Some(default) = key.default {
             schema["default"] = from_yaml(default);
         }
-        key.examples.iter().for_each(|example| push(&mut schema["examples"], from_yaml(example)));
+        key.examples
+            .iter()
+            .for_each(|example| push(&mut schema["examples"], from_yaml(example)));
         schema
     }
 
@@ -106,7 +118,11 @@ const NAME: [&str; 2] = ["string", "integer"];
 
 /// An object with these properties and no others.
 fn object(may_be_null: bool, properties: Value) -> Value {
-    let kind = if may_be_null { json!(["object", "null"]) } else { json!("object") };
+    let kind = if may_be_null {
+        json!(["object", "null"])
+    } else {
+        json!("object")
+    };
     json!({"type": kind, "properties": properties, "additionalProperties": false})
 }
 
@@ -120,22 +136,32 @@ fn push(list: &mut Value, entry: Value) {
 
 /// Adds what a rule demands beyond keys and forms.
 fn apply(rule: &Rule, schema: &mut Value) {
-    let required = |keys: &[&str]| -> Value { keys.iter().map(|key| json!({"required": [key]})).collect() };
+    let required =
+        |keys: &[&str]| -> Value { keys.iter().map(|key| json!({"required": [key]})).collect() };
     match *rule {
         Rule::Single => (schema["minProperties"], schema["maxProperties"]) = (json!(1), json!(1)),
         Rule::One(keys) => push(&mut schema["allOf"], json!({"oneOf": required(keys)})),
         Rule::Some(keys) => push(&mut schema["allOf"], json!({"anyOf": required(keys)})),
         Rule::With(key, [other]) => push(&mut schema["dependentRequired"][key], json!(other)),
         Rule::With(key, others) => {
-            push(&mut schema["allOf"], json!({"dependentSchemas": {key: {"anyOf": required(others)}}}));
+            push(
+                &mut schema["allOf"],
+                json!({"dependentSchemas": {key: {"anyOf": required(others)}}}),
+            );
         }
         Rule::Without(key, others) => {
             let none: Value = others.iter().map(|other| (*other, false)).collect();
-            push(&mut schema["allOf"], json!({"dependentSchemas": {key: {"properties": none}}}));
+            push(
+                &mut schema["allOf"],
+                json!({"dependentSchemas": {key: {"properties": none}}}),
+            );
         }
         Rule::ByWord(key, table, optional) => {
             for (word, keys) in table {
-                let others = table.iter().flat_map(|(_, keys)| *keys).filter(|other| !keys.contains(other));
+                let others = table
+                    .iter()
+                    .flat_map(|(_, keys)| *keys)
+                    .filter(|other| !keys.contains(other));
                 let none: Value = others.map(|other| (*other, false)).collect();
                 let given = json!({"properties": {key: {"const": word}}, "required": [key]});
                 let keys: Vec<&&str> = keys.iter().filter(|key| !optional.contains(key)).collect();
@@ -151,8 +177,13 @@ fn apply(rule: &Rule, schema: &mut Value) {
 /// Strategies or solvers by name, each with its parameters.
 fn with_parameters(specs: &[StrategySpec]) -> Value {
     let each = specs.iter().map(|spec| {
-        let mut schema =
-            object(true, spec.parameters.iter().map(|spec| (spec.name, parameter(spec))).collect());
+        let mut schema = object(
+            true,
+            spec.parameters
+                .iter()
+                .map(|spec| (spec.name, parameter(spec)))
+                .collect(),
+        );
         schema["description"] = json!(spec.summary);
         (&spec.name, schema)
     });
@@ -172,7 +203,8 @@ fn parameter(spec: &ParameterSpec) -> Value {
         ParameterKind::Boolean => json!({"type": "boolean"}),
         ParameterKind::ContainerNode => json!({"type": NAME}),
         ParameterKind::ContainerNodes(most) => {
-            let list = json!({"type": "array", "items": {"type": NAME}, "minItems": 1, "maxItems": most});
+            let list =
+                json!({"type": "array", "items": {"type": NAME}, "minItems": 1, "maxItems": most});
             json!({"anyOf": [{"type": NAME}, list]})
         }
     };
@@ -189,10 +221,19 @@ fn whole(least: i128, most: i128) -> Value {
 
 /// Bounds that are whole have no decimal point.
 fn number(least: f64, most: f64) -> Value {
-    let bounds =
-        [("minimum", least), ("maximum", most)].into_iter().filter(|(_, bound)| bound.abs() < f64::MAX);
+    let bounds = [("minimum", least), ("maximum", most)]
+        .into_iter()
+        .filter(|(_, bound)| bound.abs() < f64::MAX);
     let is_whole = |bound: f64| bound.fract() == 0.0 && bound.abs() < 1e15;
-    let bounds =
-        bounds.map(|(key, bound)| (key, if is_whole(bound) { json!(bound as i64) } else { json!(bound) }));
+    let bounds = bounds.map(|(key, bound)| {
+        (
+            key,
+            if is_whole(bound) {
+                json!(bound as i64)
+            } else {
+                json!(bound)
+            },
+        )
+    });
     bounds.chain([("type", json!("number"))]).collect()
 }

@@ -10,7 +10,9 @@ use crate::schema::bidding::solvers;
 
 /// Renders a format.
 pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
-    let sections = sections_in(Form::Section(root)).into_iter().unique_by(|section| section.name);
+    let sections = sections_in(Form::Section(root))
+        .into_iter()
+        .unique_by(|section| section.name);
     let mut page = head(root.name) + &sections.map(section).join("");
     if !strategies.is_empty() {
         page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
@@ -39,15 +41,34 @@ fn sections_in(form: Form) -> Vec<&'static Section> {
         Form::List(entry, _) | Form::Pair(entry) => vec![*entry],
         Form::Map(map) => vec![map.to],
         Form::Any(forms) => forms.to_vec(),
-        _ => form.mapping().iter().flat_map(|section| section.keys).map(|key| key.form).collect(),
+        _ => form
+            .mapping()
+            .iter()
+            .flat_map(|section| section.keys)
+            .map(|key| key.form)
+            .collect(),
     };
-    form.mapping().into_iter().chain(inner.into_iter().flat_map(sections_in)).collect()
+    form.mapping()
+        .into_iter()
+        .chain(inner.into_iter().flat_map(sections_in))
+        .collect()
 }
 
-fn section(Section { name, about, keys, others, rules }: &Section) -> String {
-    let mut text = format!("\n## {name}\n\n{about}\n\n| key | what fits | default | |\n|---|---|---|---|\n");
+fn section(
+    Section {
+        name,
+        about,
+        keys,
+        others,
+        rules,
+    }: &Section,
+) -> String {
+    let mut text =
+        format!("\n## {name}\n\n{about}\n\n| key | what fits | default | |\n|---|---|---|---|\n");
     text.extend(keys.iter().map(key));
-    text.extend(others.map(|others| format!("| any other | {} | | an attribute |\n", words::form(others))));
+    text.extend(
+        others.map(|others| format!("| any other | {} | | an attribute |\n", words::form(others))),
+    );
     if keys.len() > 1 && !rules.is_empty() {
         text += &format!("\n{}\n", rules.iter().map(rule).join("\n"));
     }
@@ -55,16 +76,45 @@ fn section(Section { name, about, keys, others, rules }: &Section) -> String {
 }
 
 fn key(key: &Key) -> String {
-    let name = if key.is_required { format!("**`{}`**", key.name) } else { format!("`{}`", key.name) };
-    let such_as = if key.examples.is_empty() { "" } else { "; such as " };
+    let name = if key.is_required {
+        format!("**`{}`**", key.name)
+    } else {
+        format!("`{}`", key.name)
+    };
+    let such_as = if key.examples.is_empty() {
+        ""
+    } else {
+        "; such as "
+    };
     let about = format!("{}{such_as}{}", key.about, listed(key.examples, ", "));
-    row([&name, &words::form(&key.form), &listed(key.default.as_slice(), ""), &about])
+    row([
+        &name,
+        &words::form(&key.form),
+        &listed(key.default.as_slice(), ""),
+        &about,
+    ])
 }
 
-fn with_parameters(StrategySpec { name, summary, parameters, .. }: &StrategySpec) -> String {
+fn with_parameters(
+    StrategySpec {
+        name,
+        summary,
+        parameters,
+        ..
+    }: &StrategySpec,
+) -> String {
     let mut rows = parameters.iter().map(|spec| {
-        let default = spec.default.as_ref().map(|default| format!("`{default}`")).unwrap_or_default();
-        row([&format!("`{}`", spec.name), &words::parameter(spec.kind), &default, spec.summary])
+        let default = spec
+            .default
+            .as_ref()
+            .map(|default| format!("`{default}`"))
+            .unwrap_or_default();
+        row([
+            &format!("`{}`", spec.name),
+            &words::parameter(spec.kind),
+            &default,
+            spec.summary,
+        ])
     });
     let head = if parameters.is_empty() {
         ""
@@ -76,7 +126,10 @@ fn with_parameters(StrategySpec { name, summary, parameters, .. }: &StrategySpec
 
 /// A row of a table. A bar would end a cell.
 fn row(cells: [&str; 4]) -> String {
-    format!("| {} |\n", cells.map(|cell| cell.replace('|', "\\|")).join(" | "))
+    format!(
+        "| {} |\n",
+        cells.map(|cell| cell.replace('|', "\\|")).join(" | ")
+    )
 }
 
 /// A rule in sentences, as entries of a list.
@@ -86,7 +139,9 @@ fn rule(rule: &Rule) -> String {
         Rule::One(keys) => format!("- Exactly one of {}.", listed(keys, ", ")),
         Rule::Some(keys) => format!("- At least one of {}.", listed(keys, ", ")),
         Rule::With(key, others) => format!("- `{key}` needs {}.", listed(others, " or ")),
-        Rule::Without(key, others) => format!("- `{key}` does not go with {}.", listed(others, ", ")),
+        Rule::Without(key, others) => {
+            format!("- `{key}` does not go with {}.", listed(others, ", "))
+        }
         Rule::ByWord(key, table, _) => table
             .iter()
             .map(|(word, keys)| format!("- `{key}: {word}` takes {}.", listed(keys, " and ")))

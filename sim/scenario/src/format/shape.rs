@@ -116,7 +116,11 @@ pub enum Rule {
     /// The first goes with none of the others.
     Without(&'static str, &'static [&'static str]),
     /// The word under a key decides which of the listed keys are required; the others are refused. The last keys may be left out anyway.
-    ByWord(&'static str, &'static [(&'static str, &'static [&'static str])], &'static [&'static str]),
+    ByWord(
+        &'static str,
+        &'static [(&'static str, &'static [&'static str])],
+        &'static [&'static str],
+    ),
 }
 
 impl Form {
@@ -150,7 +154,13 @@ impl Form {
 
     /// What fits by itself: each of several, or the form itself.
     pub fn alternatives(&self) -> impl Iterator<Item = Form> {
-        if let Self::Any(forms) = self { forms } else { std::slice::from_ref(self) }.iter().copied()
+        if let Self::Any(forms) = self {
+            forms
+        } else {
+            std::slice::from_ref(self)
+        }
+        .iter()
+        .copied()
     }
 
     /// The section, if this is a mapping with known keys.
@@ -169,7 +179,8 @@ impl Form {
 
     /// The declared key of a name, where a section fits that has it.
     pub fn key(self, name: &str) -> Option<&'static Key> {
-        self.alternatives().find_map(|form| form.mapping()?.keys.iter().find(|key| key.name == name))
+        self.alternatives()
+            .find_map(|form| form.mapping()?.keys.iter().find(|key| key.name == name))
     }
 
     /// What fits under a key, be it a declared one or one of the user's own.
@@ -178,7 +189,10 @@ impl Form {
             Self::Map(map) => Some(map.to),
             form => form.mapping()?.others.copied(),
         });
-        self.key(name).map(|key| key.form).or_else(|| others.next()).unwrap_or(Self::Anything)
+        self.key(name)
+            .map(|key| key.form)
+            .or_else(|| others.next())
+            .unwrap_or(Self::Anything)
     }
 
     /// What fits as an entry of a list.
@@ -210,7 +224,13 @@ impl Section {
         keys: &'static [Key],
         rules: &'static [Rule],
     ) -> Self {
-        Self { name, about: about.trim_ascii_start(), keys, others: None, rules }
+        Self {
+            name,
+            about: about.trim_ascii_start(),
+            keys,
+            others: None,
+            rules,
+        }
     }
 
     /// The names of its keys.
@@ -225,16 +245,28 @@ impl Section {
             Rule::ByWord(_, words, _) => words[0].1,
             _ => &[],
         });
-        let mut keys =
-            self.keys.iter().filter(|key| key.is_required || chosen.clone().contains(&key.name)).peekable();
+        let mut keys = self
+            .keys
+            .iter()
+            .filter(|key| key.is_required || chosen.clone().contains(&key.name))
+            .peekable();
         let first = self.keys.first().filter(|_| keys.peek().is_none());
-        format!("{{{}}}", keys.chain(first).map(|key| format!("{}: {}", key.name, key.example())).join(", "))
+        format!(
+            "{{{}}}",
+            keys.chain(first)
+                .map(|key| format!("{}: {}", key.name, key.example()))
+                .join(", ")
+        )
     }
 
     /// Whether it may be empty.
     pub fn may_be_empty(&self) -> bool {
-        let demands =
-            |rule: &Rule| matches!(rule, Rule::Single | Rule::One(_) | Rule::Some(_) | Rule::ByWord(..));
+        let demands = |rule: &Rule| {
+            matches!(
+                rule,
+                Rule::Single | Rule::One(_) | Rule::Some(_) | Rule::ByWord(..)
+            )
+        };
         !self.keys.iter().any(|key| key.is_required) && !self.rules.iter().any(demands)
     }
 }
@@ -243,16 +275,18 @@ impl Key {
     /// A value that fits, as YAML; the key in capitals stands for a name.
     fn example(&self) -> String {
         let declared = self.examples.first().copied().or(self.default);
-        declared.map(str::to_owned).unwrap_or_else(|| match self.form {
-            Form::Section(section) => section.example(),
-            Form::Boolean => "true".to_owned(),
-            Form::Whole(least, _) => least.max(1).to_string(),
-            Form::Number(..) => "2.5".to_owned(),
-            Form::Duration => "5ms".to_owned(),
-            Form::DurationFrom(least) => least.to_owned(),
-            Form::Word(words) => words[0].to_owned(),
-            _ => self.name.to_uppercase(),
-        })
+        declared
+            .map(str::to_owned)
+            .unwrap_or_else(|| match self.form {
+                Form::Section(section) => section.example(),
+                Form::Boolean => "true".to_owned(),
+                Form::Whole(least, _) => least.max(1).to_string(),
+                Form::Number(..) => "2.5".to_owned(),
+                Form::Duration => "5ms".to_owned(),
+                Form::DurationFrom(least) => least.to_owned(),
+                Form::Word(words) => words[0].to_owned(),
+                _ => self.name.to_uppercase(),
+            })
     }
 
     /// The first part of its description.
@@ -262,23 +296,44 @@ impl Key {
 
     /// A key that may be left out.
     pub const fn new(name: &'static str, about: &'static str, form: Form) -> Self {
-        Self { name, about, form, is_required: false, default: None, examples: &[] }
+        Self {
+            name,
+            about,
+            form,
+            is_required: false,
+            default: None,
+            examples: &[],
+        }
     }
 
     /// The same with a name; without a description it keeps its own.
     pub const fn named(self, name: &'static str, about: &'static str) -> Self {
-        let about = if about.is_empty() { self.about } else { about.trim_ascii_start() };
-        Self { name: plain(name), about, ..self }
+        let about = if about.is_empty() {
+            self.about
+        } else {
+            about.trim_ascii_start()
+        };
+        Self {
+            name: plain(name),
+            about,
+            ..self
+        }
     }
 
     /// The same, but it must be there.
     pub const fn required(self) -> Self {
-        Self { is_required: true, ..self }
+        Self {
+            is_required: true,
+            ..self
+        }
     }
 
     /// The same with a default, as YAML.
     pub const fn or(self, default: &'static str) -> Self {
-        Self { default: Some(default), ..self }
+        Self {
+            default: Some(default),
+            ..self
+        }
     }
 
     /// The same with examples, as YAML.

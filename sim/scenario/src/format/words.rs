@@ -20,7 +20,9 @@ pub fn expected(form: &Form) -> String {
         Form::Value => "an integer, float, string or boolean".to_owned(),
         Form::Strategy => "the name of a strategy, or `{NAME: {PARAMETER: VALUE}}`".to_owned(),
         Form::Solvers => "a mapping from solvers to their parameters".to_owned(),
-        _ => described(form, |section| format!("a mapping such as `{}`", section.example())),
+        _ => described(form, |section| {
+            format!("a mapping such as `{}`", section.example())
+        }),
     }
 }
 
@@ -49,8 +51,13 @@ fn described(form: &Form, section: fn(&'static Section) -> String) -> String {
         Form::Map(map) => format!("a mapping from {} to {}", map.from, inner(&map.to)),
         Form::Section(inner) => section(inner),
         Form::Listed(inner) => section(inner()),
-        Form::Any(forms) => forms.iter().map(|form| described(form, section)).join(", or "),
-        Form::Strategy => "the name of [a strategy](#strategies), or `{NAME: {PARAMETER: VALUE}}`".to_owned(),
+        Form::Any(forms) => forms
+            .iter()
+            .map(|form| described(form, section))
+            .join(", or "),
+        Form::Strategy => {
+            "the name of [a strategy](#strategies), or `{NAME: {PARAMETER: VALUE}}`".to_owned()
+        }
         Form::Solvers => "a mapping from [solvers](#solvers) to their parameters".to_owned(),
     }
 }
@@ -81,11 +88,16 @@ pub fn parameter(kind: ParameterKind) -> String {
 
 /// A link to the heading of a section. Renderers of Markdown leave punctuation out of its anchor, and write spaces as hyphens.
 fn link(section: &Section) -> String {
-    format!("[{}](#{})", section.name, section.name.replace(['.', '*'], "").replace(' ', "-"))
+    format!(
+        "[{}](#{})",
+        section.name,
+        section.name.replace(['.', '*'], "").replace(' ', "-")
+    )
 }
 
 fn whole(least: i128, most: i128) -> String {
-    let unbounded = |bound: i128| bound.unsigned_abs() >= u64::MAX.into() || bound == i64::MAX.into();
+    let unbounded =
+        |bound: i128| bound.unsigned_abs() >= u64::MAX.into() || bound == i64::MAX.into();
     match (least, most) {
         (least, most) if least == most => format!("`{least}`"),
         (least, _) if least == i64::MIN.into() => "a whole number".to_owned(),

@@ -14,7 +14,10 @@ pub struct Limits {
 
 impl Limits {
     /// The limits for scenarios of one's own.
-    pub const DEFAULT: Self = Self { nodes: 20_000_000, edges: 100_000_000 };
+    pub const DEFAULT: Self = Self {
+        nodes: 20_000_000,
+        edges: 100_000_000,
+    };
 }
 
 impl Default for Limits {
@@ -60,7 +63,9 @@ impl Topology {
                 format!("rewire is {rewire}; it must be from 0 to 1")
             }
             Self::RandomGeometric { radius, .. } if !radius.is_finite() || radius <= 0.0 => {
-                format!("radius is {radius}; it must be a number above 0, in sides of the unit square")
+                format!(
+                    "radius is {radius}; it must be a number above 0, in sides of the unit square"
+                )
             }
             Self::FatTree { k } if k == 0 || k % 2 == 1 => {
                 format!("k is {k}; it must be even and at least 2: the ports of each switch")
@@ -68,14 +73,22 @@ impl Topology {
             Self::RandomRegular { nodes, degree }
                 if !(1..nodes).contains(&degree) || (nodes % 2 == 1 && degree % 2 == 1) =>
             {
-                format!("degree is {degree}; it must be at least 1 and {below}, and one of both must be even")
+                format!(
+                    "degree is {degree}; it must be at least 1 and {below}, and one of both must be even"
+                )
             }
             _ if count == 0 => "a container needs at least 1 node".to_owned(),
             _ if count > limits.nodes => {
-                format!("{count} nodes are too many; at most {} are generated", limits.nodes)
+                format!(
+                    "{count} nodes are too many; at most {} are generated",
+                    limits.nodes
+                )
             }
             _ if edges > limits.edges as f64 => {
-                format!("about {edges:.0} edges are too many; at most {} are generated", limits.edges)
+                format!(
+                    "about {edges:.0} edges are too many; at most {} are generated",
+                    limits.edges
+                )
             }
             _ => return Ok(()),
         })
@@ -115,7 +128,9 @@ impl Topology {
                 nodes * f64::from(degree) / 2.0
             }
             // An upper bound: the disc around a point may reach beyond the border of the square.
-            Self::RandomGeometric { radius, .. } => pairs * (std::f64::consts::PI * radius * radius).min(1.0),
+            Self::RandomGeometric { radius, .. } => {
+                pairs * (std::f64::consts::PI * radius * radius).min(1.0)
+            }
             // k³/4 in each of the three layers.
             Self::FatTree { k } => 0.75 * f64::from(k).powi(3),
         }

@@ -23,14 +23,24 @@ impl Neighbours {
     /// The neighbours by these edges.
     pub fn of(nodes: u32, edges: &[(u32, u32)]) -> Self {
         let row = |node: u32| {
-            (0..nodes.div_ceil(64)).map(|word| u64::from(word == node / 64) << (node % 64)).collect()
+            (0..nodes.div_ceil(64))
+                .map(|word| u64::from(word == node / 64) << (node % 64))
+                .collect()
         };
         let pairs = match edges.len() as u64 * 16 > u64::from(nodes).pow(2) {
             true => Pairs::Dense((0..nodes).map(row).collect()),
-            false => Pairs::Sparse(FxHashSet::with_capacity_and_hasher(edges.len(), FxBuildHasher)),
+            false => Pairs::Sparse(FxHashSet::with_capacity_and_hasher(
+                edges.len(),
+                FxBuildHasher,
+            )),
         };
-        let mut neighbours = Self { degrees: vec![0; nodes as usize], pairs };
-        edges.iter().for_each(|&(from, to)| neighbours.set(from, to, true));
+        let mut neighbours = Self {
+            degrees: vec![0; nodes as usize],
+            pairs,
+        };
+        edges
+            .iter()
+            .for_each(|&(from, to)| neighbours.set(from, to, true));
         neighbours
     }
 
@@ -40,11 +50,13 @@ impl Neighbours {
         match &self.pairs {
             _ if free == 0 => None,
             Pairs::Sparse(pairs) => {
-                let mut draws = std::iter::repeat_with(|| draw_below(self.degrees.len(), stream) as u32);
+                let mut draws =
+                    std::iter::repeat_with(|| draw_below(self.degrees.len(), stream) as u32);
                 draws.find(|end| *end != node && !pairs.contains(&ordered(node, *end)))
             }
             Pairs::Dense(rows) => {
-                let (row, mut word, mut before) = (&rows[node as usize], 0, draw_below(free, stream));
+                let (row, mut word, mut before) =
+                    (&rows[node as usize], 0, draw_below(free, stream));
                 while let Some(rest) = before.checked_sub(row[word].count_zeros() as usize) {
                     (before, word) = (rest, word + 1);
                 }
@@ -64,14 +76,25 @@ impl Neighbours {
 
     /// Joins two nodes that are not joined, or parts two that are.
     fn set(&mut self, one: u32, other: u32, joined: bool) {
-        for (node, end) in [(one as usize, other as usize), (other as usize, one as usize)] {
-            self.degrees[node] = if joined { self.degrees[node] + 1 } else { self.degrees[node] - 1 };
+        for (node, end) in [
+            (one as usize, other as usize),
+            (other as usize, one as usize),
+        ] {
+            self.degrees[node] = if joined {
+                self.degrees[node] + 1
+            } else {
+                self.degrees[node] - 1
+            };
             if let Pairs::Dense(rows) = &mut self.pairs {
                 rows[node][end / 64] ^= 1 << (end % 64);
             }
         }
         if let Pairs::Sparse(pairs) = &mut self.pairs {
-            _ = if joined { pairs.insert(ordered(one, other)) } else { pairs.remove(&ordered(one, other)) };
+            _ = if joined {
+                pairs.insert(ordered(one, other))
+            } else {
+                pairs.remove(&ordered(one, other))
+            };
         }
     }
 }
@@ -93,7 +116,9 @@ mod tests {
         let mut stream = stream(3, Purpose::Sampling, 0);
         let mut counts = BTreeMap::new();
         for _ in 0..20_000 {
-            *counts.entry(neighbours.free_end(0, &mut stream).expect("some are free")).or_insert(0) += 1;
+            *counts
+                .entry(neighbours.free_end(0, &mut stream).expect("some are free"))
+                .or_insert(0) += 1;
         }
         counts
     }
@@ -101,12 +126,22 @@ mod tests {
     #[test]
     fn free_ends_are_uniform_whether_few_or_many_pairs_are_joined() {
         let few = [(0, 1), (2, 0), (0, 70)];
-        let many: Vec<_> = (0..80).flat_map(|to| (1..to).map(move |from| (from, to))).chain(few).collect();
+        let many: Vec<_> = (0..80)
+            .flat_map(|to| (1..to).map(move |from| (from, to)))
+            .chain(few)
+            .collect();
         for edges in [&few[..], &many] {
             let counts = drawn(80, edges);
             assert_eq!(counts.len(), 76);
-            assert!([0, 1, 2, 70].iter().all(|taken| !counts.contains_key(taken)));
-            assert!(counts.values().all(|count| (180..350).contains(count)), "{counts:?}");
+            assert!(
+                [0, 1, 2, 70]
+                    .iter()
+                    .all(|taken| !counts.contains_key(taken))
+            );
+            assert!(
+                counts.values().all(|count| (180..350).contains(count)),
+                "{counts:?}"
+            );
         }
     }
 
@@ -116,9 +151,14 @@ mod tests {
             let mut neighbours = Neighbours::of(21, &edges);
             neighbours.move_end(0, 1, 20);
             let mut stream = stream(3, Purpose::Sampling, 0);
-            let ends: Vec<_> = (0..500).filter_map(|_| neighbours.free_end(0, &mut stream)).collect();
+            let ends: Vec<_> = (0..500)
+                .filter_map(|_| neighbours.free_end(0, &mut stream))
+                .collect();
             assert!(ends.contains(&1) && !ends.contains(&20));
         }
-        assert_eq!(Neighbours::of(2, &[(0, 1)]).free_end(0, &mut stream(3, Purpose::Sampling, 0)), None);
+        assert_eq!(
+            Neighbours::of(2, &[(0, 1)]).free_end(0, &mut stream(3, Purpose::Sampling, 0)),
+            None
+        );
     }
 }

@@ -32,7 +32,8 @@ pub(super) fn erdos_renyi(nodes: u32, probability: f64, stream: &mut impl Rng) -
         return all_pairs(if probability > 0.0 { nodes } else { 0 }).collect();
     }
     // Pairs come in the order (0, 1), (0, 2), (1, 2), (0, 3), ...
-    let (log_missing, mut lower, mut upper, mut edges) = (libm::log1p(-probability), 0_u64, 1, Vec::new());
+    let (log_missing, mut lower, mut upper, mut edges) =
+        (libm::log1p(-probability), 0_u64, 1, Vec::new());
     loop {
         // The conversion saturates at the largest number, which is more pairs than there are.
         lower = lower.saturating_add((libm::log(draw_unit(stream)) / log_missing).floor() as u64);
@@ -76,8 +77,9 @@ pub(super) fn barabasi_albert(nodes: u32, m: u32, stream: &mut impl Rng) -> Edge
 /// figure 1): lap by lap, nearest neighbours first, each edge keeps its near end and with the given probability gets
 /// a new far end, uniform over the nodes that are not yet neighbours. The number of edges stays nodes · k / 2.
 pub(super) fn watts_strogatz(nodes: u32, k: u32, rewire: f64, stream: &mut impl Rng) -> Edges {
-    let mut edges: Edges =
-        iproduct!(1..=k / 2, 0..nodes).map(|(lap, node)| (node, (node + lap) % nodes)).collect();
+    let mut edges: Edges = iproduct!(1..=k / 2, 0..nodes)
+        .map(|(lap, node)| (node, (node + lap) % nodes))
+        .collect();
     if rewire > 0.0 {
         let mut neighbours = Neighbours::of(nodes, &edges);
         for (near, far) in &mut edges {
@@ -103,7 +105,9 @@ pub(super) fn geometric(
     builder: &mut ContainerBuilder,
 ) -> Edges {
     // More cells than points would only cost memory.
-    let side = (1.0 / radius).floor().clamp(1.0, f64::from(nodes).sqrt().ceil()) as usize;
+    let side = (1.0 / radius)
+        .floor()
+        .clamp(1.0, f64::from(nodes).sqrt().ceil()) as usize;
     let line = |coordinate: f64| ((coordinate * side as f64) as usize).min(side - 1);
     let mut cells = vec![Vec::new(); side * side];
     for node in 0..nodes {
@@ -112,13 +116,18 @@ pub(super) fn geometric(
         builder.attribute(ContainerId(node), "y", y);
         cells[line(y) * side + line(x)].push((node, x, y));
     }
-    let near = |coordinate: f64| line(coordinate).saturating_sub(1)..(line(coordinate) + 2).min(side);
+    let near =
+        |coordinate: f64| line(coordinate).saturating_sub(1)..(line(coordinate) + 2).min(side);
     let mut edges = Vec::new();
     for &(node, x, y) in cells.iter().flatten() {
-        for &(other, other_x, other_y) in near(y).flat_map(|row| &cells[row * side..][near(x)]).flatten() {
+        for &(other, other_x, other_y) in near(y)
+            .flat_map(|row| &cells[row * side..][near(x)])
+            .flatten()
+        {
             let (right, up) = (other_x - x, other_y - y);
             edges.extend(
-                (other > node && right * right + up * up <= radius * radius).then_some((node, other)),
+                (other > node && right * right + up * up <= radius * radius)
+                    .then_some((node, other)),
             );
         }
     }
@@ -134,7 +143,9 @@ pub(super) fn regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Edges {
     // With many neighbours, the few pairs that are not joined are easier to find.
     if degree > (nodes - 1) / 2 {
         let missing = FxHashSet::from_iter(regular(nodes, nodes - 1 - degree, stream));
-        return all_pairs(nodes).filter(|pair| !missing.contains(pair)).collect();
+        return all_pairs(nodes)
+            .filter(|pair| !missing.contains(pair))
+            .collect();
     }
     std::iter::repeat_with(|| try_regular(nodes, degree, stream))
         .flatten()
@@ -144,10 +155,15 @@ pub(super) fn regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Edges {
 
 /// One attempt at a regular graph; the lower node of each pair comes first.
 fn try_regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Option<Edges> {
-    let mut ends: Vec<u32> = (0..nodes).flat_map(|node| std::iter::repeat_n(node, degree as usize)).collect();
+    let mut ends: Vec<u32> = (0..nodes)
+        .flat_map(|node| std::iter::repeat_n(node, degree as usize))
+        .collect();
     let (mut joined, mut edges, mut failures) = (FxHashSet::default(), Vec::new(), 0);
     while !ends.is_empty() {
-        let (one, other) = (draw_below(ends.len(), stream), draw_below(ends.len(), stream));
+        let (one, other) = (
+            draw_below(ends.len(), stream),
+            draw_below(ends.len(), stream),
+        );
         let pair = ordered(ends[one], ends[other]);
         failures += 1;
         if pair.0 != pair.1 && joined.insert(pair) {
@@ -157,7 +173,8 @@ fn try_regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Option<Edges> 
             ends.swap_remove(one.min(other));
         }
         // After many failures few ends are left: whether any pair fits is quickly seen.
-        let fits = |(one, other): (&u32, &u32)| one != other && !joined.contains(&ordered(*one, *other));
+        let fits =
+            |(one, other): (&u32, &u32)| one != other && !joined.contains(&ordered(*one, *other));
         if failures > 100 && !ends.iter().tuple_combinations().any(fits) {
             return None;
         }
@@ -169,9 +186,16 @@ fn try_regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Option<Edges> 
 /// earlier one, both uniform. So the components form a random recursive tree, whose depth grows only with the logarithm of their number.
 pub(super) fn join_components(nodes: u32, edges: &mut Edges, stream: &mut impl Rng) {
     let mut union = UnionFind::new(nodes as usize);
-    edges.iter().for_each(|&(from, to)| _ = union.union(from, to));
+    edges
+        .iter()
+        .for_each(|&(from, to)| _ = union.union(from, to));
     let mut components: IndexMap<u32, Vec<u32>, FxBuildHasher> = IndexMap::default();
-    (0..nodes).for_each(|node| components.entry(union.find_mut(node)).or_default().push(node));
+    (0..nodes).for_each(|node| {
+        components
+            .entry(union.find_mut(node))
+            .or_default()
+            .push(node)
+    });
     let mut joined = Vec::new();
     for component in components.into_values() {
         if !joined.is_empty() {

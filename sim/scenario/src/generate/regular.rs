@@ -12,7 +12,9 @@ pub(super) fn all_pairs(nodes: u32) -> impl Iterator<Item = (u32, u32)> {
 
 /// A rectangle of nodes, row by row, whose opposite borders are joined if it `wraps`. Gives the nodes their `row` and `column`.
 pub(super) fn grid(rows: u32, columns: u32, wraps: bool, builder: &mut ContainerBuilder) -> Edges {
-    let next = |position: u32, count: u32| (wraps || position + 1 < count).then_some((position + 1) % count);
+    let next = |position: u32, count: u32| {
+        (wraps || position + 1 < count).then_some((position + 1) % count)
+    };
     let mut edges = Vec::new();
     for (node, (row, column)) in (0..).zip(iproduct!(0..rows, 0..columns)) {
         builder.attribute(ContainerId(node), "row", i64::from(row));
@@ -28,7 +30,11 @@ pub(super) fn fat_tree_nodes(k: u32) -> impl Iterator<Item = (String, &'static s
     let switches = iproduct!(0..k, 0..k / 2);
     chain!(
         (0..k * k / 4).map(|core| (format!("core{core}"), "core", None)),
-        switches.clone().map(|(pod, switch)| (format!("agg{pod}_{switch}"), "aggregation", Some(pod))),
+        switches.clone().map(|(pod, switch)| (
+            format!("agg{pod}_{switch}"),
+            "aggregation",
+            Some(pod)
+        )),
         switches.map(|(pod, switch)| (format!("edge{pod}_{switch}"), "edge", Some(pod))),
         iproduct!(0..k, 0..k / 2, 0..k / 2).map(|(pod, edge, host)| (
             format!("host{pod}_{edge}_{host}"),
@@ -48,7 +54,8 @@ pub(super) fn fat_tree_nodes(k: u32) -> impl Iterator<Item = (String, &'static s
 pub(super) fn fat_tree(k: u32, builder: &mut ContainerBuilder) -> Edges {
     for (node, (_, layer, pod)) in (0..).map(ContainerId).zip(fat_tree_nodes(k)) {
         builder.attribute(node, "layer", Value::text(layer));
-        pod.into_iter().for_each(|pod| builder.attribute(node, "pod", i64::from(pod)));
+        pod.into_iter()
+            .for_each(|pod| builder.attribute(node, "pod", i64::from(pod)));
     }
     let (half, mut edges) = (k / 2, Vec::new());
     // The nodes are blocks of h: those of the core, and the switches of a layer of a pod, and the hosts under a switch.

@@ -76,9 +76,16 @@ mod tests {
 
     #[test]
     fn one_shortcut_per_node_takes_a_long_ring_and_a_wide_grid_to_few_hops() {
-        for (topology, bare_hops) in
-            [(Topology::Ring { nodes: 4_096 }, 2_048), (Topology::Grid { rows: 64, columns: 64 }, 126)]
-        {
+        for (topology, bare_hops) in [
+            (Topology::Ring { nodes: 4_096 }, 2_048),
+            (
+                Topology::Grid {
+                    rows: 64,
+                    columns: 64,
+                },
+                126,
+            ),
+        ] {
             for (degree, most) in [(1, 24), (2, 16), (4, 10)] {
                 let (bare, container) = overlaid(topology, degree, 7);
                 assert_eq!(eccentricity(&bare, ContainerId(0)), bare_hops);
@@ -99,9 +106,15 @@ mod tests {
                     drawn[from.index()] += 1;
                     drawn[to.index()] += 1;
                 }
-                assert!(drawn.iter().all(|count| *count <= degree), "{nodes}, {degree}: {drawn:?}");
+                assert!(
+                    drawn.iter().all(|count| *count <= degree),
+                    "{nodes}, {degree}: {drawn:?}"
+                );
                 if nodes > 2 && (nodes.is_multiple_of(2) || degree.is_multiple_of(2)) {
-                    assert!(drawn.iter().all(|count| *count == degree), "{nodes}, {degree}: {drawn:?}");
+                    assert!(
+                        drawn.iter().all(|count| *count == degree),
+                        "{nodes}, {degree}: {drawn:?}"
+                    );
                 }
             }
         }
@@ -109,11 +122,18 @@ mod tests {
 
     #[test]
     fn shortcuts_stay_inside_their_part_and_depend_on_the_seed_alone() {
-        let scattered = Topology::ErdosRenyi { nodes: 300, probability: 0.005 };
+        let scattered = Topology::ErdosRenyi {
+            nodes: 300,
+            probability: 0.005,
+        };
         let bare = generate(&scattered, false, 5).build();
         assert!(bare.components().len() > 5);
         let pairs = shortcuts(&bare, 3, 9);
-        assert!(pairs.iter().all(|(from, to)| bare.component_of(*from) == bare.component_of(*to)));
+        assert!(
+            pairs
+                .iter()
+                .all(|(from, to)| bare.component_of(*from) == bare.component_of(*to))
+        );
         assert_eq!(pairs, shortcuts(&bare, 3, 9));
         assert_ne!(pairs, shortcuts(&bare, 3, 10));
         let container = bare.clone().with_shortcuts(pairs);

@@ -9,7 +9,8 @@
 
 use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::{
-    AttributeCondition, Composition, CompositionCondition, Condition, Instance, Ordering, Test, Value,
+    AttributeCondition, Composition, CompositionCondition, Condition, Instance, Ordering, Test,
+    Value,
 };
 use itertools::Itertools;
 
@@ -21,7 +22,8 @@ use crate::tree::{Content, Key, Mark, Node};
 
 const SECTIONS: [&str; 2] = ["attributes", "compositions"];
 
-const ATTRIBUTE_FORM: &str = "an attribute condition is written as in `('eq', ('a', ('foo', 'y')))`";
+const ATTRIBUTE_FORM: &str =
+    "an attribute condition is written as in `('eq', ('a', ('foo', 'y')))`";
 const PAIR_FORM: &str = "this composition is written as in `('same', ('a', 'b'))`";
 const GROUP_FORM: &str = "this composition is written as in `('share', ('group', ['a', 'b']))`";
 
@@ -30,49 +32,108 @@ const GROUP_FORM: &str = "this composition is written as in `('share', ('group',
 pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node> {
     let Node { content, mark } = super::parse(text, start(text), origin, findings)?;
     let Content::Map(entries) = &content else {
-        return unexpected(&content, mark, "a dictionary with `attributes` and `compositions`", findings);
+        return unexpected(
+            &content,
+            mark,
+            "a dictionary with `attributes` and `compositions`",
+            findings,
+        );
     };
     let mut conditions = [Vec::new(), Vec::new()];
-    for (Key { text: name, scalar, mark }, value) in entries {
+    for (
+        Key {
+            text: name,
+            scalar,
+            mark,
+        },
+        value,
+    ) in entries
+    {
         if let Some(scalar) = scalar {
-            return unexpected(scalar, *mark, "the name of a section of conditions", findings);
+            return unexpected(
+                scalar,
+                *mark,
+                "the name of a section of conditions",
+                findings,
+            );
         }
-        match (SECTIONS.iter().position(|known| known == name), &value.content) {
+        match (
+            SECTIONS.iter().position(|known| known == name),
+            &value.content,
+        ) {
             (Some(0), Content::List(items)) => {
-                conditions[0] = items.iter().filter_map(|item| attribute(item, findings)).collect()
+                conditions[0] = items
+                    .iter()
+                    .filter_map(|item| attribute(item, findings))
+                    .collect()
             }
             (Some(_), Content::List(items)) => {
-                conditions[1] = items.iter().filter_map(|item| composition(item, findings)).collect()
+                conditions[1] = items
+                    .iter()
+                    .filter_map(|item| composition(item, findings))
+                    .collect()
             }
             (Some(_), other) => {
-                let message = format!("found {}, expected a list of conditions", literal::kind(other));
-                findings.refuse(&Spot { mark: value.mark, field: name.clone() }, message, None);
+                let message = format!(
+                    "found {}, expected a list of conditions",
+                    literal::kind(other)
+                );
+                findings.refuse(
+                    &Spot {
+                        mark: value.mark,
+                        field: name.clone(),
+                    },
+                    message,
+                    None,
+                );
             }
             (None, _) => {
-                let message = format!("{} is not the name of a section of conditions", quoted(name));
+                let message = format!(
+                    "{} is not the name of a section of conditions",
+                    quoted(name)
+                );
                 findings.refuse(
-                    &Spot { mark: *mark, field: String::new() },
+                    &Spot {
+                        mark: *mark,
+                        field: String::new(),
+                    },
                     message,
                     hint(name, SECTIONS.into_iter()),
                 );
             }
         }
     }
-    Some(Node { content: Content::List(conditions.concat()), mark })
+    Some(Node {
+        content: Content::List(conditions.concat()),
+        mark,
+    })
 }
 
 /// Where the dictionary starts: after an assignment to a name, if there is one.
 fn start(text: &str) -> usize {
     let mut scanner = Scanner { text, at: 0 };
     scanner.skip_space();
-    let is_name = scanner.take_while(is_of_name).starts_with(|first: char| !first.is_numeric());
+    let is_name = scanner
+        .take_while(is_of_name)
+        .starts_with(|first: char| !first.is_numeric());
     scanner.take_while(char::is_whitespace);
-    if is_name && scanner.take("=") && !scanner.take("=") { scanner.at } else { 0 }
+    if is_name && scanner.take("=") && !scanner.take("=") {
+        scanner.at
+    } else {
+        0
+    }
 }
 
 fn unexpected(found: &Content, mark: Mark, expected: &str, findings: &Findings) -> Option<Node> {
     let message = format!("found {}, expected {expected}", literal::kind(found));
-    findings.refuse(&Spot { mark, field: String::new() }, message, None);
+    findings.refuse(
+        &Spot {
+            mark,
+            field: String::new(),
+        },
+        message,
+        None,
+    );
     None
 }
 
@@ -80,7 +141,11 @@ fn attribute(item: &Node, findings: &Findings) -> Option<Node> {
     let [kind, rest] = pair(item, ATTRIBUTE_FORM, findings)?;
     let [node, rest] = pair(rest, ATTRIBUTE_FORM, findings)?;
     let [attribute, value] = pair(rest, ATTRIBUTE_FORM, findings)?;
-    condition(kind, &[("node", node), ("attribute", attribute), ("value", value)], findings)
+    condition(
+        kind,
+        &[("node", node), ("attribute", attribute), ("value", value)],
+        findings,
+    )
 }
 
 fn composition(item: &Node, findings: &Findings) -> Option<Node> {
@@ -89,7 +154,11 @@ fn composition(item: &Node, findings: &Findings) -> Option<Node> {
         return condition(kind, &[("nodes", rest)], findings);
     }
     let [attribute, nodes] = pair(rest, GROUP_FORM, findings)?;
-    condition(kind, &[("nodes", nodes), ("attribute", attribute)], findings)
+    condition(
+        kind,
+        &[("nodes", nodes), ("attribute", attribute)],
+        findings,
+    )
 }
 
 /// A condition of a scenario, which stands where its kind does.
@@ -102,8 +171,19 @@ fn condition(
         return unexpected(content, mark, "the name of a condition", findings);
     };
     let mapping = |entries: &[(&str, &Node)]| {
-        let entries = entries.iter().map(|&(key, value)| (Key { mark, ..Key::new(key) }, value.clone()));
-        Node { content: Content::Map(entries.collect()), mark }
+        let entries = entries.iter().map(|&(key, value)| {
+            (
+                Key {
+                    mark,
+                    ..Key::new(key)
+                },
+                value.clone(),
+            )
+        });
+        Node {
+            content: Content::Map(entries.collect()),
+            mark,
+        }
     };
     Some(mapping(&[(name, &mapping(fields))]))
 }
@@ -115,15 +195,24 @@ fn pair<'n>(tuple: &'n Node, form: &str, findings: &Findings) -> Option<[&'n Nod
         Content::List(items) => format!("a tuple of {}", items.len()),
         other => literal::kind(other).to_owned(),
     };
-    let spot = Spot { mark: tuple.mark, field: String::new() };
-    findings.refuse(&spot, format!("found {found}, expected a tuple of two"), Some(form.to_owned()));
+    let spot = Spot {
+        mark: tuple.mark,
+        field: String::new(),
+    };
+    findings.refuse(
+        &spot,
+        format!("found {found}, expected a tuple of two"),
+        Some(form.to_owned()),
+    );
     None
 }
 
 /// A notice if a condition means something else here than in the tool, and that can change the result.
 pub(super) fn difference(
     condition: &Condition,
-    Instance { container, request, .. }: &Instance,
+    Instance {
+        container, request, ..
+    }: &Instance,
 ) -> Option<String> {
     if let Condition::Composition(CompositionCondition {
         nodes,
@@ -138,16 +227,32 @@ pub(super) fn difference(
             nodes.len()
         ));
     }
-    let Condition::Attribute(AttributeCondition { node, attribute, test, .. }) = condition else {
+    let Condition::Attribute(AttributeCondition {
+        node,
+        attribute,
+        test,
+        ..
+    }) = condition
+    else {
         return None;
     };
-    let Test::Compare { ordering: Ordering::Lt, threshold } = test else { return None };
+    let Test::Compare {
+        ordering: Ordering::Lt,
+        threshold,
+    } = test
+    else {
+        return None;
+    };
     let equal = container.nodes().filter(|id| {
-        let is_equal = container.attribute(*id, attribute).and_then(Value::number) == Some(*threshold);
-        is_equal && container.kind(*id).is_some_and(|kind| request.nodes[node.index()].fits.contains(kind))
+        let is_equal =
+            container.attribute(*id, attribute).and_then(Value::number) == Some(*threshold);
+        is_equal
+            && container
+                .kind(*id)
+                .is_some_and(|kind| request.nodes[node.index()].fits.contains(kind))
     });
-    let equal =
-        Some(equal.map(|id| quoted(container.name(id))).join(", ")).filter(|names| !names.is_empty())?;
+    let equal = Some(equal.map(|id| quoted(container.name(id))).join(", "))
+        .filter(|names| !names.is_empty())?;
     let (attribute, node) = (quoted(attribute), quoted(request.name(*node)));
     Some(format!(
         "`lt` on the {attribute} of {node} is strict here and rules out {equal}, whose value equals {threshold}; the filter of \

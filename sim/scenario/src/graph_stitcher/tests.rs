@@ -31,7 +31,12 @@ condy = {'attributes': [('eq', ('k', ('foo', 'y'))),
 ";
 
 /// A folder with these files, and their names.
-fn folder(container: &str, request: &str, mapping: &str, conditions: Option<&str>) -> (TempDir, Files) {
+fn folder(
+    container: &str,
+    request: &str,
+    mapping: &str,
+    conditions: Option<&str>,
+) -> (TempDir, Files) {
     let folder = tempfile::tempdir().unwrap();
     let written = |name: &str, text: &str| {
         let path = folder.path().join(name);
@@ -75,25 +80,53 @@ fn four_files_become_one_commented_scenario() {
 fn the_scenario_says_what_the_files_say() {
     let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
-    let original = import::read(&files.container, None, false).unwrap().builder.build();
+    let original = import::read(&files.container, None, false)
+        .unwrap()
+        .builder
+        .build();
     let container = &made.instance.container;
     let names = |container: &Container| {
-        container.nodes().map(|node| container.name(node).to_owned()).collect::<Vec<_>>()
+        container
+            .nodes()
+            .map(|node| container.name(node).to_owned())
+            .collect::<Vec<_>>()
     };
     assert_eq!(names(container), names(&original));
     assert_eq!(container.edges(), original.edges());
     for attribute in original.attributes() {
-        assert_eq!(container.column(attribute), original.column(attribute), "{attribute}");
+        assert_eq!(
+            container.column(attribute),
+            original.column(attribute),
+            "{attribute}"
+        );
     }
-    let request: Vec<_> =
-        made.instance.request.nodes.iter().map(|node| (&*node.name, node.fits.clone())).collect();
-    assert_eq!(request, [("k", vec!["a".into()]), ("l", vec!["b".into()]), ("m", vec!["b".into()])]);
+    let request: Vec<_> = made
+        .instance
+        .request
+        .nodes
+        .iter()
+        .map(|node| (&*node.name, node.fits.clone()))
+        .collect();
+    assert_eq!(
+        request,
+        [
+            ("k", vec!["a".into()]),
+            ("l", vec!["b".into()]),
+            ("m", vec!["b".into()])
+        ]
+    );
     assert_eq!(made.instance.request.edges, [(RequestId(0), RequestId(1))]);
-    let keys = made.instance.conditions.iter().map(|condition| match condition {
-        Condition::Attribute(condition) => condition.test.key(),
-        Condition::Composition(condition) => condition.composition.key(),
-    });
-    let expected = ["eq", "neq", "lt", "gt", "regex", "diff", "same", "share", "nshare"];
+    let keys = made
+        .instance
+        .conditions
+        .iter()
+        .map(|condition| match condition {
+            Condition::Attribute(condition) => condition.test.key(),
+            Condition::Composition(condition) => condition.composition.key(),
+        });
+    let expected = [
+        "eq", "neq", "lt", "gt", "regex", "diff", "same", "share", "nshare",
+    ];
     assert_eq!(keys.collect::<Vec<_>>(), expected);
 }
 
@@ -101,21 +134,43 @@ fn the_scenario_says_what_the_files_say() {
 fn conditions_alone_are_read_as_with_the_other_files() {
     let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, Some(CONDITIONS));
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
-    let read =
-        |text| parse_conditions(text, Path::new("c.py"), &made.instance.request, &made.instance.container);
-    assert_eq!(read(CONDITIONS).unwrap().len(), made.instance.conditions.len());
-    assert_eq!(read(&CONDITIONS.replace("'diff'", "'dif'")).unwrap_err().len(), 1);
+    let read = |text| {
+        parse_conditions(
+            text,
+            Path::new("c.py"),
+            &made.instance.request,
+            &made.instance.container,
+        )
+    };
+    assert_eq!(
+        read(CONDITIONS).unwrap().len(),
+        made.instance.conditions.len()
+    );
+    assert_eq!(
+        read(&CONDITIONS.replace("'diff'", "'dif'"))
+            .unwrap_err()
+            .len(),
+        1
+    );
 }
 
 #[test]
 fn conditions_may_be_json_or_absent_or_empty() {
-    let json = r#"{"compositions": [["diff", ["l", "m"]]], "attributes": [["lg", ["k", ["rank", 1]]]]}"#;
-    for (conditions, count) in
-        [(Some(json), 2), (Some("{}"), 0), (Some("conditions={'attributes': []}"), 0), (None, 0)]
-    {
+    let json =
+        r#"{"compositions": [["diff", ["l", "m"]]], "attributes": [["lg", ["k", ["rank", 1]]]]}"#;
+    for (conditions, count) in [
+        (Some(json), 2),
+        (Some("{}"), 0),
+        (Some("conditions={'attributes': []}"), 0),
+        (None, 0),
+    ] {
         let (_folder, files) = folder(CONTAINER, REQUEST, MAPPING, conditions);
         let adopted = adopt(&files, "made", &strategies()).unwrap();
-        assert_eq!(plan(&adopted.text).instance.conditions.len(), count, "{conditions:?}");
+        assert_eq!(
+            plan(&adopted.text).instance.conditions.len(),
+            count,
+            "{conditions:?}"
+        );
     }
 }
 
@@ -139,7 +194,10 @@ fn names_and_values_of_every_kind_survive() {
         " ",
     ];
     let nodes = names.map(|name| {
-        format!("{{\"id\": {}, \"type\": \"a\", \"v\": {0}}}", serde_json::to_string(name).unwrap())
+        format!(
+            "{{\"id\": {}, \"type\": \"a\", \"v\": {0}}}",
+            serde_json::to_string(name).unwrap()
+        )
     });
     let values = [
         r#"{"id": "v1", "v": 1.0}"#,
@@ -148,18 +206,38 @@ fn names_and_values_of_every_kind_survive() {
         r#"{"id": "v4", "v": "1.0"}"#,
         r#"{"id": "v5", "v": false, "a b: c": 0.1}"#,
     ];
-    let container = format!(r#"{{"nodes": [{}, {}], "links": []}}"#, nodes.join(", "), values.join(", "));
-    let (_folder, files) =
-        folder(&container, r#"{"nodes": [{"id": "true", "type": "1"}], "links": []}"#, r#"{"1": "a"}"#, None);
+    let container = format!(
+        r#"{{"nodes": [{}, {}], "links": []}}"#,
+        nodes.join(", "),
+        values.join(", ")
+    );
+    let (_folder, files) = folder(
+        &container,
+        r#"{"nodes": [{"id": "true", "type": "1"}], "links": []}"#,
+        r#"{"1": "a"}"#,
+        None,
+    );
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
-    let original = import::read(&files.container, None, false).unwrap().builder.build();
+    let original = import::read(&files.container, None, false)
+        .unwrap()
+        .builder
+        .build();
     let found = &made.instance.container;
-    assert!(found.nodes().all(|node| found.name(node) == original.name(node)));
+    assert!(
+        found
+            .nodes()
+            .all(|node| found.name(node) == original.name(node))
+    );
     for attribute in original.attributes() {
         for node in original.nodes() {
             let pair = [found, &original].map(|container| container.attribute(node, attribute));
             assert_eq!(pair[0], pair[1]);
-            assert_eq!(pair[0].map(Value::kind), pair[1].map(Value::kind), "{}", original.name(node));
+            assert_eq!(
+                pair[0].map(Value::kind),
+                pair[1].map(Value::kind),
+                "{}",
+                original.name(node)
+            );
         }
     }
     assert_eq!(&*made.instance.request.nodes[0].name, "true");
@@ -167,7 +245,10 @@ fn names_and_values_of_every_kind_survive() {
 
 #[test]
 fn everything_wrong_with_the_files_is_reported_with_its_place() {
-    let request = REQUEST.replace(r#""type": "x", "#, "").replacen(r#""type": "y""#, r#""type": "w""#, 1);
+    let request =
+        REQUEST
+            .replace(r#""type": "x", "#, "")
+            .replacen(r#""type": "y""#, r#""type": "w""#, 1);
     insta::assert_snapshot!(reported(
         CONTAINER,
         &request,
@@ -190,10 +271,22 @@ fn anything_but_a_literal_is_refused_and_never_evaluated() {
         "[1]",
         "conditions == {}",
     ];
-    insta::assert_snapshot!(texts.map(|text| reported(CONTAINER, REQUEST, MAPPING, text)).join("\n--\n"));
+    insta::assert_snapshot!(
+        texts
+            .map(|text| reported(CONTAINER, REQUEST, MAPPING, text))
+            .join("\n--\n")
+    );
     let missing = folder(CONTAINER, REQUEST, MAPPING, None);
-    let files = Files { conditions: Some(missing.0.path().join("none.py")), ..missing.1 };
-    assert!(adopt(&files, "made", &strategies()).unwrap_err().to_string().contains("no such file"));
+    let files = Files {
+        conditions: Some(missing.0.path().join("none.py")),
+        ..missing.1
+    };
+    assert!(
+        adopt(&files, "made", &strategies())
+            .unwrap_err()
+            .to_string()
+            .contains("no such file")
+    );
 }
 
 #[test]
@@ -212,10 +305,34 @@ fn the_files_of_the_original_tool_become_a_scenario_with_all_its_nodes() {
     }
     let made = plan(&adopt(&files, "made", &strategies()).unwrap().text);
     let text = fs::read_to_string(&files.container).unwrap();
-    assert_eq!(made.instance.container.len(), text.matches("\"id\"").count());
-    assert_eq!(made.instance.container.edges().len(), text.matches("\"source\"").count());
-    assert!(made.instance.container.edges().iter().all(|edge| edge.directed));
-    let request: Vec<_> =
-        made.instance.request.nodes.iter().map(|node| (&*node.name, node.fits[0].to_string())).collect();
-    assert_eq!(request, [("k", "a".to_owned()), ("m", "c".to_owned()), ("l", "b".to_owned())]);
+    assert_eq!(
+        made.instance.container.len(),
+        text.matches("\"id\"").count()
+    );
+    assert_eq!(
+        made.instance.container.edges().len(),
+        text.matches("\"source\"").count()
+    );
+    assert!(
+        made.instance
+            .container
+            .edges()
+            .iter()
+            .all(|edge| edge.directed)
+    );
+    let request: Vec<_> = made
+        .instance
+        .request
+        .nodes
+        .iter()
+        .map(|node| (&*node.name, node.fits[0].to_string()))
+        .collect();
+    assert_eq!(
+        request,
+        [
+            ("k", "a".to_owned()),
+            ("m", "c".to_owned()),
+            ("l", "b".to_owned())
+        ]
+    );
 }

@@ -10,8 +10,9 @@ use regex::Regex;
 use super::scanner::{Mistake, NO_CLOSING_QUOTE, Scanner};
 
 /// A whole cell in quotes, within one line of a table with `|`.
-static QUOTED_BETWEEN_BARS: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r#"^"([^"\r\n]|"")*"([|\r\n]|$)"#).expect("the pattern is correct"));
+static QUOTED_BETWEEN_BARS: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"^"([^"\r\n]|"")*"([|\r\n]|$)"#).expect("the pattern is correct")
+});
 
 /// A value of a row.
 pub(crate) struct Cell<'t> {
@@ -25,19 +26,32 @@ pub(crate) struct Cell<'t> {
 
 /// The rows of a table, without empty lines.
 pub(crate) fn rows(text: &str) -> impl Iterator<Item = Vec<Cell<'_>>> {
-    rows_by(separator(text), text, text.len() - text.trim_start_matches('\u{feff}').len())
+    rows_by(
+        separator(text),
+        text,
+        text.len() - text.trim_start_matches('\u{feff}').len(),
+    )
 }
 
 /// What divides the first row most often: `,`, a tab, `|` or `;`.
 pub(crate) fn separator(text: &str) -> &'static str {
     let text = text.trim_start_matches('\u{feff}');
-    let columns = |separator: &&str| rows_by(separator, text, 0).next().map(|heading| heading.len());
-    [";", "|", "\t", ","].into_iter().max_by_key(columns).unwrap_or(",")
+    let columns = |separator: &&str| {
+        rows_by(separator, text, 0)
+            .next()
+            .map(|heading| heading.len())
+    };
+    [";", "|", "\t", ","]
+        .into_iter()
+        .max_by_key(columns)
+        .unwrap_or(",")
 }
 
 /// Whether a row says anything. A spreadsheet writes an empty one as `;;`.
 pub(crate) fn has_values(cells: &[Cell]) -> bool {
-    cells.iter().any(|cell| cell.is_open || !cell.text.is_empty())
+    cells
+        .iter()
+        .any(|cell| cell.is_open || !cell.text.is_empty())
 }
 
 /// The rows with a given separator, from a byte on.
@@ -52,7 +66,10 @@ pub(crate) fn rows_by<'t>(
 
 /// Refuses a row that has swallowed the lines after a stray quote.
 pub(crate) fn check_closed(cells: &[Cell]) -> Result<(), Mistake> {
-    cells.iter().find(|cell| cell.is_open).map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
+    cells
+        .iter()
+        .find(|cell| cell.is_open)
+        .map_or(Ok(()), |cell| Err(Mistake::new(cell.at, NO_CLOSING_QUOTE)))
 }
 
 /// The next row that is not an empty line.
@@ -74,8 +91,8 @@ fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> 
             }
         }
         let is_closed = !is_quoted || scanner.take("\"");
-        let rest =
-            scanner.take_while(|character| !is_line_break(character) && !separator.starts_with(character));
+        let rest = scanner
+            .take_while(|character| !is_line_break(character) && !separator.starts_with(character));
         // A stray quote seems to be closed by one that opens a cell of a later row.
         let is_open = !is_closed || (text.contains(is_line_break) && !rest.trim().is_empty());
         text += rest;

@@ -20,18 +20,27 @@ use super::draft::direction;
 use super::{Draft, Mistake, untyped};
 
 /// The names of the columns in which edges start and end.
-pub(super) const END_COLUMNS: [[&str; 2]; 3] = [["source", "target"], ["from", "to"], ["src", "dst"]];
+pub(super) const END_COLUMNS: [[&str; 2]; 3] =
+    [["source", "target"], ["from", "to"], ["src", "dst"]];
 
 const HINT: &str = "a heading such as `source,target` or `from;to` would fit; lines such as `a b` are of the format `edge_list`";
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
-    let start = text[..text.len() - text.trim_start().len()].rfind('\n').map_or(0, |at| at + 1);
+    let start = text[..text.len() - text.trim_start().len()]
+        .rfind('\n')
+        .map_or(0, |at| at + 1);
     let table = [",", ";", "\t"].into_iter().find_map(|separator| {
         let mut rows = rows_by(separator, text, start);
         let heading = rows.next()?;
-        let column = |wanted| heading.iter().position(|name| name.text.eq_ignore_ascii_case(wanted));
-        let mut pairs = END_COLUMNS.into_iter().filter_map(|[from, to]| Some([column(from)?, column(to)?]));
+        let column = |wanted| {
+            heading
+                .iter()
+                .position(|name| name.text.eq_ignore_ascii_case(wanted))
+        };
+        let mut pairs = END_COLUMNS
+            .into_iter()
+            .filter_map(|[from, to]| Some([column(from)?, column(to)?]));
         let (ends, others) = (pairs.next()?, pairs.next());
         Some((heading, ends, others, rows))
     });
@@ -42,7 +51,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     };
     check_closed(&heading)?;
     if let Some(others) = others {
-        let [[from, to], [one, other]] = [ends, others].map(|pair| pair.map(|it| quoted(&heading[it].text)));
+        let [[from, to], [one, other]] =
+            [ends, others].map(|pair| pair.map(|it| quoted(&heading[it].text)));
         draft.notices.push(format!(
             "the columns {from} and {to} are taken as the ends of edges, not {one} and {other}"
         ));
@@ -56,13 +66,29 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             let hint = "give it a name, or leave it out (pandas: to_csv(..., index=False))";
             draft.report(Mistake::new(*at, format!("column {column} has no name")).with_hint(hint));
         } else if !seen.insert(name) {
-            draft.refuse(*at, "", format!("an earlier column is already called {}", quoted(name)));
+            draft.refuse(
+                *at,
+                "",
+                format!("an earlier column is already called {}", quoted(name)),
+            );
         }
     }
     for (number, cells) in (1..).zip(rows).filter(|(_, cells)| has_values(cells)) {
-        let is_padded =
-            cells.len() == width && cells[heading.len()..].iter().all(|cell| cell.text.is_empty());
-        add_edge(number, if is_padded { &cells[..heading.len()] } else { &cells }, &heading, ends, draft)?;
+        let is_padded = cells.len() == width
+            && cells[heading.len()..]
+                .iter()
+                .all(|cell| cell.text.is_empty());
+        add_edge(
+            number,
+            if is_padded {
+                &cells[..heading.len()]
+            } else {
+                &cells
+            },
+            &heading,
+            ends,
+            draft,
+        )?;
         check_closed(&cells)?;
     }
     Ok(())
@@ -80,13 +106,23 @@ fn add_edge(
     if found != columns {
         let values = if found == 1 { "value" } else { "values" };
         let message = format!("the row has {found} {values}, but there are {columns} columns");
-        draft.refuse(cells[columns.min(found - 1)].at, &format!("row[{row}]"), message);
+        draft.refuse(
+            cells[columns.min(found - 1)].at,
+            &format!("row[{row}]"),
+            message,
+        );
         return Ok(());
     }
     let mut attributes = BTreeMap::new();
-    for (column, (Cell { at, text, .. }, Cell { text: name, .. })) in cells.iter().zip(heading).enumerate() {
+    for (column, (Cell { at, text, .. }, Cell { text: name, .. })) in
+        cells.iter().zip(heading).enumerate()
+    {
         if ends.contains(&column) && text.is_empty() {
-            draft.refuse(*at, &format!("row[{row}].{name}"), "the name of a node is missing");
+            draft.refuse(
+                *at,
+                &format!("row[{row}].{name}"),
+                "the name of a node is missing",
+            );
         } else if !ends.contains(&column)
             && let Some(value) = untyped::value(text, draft)
         {

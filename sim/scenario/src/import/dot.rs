@@ -50,32 +50,56 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             .with_hint("DOT begins as in `graph { a -- b }`"));
     }
     tokens.take_id()?;
-    let graph = Graph { is_strict, expanded_max: EXPANDED_MAX + text.len(), ..Graph::default() };
-    let mut parser = Parser { tokens, graph, draft };
+    let graph = Graph {
+        is_strict,
+        expanded_max: EXPANDED_MAX + text.len(),
+        ..Graph::default()
+    };
+    let mut parser = Parser {
+        tokens,
+        graph,
+        draft,
+    };
     parser.statements(&mut Scope::default())?;
-    let Parser { tokens, graph, draft } = parser;
+    let Parser {
+        tokens,
+        graph,
+        draft,
+    } = parser;
     if tokens.is(&["strict", "graph", "digraph"]) {
-        return Err(Mistake::new(tokens.at, "there is more than one graph; only one can be read"));
+        return Err(Mistake::new(
+            tokens.at,
+            "there is more than one graph; only one can be read",
+        ));
     }
     if tokens.next != Token::End {
-        return Err(Mistake::new(tokens.at, format!("found {} after the graph", tokens.found())));
+        return Err(Mistake::new(
+            tokens.at,
+            format!("found {} after the graph", tokens.found()),
+        ));
     }
     for (node, (defaults, own)) in graph.nodes.iter().enumerate() {
         // Graphviz writes `label="\N"` to say that a node shows its name.
-        for (name, value) in merged(defaults, own).filter(|(_, value)| value.as_text() != Some("\\N")) {
+        for (name, value) in
+            merged(defaults, own).filter(|(_, value)| value.as_text() != Some("\\N"))
+        {
             draft.attribute(ContainerId::at(node), &name, value)?;
         }
     }
-    graph
-        .edges
-        .iter()
-        .try_for_each(|(ends, defaults, own)| draft.edge(*ends, None, merged(defaults, own).collect()))
+    graph.edges.iter().try_for_each(|(ends, defaults, own)| {
+        draft.edge(*ends, None, merged(defaults, own).collect())
+    })
 }
 
 /// The attributes of a node or an edge: its own laid over the defaults.
-fn merged<'a>(defaults: &'a Attributes, own: &'a Attributes) -> impl Iterator<Item = (String, Value)> {
+fn merged<'a>(
+    defaults: &'a Attributes,
+    own: &'a Attributes,
+) -> impl Iterator<Item = (String, Value)> {
     let defaults = defaults.iter().filter(|(name, _)| !own.contains_key(*name));
-    defaults.chain(own).filter_map(|(name, value)| Some((name.clone(), value.clone()?)))
+    defaults
+        .chain(own)
+        .filter_map(|(name, value)| Some((name.clone(), value.clone()?)))
 }
 
 /// Defaults and nodes between the braces of a graph or a subgraph.
@@ -114,7 +138,10 @@ impl Graph {
             return Ok(());
         }
         let amount = format!("more than {} edges and attributes", self.expanded_max);
-        Err(Mistake::new(at, format!("with this statement groups and defaults stand for {amount}")))
+        Err(Mistake::new(
+            at,
+            format!("with this statement groups and defaults stand for {amount}"),
+        ))
     }
 }
 
@@ -132,13 +159,19 @@ impl Parser<'_> {
             return Err(self.tokens.unexpected("`{`"));
         }
         if scope.depth > DEPTH_MAX {
-            return Err(Mistake::new(open, format!("subgraphs are nested more than {DEPTH_MAX} deep")));
+            return Err(Mistake::new(
+                open,
+                format!("subgraphs are nested more than {DEPTH_MAX} deep"),
+            ));
         }
         while !self.tokens.take("}")? {
             let at = self.tokens.at;
             match self.tokens.next {
                 Token::End => {
-                    return Err(Mistake::new(open, "the graph that starts here is not closed by `}`"));
+                    return Err(Mistake::new(
+                        open,
+                        "the graph that starts here is not closed by `}`",
+                    ));
                 }
                 Token::Symbol(";") => self.tokens.advance()?,
                 Token::Symbol("graph") => self.defaults(&mut Rc::default())?,
@@ -157,7 +190,10 @@ impl Parser<'_> {
     /// A statement that starts with a name: an attribute of the graph, a node, or edges from a node.
     fn named_statement(&mut self, scope: &mut Scope) -> Result<(), Mistake> {
         let at = self.tokens.at;
-        let name = self.tokens.take_id()?.ok_or_else(|| self.tokens.unexpected("a node, an edge or `}`"))?;
+        let name = self
+            .tokens
+            .take_id()?
+            .ok_or_else(|| self.tokens.unexpected("a node, an edge or `}`"))?;
         if self.tokens.take("=")? {
             return self.tokens.id("a value").map(drop);
         }
@@ -165,7 +201,8 @@ impl Parser<'_> {
         if self.tokens.is(&["--", "->"]) {
             return self.edges(at, [node].into(), scope);
         }
-        self.attributes().map(|attributes| self.graph.nodes[node.index()].1.extend(attributes))
+        self.attributes()
+            .map(|attributes| self.graph.nodes[node.index()].1.extend(attributes))
     }
 
     /// A keyword with the attributes that it adds to these defaults.
@@ -177,12 +214,18 @@ impl Parser<'_> {
             return Err(self.tokens.unexpected("`[` with defaults").with_hint(hint));
         }
         let attributes = self.attributes()?;
-        self.graph.count(defaults.len(), at).map(|()| Rc::make_mut(defaults).extend(attributes))
+        self.graph
+            .count(defaults.len(), at)
+            .map(|()| Rc::make_mut(defaults).extend(attributes))
     }
 
     /// What follows the first end of an edge statement: the other ends, and attributes; or nothing.
     fn edges(&mut self, at: usize, first: Nodes, scope: &mut Scope) -> Result<(), Mistake> {
-        let (kind, sign) = if self.draft.directed { ("digraph", "->") } else { ("graph", "--") };
+        let (kind, sign) = if self.draft.directed {
+            ("digraph", "->")
+        } else {
+            ("graph", "--")
+        };
         let mut ends = vec![first];
         while self.tokens.take(sign)? {
             ends.push(self.end(scope)?);
@@ -193,18 +236,35 @@ impl Parser<'_> {
                 format!("the edges of a `{kind}` are written `{sign}`"),
             ));
         }
-        let own = Rc::new(if ends.len() > 1 { self.attributes()? } else { Attributes::new() });
+        let own = Rc::new(if ends.len() > 1 {
+            self.attributes()?
+        } else {
+            Attributes::new()
+        });
         let (graph, defaults) = (&mut self.graph, &scope.edge_defaults);
         for (from, to) in ends.iter().tuple_windows() {
-            let values = from.len().saturating_mul(to.len()).saturating_mul(1 + defaults.len() + own.len());
+            let values = from
+                .len()
+                .saturating_mul(to.len())
+                .saturating_mul(1 + defaults.len() + own.len());
             // The text itself has one edge with its attributes.
             graph.count(values.saturating_sub(1 + own.len()), at)?;
             for (&from, &to) in iproduct!(from, to) {
-                let pair = if self.draft.directed || from <= to { [from, to] } else { [to, from] };
+                let pair = if self.draft.directed || from <= to {
+                    [from, to]
+                } else {
+                    [to, from]
+                };
                 let new = graph.edges.len();
-                let edge = if graph.is_strict { *graph.joined.entry(pair).or_insert(new) } else { new };
+                let edge = if graph.is_strict {
+                    *graph.joined.entry(pair).or_insert(new)
+                } else {
+                    new
+                };
                 if edge == new {
-                    graph.edges.push(([from, to], defaults.clone(), own.clone()));
+                    graph
+                        .edges
+                        .push(([from, to], defaults.clone(), own.clone()));
                 } else {
                     graph.count(graph.edges[edge].2.len(), at)?;
                     Rc::make_mut(&mut graph.edges[edge].2).extend(Attributes::clone(&own));
@@ -221,9 +281,19 @@ impl Parser<'_> {
             return Ok([self.node(&name, scope)?].into());
         }
         let at = self.tokens.at;
-        let name = if self.tokens.take("subgraph")? { self.tokens.take_id()? } else { None };
-        let (node_defaults, edge_defaults) = (scope.node_defaults.clone(), scope.edge_defaults.clone());
-        let mut inner = Scope { depth: scope.depth + 1, node_defaults, edge_defaults, members: Nodes::new() };
+        let name = if self.tokens.take("subgraph")? {
+            self.tokens.take_id()?
+        } else {
+            None
+        };
+        let (node_defaults, edge_defaults) =
+            (scope.node_defaults.clone(), scope.edge_defaults.clone());
+        let mut inner = Scope {
+            depth: scope.depth + 1,
+            node_defaults,
+            edge_defaults,
+            members: Nodes::new(),
+        };
         self.statements(&mut inner)?;
         if let Some(name) = name {
             let all = self.graph.subgraphs.entry(name.into_owned()).or_default();
@@ -244,7 +314,9 @@ impl Parser<'_> {
         }
         let node = self.draft.node(name);
         if node.index() == self.graph.nodes.len() {
-            self.graph.nodes.push((scope.node_defaults.clone(), Attributes::new()));
+            self.graph
+                .nodes
+                .push((scope.node_defaults.clone(), Attributes::new()));
         }
         scope.members.insert(node);
         Ok(node)
@@ -257,9 +329,14 @@ impl Parser<'_> {
             while !self.tokens.take("]")? {
                 let name = self.tokens.id("an attribute or `]`")?;
                 if !self.tokens.take("=")? {
-                    return Err(self.tokens.unexpected(&format!("`=` and the value of `{name}`")));
+                    return Err(self
+                        .tokens
+                        .unexpected(&format!("`=` and the value of `{name}`")));
                 }
-                attributes.insert(name.into_owned(), untyped::value(&self.tokens.id("a value")?, self.draft));
+                attributes.insert(
+                    name.into_owned(),
+                    untyped::value(&self.tokens.id("a value")?, self.draft),
+                );
                 if self.tokens.is(&[",", ";"]) {
                     self.tokens.advance()?;
                 }

@@ -47,7 +47,11 @@ pub(super) struct Draft {
 impl Draft {
     /// An empty draft that takes at most this many attribute values.
     pub fn new(directed: bool, values_max: usize) -> Self {
-        Self { directed, values_max, ..Self::default() }
+        Self {
+            directed,
+            values_max,
+            ..Self::default()
+        }
     }
 
     /// Whether there is no node yet.
@@ -61,25 +65,50 @@ impl Draft {
 
     /// The node of a name, which is added if it is new.
     pub fn node(&mut self, name: &str) -> ContainerId {
-        self.find(name).unwrap_or_else(|| *self.nodes.entry(name.into()).or_insert(self.builder.node(name)))
+        self.find(name).unwrap_or_else(|| {
+            *self
+                .nodes
+                .entry(name.into())
+                .or_insert(self.builder.node(name))
+        })
     }
 
     /// The node at the end of an edge; a name that no node has is reported.
-    pub fn end(&mut self, name: &str, at: usize, field: impl FnOnce() -> String) -> Option<ContainerId> {
+    pub fn end(
+        &mut self,
+        name: &str,
+        at: usize,
+        field: impl FnOnce() -> String,
+    ) -> Option<ContainerId> {
         self.find(name).or_else(|| {
-            let compared = if self.mistakes.len() < MISTAKES_MAX { COMPARED_MAX } else { 0 };
+            let compared = if self.mistakes.len() < MISTAKES_MAX {
+                COMPARED_MAX
+            } else {
+                0
+            };
             let nodes = (0..self.builder.len().min(compared)).map(ContainerId::at);
             let hint = crate::hint(name, nodes.map(|node| self.builder.name(node)));
             let message = format!("there is no node with the id `{name}`");
-            self.report(Mistake { at: Some(at), field: field(), message, hint });
+            self.report(Mistake {
+                at: Some(at),
+                field: field(),
+                message,
+                hint,
+            });
             None
         })
     }
 
     /// Gives a node an attribute. Fails when there are too many values.
-    pub fn attribute(&mut self, node: ContainerId, name: &str, value: Value) -> Result<(), Mistake> {
+    pub fn attribute(
+        &mut self,
+        node: ContainerId,
+        name: &str,
+        value: Value,
+    ) -> Result<(), Mistake> {
         self.columns += usize::from(self.builder.column(name).is_none());
-        self.check_size().map(|()| self.builder.attribute(node, name, value))
+        self.check_size()
+            .map(|()| self.builder.attribute(node, name, value))
     }
 
     /// Adds an edge. An attribute may say whether it is directed; `directed` is what else the file says of it. Fails when there are
@@ -90,11 +119,18 @@ impl Draft {
         directed: Option<bool>,
         mut attributes: BTreeMap<String, Value>,
     ) -> Result<(), Mistake> {
-        let said = attributes.extract_if(.., |name, value| direction(name, value).is_some()).next();
+        let said = attributes
+            .extract_if(.., |name, value| direction(name, value).is_some())
+            .next();
         let said = said.and_then(|(name, value)| direction(&name, &value));
         let directed = directed.or(said).unwrap_or(self.directed);
         self.edge_values += attributes.len();
-        self.builder.edge(Edge { from, to, directed, attributes: attributes.into() });
+        self.builder.edge(Edge {
+            from,
+            to,
+            directed,
+            attributes: attributes.into(),
+        });
         self.check_size()
     }
 
@@ -102,9 +138,14 @@ impl Draft {
         if self.columns * self.builder.len() + self.edge_values <= self.values_max {
             return Ok(());
         }
-        let limit =
-            format!("nodes times attributes, plus those of edges, may be at most {}", self.values_max);
-        Err(Mistake::new(None, format!("it has too many attribute values: {limit}")))
+        let limit = format!(
+            "nodes times attributes, plus those of edges, may be at most {}",
+            self.values_max
+        );
+        Err(Mistake::new(
+            None,
+            format!("it has too many attribute values: {limit}"),
+        ))
     }
 
     /// A string value that shares its memory with equal ones.
@@ -132,21 +173,39 @@ impl Draft {
 
     /// Adds a mistake in a field.
     pub fn refuse(&mut self, at: usize, field: &str, message: impl Into<String>) {
-        self.report(Mistake { field: field.to_owned(), ..Mistake::new(at, message) });
+        self.report(Mistake {
+            field: field.to_owned(),
+            ..Mistake::new(at, message)
+        });
     }
 
     /// The graph; or the mistakes in the order of the file, those about the whole file last.
     pub fn finish(self) -> Result<Imported, Vec<Mistake>> {
-        let Self { mut notices, builder, nodes, mut mistakes, more_mistakes, left_out, .. } = self;
+        let Self {
+            mut notices,
+            builder,
+            nodes,
+            mut mistakes,
+            more_mistakes,
+            left_out,
+            ..
+        } = self;
         mistakes.sort_by_key(|mistake| (mistake.at.is_none(), mistake.at));
         let names = (0..builder.len()).map(|node| builder.name(ContainerId::at(node)));
-        if let Some(name) = names.chain(builder.attributes()).find(|name| name.chars().count() > NAME_MAX) {
+        if let Some(name) = names
+            .chain(builder.attributes())
+            .find(|name| name.chars().count() > NAME_MAX)
+        {
             let (name, length) = (quoted(name), name.chars().count());
-            let message = format!("the name {name} has {length} characters, at most {NAME_MAX} fit");
+            let message =
+                format!("the name {name} has {length} characters, at most {NAME_MAX} fit");
             mistakes.push(Mistake::new(None, message));
         }
         if more_mistakes > 0 {
-            mistakes.push(Mistake::new(None, format!("there are {more_mistakes} more findings like these")));
+            mistakes.push(Mistake::new(
+                None,
+                format!("there are {more_mistakes} more findings like these"),
+            ));
         }
         if builder.is_empty() && mistakes.is_empty() {
             mistakes.push(Mistake::new(None, "it has no nodes"));
@@ -157,23 +216,35 @@ impl Draft {
         });
         // pandas writes a column of whole numbers like this once it has had a missing one.
         let is_whole = |name: &&str| name.parse::<i64>().is_ok() && nodes.contains_key(*name);
-        let twin = builder.names().iter().find_map(|name| name.strip_suffix(".0").filter(is_whole));
+        let twin = builder
+            .names()
+            .iter()
+            .find_map(|name| name.strip_suffix(".0").filter(is_whole));
         let twins = twin.map(|name| {
             format!("`{name}` and `{name}.0` are different nodes, since names are compared as text")
         });
         notices.extend(left_out.chain(twins));
-        if mistakes.is_empty() { Ok(Imported { builder, notices }) } else { Err(mistakes) }
+        if mistakes.is_empty() {
+            Ok(Imported { builder, notices })
+        } else {
+            Err(mistakes)
+        }
     }
 }
 
 /// Whether an attribute of an edge says that the edge is directed, as in `directed 1` (GML), `Type: Undirected` (Gephi) and
 /// `undirected: true` (Graphology).
 pub(super) fn direction(name: &str, value: &Value) -> Option<bool> {
-    let name =
-        ["type", "directed", "undirected"].into_iter().find(|known| known.eq_ignore_ascii_case(name))?;
+    let name = ["type", "directed", "undirected"]
+        .into_iter()
+        .find(|known| known.eq_ignore_ascii_case(name))?;
     match (name, &*value.to_string().to_ascii_lowercase()) {
-        ("type", "directed") | ("directed", "true" | "1") | ("undirected", "false" | "0") => Some(true),
-        ("type", "undirected") | ("directed", "false" | "0") | ("undirected", "true" | "1") => Some(false),
+        ("type", "directed") | ("directed", "true" | "1") | ("undirected", "false" | "0") => {
+            Some(true)
+        }
+        ("type", "undirected") | ("directed", "false" | "0") | ("undirected", "true" | "1") => {
+            Some(false)
+        }
         _ => None,
     }
 }

@@ -37,12 +37,28 @@ type Attributes = BTreeMap<String, Value>;
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     if text.starts_with("%%MatrixMarket") {
         let hint = "remove the comments and the line with its size, or write a list of edges with networkx";
-        return Err(Mistake::new(0, "this is a Matrix Market file, not a list of edges").with_hint(hint));
+        return Err(
+            Mistake::new(0, "this is a Matrix Market file, not a list of edges").with_hint(hint),
+        );
     }
     // Some lists mix tabs and blanks. So names have blanks only if a line cannot be read otherwise.
-    let is_unread = |text| read_line(Scanner { text, at: 0 }, (false, false), &mut Draft::default()).is_err();
-    let has_names = |line: &&str| line.split_whitespace().take(2).any(|word| word.parse::<f64>().is_err());
-    let mut mixed = text.lines().filter(|line| line.contains('\t') && line.contains(' ')).filter(has_names);
+    let is_unread = |text| {
+        read_line(
+            Scanner { text, at: 0 },
+            (false, false),
+            &mut Draft::default(),
+        )
+        .is_err()
+    };
+    let has_names = |line: &&str| {
+        line.split_whitespace()
+            .take(2)
+            .any(|word| word.parse::<f64>().is_err())
+    };
+    let mut mixed = text
+        .lines()
+        .filter(|line| line.contains('\t') && line.contains(' '))
+        .filter(has_names);
     let has_tabs = mixed.clone().any(is_unread);
     let has_tab = |line: &str| line.contains('\t') || is_comment(line);
     if !has_tabs
@@ -55,11 +71,21 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             quoted(name)
         ));
     }
-    let is_bipartite =
-        text.trim_start().strip_prefix('%').and_then(|rest| rest.split_whitespace().next()) == Some("bip");
+    let is_bipartite = text
+        .trim_start()
+        .strip_prefix('%')
+        .and_then(|rest| rest.split_whitespace().next())
+        == Some("bip");
     let mut at = 0;
     for line in text.split_inclusive(['\n', '\r']) {
-        match read_line(Scanner { text: &text[..at + line.len()], at }, (has_tabs, is_bipartite), draft) {
+        match read_line(
+            Scanner {
+                text: &text[..at + line.len()],
+                at,
+            },
+            (has_tabs, is_bipartite),
+            draft,
+        ) {
             Ok(Some((ends, attributes))) => draft.edge(ends, None, attributes)?,
             Ok(None) => {}
             Err(mistake) => draft.report(mistake),
@@ -71,16 +97,28 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
 
 /// Whether a line is a comment, or empty.
 fn is_comment(line: &str) -> bool {
-    line.trim_start().chars().next().is_none_or(|first| matches!(first, '#' | '%'))
+    line.trim_start()
+        .chars()
+        .next()
+        .is_none_or(|first| matches!(first, '#' | '%'))
 }
 
 /// An end of an edge that would have a blank if only tabs separated words.
 fn name_with_blank(line: &str) -> Option<&str> {
     let ends = line.split(" {").next().filter(|_| !is_comment(line))?;
     // `Rack #1` is more likely a name than a comment.
-    let starts_comment = |at: &usize| !ends[at + 2..].starts_with(|next: char| next.is_ascii_digit());
-    let end = ends.match_indices(" #").map(|(at, _)| at).find(starts_comment).unwrap_or(ends.len());
-    ends[..end].split('\t').take(2).map(str::trim).find(|name| name.contains(' '))
+    let starts_comment =
+        |at: &usize| !ends[at + 2..].starts_with(|next: char| next.is_ascii_digit());
+    let end = ends
+        .match_indices(" #")
+        .map(|(at, _)| at)
+        .find(starts_comment)
+        .unwrap_or(ends.len());
+    ends[..end]
+        .split('\t')
+        .take(2)
+        .map(str::trim)
+        .find(|name| name.contains(' '))
 }
 
 /// The edge of a line, if it has one. If the list `has_tabs`, only these separate words.
@@ -91,7 +129,12 @@ fn read_line(
 ) -> Result<Option<([ContainerId; 2], Attributes)>, Mistake> {
     if let Some(comment) = line.rest().trim_start().strip_prefix(['#', '%']) {
         // The first line of KONECT (`% asym weighted`) or of SNAP (`# Directed graph: ...`).
-        match &*comment.split_whitespace().next().unwrap_or_default().to_ascii_lowercase() {
+        match &*comment
+            .split_whitespace()
+            .next()
+            .unwrap_or_default()
+            .to_ascii_lowercase()
+        {
             "asym" | "directed" if draft.is_empty() => draft.directed = true,
             "sym" | "undirected" if draft.is_empty() => draft.directed = false,
             _ => {}
@@ -105,11 +148,18 @@ fn read_line(
         let is_inside = |letter: char| !letter.is_whitespace() || has_tabs && letter == ' ';
         Some((line.at, line.take_while(is_inside).trim_end())).filter(|(_, word)| !word.is_empty())
     });
-    let Some((at, from)) = words.next() else { return Ok(None) };
-    let Some((to_at, to)) = words.next().filter(|(_, to)| !to.starts_with('{')) else {
-        return Err(Mistake::new(at, format!("{} is alone on its line", quoted(from))).with_hint(HINT));
+    let Some((at, from)) = words.next() else {
+        return Ok(None);
     };
-    if from.ends_with([',', ';']) || from.contains(",{") || from.contains(";{") || to.starts_with([',', ';'])
+    let Some((to_at, to)) = words.next().filter(|(_, to)| !to.starts_with('{')) else {
+        return Err(
+            Mistake::new(at, format!("{} is alone on its line", quoted(from))).with_hint(HINT),
+        );
+    };
+    if from.ends_with([',', ';'])
+        || from.contains(",{")
+        || from.contains(";{")
+        || to.starts_with([',', ';'])
     {
         let message = format!(
             "found {}, but only blanks or a tab separate two nodes",
@@ -119,9 +169,14 @@ fn read_line(
     }
     // R writes a heading in quotes.
     let is_heading = |name: &str| {
-        END_COLUMNS.as_flattened().iter().any(|column| column.eq_ignore_ascii_case(name.trim_matches('"')))
+        END_COLUMNS
+            .as_flattened()
+            .iter()
+            .any(|column| column.eq_ignore_ascii_case(name.trim_matches('"')))
     };
-    if draft.is_empty() && (is_heading(from) && is_heading(to) || [from, to] == ["\"V1\"", "\"V2\""]) {
+    if draft.is_empty()
+        && (is_heading(from) && is_heading(to) || [from, to] == ["\"V1\"", "\"V2\""])
+    {
         let (last_at, last) = words.last().unwrap_or((to_at, to));
         let heading = quoted(&text[at..last_at + last.len()]);
         let message = format!("found a heading, {heading}, but lines of edges have none");
@@ -143,20 +198,37 @@ fn read_line(
             }
         }
     }
-    let node =
-        |(side, name)| if is_bipartite { draft.node(&format!("{side}-{name}")) } else { draft.node(name) };
-    Ok(Some(([("left", from), ("right", to)].map(node), attributes)))
+    let node = |(side, name)| {
+        if is_bipartite {
+            draft.node(&format!("{side}-{name}"))
+        } else {
+            draft.node(name)
+        }
+    };
+    Ok(Some((
+        [("left", from), ("right", to)].map(node),
+        attributes,
+    )))
 }
 
 /// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are left out.
 fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake> {
-    let dictionary = literal::parse(scanner, &|at| Mark { byte: at as u32, ..Mark::default() })?;
-    let Content::Map(entries) = dictionary.content else { unreachable!("it starts with a brace") };
+    let dictionary = literal::parse(scanner, &|at| Mark {
+        byte: at as u32,
+        ..Mark::default()
+    })?;
+    let Content::Map(entries) = dictionary.content else {
+        unreachable!("it starts with a brace")
+    };
     let mut attributes = Attributes::new();
     for (key, node) in entries {
         let (at, name) = (key.mark.byte as usize, key.text);
         if let Some(found) = &key.scalar {
-            return Err(Mistake::unexpected(at, literal::kind(found), "the name of an attribute"));
+            return Err(Mistake::unexpected(
+                at,
+                literal::kind(found),
+                "the name of an attribute",
+            ));
         }
         if node.is_nested() {
             draft.leave_out(format!(
@@ -169,7 +241,10 @@ fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake
             other => other.value(),
         };
         if value.is_some_and(|value| attributes.insert(name.clone(), value).is_some()) {
-            return Err(Mistake::new(at, format!("the attribute `{name}` is given twice")));
+            return Err(Mistake::new(
+                at,
+                format!("the attribute `{name}` is given twice"),
+            ));
         }
     }
     Ok(attributes)

@@ -60,14 +60,20 @@ pub(super) fn add_all(
     edges: &[Element],
     by_position: bool,
 ) -> Result<(), Mistake> {
-    let added: Vec<_> = nodes.iter().filter_map(|node| Some((node.add_node(draft)?, node))).collect();
+    let added: Vec<_> = nodes
+        .iter()
+        .filter_map(|node| Some((node.add_node(draft)?, node)))
+        .collect();
     for (id, node) in added {
         for (name, value) in node.attributes("node", &["id"], draft) {
             draft.attribute(id, &name, value)?;
         }
     }
     for edge in edges {
-        let (ends, attributes) = (edge.ends(draft, by_position), edge.attributes("edge", &ENDS, draft));
+        let (ends, attributes) = (
+            edge.ends(draft, by_position),
+            edge.attributes("edge", &ENDS, draft),
+        );
         if let Some(ends) = ends {
             draft.edge(ends, None, attributes.into_iter().collect())?;
         }
@@ -78,7 +84,10 @@ pub(super) fn add_all(
 impl Element<'_> {
     /// The first value of a key.
     pub fn get(&self, key: &str) -> Option<&RawValue<'_>> {
-        self.properties.iter().find(|property| property.key == key).map(|property| &property.value)
+        self.properties
+            .iter()
+            .find(|property| property.key == key)
+            .map(|property| &property.value)
     }
 
     /// Adds the node; an id that is missing or taken is reported.
@@ -87,7 +96,11 @@ impl Element<'_> {
         if draft.find(name).is_none() {
             return Some(draft.node(name));
         }
-        draft.refuse(at, &self.path("id"), format!("an earlier node has the id `{name}` already"));
+        draft.refuse(
+            at,
+            &self.path("id"),
+            format!("an earlier node has the id `{name}` already"),
+        );
         None
     }
 
@@ -100,7 +113,10 @@ impl Element<'_> {
                 let is_float = |_: &&str| {
                     matches!(self.get(key), Some(RawValue::Number(_))) && draft.find(name).is_none()
                 };
-                let whole = name.strip_suffix(".0").filter(is_float).and_then(|name| draft.find(name));
+                let whole = name
+                    .strip_suffix(".0")
+                    .filter(is_float)
+                    .and_then(|name| draft.find(name));
                 whole.or_else(|| draft.end(name, at, || self.path(key)))
             }
         });
@@ -114,28 +130,57 @@ impl Element<'_> {
 
     /// The name of a node under a key that must be there exactly once, and where the name starts.
     fn name(&self, what: &str, key: &str, draft: &mut Draft) -> Option<(&str, usize)> {
-        let mut properties = self.properties.iter().filter(|property| property.key == key);
-        let Some(Property { value, value_at, .. }) = properties.next() else {
+        let mut properties = self
+            .properties
+            .iter()
+            .filter(|property| property.key == key);
+        let Some(Property {
+            value, value_at, ..
+        }) = properties.next()
+        else {
             draft.refuse(self.at, &self.field, format!("the {what} has no `{key}`"));
             return None;
         };
         for further in properties {
-            draft.refuse(further.at, &self.field, format!("the key `{key}` is given twice"));
+            draft.refuse(
+                further.at,
+                &self.field,
+                format!("the key `{key}` is given twice"),
+            );
         }
-        let name = value.name().map_err(|found| format!("found {found}, but an id is a number or a text"));
-        Some((name.map_err(|message| draft.refuse(*value_at, &self.path(key), message)).ok()?, *value_at))
+        let name = value
+            .name()
+            .map_err(|found| format!("found {found}, but an id is a number or a text"));
+        Some((
+            name.map_err(|message| draft.refuse(*value_at, &self.path(key), message))
+                .ok()?,
+            *value_at,
+        ))
     }
 
     /// All attributes except for these keys, in the order of the file. Nested ones are left out, and so are those that are given
     /// several times, which is how networkx writes a list in GML.
     fn attributes(&self, what: &str, except: &[&str], draft: &mut Draft) -> Vec<(String, Value)> {
         let mut times: FxHashMap<&str, usize> = FxHashMap::default();
-        for property in self.properties.iter().filter(|property| !except.contains(&property.key)) {
+        for property in self
+            .properties
+            .iter()
+            .filter(|property| !except.contains(&property.key))
+        {
             *times.entry(property.key).or_default() += 1;
         }
-        let attribute = |Property { key, value, value_at, .. }: &Property| {
+        let attribute = |Property {
+                             key,
+                             value,
+                             value_at,
+                             ..
+                         }: &Property| {
             // Removing the count leaves a list out once, with its first element.
-            let value = match if times.remove(*key)? > 1 { &RawValue::Nested("a list") } else { value } {
+            let value = match if times.remove(*key)? > 1 {
+                &RawValue::Nested("a list")
+            } else {
+                value
+            } {
                 RawValue::Null => return None,
                 RawValue::Boolean(flag) => Value::Boolean(*flag),
                 RawValue::Text(text) => draft.text(text),

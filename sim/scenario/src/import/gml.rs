@@ -36,7 +36,10 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         match (property.key, &graph) {
             ("graph", None) => graph = Some(parser.graph(&property, draft)?),
             ("graph", _) => {
-                return Err(Mistake::new(property.at, "there is more than one graph; only one can be read"));
+                return Err(Mistake::new(
+                    property.at,
+                    "there is more than one graph; only one can be read",
+                ));
             }
             _ => parser.skip(&property)?,
         }
@@ -45,7 +48,11 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let [mut nodes, edges] =
         graph.ok_or_else(|| Mistake::new(0, "there is no graph in the text").with_hint(hint))?;
     for node in &nodes {
-        for nested in node.properties.iter().filter(|property| property.key == "graph") {
+        for nested in node
+            .properties
+            .iter()
+            .filter(|property| property.key == "graph")
+        {
             draft.refuse(nested.at, &node.field, "graphs inside nodes cannot be read");
         }
     }
@@ -58,18 +65,27 @@ fn ungroup(nodes: &mut Vec<Element>, edges: &[Element]) {
     let name = |element: &Element, key| Some(element.get(key)?.name().ok()?.to_owned());
     let is_group = |node: &Element| name(node, "isGroup").is_some_and(|flag| flag == "1");
     let groups = nodes.iter().filter(|node| is_group(node));
-    let labels: FxHashMap<_, _> = groups.map(|group| (name(group, "id"), name(group, "label"))).collect();
+    let labels: FxHashMap<_, _> = groups
+        .map(|group| (name(group, "id"), name(group, "label")))
+        .collect();
     if labels.is_empty() {
         return;
     }
-    let ends: FxHashSet<_> = edges.iter().flat_map(|edge| ENDS.map(|end| name(edge, end))).collect();
+    let ends: FxHashSet<_> = edges
+        .iter()
+        .flat_map(|edge| ENDS.map(|end| name(edge, end)))
+        .collect();
     nodes.retain(|node| !is_group(node) || ends.contains(&name(node, "id")));
     for node in nodes {
         let group = name(node, "gid");
-        let Some(label) = labels.get(&group) else { continue };
+        let Some(label) = labels.get(&group) else {
+            continue;
+        };
         node.properties.retain(|property| property.key != "gid");
         for (key, text) in [("group", group), ("group_label", label.clone())] {
-            let value = text.filter(|_| node.get(key).is_none()).map(|text| RawValue::Text(text.into()));
+            let value = text
+                .filter(|_| node.get(key).is_none())
+                .map(|text| RawValue::Text(text.into()));
             node.properties.extend(value.map(|value| Property {
                 key,
                 at: node.at,
@@ -91,8 +107,16 @@ struct Parser<'t>(Scanner<'t>);
 
 impl<'t> Parser<'t> {
     /// The nodes and the edges in the list of a key `graph`.
-    fn graph(&mut self, graph: &Property, draft: &mut Draft) -> Result<[Vec<Element<'t>>; 2], Mistake> {
-        let (open, mut nodes, mut edges) = (list_start(graph, "nodes and edges")?, Vec::new(), Vec::new());
+    fn graph(
+        &mut self,
+        graph: &Property,
+        draft: &mut Draft,
+    ) -> Result<[Vec<Element<'t>>; 2], Mistake> {
+        let (open, mut nodes, mut edges) = (
+            list_start(graph, "nodes and edges")?,
+            Vec::new(),
+            Vec::new(),
+        );
         while let Some(property) = self.property(Some(open))? {
             match (property.key, &property.value) {
                 ("node", _) => nodes.push(self.element(&property, nodes.len())?),
@@ -115,7 +139,11 @@ impl<'t> Parser<'t> {
             self.skip(&property)?;
             properties.push(property);
         }
-        Ok(Element { at: element.at, field: format!("{}[{position}]", element.key), properties })
+        Ok(Element {
+            at: element.at,
+            field: format!("{}[{position}]", element.key),
+            properties,
+        })
     }
 
     /// The next key with its value; of a list only the opening bracket is read. `None` where the list that starts at `open` ends, or,
@@ -126,25 +154,39 @@ impl<'t> Parser<'t> {
             ((_, ""), Some(open)) => return Err(Mistake::new(open, NOT_CLOSED)),
             ((at, key), _) if key.starts_with(starts_key) => (at, key),
             ((at, other), _) => {
-                let found =
-                    if other.starts_with('"') { "a text in quotes".to_owned() } else { quoted(other) };
+                let found = if other.starts_with('"') {
+                    "a text in quotes".to_owned()
+                } else {
+                    quoted(other)
+                };
                 return Err(Mistake::unexpected(at, &found, "a key").with_hint(KEY_HINT));
             }
         };
         let (value_at, token) = self.token()?;
         let refuse = |message: String| Err(Mistake::new(value_at, message).with_hint(VALUE_HINT));
         let value = match token {
-            "" => return refuse(format!("the text ends where the value of `{key}` is expected")),
+            "" => {
+                return refuse(format!(
+                    "the text ends where the value of `{key}` is expected"
+                ));
+            }
             "]" => return refuse(format!("found `]`, expected the value of `{key}`")),
             "[" => RawValue::Nested("a list"),
-            _ if key != "label" && is_quoted_integer(token) => RawValue::Number(token.trim_matches('"')),
-            _ if token.starts_with('"') => RawValue::Text(entities::decoded(token.trim_matches('"'))),
+            _ if key != "label" && is_quoted_integer(token) => {
+                RawValue::Number(token.trim_matches('"'))
+            }
+            _ if token.starts_with('"') => {
+                RawValue::Text(entities::decoded(token.trim_matches('"')))
+            }
             _ => {
                 // Some tools write names without quotes: up to the next blank or bracket.
                 self.0.at = value_at;
-                match self.0.take_while(|character| !character.is_whitespace() && !"[]\"".contains(character))
-                {
-                    word if word.starts_with(starts_number) || is_nan(word) => RawValue::Number(word),
+                match self.0.take_while(|character| {
+                    !character.is_whitespace() && !"[]\"".contains(character)
+                }) {
+                    word if word.starts_with(starts_number) || is_nan(word) => {
+                        RawValue::Number(word)
+                    }
                     // networkx writes the numbers of NumPy 2 like this.
                     word if let Some(number) = word.strip_prefix("NP.FLOAT64(") => {
                         RawValue::Number(number.trim_end_matches(')'))
@@ -153,7 +195,12 @@ impl<'t> Parser<'t> {
                 }
             }
         };
-        Ok(Some(Property { key, at, value, value_at }))
+        Ok(Some(Property {
+            key,
+            at,
+            value,
+            value_at,
+        }))
     }
 
     /// Skips the rest of a value that is a list. It counts brackets, so that no depth of them uses up the stack.
@@ -178,7 +225,8 @@ impl<'t> Parser<'t> {
         match scanner.take_char() {
             None | Some('[' | ']') => {}
             Some('"') => {
-                let unclosed = || Mistake::new(at, NO_CLOSING_QUOTE).with_hint("a quote inside is `&quot;`");
+                let unclosed =
+                    || Mistake::new(at, NO_CLOSING_QUOTE).with_hint("a quote inside is `&quot;`");
                 scanner.advance(scanner.rest().find('"').ok_or_else(unclosed)? + 1);
             }
             Some(first) if starts_key(first) => {
@@ -201,11 +249,20 @@ fn starts_key(first: char) -> bool {
 }
 
 /// Where the value of a property starts, which has to be a list of `content`.
-fn list_start(Property { key, value, value_at, .. }: &Property, content: &str) -> Result<usize, Mistake> {
+fn list_start(
+    Property {
+        key,
+        value,
+        value_at,
+        ..
+    }: &Property,
+    content: &str,
+) -> Result<usize, Mistake> {
     match value {
         RawValue::Nested(_) => Ok(*value_at),
-        _ => {
-            Err(Mistake::new(*value_at, format!("after `{key}`, its {content} are expected in `[` and `]`")))
-        }
+        _ => Err(Mistake::new(
+            *value_at,
+            format!("after `{key}`, its {content} are expected in `[` and `]`"),
+        )),
     }
 }

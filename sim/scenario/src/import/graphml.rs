@@ -30,49 +30,81 @@ const XML_NODES_MAX: u32 = 50_000_000;
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
-    let options = ParsingOptions { nodes_limit: XML_NODES_MAX, allow_dtd: true, ..ParsingOptions::default() };
-    let document = Document::parse_with_options(text, options).map_err(|error| syntax(&error, text))?;
+    let options = ParsingOptions {
+        nodes_limit: XML_NODES_MAX,
+        allow_dtd: true,
+        ..ParsingOptions::default()
+    };
+    let document =
+        Document::parse_with_options(text, options).map_err(|error| syntax(&error, text))?;
     let root = document.root_element();
     if !root.has_tag_name("graphml") {
         let message = format!("found <{}>, expected <graphml>", root.tag_name().name());
-        return Err(
-            Mistake::new(start(root), message).with_hint("of the formats in XML, only GraphML can be read")
-        );
+        return Err(Mistake::new(start(root), message)
+            .with_hint("of the formats in XML, only GraphML can be read"));
     }
     let keys = Keys::read(root, draft);
     let mut graphs = children(root, "graph");
-    let graph =
-        graphs.next().ok_or_else(|| Mistake::new(start(root), "there is no <graph> in the document"))?;
+    let graph = graphs
+        .next()
+        .ok_or_else(|| Mistake::new(start(root), "there is no <graph> in the document"))?;
     for further in graphs {
-        draft.refuse(start(further), "", "there is more than one <graph>; only one can be read");
+        draft.refuse(
+            start(further),
+            "",
+            "there is more than one <graph>; only one can be read",
+        );
     }
-    let directed = flag(graph, "graph", "edgedefault", ["directed", "undirected"], draft);
+    let directed = flag(
+        graph,
+        "graph",
+        "edgedefault",
+        ["directed", "undirected"],
+        draft,
+    );
     draft.directed = directed.unwrap_or(draft.directed);
     add_nodes(graph, &keys, draft)?;
     for (position, xml) in in_all_graphs(graph, "edge").enumerate() {
         let edge = element(xml, position);
-        let inner =
-            xml.parent().filter(|parent| *parent != graph).and_then(|inner| inner.attribute("edgedefault"));
+        let inner = xml
+            .parent()
+            .filter(|parent| *parent != graph)
+            .and_then(|inner| inner.attribute("edgedefault"));
         let directed = flag(xml, &edge.field, "directed", ["true", "false"], draft)
             .or(inner.map(|default| default == "directed"));
-        if let (Some(ends), attributes) = (edge.ends(draft, false), keys.attributes(xml, &edge, draft)) {
+        if let (Some(ends), attributes) =
+            (edge.ends(draft, false), keys.attributes(xml, &edge, draft))
+        {
             draft.edge(ends, directed, attributes)?;
         }
     }
     for hyperedge in in_all_graphs(graph, "hyperedge") {
-        draft.refuse(start(hyperedge), "", "hyperedges cannot be read, only edges of two ends");
+        draft.refuse(
+            start(hyperedge),
+            "",
+            "hyperedges cannot be read, only edges of two ends",
+        );
     }
     Ok(())
 }
 
 fn syntax(error: &Error, text: &str) -> Mistake {
     if matches!(error, Error::NodesLimitReached) {
-        let message = format!("it has more than {XML_NODES_MAX} XML elements and texts, which is too many");
+        let message =
+            format!("it has more than {XML_NODES_MAX} XML elements and texts, which is too many");
         return Mistake::new(None, message);
     }
     let (line, column, reason) = xml_mistake(text, error);
-    let start: usize = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
-    let before: usize = text[start..].chars().take(column.saturating_sub(1)).map(char::len_utf8).sum();
+    let start: usize = text
+        .split_inclusive('\n')
+        .take(line.saturating_sub(1))
+        .map(str::len)
+        .sum();
+    let before: usize = text[start..]
+        .chars()
+        .take(column.saturating_sub(1))
+        .map(char::len_utf8)
+        .sum();
     Mistake::new(start + before, reason)
 }
 
@@ -89,10 +121,15 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
     }
     for (id, xml, node) in nodes {
         let mut attributes = keys.attributes(xml, &node, draft);
-        if let Some(group) = xml.ancestors().nth(2).filter(|group| group.has_tag_name("node")) {
-            for (name, text) in
-                [("group", group.attribute("id").map(str::to_owned)), ("group_label", drawn_label(group))]
-            {
+        if let Some(group) = xml
+            .ancestors()
+            .nth(2)
+            .filter(|group| group.has_tag_name("node"))
+        {
+            for (name, text) in [
+                ("group", group.attribute("id").map(str::to_owned)),
+                ("group_label", drawn_label(group)),
+            ] {
                 match text {
                     Some(_) if attributes.contains_key(name) => {
                         draft.leave_out(format!("the group of nodes that have their own `{name}`"))
@@ -102,7 +139,9 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
                 }
             }
         }
-        attributes.into_iter().try_for_each(|(name, value)| draft.attribute(id, &name, value))?;
+        attributes
+            .into_iter()
+            .try_for_each(|(name, value)| draft.attribute(id, &name, value))?;
     }
     Ok(())
 }
@@ -110,11 +149,22 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
 /// A `<node>` or an `<edge>` with the XML attributes that name nodes.
 fn element<'a>(xml: Node<'a, '_>, position: usize) -> Element<'a> {
     let properties = ["id", "source", "target"].into_iter().filter_map(|key| {
-        let (at, value) = xml.attribute_node(key).map(|found| (found.range().start, found.value()))?;
-        Some(Property { key, at, value: RawValue::Text(value.into()), value_at: at })
+        let (at, value) = xml
+            .attribute_node(key)
+            .map(|found| (found.range().start, found.value()))?;
+        Some(Property {
+            key,
+            at,
+            value: RawValue::Text(value.into()),
+            value_at: at,
+        })
     });
     let field = format!("{}[{position}]", xml.tag_name().name());
-    Element { at: start(xml), field, properties: properties.collect() }
+    Element {
+        at: start(xml),
+        field,
+        properties: properties.collect(),
+    }
 }
 
 fn start(xml: Node) -> usize {
@@ -122,19 +172,42 @@ fn start(xml: Node) -> usize {
 }
 
 /// The child elements of a name.
-fn children<'a, 'd>(parent: Node<'a, 'd>, name: &'static str) -> impl Iterator<Item = Node<'a, 'd>> {
-    parent.children().filter(move |child| child.has_tag_name(name))
+fn children<'a, 'd>(
+    parent: Node<'a, 'd>,
+    name: &'static str,
+) -> impl Iterator<Item = Node<'a, 'd>> {
+    parent
+        .children()
+        .filter(move |child| child.has_tag_name(name))
 }
 
 /// The elements of a name in a graph and in the graphs inside its nodes.
-fn in_all_graphs<'a, 'd>(top: Node<'a, 'd>, name: &'static str) -> impl Iterator<Item = Node<'a, 'd>> {
-    let named = top.descendants().skip(1).filter(move |inside| inside.has_tag_name(name));
-    named.filter(|inside| inside.parent().is_some_and(|parent| parent.has_tag_name("graph")))
+fn in_all_graphs<'a, 'd>(
+    top: Node<'a, 'd>,
+    name: &'static str,
+) -> impl Iterator<Item = Node<'a, 'd>> {
+    let named = top
+        .descendants()
+        .skip(1)
+        .filter(move |inside| inside.has_tag_name(name));
+    named.filter(|inside| {
+        inside
+            .parent()
+            .is_some_and(|parent| parent.has_tag_name("graph"))
+    })
 }
 
 /// Which of two words, for true and for false, an XML attribute says; `None` when it is absent or neither.
-fn flag(xml: Node, field: &str, attribute: &str, [yes, no]: [&str; 2], draft: &mut Draft) -> Option<bool> {
-    let (at, word) = xml.attribute_node(attribute).map(|found| (found.range().start, found.value()))?;
+fn flag(
+    xml: Node,
+    field: &str,
+    attribute: &str,
+    [yes, no]: [&str; 2],
+    draft: &mut Draft,
+) -> Option<bool> {
+    let (at, word) = xml
+        .attribute_node(attribute)
+        .map(|found| (found.range().start, found.value()))?;
     // XML Schema has two spellings of booleans.
     let word = match word {
         "1" if yes == "true" => yes,
@@ -154,7 +227,10 @@ fn flag(xml: Node, field: &str, attribute: &str, [yes, no]: [&str; 2], draft: &m
 
 /// All text directly inside an element.
 fn text_of(xml: Node) -> String {
-    xml.children().filter(Node::is_text).filter_map(|child| child.text()).collect()
+    xml.children()
+        .filter(Node::is_text)
+        .filter_map(|child| child.text())
+        .collect()
 }
 
 /// The text that yEd shows at a node, a group or an edge.
@@ -163,8 +239,12 @@ fn drawn_label(xml: Node) -> Option<String> {
 }
 
 fn label_in(data: Node) -> Option<String> {
-    let labels = data.descendants().filter(|xml| matches!(xml.tag_name().name(), "NodeLabel" | "EdgeLabel"));
-    labels.map(|label| text_of(label).trim().to_owned()).find(|text| !text.is_empty())
+    let labels = data
+        .descendants()
+        .filter(|xml| matches!(xml.tag_name().name(), "NodeLabel" | "EdgeLabel"));
+    labels
+        .map(|label| text_of(label).trim().to_owned())
+        .find(|text| !text.is_empty())
 }
 
 /// A declared attribute.
@@ -187,22 +267,41 @@ impl<'a> Keys<'a> {
         let inside = children(root, "graph").flat_map(|graph| children(graph, "key"));
         for (position, xml) in children(root, "key").chain(inside).enumerate() {
             let field = format!("key[{position}]");
-            let Some((at, id)) = xml.attribute_node("id").map(|id| (id.range().start, id.value())) else {
+            let Some((at, id)) = xml
+                .attribute_node("id")
+                .map(|id| (id.range().start, id.value()))
+            else {
                 draft.refuse(start(xml), &field, "the key has no `id`");
                 continue;
             };
-            let name = xml.attribute("attr.name").filter(|name| !name.is_empty()).unwrap_or(id);
-            let kind = xml.attribute("attr.type").unwrap_or("string").to_ascii_lowercase();
-            let is_for =
-                |tag: &&str| xml.attribute("for").is_none_or(|domain| [tag, "all"].contains(&domain));
+            let name = xml
+                .attribute("attr.name")
+                .filter(|name| !name.is_empty())
+                .unwrap_or(id);
+            let kind = xml
+                .attribute("attr.type")
+                .unwrap_or("string")
+                .to_ascii_lowercase();
+            let is_for = |tag: &&str| {
+                xml.attribute("for")
+                    .is_none_or(|domain| [tag, "all"].contains(&domain))
+            };
             let domain: Vec<&str> = ["node", "edge"].into_iter().filter(is_for).collect();
             let default = children(xml, "default").next();
-            let default = default.and_then(|xml| typed(xml, (name, &kind), [&field, "default"], draft));
+            let default =
+                default.and_then(|xml| typed(xml, (name, &kind), [&field, "default"], draft));
             match keys.entry(id).or_default() {
-                same if same.iter().all(|key| key.domain != domain) => {
-                    same.push(Key { name, kind, domain, default })
-                }
-                _ => draft.refuse(at, &field, format!("an earlier key has the id `{id}` already")),
+                same if same.iter().all(|key| key.domain != domain) => same.push(Key {
+                    name,
+                    kind,
+                    domain,
+                    default,
+                }),
+                _ => draft.refuse(
+                    at,
+                    &field,
+                    format!("an earlier key has the id `{id}` already"),
+                ),
             }
         }
         Self(keys)
@@ -222,7 +321,10 @@ impl<'a> Keys<'a> {
                 draft.refuse(start(data), field, "the data have no `key`");
                 continue;
             };
-            let key = self.0.get(id).and_then(|keys| keys.iter().find(applies).or(keys.first()));
+            let key = self
+                .0
+                .get(id)
+                .and_then(|keys| keys.iter().find(applies).or(keys.first()));
             let (name, kind) = key.map_or((id, ""), |key| (key.name, &key.kind));
             given.push(name);
             if data.first_element_child().is_some() {
@@ -232,14 +334,24 @@ impl<'a> Keys<'a> {
             } else if let Some(value) = typed(data, (name, kind), [field, name], draft)
                 && attributes.insert(name.to_owned(), value).is_some()
             {
-                draft.refuse(start(data), field, format!("the attribute `{name}` is given twice"));
+                draft.refuse(
+                    start(data),
+                    field,
+                    format!("the attribute `{name}` is given twice"),
+                );
             }
         }
         let label = drawn_label(xml).map(|label| ("label", draft.text(&label)));
         // What is given as `nan` is missing, and does not get the default.
-        let defaults = self.0.values().flatten().filter(applies).filter(|key| !given.contains(&key.name));
-        for (name, value) in
-            label.into_iter().chain(defaults.filter_map(|key| Some((key.name, key.default.clone()?))))
+        let defaults = self
+            .0
+            .values()
+            .flatten()
+            .filter(applies)
+            .filter(|key| !given.contains(&key.name));
+        for (name, value) in label
+            .into_iter()
+            .chain(defaults.filter_map(|key| Some((key.name, key.default.clone()?))))
         {
             attributes.entry(name.to_owned()).or_insert(value);
         }
@@ -248,7 +360,12 @@ impl<'a> Keys<'a> {
 }
 
 /// The text of an element as a value of an attribute with this name and type; `None` when it is missing. What does not fit is reported under the path `field`.
-fn typed(xml: Node, (name, kind): (&str, &str), field: [&str; 2], draft: &mut Draft) -> Option<Value> {
+fn typed(
+    xml: Node,
+    (name, kind): (&str, &str),
+    field: [&str; 2],
+    draft: &mut Draft,
+) -> Option<Value> {
     let text = text_of(xml);
     let word = text.trim();
     let value = match kind {
@@ -258,16 +375,21 @@ fn typed(xml: Node, (name, kind): (&str, &str), field: [&str; 2], draft: &mut Dr
             draft.leave_out(format!("an infinite value of `{name}`"));
             return None;
         }
-        "int" | "integer" | "long" => {
-            word.parse().map(Value::Integer).map_err(|_| format!("`{word}` is not an integer of 64 bits"))
-        }
+        "int" | "integer" | "long" => word
+            .parse()
+            .map(Value::Integer)
+            .map_err(|_| format!("`{word}` is not an integer of 64 bits")),
         "float" | "double" => untyped::float(word),
         "boolean" => match &*word.to_ascii_lowercase() {
             "true" | "1" => Ok(Value::Boolean(true)),
             "false" | "0" => Ok(Value::Boolean(false)),
-            _ => Err(format!("`{word}` is not a boolean; it is `true` or `false`")),
+            _ => Err(format!(
+                "`{word}` is not a boolean; it is `true` or `false`"
+            )),
         },
         _ => return untyped::value(word, draft),
     };
-    value.map_err(|message| draft.refuse(start(xml), &field.join("."), message)).ok()
+    value
+        .map_err(|message| draft.refuse(start(xml), &field.join("."), message))
+        .ok()
 }

@@ -13,8 +13,7 @@ use crate::tree::{Content, Key, Mark, Node};
 /// How deep values may be nested; each level takes a few frames of the stack.
 const DEPTH_MAX: usize = 64;
 
-const HINT: &str =
-    "values are numbers, texts, True, False, None, lists, tuples and dictionaries; nothing is evaluated";
+const HINT: &str = "values are numbers, texts, True, False, None, lists, tuples and dictionaries; nothing is evaluated";
 
 /// Reads the one value in the rest of a text; comments may follow. `mark` gives the mark for a byte of the text. Tuples become lists.
 ///
@@ -26,7 +25,11 @@ pub(crate) fn parse(scanner: Scanner, mark: &dyn Fn(usize) -> Mark) -> Result<No
     if parser.is_at_end() {
         return Ok(node);
     }
-    Err(Mistake::new(parser.scanner.at, format!("found {} after the value", parser.found())).with_hint(HINT))
+    Err(Mistake::new(
+        parser.scanner.at,
+        format!("found {} after the value", parser.found()),
+    )
+    .with_hint(HINT))
 }
 
 /// What kind of value this is in the words of Python, with its article.
@@ -67,7 +70,11 @@ impl Parser<'_> {
     fn found(&self) -> String {
         let rest = self.scanner.rest();
         let end = rest.ceil_char_boundary(self.scanner.peek_while(is_of_name).len().max(1));
-        if rest.is_empty() { "the end of the text".to_owned() } else { quoted(&rest[..end]) }
+        if rest.is_empty() {
+            "the end of the text".to_owned()
+        } else {
+            quoted(&rest[..end])
+        }
     }
 
     fn unexpected(&self, expected: &str) -> Mistake {
@@ -79,7 +86,10 @@ impl Parser<'_> {
         let at = self.scanner.at;
         let content = match self.scanner.rest().chars().next() {
             _ if depth > DEPTH_MAX => {
-                return Err(Mistake::new(at, format!("values are nested more than {DEPTH_MAX} deep")));
+                return Err(Mistake::new(
+                    at,
+                    format!("values are nested more than {DEPTH_MAX} deep"),
+                ));
             }
             Some('[') => Content::List(self.items("]", |parser| parser.value(depth + 1))?.0),
             Some('{') => Content::Map(self.items("}", |parser| parser.entry(at, depth + 1))?.0),
@@ -98,7 +108,10 @@ impl Parser<'_> {
             _ if let Some(text) = self.strings()? => Content::Text(text),
             _ => self.constant()?,
         };
-        Ok(Node { content, mark: (self.mark)(at) })
+        Ok(Node {
+            content,
+            mark: (self.mark)(at),
+        })
     }
 
     /// The items from the bracket here to `close`, and whether there is a comma.
@@ -122,7 +135,11 @@ impl Parser<'_> {
     }
 
     fn check_closed(&mut self, open: usize) -> Result<(), Mistake> {
-        if self.is_at_end() { Err(Mistake::new(open, "this bracket is not closed")) } else { Ok(()) }
+        if self.is_at_end() {
+            Err(Mistake::new(open, "this bracket is not closed"))
+        } else {
+            Ok(())
+        }
     }
 
     /// A key and its value in the dictionary that starts at `open`.
@@ -132,7 +149,9 @@ impl Parser<'_> {
         if !self.take(":") {
             return Err(self.unexpected("`:` and a value"));
         }
-        let text = content.spelled().unwrap_or_else(|| kind(&content).to_owned());
+        let text = content
+            .spelled()
+            .unwrap_or_else(|| kind(&content).to_owned());
         let scalar = Some(content).filter(|content| !matches!(content, Content::Text(_)));
         Ok((Key { text, scalar, mark }, self.value(depth)?))
     }
@@ -140,13 +159,20 @@ impl Parser<'_> {
     fn number(&mut self) -> Result<Content, Mistake> {
         let (at, mut may_be_sign) = (self.scanner.at, true);
         let word = self.scanner.take_while(|character| {
-            let is_sign =
-                std::mem::replace(&mut may_be_sign, "eE".contains(character)) && "+-".contains(character);
+            let is_sign = std::mem::replace(&mut may_be_sign, "eE".contains(character))
+                && "+-".contains(character);
             is_sign || is_of_name(character) || character == '.'
         });
         // Single underscores may group digits. Others stay, so that the word is refused.
-        let is_grouped = word.trim_start_matches(['+', '-']).split('_').all(|group| !group.is_empty());
-        let number = untyped::number(&if is_grouped { word.replace('_', "") } else { word.to_owned() });
+        let is_grouped = word
+            .trim_start_matches(['+', '-'])
+            .split('_')
+            .all(|group| !group.is_empty());
+        let number = untyped::number(&if is_grouped {
+            word.replace('_', "")
+        } else {
+            word.to_owned()
+        });
         Ok((&number.map_err(|why| Mistake::new(at, why).with_hint(HINT))?).into())
     }
 
@@ -169,15 +195,25 @@ impl Parser<'_> {
             self.scanner.skip_space();
             let (open, rest) = (self.scanner.at, self.scanner.rest());
             let prefix = usize::from(rest.starts_with(['r', 'R', 'u', 'U']));
-            let quotes =
-                ["\"\"\"", "'''", "\"", "'"].into_iter().find(|quotes| rest[prefix..].starts_with(quotes));
-            let Some(quotes) = quotes else { return Ok(joined) };
+            let quotes = ["\"\"\"", "'''", "\"", "'"]
+                .into_iter()
+                .find(|quotes| rest[prefix..].starts_with(quotes));
+            let Some(quotes) = quotes else {
+                return Ok(joined);
+            };
             self.scanner.advance(prefix + quotes.len());
             let text: &mut String = joined.get_or_insert_default();
             while !self.scanner.take(quotes) {
-                match self.scanner.take_char().ok_or_else(|| Mistake::new(open, NO_CLOSING_QUOTE))? {
+                match self
+                    .scanner
+                    .take_char()
+                    .ok_or_else(|| Mistake::new(open, NO_CLOSING_QUOTE))?
+                {
                     '\n' if quotes.len() == 1 => {
-                        return Err(Mistake::new(open, format!("{NO_CLOSING_QUOTE} in its line")));
+                        return Err(Mistake::new(
+                            open,
+                            format!("{NO_CLOSING_QUOTE} in its line"),
+                        ));
                     }
                     '\\' if rest.starts_with(['r', 'R']) => {
                         text.extend(['\\'].into_iter().chain(self.scanner.take_char()))
@@ -211,19 +247,23 @@ impl Parser<'_> {
     /// The character that so many hexadecimal digits stand for, in the escape that starts at `at`.
     fn code_point(&mut self, digits: usize, at: usize) -> Result<char, Mistake> {
         let hexadecimal = |scanner: &mut Scanner| {
-            let code =
-                (0..digits).try_fold(0, |code, _| Some(code * 16 + scanner.take_char()?.to_digit(16)?));
-            code.ok_or_else(|| Mistake::new(at, format!("this escape needs {digits} hexadecimal digits")))
+            let code = (0..digits).try_fold(0, |code, _| {
+                Some(code * 16 + scanner.take_char()?.to_digit(16)?)
+            });
+            code.ok_or_else(|| {
+                Mistake::new(at, format!("this escape needs {digits} hexadecimal digits"))
+            })
         };
         let code: u32 = hexadecimal(&mut self.scanner)?;
         // JSON writes characters beyond 16 bits as two halves.
-        let character = if digits == 4 && (0xd800..0xdc00).contains(&code) && self.scanner.take("\\u") {
-            char::decode_utf16([code as u16, hexadecimal(&mut self.scanner)? as u16])
-                .next()
-                .and_then(Result::ok)
-        } else {
-            char::from_u32(code)
-        };
+        let character =
+            if digits == 4 && (0xd800..0xdc00).contains(&code) && self.scanner.take("\\u") {
+                char::decode_utf16([code as u16, hexadecimal(&mut self.scanner)? as u16])
+                    .next()
+                    .and_then(Result::ok)
+            } else {
+                char::from_u32(code)
+            };
         character.ok_or_else(|| Mistake::new(at, "this escape is not a character"))
     }
 }

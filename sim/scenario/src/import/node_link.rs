@@ -40,24 +40,38 @@ const STRICT: ParseOptions = ParseOptions {
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let parsed = parse_to_ast(text, &CollectOptions::default(), &STRICT).map_err(|error| {
         let reason = error.kind().to_string().to_lowercase();
-        Mistake::new(error.range().start, format!("this is not valid JSON: {reason}"))
+        Mistake::new(
+            error.range().start,
+            format!("this is not valid JSON: {reason}"),
+        )
     })?;
-    let json = parsed.value.ok_or_else(|| Mistake::new(0, "there is no JSON value"))?;
+    let json = parsed
+        .value
+        .ok_or_else(|| Mistake::new(0, "there is no JSON value"))?;
     let Json::Object(root) = &json else {
-        let message = format!("found {}, but a graph is an object with `nodes` and `links`", kind(&json));
-        return Err(
-            Mistake::new(json.start(), message).with_hint("networkx.node_link_data makes such an object")
+        let message = format!(
+            "found {}, but a graph is an object with `nodes` and `links`",
+            kind(&json)
         );
+        return Err(Mistake::new(json.start(), message)
+            .with_hint("networkx.node_link_data makes such an object"));
     };
     refuse_repeated_keys(root, "", draft);
     // Other tools have `options`, too.
-    let options =
-        root.get_object("options").filter(|it| ["type", "multi"].iter().any(|key| it.get(key).is_some()));
-    let of_graphology = options.map(|it| it.get_string("type").is_none_or(|kind| kind.value != "undirected"));
-    draft.directed = flag(root, "directed", draft).or(of_graphology).unwrap_or(draft.directed);
+    let options = root
+        .get_object("options")
+        .filter(|it| ["type", "multi"].iter().any(|key| it.get(key).is_some()));
+    let of_graphology = options.map(|it| {
+        it.get_string("type")
+            .is_none_or(|kind| kind.value != "undirected")
+    });
+    draft.directed = flag(root, "directed", draft)
+        .or(of_graphology)
+        .unwrap_or(draft.directed);
     flag(root, "multigraph", draft);
     let (nodes, (key, edges)) = if let Some(all) = root.get_array("elements") {
-        let is_edge = |json: &&Json| unwrapped(json).is_some_and(|object| object.get("source").is_some());
+        let is_edge =
+            |json: &&Json| unwrapped(json).is_some_and(|object| object.get("source").is_some());
         let (edges, nodes) = all.elements.iter().partition(is_edge);
         (nodes, ("elements", edges))
     } else {
@@ -66,10 +80,20 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     };
     let count = nodes.len();
     let mut nodes = read_elements(nodes, "nodes", "a node is an object with an `id`", draft);
-    let edges = read_elements(edges, key, "an edge is an object with `source` and `target`", draft);
-    if nodes.iter().all(|node| node.get("id").or(node.get("key")).is_none()) {
+    let edges = read_elements(
+        edges,
+        key,
+        "an edge is an object with `source` and `target`",
+        draft,
+    );
+    if nodes
+        .iter()
+        .all(|node| node.get("id").or(node.get("key")).is_none())
+    {
         let is_misleading = |(position, node): (usize, &Element)| {
-            let number = node.get("name").and_then(|name| name.name().ok()?.parse().ok());
+            let number = node
+                .get("name")
+                .and_then(|name| name.name().ok()?.parse().ok());
             number.is_some_and(|number: usize| number < count && number != position)
         };
         if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
@@ -78,14 +102,23 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         }
         for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
             let value = RawValue::Text(position.to_string().into());
-            properties.push(Property { key: "id", at: *at, value, value_at: *at });
+            properties.push(Property {
+                key: "id",
+                at: *at,
+                value,
+                value_at: *at,
+            });
         }
     }
-    let ids: FxHashSet<&str> = nodes.iter().filter_map(|node| node.get("id")?.name().ok()).collect();
+    let ids: FxHashSet<&str> = nodes
+        .iter()
+        .filter_map(|node| node.get("id")?.name().ok())
+        .collect();
     let is_position =
         |end: &str| end.parse().is_ok_and(|position: usize| position < count) && !ids.contains(end);
     let mut ends = edges.iter().flat_map(|edge| ENDS.map(|key| edge.get(key)));
-    let by_position = ends.all(|end| matches!(end, Some(RawValue::Number(end)) if is_position(end)));
+    let by_position =
+        ends.all(|end| matches!(end, Some(RawValue::Number(end)) if is_position(end)));
     elements::add_all(draft, &nodes, &edges, by_position)
 }
 
@@ -106,7 +139,11 @@ fn flag(root: &Object, key: &str, draft: &mut Draft) -> Option<bool> {
     match &root.get(key)?.value {
         Json::BooleanLit(flag) => return Some(flag.value),
         Json::NullKeyword(_) => {}
-        other => draft.refuse(other.start(), key, format!("found {}, expected true or false", kind(other))),
+        other => draft.refuse(
+            other.start(),
+            key,
+            format!("found {}, expected true or false", kind(other)),
+        ),
     }
     None
 }
@@ -114,7 +151,11 @@ fn flag(root: &Object, key: &str, draft: &mut Draft) -> Option<bool> {
 fn list<'a>(root: &'a Object, key: &str, draft: &mut Draft) -> Vec<&'a Json<'a>> {
     match root.get(key).map(|property| &property.value) {
         Some(Json::Array(list)) => return list.elements.iter().collect(),
-        Some(other) => draft.refuse(other.start(), key, format!("found {}, but it is a list", kind(other))),
+        Some(other) => draft.refuse(
+            other.start(),
+            key,
+            format!("found {}, but it is a list", kind(other)),
+        ),
         None => draft.refuse(root.start(), "", format!("there is no list `{key}`")),
     }
     Vec::new()
@@ -127,13 +168,22 @@ fn edge_list<'a>(root: &'a Object, draft: &mut Draft) -> (&'static str, Vec<&'a 
         (Some(_), None) => return ("links", list(root, "links", draft)),
         (None, Some(_)) => return ("edges", list(root, "edges", draft)),
         (Some(_), Some(edges)) => draft.refuse(edges.start(), "edges", BOTH),
-        (None, None) => draft.refuse(root.start(), "", "there is neither a list `links` nor a list `edges`"),
+        (None, None) => draft.refuse(
+            root.start(),
+            "",
+            "there is neither a list `links` nor a list `edges`",
+        ),
     }
     ("links", Vec::new())
 }
 
 /// The nodes or edges that are listed under a key. Items that are no objects are reported.
-fn read_elements<'a>(list: Vec<&'a Json>, key: &str, expected: &str, draft: &mut Draft) -> Vec<Element<'a>> {
+fn read_elements<'a>(
+    list: Vec<&'a Json>,
+    key: &str,
+    expected: &str,
+    draft: &mut Draft,
+) -> Vec<Element<'a>> {
     let mut elements = Vec::new();
     for (position, json) in list.into_iter().enumerate() {
         let field = format!("{key}[{position}]");
@@ -145,7 +195,11 @@ fn read_elements<'a>(list: Vec<&'a Json>, key: &str, expected: &str, draft: &mut
                     field,
                 });
             }
-            None => draft.refuse(json.start(), &field, format!("found {}, but {expected}", kind(json))),
+            None => draft.refuse(
+                json.start(),
+                &field,
+                format!("found {}, but {expected}", kind(json)),
+            ),
         }
     }
     elements
@@ -164,11 +218,19 @@ fn properties<'a>(
         let key = property.name.as_str();
         let value = match (key, &property.value) {
             ("attributes", Json::Object(inside)) => {
-                all.extend(properties(inside, Some(object), &format!("{field}.attributes"), draft));
+                all.extend(properties(
+                    inside,
+                    Some(object),
+                    &format!("{field}.attributes"),
+                    draft,
+                ));
                 continue;
             }
             _ if owner.is_some_and(|owner| {
-                owner.get(key).or(owner.get("key").filter(|_| key == "id")).is_some()
+                owner
+                    .get(key)
+                    .or(owner.get("key").filter(|_| key == "id"))
+                    .is_some()
             }) =>
             {
                 draft.leave_out(format!("the key `{key}` under `attributes`"));
@@ -183,16 +245,33 @@ fn properties<'a>(
             (_, Json::NullKeyword(_)) => RawValue::Null,
             (_, nested) => RawValue::Nested(kind(nested)),
         };
-        let key = if key == "key" && owner.is_none() && !has_id_or_source(object) { "id" } else { key };
-        all.push(Property { key, at: property.start(), value, value_at: property.value.start() });
+        let key = if key == "key" && owner.is_none() && !has_id_or_source(object) {
+            "id"
+        } else {
+            key
+        };
+        all.push(Property {
+            key,
+            at: property.start(),
+            value,
+            value_at: property.value.start(),
+        });
     }
     all
 }
 
 fn refuse_repeated_keys(object: &Object, field: &str, draft: &mut Draft) {
     let mut seen = FxHashSet::default();
-    for property in object.properties.iter().filter(|property| !seen.insert(property.name.as_str())) {
-        draft.refuse(property.start(), field, format!("the key `{}` is given twice", property.name.as_str()));
+    for property in object
+        .properties
+        .iter()
+        .filter(|property| !seen.insert(property.name.as_str()))
+    {
+        draft.refuse(
+            property.start(),
+            field,
+            format!("the key `{}` is given twice", property.name.as_str()),
+        );
     }
 }
 
@@ -203,7 +282,12 @@ fn has_id_or_source(object: &Object) -> bool {
 /// A node or an edge itself: Cytoscape holds it under `data`.
 fn unwrapped<'a>(element: &'a Json) -> Option<&'a Object<'a>> {
     let object = element.as_object()?;
-    Some(object.get_object("data").filter(|_| !has_id_or_source(object)).unwrap_or(object))
+    Some(
+        object
+            .get_object("data")
+            .filter(|_| !has_id_or_source(object))
+            .unwrap_or(object),
+    )
 }
 
 /// A list as Python writes a tuple, so that a node has the same name in all files of networkx.
@@ -214,5 +298,9 @@ fn tuple(list: &Json) -> Option<String> {
         _ => tuple(item),
     });
     let items: Vec<String> = items.collect::<Option<_>>()?;
-    Some(if items.len() == 1 { format!("({},)", items[0]) } else { format!("({})", items.join(", ")) })
+    Some(if items.len() == 1 {
+        format!("({},)", items[0])
+    } else {
+        format!("({})", items.join(", "))
+    })
 }

@@ -21,7 +21,12 @@ pub(crate) struct Mistake {
 
 impl Mistake {
     pub fn new(at: impl Into<Option<usize>>, message: impl Into<String>) -> Self {
-        Self { at: at.into(), field: String::new(), message: message.into(), hint: None }
+        Self {
+            at: at.into(),
+            field: String::new(),
+            message: message.into(),
+            hint: None,
+        }
     }
 
     pub fn unexpected(at: usize, found: &str, expected: &str) -> Self {
@@ -29,15 +34,33 @@ impl Mistake {
     }
 
     pub fn with_hint(self, hint: impl Into<String>) -> Self {
-        Self { hint: Some(hint.into()), ..self }
+        Self {
+            hint: Some(hint.into()),
+            ..self
+        }
     }
 
     /// Turns mistakes in the text of a file into findings with line and column.
-    pub fn locate(mistakes: impl IntoIterator<Item = Self>, file: &Path, text: &str) -> Vec<Finding> {
+    pub fn locate(
+        mistakes: impl IntoIterator<Item = Self>,
+        file: &Path,
+        text: &str,
+    ) -> Vec<Finding> {
         let place = locator(text);
-        let finding = |Self { at, field, message, hint }| {
+        let finding = |Self {
+                           at,
+                           field,
+                           message,
+                           hint,
+                       }| {
             let place = at.map(&place);
-            Finding { file: file.to_owned(), place, field, message, hint }
+            Finding {
+                file: file.to_owned(),
+                place,
+                field,
+                message,
+                hint,
+            }
         };
         mistakes.into_iter().map(finding).collect()
     }
@@ -47,11 +70,17 @@ impl Mistake {
 pub(crate) fn locator(text: &str) -> impl Fn(usize) -> TextPosition {
     // Old Macs, and spreadsheets that write for them, end lines with a carriage return alone.
     let end = if text.contains('\n') { '\n' } else { '\r' };
-    let starts: Vec<usize> = [0].into_iter().chain(text.match_indices(end).map(|(at, _)| at + 1)).collect();
+    let starts: Vec<usize> = [0]
+        .into_iter()
+        .chain(text.match_indices(end).map(|(at, _)| at + 1))
+        .collect();
     move |at| {
         let at = text.floor_char_boundary(at);
         let line = starts.partition_point(|start| *start <= at);
-        TextPosition { line, column: text[starts[line - 1]..at].chars().count() + 1 }
+        TextPosition {
+            line,
+            column: text[starts[line - 1]..at].chars().count() + 1,
+        }
     }
 }
 
@@ -71,7 +100,9 @@ impl<'t> Scanner<'t> {
     /// The longest beginning of the rest whose characters all fit.
     pub fn peek_while(&self, mut fits: impl FnMut(char) -> bool) -> &'t str {
         let rest = self.rest();
-        &rest[..rest.find(|character| !fits(character)).unwrap_or(rest.len())]
+        &rest[..rest
+            .find(|character| !fits(character))
+            .unwrap_or(rest.len())]
     }
 
     /// Reads this many bytes.
@@ -82,7 +113,10 @@ impl<'t> Scanner<'t> {
 
     /// Reads one character.
     pub fn take_char(&mut self) -> Option<char> {
-        self.rest().chars().next().inspect(|character| self.at += character.len_utf8())
+        self.rest()
+            .chars()
+            .next()
+            .inspect(|character| self.at += character.len_utf8())
     }
 
     /// Reads as long as characters fit.
@@ -92,7 +126,10 @@ impl<'t> Scanner<'t> {
 
     /// Reads this text if it comes next.
     pub fn take(&mut self, expected: &str) -> bool {
-        self.rest().starts_with(expected).then(|| self.at += expected.len()).is_some()
+        self.rest()
+            .starts_with(expected)
+            .then(|| self.at += expected.len())
+            .is_some()
     }
 
     /// Skips blanks, and comments from `#` to the end of the line.

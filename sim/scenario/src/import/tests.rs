@@ -14,24 +14,33 @@ mod hostile;
 mod round_trips;
 
 fn parsed(text: &str, format: Format) -> Result<Imported, Vec<Finding>> {
-    let text =
-        source::decode(Path::new("graph"), text.as_bytes().to_vec()).map_err(|finding| vec![finding])?;
+    let text = source::decode(Path::new("graph"), text.as_bytes().to_vec())
+        .map_err(|finding| vec![finding])?;
     parse(Path::new("graph"), &text, format, false)
 }
 
 fn imported(text: &str, format: Format) -> Container {
-    parsed(text, format).expect("the text is a graph").builder.build()
+    parsed(text, format)
+        .expect("the text is a graph")
+        .builder
+        .build()
 }
 
 fn reported(text: &str, format: Format) -> String {
     let findings = parsed(text, format).expect_err("the text is no graph");
-    findings.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+    findings
+        .iter()
+        .map(ToString::to_string)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 fn message(path: &Path) -> String {
     let findings = read(path, None, false).expect_err("refused");
     assert_eq!(findings.len(), 1);
-    findings[0].to_string().replace(&path.display().to_string(), "FILE")
+    findings[0]
+        .to_string()
+        .replace(&path.display().to_string(), "FILE")
 }
 
 fn names(container: &Container) -> Vec<&str> {
@@ -44,12 +53,16 @@ fn attribute<'a>(container: &'a Container, node: &str, attribute: &str) -> Optio
 
 /// A folder of real files, if it is there.
 fn real(folder: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data").join(folder);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../../shared/data")
+        .join(folder);
     let Ok(entries) = std::fs::read_dir(&folder) else {
         eprintln!("skipped: there is no {}", folder.display());
         return Vec::new();
     };
-    let mut files: Vec<_> = entries.map(|entry| entry.expect("readable").path()).collect();
+    let mut files: Vec<_> = entries
+        .map(|entry| entry.expect("readable").path())
+        .collect();
     files.sort();
     files
 }
@@ -58,19 +71,39 @@ fn real(folder: &str) -> Vec<PathBuf> {
 fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
     for path in real("topologies") {
         let text = std::fs::read_to_string(&path).unwrap();
-        let imported = read(&path, None, false).unwrap_or_else(|findings| panic!("{}", findings[0]));
+        let imported =
+            read(&path, None, false).unwrap_or_else(|findings| panic!("{}", findings[0]));
         assert_eq!(imported.notices, Vec::<String>::new());
         let container = imported.builder.build();
-        assert_eq!(container.len(), text.matches("<node ").count(), "{}", path.display());
-        assert_eq!(container.edges().len(), text.matches("<edge ").count(), "{}", path.display());
+        assert_eq!(
+            container.len(),
+            text.matches("<node ").count(),
+            "{}",
+            path.display()
+        );
+        assert_eq!(
+            container.edges().len(),
+            text.matches("<edge ").count(),
+            "{}",
+            path.display()
+        );
         assert!(container.edges().iter().all(|edge| !edge.directed));
         let labels = container.column("label").expect("labels");
-        let labels_key =
-            text.lines().find(|line| line.contains("\"label\"") && line.contains("for=\"node\"")).unwrap();
-        let labels_key = labels_key.rsplit("id=").next().unwrap().split('"').nth(1).unwrap();
+        let labels_key = text
+            .lines()
+            .find(|line| line.contains("\"label\"") && line.contains("for=\"node\""))
+            .unwrap();
+        let labels_key = labels_key
+            .rsplit("id=")
+            .next()
+            .unwrap()
+            .split('"')
+            .nth(1)
+            .unwrap();
         assert_eq!(
             labels.iter().flatten().count(),
-            text.matches(&format!("<data key=\"{labels_key}\">")).count(),
+            text.matches(&format!("<data key=\"{labels_key}\">"))
+                .count(),
             "{}",
             path.display()
         );
@@ -79,19 +112,31 @@ fn topologies_of_the_zoo_have_the_nodes_and_edges_that_their_text_counts() {
 
 #[test]
 fn a_topology_of_the_zoo_keeps_types_labels_and_link_data() {
-    let Some(path) = real("topologies").into_iter().find(|path| path.ends_with("Aarnet.graphml")) else {
+    let Some(path) = real("topologies")
+        .into_iter()
+        .find(|path| path.ends_with("Aarnet.graphml"))
+    else {
         return;
     };
     let container = read(&path, None, false).unwrap().builder.build();
     assert_eq!(attribute(&container, "0", "label"), Some(&"Sydney1".into()));
-    assert_eq!(attribute(&container, "0", "Latitude"), Some(&Value::Float(-33.86785)));
-    assert!(matches!(attribute(&container, "0", "Internal"), Some(Value::Integer(1))));
+    assert_eq!(
+        attribute(&container, "0", "Latitude"),
+        Some(&Value::Float(-33.86785))
+    );
+    assert!(matches!(
+        attribute(&container, "0", "Internal"),
+        Some(Value::Integer(1))
+    ));
     assert!(container.edges()[0].attributes.contains_key("LinkLabel"));
 }
 
 #[test]
 fn the_container_of_the_original_stitcher_is_read() {
-    let Some(path) = real("graph_stitcher").into_iter().find(|path| path.ends_with("container.json")) else {
+    let Some(path) = real("graph_stitcher")
+        .into_iter()
+        .find(|path| path.ends_with("container.json"))
+    else {
         return;
     };
     let text = std::fs::read_to_string(&path).unwrap();
@@ -106,7 +151,8 @@ fn the_container_of_the_original_stitcher_is_read() {
 
 #[test]
 fn both_forms_of_networkx_give_the_same_graph() {
-    let nodes = r#""nodes": [{"type": "a", "load": 1.5, "up": true, "id": 1}, {"gpu": null, "id": 2}]"#;
+    let nodes =
+        r#""nodes": [{"type": "a", "load": 1.5, "up": true, "id": 1}, {"gpu": null, "id": 2}]"#;
     let before = format!(
         r#"{{"directed": false, "multigraph": false, "graph": {{}}, {nodes},
             "links": [{{"weight": 2, "source": 1, "target": 2}}]}}"#
@@ -115,11 +161,20 @@ fn both_forms_of_networkx_give_the_same_graph() {
     for text in [before, since] {
         let container = imported(&text, Format::NodeLinkJson);
         assert_eq!(names(&container), ["1", "2"]);
-        assert!(matches!(attribute(&container, "1", "load"), Some(Value::Float(_))));
+        assert!(matches!(
+            attribute(&container, "1", "load"),
+            Some(Value::Float(_))
+        ));
         assert_eq!(attribute(&container, "1", "up"), Some(&true.into()));
-        assert_eq!(container.attributes().collect::<Vec<_>>(), ["type", "load", "up"]);
+        assert_eq!(
+            container.attributes().collect::<Vec<_>>(),
+            ["type", "load", "up"]
+        );
         let edge = &container.edges()[0];
-        assert_eq!((edge.from, edge.to, edge.directed), (ContainerId(0), ContainerId(1), false));
+        assert_eq!(
+            (edge.from, edge.to, edge.directed),
+            (ContainerId(0), ContainerId(1), false)
+        );
         assert_eq!(edge.attributes.get("weight"), Some(&2.into()));
     }
 }
@@ -129,7 +184,9 @@ fn an_integer_id_and_its_spelling_as_a_string_are_one_name() {
     let text = r#"{"nodes": [{"id": 1}, {"id": "2"}], "links": [{"source": "1", "target": 2}]}"#;
     assert_eq!(imported(text, Format::NodeLinkJson).edges().len(), 1);
     let twice = r#"{"nodes": [{"id": 1}, {"id": "1"}], "links": []}"#;
-    assert!(reported(twice, Format::NodeLinkJson).contains("an earlier node has the id `1` already"));
+    assert!(
+        reported(twice, Format::NodeLinkJson).contains("an earlier node has the id `1` already")
+    );
 }
 
 #[test]
@@ -144,8 +201,7 @@ fn multigraphs_keep_parallel_edges_and_loops() {
 
 #[test]
 fn nested_attributes_are_left_out_with_a_notice() {
-    let text =
-        r#"{"nodes": [{"id": "A", "pos": [1, 2]}, {"id": "B", "pos": [2, 3], "x": {"y": 1}}], "links": []}"#;
+    let text = r#"{"nodes": [{"id": "A", "pos": [1, 2]}, {"id": "B", "pos": [2, 3], "x": {"y": 1}}], "links": []}"#;
     let imported = parsed(text, Format::NodeLinkJson).unwrap();
     insta::assert_snapshot!(imported.notices.join("\n"));
     assert_eq!(imported.builder.build().attributes().count(), 0);
@@ -157,7 +213,10 @@ fn attributes_of_graphology_do_not_replace_names_and_ends() {
         "edges": [{"source": "a", "target": "b", "attributes": {"source": "atlas", "delay": 5}}]}"#;
     assert_eq!(parsed(text, Format::NodeLinkJson).unwrap().notices.len(), 2);
     let container = imported(text, Format::NodeLinkJson);
-    assert_eq!((names(&container), container.edges()[0].from), (vec!["a", "b"], ContainerId(0)));
+    assert_eq!(
+        (names(&container), container.edges()[0].from),
+        (vec!["a", "b"], ContainerId(0))
+    );
 }
 
 #[test]
@@ -166,7 +225,10 @@ fn a_graph_within_a_graph_has_its_own_default_direction() {
         <node id="g"><graph edgedefault="directed"><node id="a"/><node id="b"/><edge source="a" target="b"/></graph></node>
         <edge source="a" target="c"/><edge source="b" target="c" directed="1"/></graph></graphml>"#;
     let container = imported(text, Format::GraphMl);
-    assert_eq!(Vec::from_iter(container.edges().iter().map(|edge| edge.directed)), [true, false, true]);
+    assert_eq!(
+        Vec::from_iter(container.edges().iter().map(|edge| edge.directed)),
+        [true, false, true]
+    );
 }
 
 #[test]
@@ -174,15 +236,23 @@ fn edges_may_name_their_ends_by_position() {
     let ends = |text: &str| {
         let container = imported(text, Format::NodeLinkJson);
         let name = |node| container.name(node).to_owned();
-        container.edges().iter().map(|edge| name(edge.from) + " " + &name(edge.to)).collect::<Vec<_>>()
+        container
+            .edges()
+            .iter()
+            .map(|edge| name(edge.from) + " " + &name(edge.to))
+            .collect::<Vec<_>>()
     };
     let links = r#""links": [{"source": 0, "target": 1}, {"source": 2, "target": 1}]"#;
     assert_eq!(
-        ends(&format!(r#"{{"nodes": [{{"id": "a"}}, {{"id": "b"}}, {{"id": 7}}], {links}}}"#)),
+        ends(&format!(
+            r#"{{"nodes": [{{"id": "a"}}, {{"id": "b"}}, {{"id": 7}}], {links}}}"#
+        )),
         ["a b", "7 b"]
     );
     assert_eq!(
-        ends(&format!(r#"{{"nodes": [{{"name": "a"}}, {{"name": "b"}}, {{}}], {links}}}"#)),
+        ends(&format!(
+            r#"{{"nodes": [{{"name": "a"}}, {{"name": "b"}}, {{}}], {links}}}"#
+        )),
         ["0 1", "2 1"]
     );
     // Here 1 and 2 are ids, so that 0 is a mistake and no position.
@@ -196,7 +266,10 @@ fn tuples_of_python_are_names_and_nan_is_missing() {
         "links": [{"source": [0, 1], "target": ["a", 2]}]}"#;
     let container = imported(text, Format::NodeLinkJson);
     assert_eq!(names(&container), ["(0, 1)", "('a', 2)"]);
-    assert_eq!((container.edges().len(), container.attributes().count()), (1, 0));
+    assert_eq!(
+        (container.edges().len(), container.attributes().count()),
+        (1, 0)
+    );
 }
 
 #[test]
@@ -215,11 +288,21 @@ fn json_of_cytoscape_and_graphology_is_read() {
         assert_eq!(names(&container), ["a", "b"]);
         assert_eq!(container.attributes().collect::<Vec<_>>(), ["rank"]);
         let edge = &container.edges()[0];
-        assert_eq!((edge.from, edge.to, edge.directed), (ContainerId(0), ContainerId(1), true));
+        assert_eq!(
+            (edge.from, edge.to, edge.directed),
+            (ContainerId(0), ContainerId(1), true)
+        );
         assert_eq!(edge.attributes.get("delay"), Some(&5.into()));
     }
     assert!(!imported(graphology, Format::NodeLinkJson).edges()[1].directed);
-    assert!(!imported(&graphology.replace("mixed", "undirected"), Format::NodeLinkJson).edges()[0].directed);
+    assert!(
+        !imported(
+            &graphology.replace("mixed", "undirected"),
+            Format::NodeLinkJson
+        )
+        .edges()[0]
+            .directed
+    );
 }
 
 #[test]
@@ -270,7 +353,10 @@ fn findings_beyond_a_hundred_are_only_counted() {
     let text = format!(r#"{{"nodes": [{{"id": "A"}}], "links": [{links}]}}"#);
     let findings = parsed(&text, Format::NodeLinkJson).unwrap_err();
     assert_eq!(findings.len(), 101);
-    assert_eq!(findings[100].message, "there are 50 more findings like these");
+    assert_eq!(
+        findings[100].message,
+        "there are 50 more findings like these"
+    );
 }
 
 #[test]
@@ -294,14 +380,21 @@ fn graphml_takes_types_defaults_and_directions() {
     let notices = parsed(text, Format::GraphMl).unwrap().notices;
     assert_eq!(notices, ["nested data of the key `y` was left out once"]);
     let container = imported(text, Format::GraphMl);
-    assert_eq!(attribute(&container, "a", "color"), Some(&"green & blue".into()));
+    assert_eq!(
+        attribute(&container, "a", "color"),
+        Some(&"green & blue".into())
+    );
     assert_eq!(attribute(&container, "b", "color"), Some(&"yellow".into()));
     assert_eq!(attribute(&container, "a", "rank"), Some(&7.into()));
     assert_eq!(attribute(&container, "b", "rank"), None);
     assert_eq!(attribute(&container, "b", "up"), Some(&true.into()));
     let directed: Vec<_> = container.edges().iter().map(|edge| edge.directed).collect();
     assert_eq!(directed, [true, false, true]);
-    let weights: Vec<_> = container.edges().iter().map(|edge| edge.attributes["weight"].number()).collect();
+    let weights: Vec<_> = container
+        .edges()
+        .iter()
+        .map(|edge| edge.attributes["weight"].number())
+        .collect();
     assert_eq!(weights, [Some(1.5), Some(2.0), Some(0.25)]);
 }
 
@@ -317,10 +410,18 @@ fn graphml_is_read_as_tools_write_it() {
   </graph></graphml>"#;
     let container = imported(text, Format::GraphMl);
     assert_eq!(names(&container), ["", "b"]);
-    let of = |node| ["rank", "load", "labels"].map(|name| attribute(&container, node, name).cloned());
-    assert_eq!(of(""), [Some(3.into()), Some(0.5.into()), Some(":Host".into())]);
+    let of =
+        |node| ["rank", "load", "labels"].map(|name| attribute(&container, node, name).cloned());
+    assert_eq!(
+        of(""),
+        [Some(3.into()), Some(0.5.into()), Some(":Host".into())]
+    );
     assert_eq!(of("b"), [None, None, None]);
-    let delays: Vec<_> = container.edges().iter().map(|edge| edge.attributes.get("delay").cloned()).collect();
+    let delays: Vec<_> = container
+        .edges()
+        .iter()
+        .map(|edge| edge.attributes.get("delay").cloned())
+        .collect();
     assert_eq!(delays, [None, Some(3.0.into())]);
 }
 
@@ -333,7 +434,10 @@ fn what_a_node_says_of_itself_is_kept() {
         let read = parsed(text, format).unwrap();
         assert_eq!(read.notices.len(), 1, "{:?}", read.notices);
         let container = read.builder.build();
-        assert_eq!(container.attribute(container.find("A").unwrap(), "group"), Some(&"blue".into()));
+        assert_eq!(
+            container.attribute(container.find("A").unwrap(), "group"),
+            Some(&"blue".into())
+        );
     }
 }
 
@@ -362,7 +466,11 @@ fn labels_and_groups_of_yed_are_attributes() {
     let read = parsed(&text, Format::GraphMl).unwrap();
     assert_eq!(read.notices, Vec::<String>::new());
     let container = read.builder.build();
-    assert_eq!(names(&container), ["n0", "n1::n0", "n1::n1", "n2", "n2::n0"], "an edge ends at the group n2");
+    assert_eq!(
+        names(&container),
+        ["n0", "n1::n0", "n1::n1", "n2", "n2::n0"],
+        "an edge ends at the group n2"
+    );
     let column = |name| {
         container
             .nodes()
@@ -370,10 +478,19 @@ fn labels_and_groups_of_yed_are_attributes() {
             .collect::<Vec<_>>()
     };
     let some = |texts: [&str; 5]| texts.map(|text| (!text.is_empty()).then(|| text.to_owned()));
-    assert_eq!(column("label"), some(["Aarhus", "Odense", "", "Sjælland", ""]));
+    assert_eq!(
+        column("label"),
+        some(["Aarhus", "Odense", "", "Sjælland", ""])
+    );
     assert_eq!(column("group"), some(["", "n1", "n1", "", "n2"]));
-    assert_eq!(column("group_label"), some(["", "Fyn", "Fyn", "", "Sjælland"]));
-    assert_eq!(container.edges()[1].attributes.get("label"), Some(&"10 km".into()));
+    assert_eq!(
+        column("group_label"),
+        some(["", "Fyn", "Fyn", "", "Sjælland"])
+    );
+    assert_eq!(
+        container.edges()[1].attributes.get("label"),
+        Some(&"10 km".into())
+    );
 }
 
 #[test]
@@ -417,9 +534,12 @@ fn invalid_graphml_is_refused_with_a_reason() {
 
 #[test]
 fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
-    let keys: String =
-        (0..50).map(|number| format!("<key id='k{number}'><default>1</default></key>")).collect();
-    let nodes: String = (0..9).map(|number| format!("<node id='{number}'/>")).collect();
+    let keys: String = (0..50)
+        .map(|number| format!("<key id='k{number}'><default>1</default></key>"))
+        .collect();
+    let nodes: String = (0..9)
+        .map(|number| format!("<node id='{number}'/>"))
+        .collect();
     let edges = "<edge source='0' target='1'/>".repeat(5);
     let text = format!("<graphml>{keys}<graph>{nodes}{edges}</graph></graphml>");
     let finish = |values_max| {
@@ -429,7 +549,11 @@ fn a_small_graphml_file_cannot_fill_the_memory_by_its_defaults() {
     };
     assert_eq!(finish(50 * 9 + 50 * 5).unwrap().builder.len(), 9);
     for values_max in [50 * 9 + 50 * 5 - 1, 50 * 9 - 1, 0] {
-        assert!(finish(values_max).unwrap_err()[0].message.contains("too many attribute values"));
+        assert!(
+            finish(values_max).unwrap_err()[0]
+                .message
+                .contains("too many attribute values")
+        );
     }
 }
 
@@ -442,7 +566,12 @@ fn files_that_are_not_text_are_refused() {
         path
     };
     let large = written("large.json", b"");
-    std::fs::File::options().write(true).open(&large).unwrap().set_len(FILE_BYTES_MAX + 1).unwrap();
+    std::fs::File::options()
+        .write(true)
+        .open(&large)
+        .unwrap()
+        .set_len(FILE_BYTES_MAX + 1)
+        .unwrap();
     let messages = [
         message(&folder.path().join("absent.json")),
         message(folder.path()),
@@ -451,7 +580,10 @@ fn files_that_are_not_text_are_refused() {
         message(&written("blank.graphml", b"\xef\xbb\xbf \n\n")),
         message(&written("binary.json", b"\x7fELF\x00\x01")),
         message(&written("utf16.xml", b"\xff\xfe<\x00g\x00")),
-        message(&written("latin.json", b"{\"nodes\":\n [{\"id\": \"Z\xfcrich\"}]}")),
+        message(&written(
+            "latin.json",
+            b"{\"nodes\":\n [{\"id\": \"Z\xfcrich\"}]}",
+        )),
         message(&written("graph.txt", b"{}")),
     ];
     insta::assert_snapshot!(messages.join("\n"));
@@ -468,15 +600,23 @@ fn a_pipe_that_nobody_writes_to_is_refused_and_not_waited_for() {
     assert!(made.expect("mkfifo starts").success());
     let (reported, heard) = std::sync::mpsc::channel();
     std::thread::spawn(move || reported.send(message(&pipe)));
-    let message = heard.recv_timeout(std::time::Duration::from_secs(60)).expect("it does not hang");
+    let message = heard
+        .recv_timeout(std::time::Duration::from_secs(60))
+        .expect("it does not hang");
     assert!(message.contains("device, pipe or socket"), "{message}");
 }
 
 #[test]
 fn formats_are_recognised_by_extension_and_by_name() {
     let of = |name: &str| Format::from_extension(Path::new(name));
-    assert_eq!((of("a.json"), of("a.GraphML")), (Some(Format::NodeLinkJson), Some(Format::GraphMl)));
-    assert_eq!((of("a.xml"), of("a.txt"), of("json")), (Some(Format::GraphMl), None, None));
+    assert_eq!(
+        (of("a.json"), of("a.GraphML")),
+        (Some(Format::NodeLinkJson), Some(Format::GraphMl))
+    );
+    assert_eq!(
+        (of("a.xml"), of("a.txt"), of("json")),
+        (Some(Format::GraphMl), None, None)
+    );
     assert_eq!(
         (of("a.gml"), of("a.gv"), of("a.DOT")),
         (Some(Format::Gml), Some(Format::Dot), Some(Format::Dot))
@@ -486,12 +626,22 @@ fn formats_are_recognised_by_extension_and_by_name() {
         (Some(Format::Csv), Some(Format::Csv), Some(Format::EdgeList))
     );
     assert_eq!(Format::NAMES.len(), FORMATS.len());
-    assert!(Format::NAMES.iter().all(|name| Format::from_name(name).is_some()));
+    assert!(
+        Format::NAMES
+            .iter()
+            .all(|name| Format::from_name(name).is_some())
+    );
     assert_eq!(Format::from_name("pajek"), None);
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("graph.txt");
     std::fs::write(&path, "\u{feff}{\"nodes\": [{\"id\": 1}], \"links\": []}").unwrap();
-    assert_eq!(read(&path, Some(Format::NodeLinkJson), false).unwrap().builder.len(), 1);
+    assert_eq!(
+        read(&path, Some(Format::NodeLinkJson), false)
+            .unwrap()
+            .builder
+            .len(),
+        1
+    );
 }
 
 #[test]
@@ -501,10 +651,19 @@ fn infinite_numbers_of_networkx_are_left_out_with_a_notice() {
     for (text, format) in [
         (graphml, Format::GraphMl),
         ("graph [ node [ id \"a\" room +INF ] ]", Format::Gml),
-        (r#"{"nodes": [{"id": "a", "room": Infinity}], "links": []}"#, Format::NodeLinkJson),
+        (
+            r#"{"nodes": [{"id": "a", "room": Infinity}], "links": []}"#,
+            Format::NodeLinkJson,
+        ),
     ] {
         let read = parsed(text, format).expect("the text is a graph");
-        assert!(read.notices.concat().contains("an infinite value of `room`"), "{:?}", read.notices);
+        assert!(
+            read.notices
+                .concat()
+                .contains("an infinite value of `room`"),
+            "{:?}",
+            read.notices
+        );
         assert_eq!(attribute(&read.builder.build(), "a", "room"), None);
     }
 }

@@ -14,13 +14,18 @@ use super::draft::Draft;
 
 /// Whether a word is "not a number", by which tools write a missing number.
 pub(super) fn is_nan(word: &str) -> bool {
-    matches!(word.strip_prefix(['+', '-']).unwrap_or(word), "nan" | "NaN" | "NAN")
+    matches!(
+        word.strip_prefix(['+', '-']).unwrap_or(word),
+        "nan" | "NaN" | "NAN"
+    )
 }
 
 /// Whether a word spells infinity, as networkx does for an edge without a limit.
 pub(super) fn is_infinite(word: &str) -> bool {
     let word = word.strip_prefix(['+', '-']).unwrap_or(word);
-    ["inf", "infinity"].iter().any(|spelling| word.eq_ignore_ascii_case(spelling))
+    ["inf", "infinity"]
+        .iter()
+        .any(|spelling| word.eq_ignore_ascii_case(spelling))
 }
 
 /// Whether a number can start with a character.
@@ -31,7 +36,10 @@ pub(super) fn starts_number(first: char) -> bool {
 /// The value that a text stands for; `None` when it is missing.
 pub(super) fn value(text: &str, draft: &mut Draft) -> Option<Value> {
     let unsigned = text.strip_prefix('-').unwrap_or(text).as_bytes();
-    let is_amount = matches!(unsigned, [b'1'..=b'9' | b'.', ..] | [b'0'] | [b'0', b'.' | b'e' | b'E', ..]);
+    let is_amount = matches!(
+        unsigned,
+        [b'1'..=b'9' | b'.', ..] | [b'0'] | [b'0', b'.' | b'e' | b'E', ..]
+    );
     match text {
         _ if text.is_empty() || is_nan(text) => None,
         "true" | "True" => Some(Value::Boolean(true)),
@@ -47,14 +55,21 @@ pub(super) fn number(word: &str) -> Result<Value, String> {
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return float(word);
     }
-    let too_large = |_| format!("the integer {} does not fit 64 bits with a sign", quoted(word));
+    let too_large = |_| {
+        format!(
+            "the integer {} does not fit 64 bits with a sign",
+            quoted(word)
+        )
+    };
     word.parse().map(Value::Integer).map_err(too_large)
 }
 
 /// A word that has to be a float. The error says that it is none.
 pub(super) fn float(word: &str) -> Result<Value, String> {
     let finite = word.parse().ok().filter(|number: &f64| number.is_finite());
-    finite.map(Value::Float).ok_or_else(|| format!("{} is not a finite decimal number", quoted(word)))
+    finite
+        .map(Value::Float)
+        .ok_or_else(|| format!("{} is not a finite decimal number", quoted(word)))
 }
 
 #[cfg(test)]
@@ -67,13 +82,29 @@ mod tests {
 
     #[test]
     fn numbers_and_truth_values_are_recognised_and_everything_else_is_a_string() {
-        for (text, number) in [("0", 0), ("-0", 0), ("-12", -12), ("9223372036854775807", i64::MAX)] {
-            assert!(matches!(read(text), Some(Value::Integer(found)) if found == number), "{text}");
+        for (text, number) in [
+            ("0", 0),
+            ("-0", 0),
+            ("-12", -12),
+            ("9223372036854775807", i64::MAX),
+        ] {
+            assert!(
+                matches!(read(text), Some(Value::Integer(found)) if found == number),
+                "{text}"
+            );
         }
-        for (text, number) in
-            [("0.5", 0.5), (".5", 0.5), ("1.", 1.0), ("-2e3", -2000.0), ("1E-2", 0.01), ("2e+1", 20.0)]
-        {
-            assert!(matches!(read(text), Some(Value::Float(found)) if found == number), "{text}");
+        for (text, number) in [
+            ("0.5", 0.5),
+            (".5", 0.5),
+            ("1.", 1.0),
+            ("-2e3", -2000.0),
+            ("1E-2", 0.01),
+            ("2e+1", 20.0),
+        ] {
+            assert!(
+                matches!(read(text), Some(Value::Float(found)) if found == number),
+                "{text}"
+            );
         }
         for text in ["true", "True", "false", "False"] {
             assert!(
@@ -101,8 +132,15 @@ mod tests {
             "--1",
             "٣",
         ] {
-            assert!(matches!(read(text), Some(Value::Text(found)) if *found == *text), "{text}");
+            assert!(
+                matches!(read(text), Some(Value::Text(found)) if *found == *text),
+                "{text}"
+            );
         }
-        assert!(["", "nan", "NaN", "-nan"].into_iter().all(|text| read(text).is_none()));
+        assert!(
+            ["", "nan", "NaN", "-nan"]
+                .into_iter()
+                .all(|text| read(text).is_none())
+        );
     }
 }

@@ -19,9 +19,15 @@ const NOT_MADE: &str = "is not made";
 const WITHOUT_SCALE: [&str; 3] = ["Job", "DaemonSet", "Node"];
 
 /// Whether a budget selects a pod.
-pub(super) fn selects(Object { metadata, spec, .. }: &Object<Budget, BudgetStatus>, pod: &Pod) -> bool {
+pub(super) fn selects(
+    Object { metadata, spec, .. }: &Object<Budget, BudgetStatus>,
+    pod: &Pod,
+) -> bool {
     metadata.namespace() == pod.metadata.namespace()
-        && spec.selector.as_ref().is_some_and(|selector| selector.matches(&pod.metadata.labels))
+        && spec
+            .selector
+            .as_ref()
+            .is_some_and(|selector| selector.matches(&pod.metadata.labels))
 }
 
 /// Enters what the budgets say about each kind. `fixed` are the pods that never leave their nodes.
@@ -31,42 +37,88 @@ pub(super) fn keep(
     fixed: &[(&Pod, Vec<usize>)],
     notices: &mut Vec<String>,
 ) {
-    let staying = objects.pods.values().filter(|pod| !is_suspended(pod, objects));
+    let staying = objects
+        .pods
+        .values()
+        .filter(|pod| !is_suspended(pod, objects));
     let by_namespace = staying.into_group_map_by(|pod| pod.metadata.namespace());
-    let replaced = kinds.iter().filter(|kind| kind.is_written).flat_map(|Kind { owner, .. }| {
-        owner.pods.iter().filter_map(|name| objects.pods.get(&identity("Pod", &owner.namespace, name)))
-    });
+    let replaced =
+        kinds
+            .iter()
+            .filter(|kind| kind.is_written)
+            .flat_map(|Kind { owner, .. }| {
+                owner
+                    .pods
+                    .iter()
+                    .filter_map(|name| objects.pods.get(&identity("Pod", &owner.namespace, name)))
+            });
     let replaced: HashSet<usize> = replaced.map(|pod| pod.number).collect();
     let mut taken = HashSet::new();
-    for budget @ Object { metadata, spec, place, .. } in objects.budgets.values() {
-        let Some(selector) = &spec.selector else { continue };
-        let here = by_namespace.get(metadata.namespace()).into_iter().flatten().copied();
-        let selected = here.filter(|pod| selector.matches(&pod.metadata.labels)).collect_vec();
+    for budget @ Object {
+        metadata,
+        spec,
+        place,
+        ..
+    } in objects.budgets.values()
+    {
+        let Some(selector) = &spec.selector else {
+            continue;
+        };
+        let here = by_namespace
+            .get(metadata.namespace())
+            .into_iter()
+            .flatten()
+            .copied();
+        let selected = here
+            .filter(|pod| selector.matches(&pod.metadata.labels))
+            .collect_vec();
         let names: HashSet<&String> = selected.iter().map(|pod| &pod.metadata.name).collect();
-        let is_covered =
-            |kind: &Kind| kind.owner.namespace == metadata.namespace() && covers(selector, kind, &names);
-        let first = kinds.iter().find(|kind| is_covered(kind)).map(|kind| &kind.owner);
-        let whole = first.filter(|first| kinds.iter().all(|kind| is_covered(kind) == kind.owner.is(first)));
-        let about = whole
-            .map_or_else(|| format!("pdb/{} -n {}", metadata.name, metadata.namespace()), Owner::to_string);
-        let covered = kinds.iter_mut().filter(|kind| is_covered(kind)).collect_vec();
-        let live = selected.iter().filter(|pod| !pod.has_ended() && !replaced.contains(&pod.number));
+        let is_covered = |kind: &Kind| {
+            kind.owner.namespace == metadata.namespace() && covers(selector, kind, &names)
+        };
+        let first = kinds
+            .iter()
+            .find(|kind| is_covered(kind))
+            .map(|kind| &kind.owner);
+        let whole = first.filter(|first| {
+            kinds
+                .iter()
+                .all(|kind| is_covered(kind) == kind.owner.is(first))
+        });
+        let about = whole.map_or_else(
+            || format!("pdb/{} -n {}", metadata.name, metadata.namespace()),
+            Owner::to_string,
+        );
+        let covered = kinds
+            .iter_mut()
+            .filter(|kind| is_covered(kind))
+            .collect_vec();
+        let live = selected
+            .iter()
+            .filter(|pod| !pod.has_ended() && !replaced.contains(&pod.number));
         let is_to_come = |kind: &Kind| kind.is_written || kind.owner.pods.len() < kind.replicas;
         let is_shared = live.filter(|pod| !taken.insert(pod.number)).count() > 0
-            || covered.iter().any(|kind| is_to_come(kind) && !kind.owner.budgets.is_empty());
+            || covered
+                .iter()
+                .any(|kind| is_to_come(kind) && !kind.owner.budgets.is_empty());
         let pods: usize = covered.iter().map(|kind| kind.replicas).sum();
         let wanted = wanted(spec, &covered).unwrap_or(pods);
         let blocks = why_blocked(budget, &covered, &selected, fixed);
-        let blocks =
-            blocks.or(is_shared.then_some("another budget covers the same pods")).filter(|_| pods > 0);
+        let blocks = blocks
+            .or(is_shared.then_some("another budget covers the same pods"))
+            .filter(|_| pods > 0);
         let spare = pods.saturating_sub(wanted);
         let remarks = remarks(budget, &covered, blocks, spare);
-        notices.extend(remarks.map(|remark| format!("{place}: the budget {} {remark}", metadata.name)));
+        notices.extend(
+            remarks.map(|remark| format!("{place}: the budget {} {remark}", metadata.name)),
+        );
         let keeps_unhealthy = (is_shared || spec.unhealthy_pod_eviction_policy != "AlwaysAllow")
             && selected.iter().any(|pod| is_unhealthy(pod));
         for kind in covered {
             let known = kind.owner.budgets.entry(about.clone()).or_default();
-            known.least = known.least.max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
+            known.least = known
+                .least
+                .max(wanted.max(blocks.map_or(0, |_| pods)) as u64);
             known.keeps_unhealthy |= keeps_unhealthy;
             kind.available = kind.available.max(kind.replicas.saturating_sub(spare));
         }
@@ -75,25 +127,43 @@ pub(super) fn keep(
 
 /// Whether a pod has not ended, and its Job is suspended. The Job then deletes it.
 fn is_suspended(pod: &Pod, objects: &Objects) -> bool {
-    let owner = pod.metadata.controller().filter(|owner| owner.kind == "Job" && !pod.has_ended());
-    let job =
-        owner.and_then(|it| objects.controllers.get(&identity("Job", pod.metadata.namespace(), &it.name)));
+    let owner = pod
+        .metadata
+        .controller()
+        .filter(|owner| owner.kind == "Job" && !pod.has_ended());
+    let job = owner.and_then(|it| {
+        objects
+            .controllers
+            .get(&identity("Job", pod.metadata.namespace(), &it.name))
+    });
     job.is_some_and(|job| job.spec.suspend == Some(true))
 }
 
 /// How many pods must stay up; `None` if the budget names no number.
 fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
     // What the controllers ask for counts, also if the budget covers only some of their pods. One whose pods are all refused is unknown to it.
-    let is_refused = |kind: &Kind| kind.reach.held.as_ref().is_some_and(|why| why.starts_with(NOT_MADE));
-    let known = covered.iter().filter(|kind| !kind.owner.pods.is_empty() || !is_refused(kind));
-    let scale: usize = known.unique_by(|kind| kind.family).map(|kind| kind.scale).sum();
+    let is_refused = |kind: &Kind| {
+        kind.reach
+            .held
+            .as_ref()
+            .is_some_and(|why| why.starts_with(NOT_MADE))
+    };
+    let known = covered
+        .iter()
+        .filter(|kind| !kind.owner.pods.is_empty() || !is_refused(kind));
+    let scale: usize = known
+        .unique_by(|kind| kind.family)
+        .map(|kind| kind.scale)
+        .sum();
     let least = budget.min_available.as_ref().map(|least| least.of(scale));
     least.or_else(|| Some(scale.saturating_sub(budget.max_unavailable.as_ref()?.of(scale))))
 }
 
 /// What a reader should know about a budget that `blocks` all evictions, or can `spare` so many pods.
 fn remarks(
-    Object { metadata, status, .. }: &Object<Budget, BudgetStatus>,
+    Object {
+        metadata, status, ..
+    }: &Object<Budget, BudgetStatus>,
     covered: &[&mut Kind],
     blocks: Option<&str>,
     spare: usize,
@@ -104,7 +174,11 @@ fn remarks(
             .then(|| format!("allowed no eviction when it was saved; here, it can spare {spare} once all its pods are ready"))
     });
     let is_split = covered.iter().map(|kind| kind.family).all_equal();
-    let covers = if is_split { SPLIT } else { "covers several kinds of pods" };
+    let covers = if is_split {
+        SPLIT
+    } else {
+        "covers several kinds of pods"
+    };
     let several = (covered.len() > 1)
         .then(|| format!("{covers}; where pods take the room of others, and in an imported scenario, each kind alone can spare {spare}"));
     no_eviction.into_iter().chain(several)
@@ -119,8 +193,18 @@ fn is_unhealthy(pod: &Pod) -> bool {
 
 /// Whether a selector matches the pods of a kind. `names` are those of all pods that it matches. Pods that are yet to be made or replaced go by
 /// their template, but only the pods themselves know its hash.
-fn covers(selector: &Selector, Kind { owner, is_written, .. }: &Kind, names: &HashSet<&String>) -> bool {
-    let has_hash = || selector.labels().any(|(label, _)| label == HASH || label == REVISION);
+fn covers(
+    selector: &Selector,
+    Kind {
+        owner, is_written, ..
+    }: &Kind,
+    names: &HashSet<&String>,
+) -> bool {
+    let has_hash = || {
+        selector
+            .labels()
+            .any(|(label, _)| label == HASH || label == REVISION)
+    };
     if !owner.pods.is_empty() && (!is_written || has_hash()) {
         return owner.pods.iter().any(|name| names.contains(name));
     }
@@ -146,7 +230,11 @@ fn why_blocked(
         Some(
             "single pods and those of Jobs and DaemonSets need a number in `minAvailable`, also after they have ended",
         )
-    } else if status.conditions.iter().any(|condition| condition.reason == "SyncFailed") {
+    } else if status
+        .conditions
+        .iter()
+        .any(|condition| condition.reason == "SyncFailed")
+    {
         Some("the cluster cannot count its pods (SyncFailed; `kubectl describe` says why)")
     } else {
         None

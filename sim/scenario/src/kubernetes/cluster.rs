@@ -44,21 +44,55 @@ pub(super) struct Node<'o> {
 }
 
 impl<'o> Node<'o> {
-    fn new(Object { metadata, spec, status, .. }: &'o Machine) -> Self {
+    fn new(
+        Object {
+            metadata,
+            spec,
+            status,
+            ..
+        }: &'o Machine,
+    ) -> Self {
         let mut labels = metadata.labels.clone();
-        labels.entry(HOSTNAME.to_owned()).or_insert_with(|| metadata.name.clone());
+        labels
+            .entry(HOSTNAME.to_owned())
+            .or_insert_with(|| metadata.name.clone());
         let (mut taints, is_ready) = (spec.taints.clone(), !is_not_ready(&status.conditions));
         // The cluster adds these taints by itself, but a file may lack them.
         let has = |key: &str| spec.taints.iter().any(|taint| taint.key == key);
         // A node that is being deleted offers no room for long.
         let is_closed = spec.unschedulable || metadata.deletion_timestamp.is_some();
-        let implied = [(UNSCHEDULABLE, is_closed), (NOT_READY, !is_ready && !has(UNREACHABLE))];
-        for (key, _) in implied.into_iter().filter(|(key, holds)| *holds && !has(key)) {
-            taints.push(Taint { key: key.into(), value: String::new(), effect: "NoSchedule".into() });
+        let implied = [
+            (UNSCHEDULABLE, is_closed),
+            (NOT_READY, !is_ready && !has(UNREACHABLE)),
+        ];
+        for (key, _) in implied
+            .into_iter()
+            .filter(|(key, holds)| *holds && !has(key))
+        {
+            taints.push(Taint {
+                key: key.into(),
+                value: String::new(),
+                effect: "NoSchedule".into(),
+            });
         }
-        let amounts = if status.allocatable.is_empty() { &status.capacity } else { &status.allocatable };
-        let amounts = if is_ready { amounts.clone() } else { Amounts::new() };
-        Self { name: &metadata.name, labels, taints, is_ready, amounts, marks: Vec::new() }
+        let amounts = if status.allocatable.is_empty() {
+            &status.capacity
+        } else {
+            &status.allocatable
+        };
+        let amounts = if is_ready {
+            amounts.clone()
+        } else {
+            Amounts::new()
+        };
+        Self {
+            name: &metadata.name,
+            labels,
+            taints,
+            is_ready,
+            amounts,
+            marks: Vec::new(),
+        }
     }
 
     /// Sets aside what a pod needs that never leaves it.
@@ -70,36 +104,61 @@ impl<'o> Node<'o> {
 
     /// Whether it takes no new pods, or is about to be removed.
     pub fn is_cordoned(&self) -> bool {
-        self.taints.iter().any(|taint| taint.key == UNSCHEDULABLE || LEAVING.contains(&&*taint.key))
+        self.taints
+            .iter()
+            .any(|taint| taint.key == UNSCHEDULABLE || LEAVING.contains(&&*taint.key))
     }
 
     /// The labels that it has by their old names only.
     fn only_old_labels(&self) -> impl Iterator<Item = &String> {
-        self.labels.keys().filter(|label| !self.labels.contains_key(current(label)))
+        self.labels
+            .keys()
+            .filter(|label| !self.labels.contains_key(current(label)))
     }
 
     /// Its zone or region, by the present or the old name of that label.
     pub fn place(&self, label: &str) -> Option<&String> {
-        let old = || self.labels.iter().find(|(own, _)| current(own) == label).map(|(_, value)| value);
+        let old = || {
+            self.labels
+                .iter()
+                .find(|(own, _)| current(own) == label)
+                .map(|(_, value)| value)
+        };
         self.labels.get(label).or_else(old)
     }
 
     /// Whether it meets all of a term. A term without any demand fits no node.
-    pub fn meets(&self, NodeTerm { match_expressions, match_fields }: &NodeTerm) -> bool {
+    pub fn meets(
+        &self,
+        NodeTerm {
+            match_expressions,
+            match_fields,
+        }: &NodeTerm,
+    ) -> bool {
         let fields = || Labels::from([("metadata.name".to_owned(), self.name.to_owned())]);
         !(match_expressions.is_empty() && match_fields.is_empty())
-            && match_expressions.iter().all(|expression| expression.matches(&self.labels))
-            && match_fields.iter().all(|expression| expression.matches(&fields()))
+            && match_expressions
+                .iter()
+                .all(|expression| expression.matches(&self.labels))
+            && match_fields
+                .iter()
+                .all(|expression| expression.matches(&fields()))
     }
 
     /// Whether it meets one of the terms, if any are required.
     pub fn meets_any(&self, required: &Option<NodeTerms>) -> bool {
-        required.as_ref().is_none_or(|terms| terms.node_selector_terms.iter().any(|term| self.meets(term)))
+        required.as_ref().is_none_or(|terms| {
+            terms
+                .node_selector_terms
+                .iter()
+                .any(|term| self.meets(term))
+        })
     }
 
     /// Whether the selector and the required affinity of a pod allow it.
     pub fn is_selected_by(&self, pod: &PodSpec) -> bool {
-        has_all(&self.labels, &pod.node_selector) && self.meets_any(&pod.affinity.node_affinity.required)
+        has_all(&self.labels, &pod.node_selector)
+            && self.meets_any(&pod.affinity.node_affinity.required)
     }
 
     /// Whether a pod tolerates all taints that would keep it away.
@@ -134,39 +193,98 @@ pub(super) struct Cluster<'o> {
 
 impl<'o> Cluster<'o> {
     pub fn new(objects: &'o Objects, notices: &mut Vec<String>) -> Self {
-        let not_ready = objects.machines.values().filter(|machine| is_not_ready(&machine.status.conditions));
-        if let [Object { metadata, place, .. }, more @ ..] = &not_ready.collect_vec()[..] {
-            let more = if more.is_empty() { String::new() } else { format!(", like {} more", more.len()) };
-            notices.push(format!("{place}: the node {} is not ready{more}: it runs no pods", metadata.name));
+        let not_ready = objects
+            .machines
+            .values()
+            .filter(|machine| is_not_ready(&machine.status.conditions));
+        if let [
+            Object {
+                metadata, place, ..
+            },
+            more @ ..,
+        ] = &not_ready.collect_vec()[..]
+        {
+            let more = if more.is_empty() {
+                String::new()
+            } else {
+                format!(", like {} more", more.len())
+            };
+            notices.push(format!(
+                "{place}: the node {} is not ready{more}: it runs no pods",
+                metadata.name
+            ));
         }
-        let leaving = objects.machines.values().find(|machine| machine.metadata.deletion_timestamp.is_some());
-        notices.extend(leaving.map(|Object { metadata, place, .. }| {
-            format!("{place}: nodes that are being deleted, such as {}, count as cordoned", metadata.name)
-        }));
-        let mut cluster =
-            Self { nodes: objects.machines.values().map(Node::new).collect(), ..Self::default() };
-        let hosts = cluster.nodes.iter().map(|node| &node.labels[HOSTNAME]).zip(objects.machines.values());
+        let leaving = objects
+            .machines
+            .values()
+            .find(|machine| machine.metadata.deletion_timestamp.is_some());
+        notices.extend(leaving.map(
+            |Object {
+                 metadata, place, ..
+             }| {
+                format!(
+                    "{place}: nodes that are being deleted, such as {}, count as cordoned",
+                    metadata.name
+                )
+            },
+        ));
+        let mut cluster = Self {
+            nodes: objects.machines.values().map(Node::new).collect(),
+            ..Self::default()
+        };
+        let hosts = cluster
+            .nodes
+            .iter()
+            .map(|node| &node.labels[HOSTNAME])
+            .zip(objects.machines.values());
         notices.extend(hosts.duplicates_by(|(host, _)| *host).next().map(|(host, Object { place, .. })| {
             format!("{place}: several nodes have the label {HOSTNAME}={host}; Kubernetes treats them as one host in affinities and spread constraints, but here they are separate")
         }));
-        let requests = objects.pods_and_templates().flat_map(|pod| pod.spec.requests());
+        let requests = objects
+            .pods_and_templates()
+            .flat_map(|pod| pod.spec.requests());
         let most_requested = Amounts::from_iter(requests.into_grouping_map().max());
-        for (position, node) in cluster.nodes.iter_mut().enumerate().filter(|(_, node)| node.is_ready) {
-            let ports = most_requested.keys().filter(|resource| resource.starts_with(PORT));
-            node.amounts.extend(ports.map(|port| (port.clone(), Quantity::ONE)));
+        for (position, node) in cluster
+            .nodes
+            .iter_mut()
+            .enumerate()
+            .filter(|(_, node)| node.is_ready)
+        {
+            let ports = most_requested
+                .keys()
+                .filter(|resource| resource.starts_with(PORT));
+            node.amounts
+                .extend(ports.map(|port| (port.clone(), Quantity::ONE)));
             cluster.positions.insert(node.name, position);
         }
         // Beside what pods request: cores, memory and pods, and what nodes have of their own kinds, such as GPUs.
-        let offered = cluster.nodes.iter().flat_map(|node| node.amounts.keys()).unique();
+        let offered = cluster
+            .nodes
+            .iter()
+            .flat_map(|node| node.amounts.keys())
+            .unique();
         let offered = offered.filter(|name| {
             USUAL_RESOURCES.contains(&name.as_str()) || (name.contains('/') && cluster.has(name))
         });
-        cluster.resources = names(offered.chain(most_requested.keys()).map(String::as_str).collect(), &[]);
+        cluster.resources = names(
+            offered
+                .chain(most_requested.keys())
+                .map(String::as_str)
+                .collect(),
+            &[],
+        );
         // A request may be a typo, so it counts only for what no node has.
-        let only_requested = most_requested.iter().filter(|(resource, _)| !cluster.has(resource));
-        let amounts = cluster.nodes.iter().flat_map(|node| &node.amounts).chain(only_requested);
-        let in_bytes =
-            amounts.filter(|(resource, amount)| is_bytes(resource, **amount)).map(|(resource, _)| resource);
+        let only_requested = most_requested
+            .iter()
+            .filter(|(resource, _)| !cluster.has(resource));
+        let amounts = cluster
+            .nodes
+            .iter()
+            .flat_map(|node| &node.amounts)
+            .chain(only_requested);
+        let in_bytes = amounts
+            .filter(|(resource, amount)| is_bytes(resource, **amount))
+            .map(|(resource, _)| resource);
         cluster.in_bytes = in_bytes.unique().cloned().collect();
         let taken = cluster.resources.values().map(String::as_str).collect_vec();
         cluster.labels = names(cluster.useful_labels(objects), &taken);
@@ -177,9 +295,12 @@ impl<'o> Cluster<'o> {
 
     /// Labels that pods ask for, zones and regions, and those that divide the nodes into groups.
     fn useful_labels(&self, objects: &Objects) -> BTreeSet<&str> {
-        let asked = objects.pods_and_templates().flat_map(|pod| pod.spec.labels_of_nodes());
+        let asked = objects
+            .pods_and_templates()
+            .flat_map(|pod| pod.spec.labels_of_nodes());
         let asked: BTreeSet<&str> = asked.map(String::as_str).collect();
-        let only_old: BTreeSet<&String> = self.nodes.iter().flat_map(Node::only_old_labels).collect();
+        let only_old: BTreeSet<&String> =
+            self.nodes.iter().flat_map(Node::only_old_labels).collect();
         let mut values: BTreeMap<&str, Vec<&String>> = BTreeMap::new();
         for (label, value) in self.nodes.iter().flat_map(|node| &node.labels) {
             values.entry(label).or_default().push(value);
@@ -197,7 +318,10 @@ impl<'o> Cluster<'o> {
     /// Tells of annotations that look like requests: some schedulers beside that of Kubernetes count them.
     fn notice_annotations(&self, objects: &Objects, notices: &mut Vec<String>) {
         let mut like_requests: IndexMap<&String, (&String, usize)> = IndexMap::new();
-        for Object { metadata, place, .. } in objects.pods_and_templates() {
+        for Object {
+            metadata, place, ..
+        } in objects.pods_and_templates()
+        {
             for (name, value) in &metadata.annotations {
                 let is_resource = self.resources.contains_key(name) || short(name).contains("gpu");
                 if is_resource && Quantity::parse(value).is_some() {
@@ -206,17 +330,27 @@ impl<'o> Cluster<'o> {
             }
         }
         for (name, (place, count)) in like_requests {
-            let more = if count == 1 { String::new() } else { format!(", here and in {} more", count - 1) };
+            let more = if count == 1 {
+                String::new()
+            } else {
+                format!(", here and in {} more", count - 1)
+            };
             let advice = "Kubernetes does not count it; if your scheduler does, add it to `demand`";
-            notices.push(format!("{place}: the annotation {name} looks like a request{more}. {advice}"));
+            notices.push(format!(
+                "{place}: the annotation {name} looks like a request{more}. {advice}"
+            ));
         }
     }
 
     /// Tells of nodes that a choice by the present name of a label would miss.
     fn notice_old_labels(&self, notices: &mut Vec<String>) {
-        let old = self.nodes.iter().flat_map(|node| node.only_old_labels().map(|label| (label, node.name)));
-        for (label, node) in
-            old.unique_by(|(label, _)| *label).filter(|(label, _)| self.labels.contains_key(current(label)))
+        let old = self
+            .nodes
+            .iter()
+            .flat_map(|node| node.only_old_labels().map(|label| (label, node.name)));
+        for (label, node) in old
+            .unique_by(|(label, _)| *label)
+            .filter(|(label, _)| self.labels.contains_key(current(label)))
         {
             let present = current(label);
             notices.push(format!(
@@ -232,8 +366,16 @@ impl<'o> Cluster<'o> {
 
     /// The same or, if no node has the label, a name that stands for nothing else.
     pub fn name_of(&self, label: &str) -> String {
-        let taken = self.labels.values().chain(self.resources.values()).map(String::as_str).collect_vec();
-        self.attribute(label).map_or_else(|| names([label].into(), &taken)[label].clone(), str::to_owned)
+        let taken = self
+            .labels
+            .values()
+            .chain(self.resources.values())
+            .map(String::as_str)
+            .collect_vec();
+        self.attribute(label).map_or_else(
+            || names([label].into(), &taken)[label].clone(),
+            str::to_owned,
+        )
     }
 
     /// The position of the node on which a pod runs, if that node is there and ready.
@@ -243,12 +385,17 @@ impl<'o> Cluster<'o> {
 
     /// The same, unless the pod has lost its room there.
     pub fn runs(&self, pod: &Pod) -> Option<usize> {
-        self.node_of(&pod.spec).filter(|_| !self.preempted.contains(&pod.number))
+        self.node_of(&pod.spec)
+            .filter(|_| !self.preempted.contains(&pod.number))
     }
 
     /// Whether any node has some of a resource.
     pub fn has(&self, resource: &str) -> bool {
-        self.nodes.iter().any(|node| node.amounts.get(resource).is_some_and(|amount| amount.0 > 0))
+        self.nodes.iter().any(|node| {
+            node.amounts
+                .get(resource)
+                .is_some_and(|amount| amount.0 > 0)
+        })
     }
 
     /// Whether something holds, for each node.
@@ -262,14 +409,23 @@ impl<'o> Cluster<'o> {
     /// would make a scenario too large to read.
     pub fn mark(&mut self, name: &str, nodes: &[bool]) -> String {
         let prefix = name.split_once(':').map_or(name, |(prefix, _)| prefix);
-        let key = (prefix.to_owned(), nodes.iter().positions(|holds| *holds).collect_vec());
+        let key = (
+            prefix.to_owned(),
+            nodes.iter().positions(|holds| *holds).collect_vec(),
+        );
         if let Some(known) = self.marks.get(&key) {
             return known.clone();
         }
-        let mut names = [name.to_owned()].into_iter().chain((2..).map(|number| format!("{name}-{number}")));
-        let name = names.find(|name| self.mark_names.insert(name.clone())).expect("there are many numbers");
+        let mut names = [name.to_owned()]
+            .into_iter()
+            .chain((2..).map(|number| format!("{name}-{number}")));
+        let name = names
+            .find(|name| self.mark_names.insert(name.clone()))
+            .expect("there are many numbers");
         for node in &key.1 {
-            self.nodes[*node].marks.push((name.clone(), "true".to_owned()));
+            self.nodes[*node]
+                .marks
+                .push((name.clone(), "true".to_owned()));
         }
         self.marks.insert(key, name.clone());
         name
@@ -296,11 +452,19 @@ pub(super) fn short(name: &str) -> &str {
 /// For each full name the short one where that is clear and not taken, otherwise the full one. The old name of a label gives way to the present one.
 pub(super) fn names(full: BTreeSet<&str>, taken: &[&str]) -> BTreeMap<String, String> {
     let is_current = |name: &str| current(name) == name || !full.contains(current(name));
-    let uses = full.iter().filter(|name| is_current(name)).map(|name| short(name)).counts();
+    let uses = full
+        .iter()
+        .filter(|name| is_current(name))
+        .map(|name| short(name))
+        .counts();
     let shown = |name: &str| match short(name) {
-        brief if is_current(name) && uses[brief] == 1 && !taken.contains(&brief) => brief.to_owned(),
+        brief if is_current(name) && uses[brief] == 1 && !taken.contains(&brief) => {
+            brief.to_owned()
+        }
         _ if taken.contains(&name) => format!("label:{name}"),
         _ => name.to_owned(),
     };
-    full.iter().map(|name| ((*name).to_owned(), shown(name))).collect()
+    full.iter()
+        .map(|name| ((*name).to_owned(), shown(name)))
+        .collect()
 }

@@ -7,7 +7,9 @@ use std::fmt::Display;
 
 use huddle_problem::diagnostic::{TextPosition, quoted};
 use serde::de::value::{MapDeserializer, SeqDeserializer};
-use serde::de::{self, DeserializeOwned, Deserializer, Expected, IntoDeserializer, Unexpected, Visitor};
+use serde::de::{
+    self, DeserializeOwned, Deserializer, Expected, IntoDeserializer, Unexpected, Visitor,
+};
 use serde::{Deserialize, forward_to_deserialize_any};
 use serde_json::value::RawValue;
 
@@ -26,7 +28,11 @@ pub(super) struct Mismatch {
 
 impl Mismatch {
     pub fn new(place: Option<TextPosition>, message: String) -> Self {
-        Self { place, field: String::new(), message }
+        Self {
+            place,
+            field: String::new(),
+            message,
+        }
     }
 }
 
@@ -77,7 +83,11 @@ impl Head<'_> {
     /// For a list, what its items are if they do not say so, as in a `DeploymentList` from the API.
     fn of_items(self) -> Option<Self> {
         let kind = self.kind.strip_suffix("List")?;
-        Some(if kind.is_empty() { Self::default() } else { Self { kind, ..self } })
+        Some(if kind.is_empty() {
+            Self::default()
+        } else {
+            Self { kind, ..self }
+        })
     }
 }
 
@@ -90,34 +100,58 @@ impl Document<'_> {
     /// The object that it describes. Keys without a value count as missing.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, Mismatch> {
         let text = match self.body {
-            Body::Tree(node) => return T::deserialize(Located { node, step: String::new() }),
+            Body::Tree(node) => {
+                return T::deserialize(Located {
+                    node,
+                    step: String::new(),
+                });
+            }
             Body::Json(text) => text,
         };
         // Only the tree knows where a mistake is.
         serde_json::from_str(text).or_else(|_| {
-            let nodes =
-                tree::parse_all(text).map_err(|error| Mismatch::new(Some(self.place), error.message))?;
-            let node =
-                nodes.first().ok_or_else(|| Mismatch::new(Some(self.place), "this is empty".to_owned()))?;
+            let nodes = tree::parse_all(text)
+                .map_err(|error| Mismatch::new(Some(self.place), error.message))?;
+            let node = nodes
+                .first()
+                .ok_or_else(|| Mismatch::new(Some(self.place), "this is empty".to_owned()))?;
             let in_file = |TextPosition { line, column }| TextPosition {
                 line: line + self.place.line - 1,
-                column: if line == 1 { column + self.place.column - 1 } else { column },
+                column: if line == 1 {
+                    column + self.place.column - 1
+                } else {
+                    column
+                },
             };
-            let read = T::deserialize(Located { node, step: String::new() });
-            read.map_err(|mismatch| Mismatch { place: mismatch.place.map(in_file), ..mismatch })
+            let read = T::deserialize(Located {
+                node,
+                step: String::new(),
+            });
+            read.map_err(|mismatch| Mismatch {
+                place: mismatch.place.map(in_file),
+                ..mismatch
+            })
         })
     }
 }
 
 /// Calls `keep` for each object of a text, and returns all that is wrong.
-pub(super) fn visit(text: &str, mut keep: impl FnMut(Document) -> Result<(), Mismatch>) -> Vec<Mismatch> {
+pub(super) fn visit(
+    text: &str,
+    mut keep: impl FnMut(Document) -> Result<(), Mismatch>,
+) -> Vec<Mismatch> {
     if let Some(documents) = in_json(text) {
-        return documents.into_iter().filter_map(|document| keep(document).err()).collect();
+        return documents
+            .into_iter()
+            .filter_map(|document| keep(document).err())
+            .collect();
     }
     match tree::parse_all(text) {
         Ok(nodes) => {
             let documents = nodes.iter().flat_map(|node| in_tree(node, Head::default()));
-            documents.filter_map(|document| document.and_then(&mut keep).err()).collect()
+            documents
+                .filter_map(|document| document.and_then(&mut keep).err())
+                .collect()
         }
         Err(SyntaxError { place, message }) if message.starts_with(tree::TOO_LARGE) => {
             vec![Mismatch::new(
@@ -132,25 +166,46 @@ pub(super) fn visit(text: &str, mut keep: impl FnMut(Document) -> Result<(), Mis
 /// An object, or those of a list. For `of_list`, see [`Head::of_items`].
 fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mismatch>> {
     let value = |key| node.get(key).map(|value| &value.content);
-    let text =
-        |key, otherwise| if let Some(Content::Text(text)) = value(key) { text.as_str() } else { otherwise };
-    let head = Head { version: text("apiVersion", of_list.version), kind: text("kind", of_list.kind) };
+    let text = |key, otherwise| {
+        if let Some(Content::Text(text)) = value(key) {
+            text.as_str()
+        } else {
+            otherwise
+        }
+    };
+    let head = Head {
+        version: text("apiVersion", of_list.version),
+        kind: text("kind", of_list.kind),
+    };
     match (head.of_items(), value("items")) {
         _ if node.content == Content::Null => Vec::new(),
-        _ if let Some((second, _)) = node.entries().iter().filter(|(key, _)| key.text == "kind").nth(1) => {
+        _ if let Some((second, _)) = node
+            .entries()
+            .iter()
+            .filter(|(key, _)| key.text == "kind")
+            .nth(1) =>
+        {
             let message =
                 "a second `kind` follows in the same document; put a line `---` between two objects or lists"
                     .to_owned();
             vec![Err(Mismatch::new(Some(second.mark.place()), message))]
         }
         _ if head.kind.is_empty() => {
-            let message = format!("expected a Kubernetes object with a `kind`, found {}", node.describe());
+            let message = format!(
+                "expected a Kubernetes object with a `kind`, found {}",
+                node.describe()
+            );
             vec![Err(Mismatch::new(Some(node.mark.place()), message))]
         }
-        (Some(of_list), Some(Content::List(items))) => {
-            items.iter().flat_map(|item| in_tree(item, of_list)).collect()
-        }
-        _ => vec![Ok(Document { head, place: node.mark.place(), body: Body::Tree(node) })],
+        (Some(of_list), Some(Content::List(items))) => items
+            .iter()
+            .flat_map(|item| in_tree(item, of_list))
+            .collect(),
+        _ => vec![Ok(Document {
+            head,
+            place: node.mark.place(),
+            body: Body::Tree(node),
+        })],
     }
 }
 
@@ -165,15 +220,24 @@ pub(super) fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
     }
     impl<'t> Outline<'t> {
         fn head(&self, of_list: Head<'t>) -> Head<'t> {
-            Head { version: self.version.unwrap_or(of_list.version), kind: self.kind.unwrap_or(of_list.kind) }
+            Head {
+                version: self.version.unwrap_or(of_list.version),
+                kind: self.kind.unwrap_or(of_list.kind),
+            }
         }
     }
-    let (mut documents, mut place, mut counted) = (Vec::new(), TextPosition { line: 1, column: 1 }, 0);
+    let (mut documents, mut place, mut counted) =
+        (Vec::new(), TextPosition { line: 1, column: 1 }, 0);
     let mut add = |head, object| {
         let start = str::as_ptr(object).addr() - text.as_ptr().addr();
         (place, counted) = (after(place, &text[counted..start]), start);
-        documents.push(Document { head, place, body: Body::Json(object) });
-        (object.starts_with('{') && !head.kind.is_empty() && head.of_items().is_none()).then_some(())
+        documents.push(Document {
+            head,
+            place,
+            body: Body::Json(object),
+        });
+        (object.starts_with('{') && !head.kind.is_empty() && head.of_items().is_none())
+            .then_some(())
     };
     let mut rest = text.trim_start();
     while rest.starts_with('{') {
@@ -200,7 +264,10 @@ fn after(place: TextPosition, text: &str) -> TextPosition {
             line: place.line + lines.bytes().filter(|byte| *byte == b'\n').count() + 1,
             column: last.chars().count() + 1,
         },
-        None => TextPosition { column: place.column + text.chars().count(), ..place },
+        None => TextPosition {
+            column: place.column + text.chars().count(),
+            ..place
+        },
     }
 }
 
@@ -228,20 +295,29 @@ impl<'n> Deserializer<'n> for Located<'n> {
         let read = match &self.node.content {
             Content::Null => visitor.visit_unit(),
             Content::Boolean(flag) => visitor.visit_bool(*flag),
-            Content::Integer(number) if let Ok(number) = i64::try_from(*number) => visitor.visit_i64(number),
+            Content::Integer(number) if let Ok(number) = i64::try_from(*number) => {
+                visitor.visit_i64(number)
+            }
             Content::Integer(number) => visitor.visit_f64(*number as f64),
-            Content::Float(number) if *number == *number as i32 as f64 => visitor.visit_i64(*number as i64),
+            Content::Float(number) if *number == *number as i32 as f64 => {
+                visitor.visit_i64(*number as i64)
+            }
             Content::Float(number) => visitor.visit_f64(*number),
             Content::Text(text) => visitor.visit_borrowed_str(text),
             Content::List(items) => {
-                let item = |(position, node)| Located { node, step: format!("[{position}]") };
+                let item = |(position, node)| Located {
+                    node,
+                    step: format!("[{position}]"),
+                };
                 visitor.visit_seq(SeqDeserializer::new(items.iter().enumerate().map(item)))
             }
             Content::Map(entries) => {
                 // Helm charts often repeat a key, and for `kubectl` the last one counts. At the top, it is a sign of two objects without `---`.
                 let is_last = |position: usize| {
                     let later = || {
-                        entries[position + 1..].iter().any(|(key, _)| key.text == entries[position].0.text)
+                        entries[position + 1..]
+                            .iter()
+                            .any(|(key, _)| key.text == entries[position].0.text)
                     };
                     self.step.is_empty() || entries.len() > MOST_FIELDS || !later()
                 };
@@ -251,15 +327,32 @@ impl<'n> Deserializer<'n> for Located<'n> {
                     .filter(|(position, _)| is_last(*position))
                     .map(|(_, entry)| entry);
                 let given = given.filter(|(_, value)| value.content != Content::Null);
-                let given =
-                    given.map(|(key, node)| (&*key.text, Located { node, step: format!(".{}", key.text) }));
+                let given = given.map(|(key, node)| {
+                    (
+                        &*key.text,
+                        Located {
+                            node,
+                            step: format!(".{}", key.text),
+                        },
+                    )
+                });
                 visitor.visit_map(MapDeserializer::new(given))
             }
         };
-        read.map_err(|Mismatch { place, field, message }| {
-            let place = place.or(Some(self.node.mark.place()));
-            Mismatch { place, field: self.step + &field, message }
-        })
+        read.map_err(
+            |Mismatch {
+                 place,
+                 field,
+                 message,
+             }| {
+                let place = place.or(Some(self.node.mark.place()));
+                Mismatch {
+                    place,
+                    field: self.step + &field,
+                    message,
+                }
+            },
+        )
     }
 
     /// `kubectl` reads YAML 1.1, which has more words for these.
@@ -294,7 +387,12 @@ mod tests {
 
     fn seen(document: Document) -> (String, String, TextPosition, serde_json::Value) {
         let Head { version, kind } = document.head;
-        (version.to_owned(), kind.to_owned(), document.place, document.read().unwrap())
+        (
+            version.to_owned(),
+            kind.to_owned(),
+            document.place,
+            document.read().unwrap(),
+        )
     }
 
     #[test]
@@ -304,36 +402,63 @@ mod tests {
                 r#""kind": "List""#,
                 r#""items": [{"kind": "Node", "ü": 1}, {"apiVersion": "v2", "kind": "Pod"}]"#,
             ],
-            [r#""kind": "PodList""#, r#""items": [{"spec": {}}, {"kind": "Node"}]"#],
+            [
+                r#""kind": "PodList""#,
+                r#""items": [{"spec": {}}, {"kind": "Node"}]"#,
+            ],
         ] {
-            let keys = [kind, items, r#""apiVersion": "v1""#, r#""metadata": {"a": {}}"#];
+            let keys = [
+                kind,
+                items,
+                r#""apiVersion": "v1""#,
+                r#""metadata": {"a": {}}"#,
+            ];
             for keys in keys.into_iter().permutations(keys.len()) {
                 let text = format!("\n {{{}}}\n", keys.join(",\n  "));
                 let tree = tree::parse_all(&text).unwrap();
-                let expected =
-                    in_tree(&tree[0], Head::default()).into_iter().flatten().map(seen).collect_vec();
+                let expected = in_tree(&tree[0], Head::default())
+                    .into_iter()
+                    .flatten()
+                    .map(seen)
+                    .collect_vec();
                 assert_eq!(expected.len(), 2);
-                assert_eq!(in_json(&text).unwrap().into_iter().map(seen).collect_vec(), expected);
+                assert_eq!(
+                    in_json(&text).unwrap().into_iter().map(seen).collect_vec(),
+                    expected
+                );
             }
         }
     }
 
     #[test]
     fn a_list_without_a_kind_or_with_two_is_left_to_the_tree() {
-        let [kind, items] = [r#""kind": "List""#, r#""items": [{"kind": "Node"}, {"kind": "Pod"}]"#];
+        let [kind, items] = [
+            r#""kind": "List""#,
+            r#""items": [{"kind": "Node"}, {"kind": "Pod"}]"#,
+        ];
         let objects = |keys: &[&str]| {
             in_json(&format!(r#"{{"apiVersion": "v1", {}}}"#, keys.join(", "))).map(|all| all.len())
         };
-        assert_eq!([objects(&[items]), objects(&[kind, items, kind])], [None; 2]);
+        assert_eq!(
+            [objects(&[items]), objects(&[kind, items, kind])],
+            [None; 2]
+        );
     }
 
     #[test]
     fn a_list_in_json_with_a_mistake_is_refused() {
         let mistakes = |items: &str| {
             let items = items.replace("POD", r#"{"kind": "Pod"}"#);
-            visit(&format!(r#"{{"apiVersion": "v1", "items": [{items}], "kind": "List"}}"#), |_| Ok(())).len()
+            visit(
+                &format!(r#"{{"apiVersion": "v1", "items": [{items}], "kind": "List"}}"#),
+                |_| Ok(()),
+            )
+            .len()
         };
         assert_eq!(mistakes("POD, POD"), 0);
-        assert_eq!(["POD POD", "POD,, POD", "POD, {}", r#"["v1", "Pod", []]"#].map(mistakes), [1; 4]);
+        assert_eq!(
+            ["POD POD", "POD,, POD", "POD, {}", r#"["v1", "Pod", []]"#].map(mistakes),
+            [1; 4]
+        );
     }
 }

@@ -16,7 +16,9 @@ use super::budgets;
 use super::cluster::{Cluster, NOT_READY, UNREACHABLE};
 use super::object::{Object, PORT, Pod, PodSpec, StatusCondition, Taint};
 use super::objects::{Identity, Objects, identity};
-use super::owners::{self, Family, families, is_ordered, misplaced, ordinal, without_effect, without_hash};
+use super::owners::{
+    self, Family, families, is_ordered, misplaced, ordinal, without_effect, without_hash,
+};
 use super::quantity::{Amounts, Quantity, combined};
 use super::volumes::{Claimant, DISK, Reach, Volumes};
 use crate::directory::{Owner, awaits};
@@ -105,10 +107,15 @@ pub(super) fn gather<'o>(
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
-    let (mut families, selected, scaled) =
-        (families(objects), selected_labels(objects, interest), autoscalers(objects));
+    let (mut families, selected, scaled) = (
+        families(objects),
+        selected_labels(objects, interest),
+        autoscalers(objects),
+    );
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
-    families.values_mut().for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
+    families
+        .values_mut()
+        .for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
     for (owner, family) in &mut families {
         settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
     }
@@ -117,18 +124,30 @@ pub(super) fn gather<'o>(
     }
     notices.splice(..0, misplaced(objects).or_else(|| without_effect(objects)));
     notices.extend(displaced(objects, cluster));
-    let is_single =
-        |([kind, ..], family): &(&Identity, &Family)| kind == "Pod" && family.model().spec.is_bound();
+    let is_single = |([kind, ..], family): &(&Identity, &Family)| {
+        kind == "Pod" && family.model().spec.is_bound()
+    };
     if let Some(([.., name], family)) = families.iter().find(is_single) {
-        notices
-            .push(format!("{}: pods without a controller, such as {name}, {RETURN}", family.model().place));
+        notices.push(format!(
+            "{}: pods without a controller, such as {name}, {RETURN}",
+            family.model().place
+        ));
     }
     let mut workload = Workload::default();
     let mut unplaced = place_fixed(&families, objects, cluster, &mut workload, notices);
     let [running, replaced] = [false, true].map(|is_replaced| {
-        let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
-        let moved = families.values().filter(|_| is_replaced).flat_map(|it| &it.moved);
-        pods.chain(moved).copied().filter(|pod| cluster.runs(pod).is_some()).collect_vec()
+        let pods = families
+            .values()
+            .filter(|it| it.is_replaced == is_replaced)
+            .flat_map(|it| &it.pods);
+        let moved = families
+            .values()
+            .filter(|_| is_replaced)
+            .flat_map(|it| &it.moved);
+        pods.chain(moved)
+            .copied()
+            .filter(|pod| cluster.runs(pod).is_some())
+            .collect_vec()
     });
     let mut volumes = Volumes::new(&running, &replaced, objects);
     let Workload { kinds, fixed, .. } = &mut workload;
@@ -139,9 +158,18 @@ pub(super) fn gather<'o>(
                 continue;
             }
             let unplaced = unplaced.remove(owner).unwrap_or_default();
-            kinds.extend(kinds_of(&family, owner, (number, 0), unplaced, &selected, cluster));
+            kinds.extend(kinds_of(
+                &family,
+                owner,
+                (number, 0),
+                unplaced,
+                &selected,
+                cluster,
+            ));
             // Those that wait are like any other pods. Their affinity names their node.
-            family.pods.retain(|pod| !pod.spec.is_bound() && !family.is_replaced);
+            family
+                .pods
+                .retain(|pod| !pod.spec.is_bound() && !family.is_replaced);
             (family.controller, family.wanted) = (None, 0);
             if family.pods.is_empty() {
                 continue;
@@ -150,23 +178,37 @@ pub(super) fn gather<'o>(
         enter_losses(owner, &mut family, objects, cluster);
         let wanted = family.wanted;
         // Without `replicas`, something else may have scaled it.
-        let is_given = family.controller.is_some_and(|it| it.spec.replicas.is_some());
-        let scale = if is_given || kind == "Pod" { wanted } else { wanted.max(family.pods.len()) };
+        let is_given = family
+            .controller
+            .is_some_and(|it| it.spec.replicas.is_some());
+        let scale = if is_given || kind == "Pod" {
+            wanted
+        } else {
+            wanted.max(family.pods.len())
+        };
         if !is_fixed(kind) {
-            notices.extend(about_template(&family, name).map(|it| format!("{}: {it}", family.model().place)));
+            notices.extend(
+                about_template(&family, name).map(|it| format!("{}: {it}", family.model().place)),
+            );
         }
         // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
             family.controller.take_if(|it| it.spec.paused == Some(true));
         }
-        let with_next = interest == Interest::More(without_hash(name, family.model()).unwrap_or(name))
-            || family.pods.iter().any(|pod| interest == Interest::More(&pod.metadata.name));
+        let with_next = interest
+            == Interest::More(without_hash(name, family.model()).unwrap_or(name))
+            || family
+                .pods
+                .iter()
+                .any(|pod| interest == Interest::More(&pod.metadata.name));
         let mut replicas = replicas((owner, &family), with_next, objects, cluster, &mut volumes);
         // Other questions are about what happens once such a node is gone, unless the cluster has tried to replace the pod.
         let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
             _ if *state != State::Made => false,
             Interest::Waiting(_) => {
-                (kind == "StatefulSet" || family.waits_for_old_pods(kind) || is_never_evicted(pod, objects))
+                (kind == "StatefulSet"
+                    || family.waits_for_old_pods(kind)
+                    || is_never_evicted(pod, objects))
                     && is_on_silent_node(pod, objects, cluster)
             }
             _ => kind == "StatefulSet" && is_stuck(pod, objects, cluster),
@@ -176,17 +218,35 @@ pub(super) fn gather<'o>(
             .filter(is_held)
             .for_each(|it| it.reach.held = Some(awaits(&it.pod.spec.node_name)));
         // Without a template, more pods are like the one that is named.
-        let is_named =
-            |it: &Replica| family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name);
-        replicas.iter_mut().for_each(|it| it.is_model |= is_named(it));
-        let made = kinds_of(&family, owner, (number, scale), replicas, &selected, cluster);
-        notices.extend(differences(&family, owner, with_next, &made, &selected, cluster));
+        let is_named = |it: &Replica| {
+            family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name)
+        };
+        replicas
+            .iter_mut()
+            .for_each(|it| it.is_model |= is_named(it));
+        let made = kinds_of(
+            &family,
+            owner,
+            (number, scale),
+            replicas,
+            &selected,
+            cluster,
+        );
+        notices.extend(differences(
+            &family, owner, with_next, &made, &selected, cluster,
+        ));
         kinds.extend(made);
     }
     volumes.finish(cluster, notices);
     // Ports that only pods on each node need are taken, and nobody else asks for them.
-    let is_asked = |resource: &str| kinds.iter().any(|kind| kind.requests.contains_key(resource));
-    cluster.resources.retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
+    let is_asked = |resource: &str| {
+        kinds
+            .iter()
+            .any(|kind| kind.requests.contains_key(resource))
+    };
+    cluster
+        .resources
+        .retain(|resource, _| !resource.starts_with(PORT) || is_asked(resource));
     budgets::keep(objects, kinds, fixed, notices);
     notices.extend(make_room(kinds, cluster));
     name_apart(kinds);
@@ -203,21 +263,32 @@ fn place_fixed<'o>(
 ) -> HashMap<Identity, Vec<Replica<'o>>> {
     let (on_each_node, movable): (Vec<_>, Vec<_>) =
         families.iter().partition(|([kind, ..], _)| is_fixed(kind));
-    let movable = movable.iter().filter(|(_, it)| !it.is_replaced).flat_map(|(_, it)| &it.pods);
-    let mut others = movable.filter_map(|pod| Some((cluster.node_of(&pod.spec)?, *pod))).into_group_map();
+    let movable = movable
+        .iter()
+        .filter(|(_, it)| !it.is_replaced)
+        .flat_map(|(_, it)| &it.pods);
+    let mut others = movable
+        .filter_map(|pod| Some((cluster.node_of(&pod.spec)?, *pod)))
+        .into_group_map();
     let bound = objects.pods.values().filter(|pod| !pod.has_ended());
-    bound.filter_map(|pod| cluster.node_of(&pod.spec)).for_each(|node| _ = others.entry(node).or_default());
+    bound
+        .filter_map(|pod| cluster.node_of(&pod.spec))
+        .for_each(|node| _ = others.entry(node).or_default());
     // Those that run keep their room. Where it is short, those of a higher priority get the rest.
-    let mut all =
-        on_each_node.into_iter().map(|(owner, it)| (owner, it, keep_running(it, cluster))).collect_vec();
+    let mut all = on_each_node
+        .into_iter()
+        .map(|(owner, it)| (owner, it, keep_running(it, cluster)))
+        .collect_vec();
     all.sort_by_key(|(_, family, _)| Reverse(family.model().spec.priority.unwrap_or(0)));
     let mut waiting = HashMap::new();
     for (owner @ [kind, namespace, name], family, mut placed) in all {
         let (open, unplaced) = add_missing((owner, family), &others, objects, cluster, notices);
         placed.extend(open.into_iter().map(|node| (family.model(), node)));
         if kind == "DaemonSet" && !placed.is_empty() {
-            daemons
-                .insert(format!("daemonset/{name} -n {namespace}"), placed.iter().map(|it| it.1).collect());
+            daemons.insert(
+                format!("daemonset/{name} -n {namespace}"),
+                placed.iter().map(|it| it.1).collect(),
+            );
         }
         let traits = |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels);
         let runs = placed.chunk_by(|one, other| traits(one.0) == traits(other.0));
@@ -240,13 +311,20 @@ fn settle_number(
     // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
     let limits = limits.filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
     // After a manifest, it goes back to as many pods as there are now.
-    let needed = if family.saved.is_some() { own.max(family.pods.len()) } else { own };
+    let needed = if family.saved.is_some() {
+        own.max(family.pods.len())
+    } else {
+        own
+    };
     family.wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
     if family.wanted != own && !family.is_written() {
         let wanted = family.wanted;
         notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
     }
-    let before = family.saved.filter(|_| kind != "CronJob").map_or(own, |saved| owners::wanted(kind, saved));
+    let before = family
+        .saved
+        .filter(|_| kind != "CronJob")
+        .map_or(own, |saved| owners::wanted(kind, saved));
     if family.wanted < before && !family.is_replaced {
         let surplus = family.surplus(kind, before, |pod| is_on_silent_node(pod, objects, cluster));
         notices.extend(surplus.first().map(|first| {
@@ -267,26 +345,55 @@ fn enter_losses<'o>(
 ) {
     let waits_for_old_pods = family.waits_for_old_pods(kind);
     // A StatefulSet cannot make a pod while another one has its name.
-    let numbers = if kind == "StatefulSet" { family.ordinals() } else { 0..0 };
-    let namesakes =
-        numbers.filter_map(|it| objects.pods.get(&identity("Pod", namespace, &format!("{name}-{it}"))));
-    family.pods.extend(namesakes.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
+    let numbers = if kind == "StatefulSet" {
+        family.ordinals()
+    } else {
+        0..0
+    };
+    let namesakes = numbers.filter_map(|it| {
+        objects
+            .pods
+            .get(&identity("Pod", namespace, &format!("{name}-{it}")))
+    });
+    family
+        .pods
+        .extend(namesakes.filter(|pod| !pod.has_ended() && is_stuck(pod, objects, cluster)));
     // A Job that waits for its old pods counts them only when they have ended.
     let awaited = family.terminating().filter(|_| waits_for_old_pods);
-    let (stuck, ending): (Vec<_>, Vec<_>) = awaited.partition(|pod| is_stuck(pod, objects, cluster));
+    let (stuck, ending): (Vec<_>, Vec<_>) =
+        awaited.partition(|pod| is_stuck(pod, objects, cluster));
     family.pods.extend(stuck);
-    family.stranded = family.pods.iter().filter(|pod| is_stranded(pod, cluster)).count() + ending.len();
+    family.stranded = family
+        .pods
+        .iter()
+        .filter(|pod| is_stranded(pod, cluster))
+        .count()
+        + ending.len();
 }
 
 /// For the target of each autoscaler: the fewest and the most pods, and whether it is able to scale.
 fn autoscalers(objects: &Objects) -> HashMap<Identity, (usize, usize, bool)> {
-    let cannot_scale = |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
-    let autoscalers = objects.autoscalers.values().map(|Object { metadata, spec, status, .. }| {
-        let (target, least) = (&spec.scale_target_ref, spec.min_replicas.map_or(1, usize::from));
-        let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
-        let is_able = !status.conditions.iter().any(cannot_scale);
-        (identity(&target.kind, metadata.namespace(), &target.name), (least, most, is_able))
-    });
+    let cannot_scale =
+        |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
+    let autoscalers = objects.autoscalers.values().map(
+        |Object {
+             metadata,
+             spec,
+             status,
+             ..
+         }| {
+            let (target, least) = (
+                &spec.scale_target_ref,
+                spec.min_replicas.map_or(1, usize::from),
+            );
+            let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
+            let is_able = !status.conditions.iter().any(cannot_scale);
+            (
+                identity(&target.kind, metadata.namespace(), &target.name),
+                (least, most, is_able),
+            )
+        },
+    );
     autoscalers.collect()
 }
 
@@ -298,12 +405,21 @@ fn selected_labels<'o>(
     let mut selected = objects.selected_labels();
     if let Interest::Waiting(selector) = interest {
         let words = selector.split([',', '=', '!', ' ', '(', ')']).collect_vec();
-        let is_named =
-            |key: &str| words.iter().any(|word| key == *word || key.rsplit('/').next() == Some(word));
-        for (key, value) in
-            objects.pods.values().flat_map(|pod| &pod.metadata.labels).filter(|(key, _)| is_named(key))
+        let is_named = |key: &str| {
+            words
+                .iter()
+                .any(|word| key == *word || key.rsplit('/').next() == Some(word))
+        };
+        for (key, value) in objects
+            .pods
+            .values()
+            .flat_map(|pod| &pod.metadata.labels)
+            .filter(|(key, _)| is_named(key))
         {
-            selected.entry(key).or_default().extend(words.contains(&value.as_str()).then_some(value));
+            selected
+                .entry(key)
+                .or_default()
+                .extend(words.contains(&value.as_str()).then_some(value));
         }
     }
     selected
@@ -326,7 +442,9 @@ fn replicas<'o>(
     volumes: &mut Volumes,
 ) -> Vec<Replica<'o>> {
     let (pods, wanted, model) = (&family.pods, family.wanted, family.model());
-    let claims = family.controller.map_or(&[][..], |controller| &controller.spec.volume_claim_templates);
+    let claims = family.controller.map_or(&[][..], |controller| {
+        &controller.spec.volume_claim_templates
+    });
     let bound = family.all_pods().filter(|pod| pod.spec.is_bound());
     let some_run = bound.clone().next().is_some();
     let no_replacement = family.no_replacement(kind);
@@ -347,28 +465,55 @@ fn replicas<'o>(
             State::Made if is_stranded(pod, cluster) => no_replacement(pod, 0),
             State::Made if pod.spec.is_bound() => no_replacement(pod, 1),
             State::Made => pod.spec.rejected.clone(),
-            State::Wanted | State::Next => pod.spec.rejected.clone().or_else(|| family.no_more(kind)),
+            State::Wanted | State::Next => {
+                pod.spec.rejected.clone().or_else(|| family.no_more(kind))
+            }
         };
         // Another scheduler that has placed some of these pods will place more, but it has its reasons for those that wait.
         let waits = state == State::Made && !pod.spec.is_bound();
         // A StatefulSet makes each pod again from its template.
-        let next = if kind == "StatefulSet" && family.controller.is_some() && !waits { model } else { pod };
-        let scheduler = next.spec.other_scheduler().filter(|name| waits || !serving.contains(name));
+        let next = if kind == "StatefulSet" && family.controller.is_some() && !waits {
+            model
+        } else {
+            pod
+        };
+        let scheduler = next
+            .spec
+            .other_scheduler()
+            .filter(|name| waits || !serving.contains(name));
         reach.held = held(&pod.spec, scheduler).or(rejected).or(reach.held);
         let mut requests = demand(pod);
-        reach.takes.iter().for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
+        reach
+            .takes
+            .iter()
+            .for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
         // Other controllers replace a pod whose node is not ready.
         let stays = node.is_some()
             || (kind == "StatefulSet" && pod.spec.is_bound())
             || is_never_evicted(pod, objects);
         let is_ready = !stays || pod.is_ready();
         let budgets = match family.has_outdated_pods(kind) && !family.is_written() {
-            true => objects.budgets.values().positions(|budget| budgets::selects(budget, pod)).collect(),
+            true => objects
+                .budgets
+                .values()
+                .positions(|budget| budgets::selects(budget, pod))
+                .collect(),
             false => Vec::new(),
         };
-        Replica { pod, state, requests, node, reach, is_ready, budgets, is_model: state == State::Next }
+        Replica {
+            pod,
+            state,
+            requests,
+            node,
+            reach,
+            is_ready,
+            budgets,
+            is_model: state == State::Next,
+        }
     };
-    let is_in_order = family.controller.is_some_and(|controller| is_ordered(kind, controller));
+    let is_in_order = family
+        .controller
+        .is_some_and(|controller| is_ordered(kind, controller));
     let is_awaited = |pod: &Pod| is_in_order || family.wants(pod);
     // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also waits for one that it no longer wants.
     let stays = |pod: &&Pod| {
@@ -376,7 +521,10 @@ fn replicas<'o>(
             || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster) && is_awaited(pod)
     };
     let pods = pods.iter().copied().filter(stays).collect_vec();
-    let mut replicas = pods.iter().map(|pod| replica(pod, &pod.metadata.name, State::Made)).collect_vec();
+    let mut replicas = pods
+        .iter()
+        .map(|pod| replica(pod, &pod.metadata.name, State::Made))
+        .collect_vec();
     if family.controller.is_none() {
         return replicas;
     }
@@ -385,7 +533,9 @@ fn replicas<'o>(
     let free = names.filter(|name| pods.iter().all(|pod| pod.metadata.name != *name));
     let states = std::iter::repeat_n(State::Wanted, wanted.saturating_sub(pods.len()));
     let not_ready = replicas.iter().filter(|it| !it.is_ready && is_in_order);
-    let first_not_ready = not_ready.filter_map(|it| ordinal(&it.pod.metadata.name)).min();
+    let first_not_ready = not_ready
+        .filter_map(|it| ordinal(&it.pod.metadata.name))
+        .min();
     for (state, name) in states.chain(with_next.then_some(State::Next)).zip(free) {
         let mut missing = replica(model, &name, state);
         missing.is_ready = first_not_ready.is_none_or(|first| ordinal(&name) < Some(first));
@@ -402,15 +552,28 @@ fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
 
 /// Whether a pod is on a node that is not ready, and tolerates that without a limit.
 fn is_never_evicted(pod: &Pod, objects: &Objects) -> bool {
-    let node = objects.machines.get(&identity("Node", "default", &pod.spec.node_name));
-    let ready = node.and_then(|node| node.status.conditions.iter().find(|state| state.r#type == "Ready"));
+    let node = objects
+        .machines
+        .get(&identity("Node", "default", &pod.spec.node_name));
+    let ready = node.and_then(|node| {
+        node.status
+            .conditions
+            .iter()
+            .find(|state| state.r#type == "Ready")
+    });
     let key = match ready.map(|state| state.status.as_str()) {
         None | Some("True") => return false,
         Some("False") => NOT_READY,
         Some(_) => UNREACHABLE,
     };
-    let taint = Taint { key: key.to_owned(), effect: "NoExecute".to_owned(), ..Taint::default() };
-    pod.spec.toleration(&taint).is_some_and(|it| it.toleration_seconds.is_none())
+    let taint = Taint {
+        key: key.to_owned(),
+        effect: "NoExecute".to_owned(),
+        ..Taint::default()
+    };
+    pod.spec
+        .toleration(&taint)
+        .is_some_and(|it| it.toleration_seconds.is_none())
 }
 
 /// Whether a pod has lost its place before anything is asked: its node is gone or not ready, or a DaemonSet preempts it.
@@ -421,27 +584,39 @@ fn is_stranded(pod: &Pod, cluster: &Cluster) -> bool {
 /// Whether the node of a pod is there, but not ready.
 fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
     cluster.node_of(spec).is_none()
-        && objects.machines.contains_key(&identity("Node", "default", &spec.node_name))
+        && objects
+            .machines
+            .contains_key(&identity("Node", "default", &spec.node_name))
 }
 
 /// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
 /// up to date and none is like that or like the template, it changes amounts too, and most of them show how.
 fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
-    let newest = family.all_pods().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+    let newest = family
+        .all_pods()
+        .max_by_key(|pod| &pod.metadata.creation_timestamp)?;
     let template = &family.model().spec;
-    let counts = family.all_pods().map(|pod| pod.spec.renewed().requests()).counts();
+    let counts = family
+        .all_pods()
+        .map(|pod| pod.spec.renewed().requests())
+        .counts();
     let is_new = family.has_outdated_pods(kind) && !family.controller?.status.keeps_requests;
     let is_known = |requests: &Amounts| is_new || counts.contains_key(requests);
     let like = family.requests_like(newest).filter(is_known);
     let is_changed = !is_new && !counts.contains_key(&template.requests());
-    let usual = counts.into_iter().map(|(requests, count)| (count, requests)).max().filter(|_| is_changed);
+    let usual = counts
+        .into_iter()
+        .map(|(requests, count)| (count, requests))
+        .max()
+        .filter(|_| is_changed);
     like.or(usual.map(|(_, requests)| requests))
 }
 
 /// Why the scheduler does not look at a pod, which may be left to another `scheduler`.
 fn held(spec: &PodSpec, scheduler: Option<&str>) -> Option<String> {
     let gate = spec.scheduling_gates.first();
-    let gate = gate.map(|gate| format!("waits for the scheduling gate {} to be removed", gate.name));
+    let gate =
+        gate.map(|gate| format!("waits for the scheduling gate {} to be removed", gate.name));
     gate.or(scheduler.map(|other| format!("left to the scheduler {other}")))
 }
 
@@ -455,10 +630,16 @@ fn kinds_of<'o>(
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
 ) -> Vec<Kind<'o>> {
-    let template = family.controller.map(|controller| &controller.spec.template);
+    let template = family
+        .controller
+        .map(|controller| &controller.spec.template);
     // Pods of an earlier revision count as those of the present one, so they only add labels to the template.
     let labels = |pod: &'o Pod| -> BTreeMap<&String, &String> {
-        let own = pod.metadata.labels.iter().filter(|(key, _)| selected.contains_key(key));
+        let own = pod
+            .metadata
+            .labels
+            .iter()
+            .filter(|(key, _)| selected.contains_key(key));
         let mut labels = BTreeMap::from_iter(&template.unwrap_or(pod).metadata.labels);
         for (key, value) in own {
             if !(family.has_outdated_pods(kind) && labels.contains_key(key)) {
@@ -489,79 +670,111 @@ fn kinds_of<'o>(
     let written = template.map(demand);
     alike.sort_by_key(|replicas| {
         let has_model = replicas.iter().any(|replica| replica.is_model);
-        (!has_model, Some(&replicas[0].requests) != written.as_ref(), Reverse(replicas.len()))
+        (
+            !has_model,
+            Some(&replicas[0].requests) != written.as_ref(),
+            Reverse(replicas.len()),
+        )
     });
-    let kinds = (1..).zip(alike).map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
-        replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
-        let pod = template.unwrap_or(replicas[0].pod);
-        let deployment = without_hash(name, pod);
-        let name = deployment.unwrap_or(name);
-        let kind = if kind == "ReplicaSet" && deployment.is_some() { "Deployment" } else { kind };
-        let made = replicas.iter().filter(|replica| replica.state == State::Made);
-        let count = replicas.iter().filter(|replica| replica.state != State::Next).count();
-        let labels = labels(replicas[0].pod).into_iter();
-        let spreads = pod.spec.topology_spread_constraints.iter().filter(|spread| spread.is_hard());
-        let (counting, honouring): (Vec<_>, Vec<_>) =
-            spreads.partition(|spread| spread.counts_tainted_nodes());
-        let homeless = made
-            .clone()
-            .enumerate()
-            .filter(|(_, it)| it.pod.spec.is_bound() && cluster.node_of(&it.pod.spec).is_none());
-        let owner = Owner {
-            kind: kind.to_lowercase(),
-            namespace: family.model().metadata.namespace().to_owned(),
-            name: name.to_owned(),
-            labels: labels.map(|(key, value)| (key.clone(), value.clone())).collect(),
-            pods: made.map(|replica| replica.pod.metadata.name.clone()).collect(),
-            replaced: family
-                .pods
+    let kinds = (1..)
+        .zip(alike)
+        .map(|(position, mut replicas): (usize, Vec<Replica<'o>>)| {
+            replicas.sort_by_key(|replica| replica.node.unwrap_or(usize::MAX));
+            let pod = template.unwrap_or(replicas[0].pod);
+            let deployment = without_hash(name, pod);
+            let name = deployment.unwrap_or(name);
+            let kind = if kind == "ReplicaSet" && deployment.is_some() {
+                "Deployment"
+            } else {
+                kind
+            };
+            let made = replicas
                 .iter()
-                .filter(|_| family.is_replaced)
-                .map(|pod| pod.metadata.name.clone())
-                .collect(),
-            not_ready: replicas.iter().positions(|it| !it.is_ready && it.state != State::Next).collect(),
-            unschedulable: replicas
+                .filter(|replica| replica.state == State::Made);
+            let count = replicas
                 .iter()
-                .positions(|it| it.node.is_none() && it.pod.is_unschedulable())
-                .collect(),
-            homeless: homeless.map(|(position, it)| (position, it.pod.spec.node_name.clone())).collect(),
-            budgets: BTreeMap::new(),
-            retries: family.retries(kind),
-            is_planned: count == 0,
-            has_untied_volume: replicas[0].reach.is_untied,
-            counts_lost_nodes: !counting.is_empty(),
-            honours_taints: honouring
+                .filter(|replica| replica.state != State::Next)
+                .count();
+            let labels = labels(replicas[0].pod).into_iter();
+            let spreads = pod
+                .spec
+                .topology_spread_constraints
                 .iter()
-                .map(|it| cluster.attribute(&it.topology_key).map(str::to_owned))
-                .collect(),
-        };
-        // Webhooks add containers to pods, but not to their template.
-        let mut scored = replicas[0].pod.spec.scored();
-        for (resource, amount) in &mut scored {
-            amount.0 = amount.0.max(replicas[0].requests.get(resource).map_or(0, |requested| requested.0));
-        }
-        Kind {
-            name: match (position, kind, &owner.pods[..]) {
-                (1, ..) => name.to_owned(),
-                // With a number alone, it would be the name of another pod.
-                (_, "StatefulSet", [only]) if count == 1 => only.clone(),
-                (_, "StatefulSet", _) => format!("{name}-group-{position}"),
-                _ => format!("{name}-{position}"),
-            },
-            scored,
-            owner,
-            spec: &pod.spec,
-            requests: replicas[0].requests.clone(),
-            replicas: count,
-            running: replicas.iter().filter_map(|replica| replica.node).collect(),
-            family: number,
-            scale,
-            reach: replicas[0].reach.clone(),
-            is_written: family.is_written(),
-            available: 0,
-            place: &family.model().place,
-        }
-    });
+                .filter(|spread| spread.is_hard());
+            let (counting, honouring): (Vec<_>, Vec<_>) =
+                spreads.partition(|spread| spread.counts_tainted_nodes());
+            let homeless = made.clone().enumerate().filter(|(_, it)| {
+                it.pod.spec.is_bound() && cluster.node_of(&it.pod.spec).is_none()
+            });
+            let owner = Owner {
+                kind: kind.to_lowercase(),
+                namespace: family.model().metadata.namespace().to_owned(),
+                name: name.to_owned(),
+                labels: labels
+                    .map(|(key, value)| (key.clone(), value.clone()))
+                    .collect(),
+                pods: made
+                    .map(|replica| replica.pod.metadata.name.clone())
+                    .collect(),
+                replaced: family
+                    .pods
+                    .iter()
+                    .filter(|_| family.is_replaced)
+                    .map(|pod| pod.metadata.name.clone())
+                    .collect(),
+                not_ready: replicas
+                    .iter()
+                    .positions(|it| !it.is_ready && it.state != State::Next)
+                    .collect(),
+                unschedulable: replicas
+                    .iter()
+                    .positions(|it| it.node.is_none() && it.pod.is_unschedulable())
+                    .collect(),
+                homeless: homeless
+                    .map(|(position, it)| (position, it.pod.spec.node_name.clone()))
+                    .collect(),
+                budgets: BTreeMap::new(),
+                retries: family.retries(kind),
+                is_planned: count == 0,
+                has_untied_volume: replicas[0].reach.is_untied,
+                counts_lost_nodes: !counting.is_empty(),
+                honours_taints: honouring
+                    .iter()
+                    .map(|it| cluster.attribute(&it.topology_key).map(str::to_owned))
+                    .collect(),
+            };
+            // Webhooks add containers to pods, but not to their template.
+            let mut scored = replicas[0].pod.spec.scored();
+            for (resource, amount) in &mut scored {
+                amount.0 = amount.0.max(
+                    replicas[0]
+                        .requests
+                        .get(resource)
+                        .map_or(0, |requested| requested.0),
+                );
+            }
+            Kind {
+                name: match (position, kind, &owner.pods[..]) {
+                    (1, ..) => name.to_owned(),
+                    // With a number alone, it would be the name of another pod.
+                    (_, "StatefulSet", [only]) if count == 1 => only.clone(),
+                    (_, "StatefulSet", _) => format!("{name}-group-{position}"),
+                    _ => format!("{name}-{position}"),
+                },
+                scored,
+                owner,
+                spec: &pod.spec,
+                requests: replicas[0].requests.clone(),
+                replicas: count,
+                running: replicas.iter().filter_map(|replica| replica.node).collect(),
+                family: number,
+                scale,
+                reach: replicas[0].reach.clone(),
+                is_written: family.is_written(),
+                available: 0,
+                place: &family.model().place,
+            }
+        });
     kinds.collect()
 }
 
@@ -572,7 +785,10 @@ fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
         for (node, (resource, amount)) in kind.running.iter().cartesian_product(&kind.requests) {
             let used = used.entry((*node, resource)).or_default();
             *used += amount.0;
-            let has = cluster.nodes[*node].amounts.entry(resource.clone()).or_default();
+            let has = cluster.nodes[*node]
+                .amounts
+                .entry(resource.clone())
+                .or_default();
             if has.0 < *used {
                 has.0 = *used;
                 // A pod that runs has its volume already.
@@ -603,5 +819,8 @@ fn name_apart(kinds: &mut [Kind]) {
 /// The kinds that share their name with another, each with its number among them, from 1.
 fn namesakes<'k, 'o>(kinds: &'k mut [Kind<'o>]) -> impl Iterator<Item = (usize, &'k mut Kind<'o>)> {
     let by_name = kinds.iter_mut().into_group_map_by(|kind| kind.name.clone());
-    by_name.into_values().filter(|same| same.len() > 1).flat_map(|same| (1..).zip(same))
+    by_name
+        .into_values()
+        .filter(|same| same.len() > 1)
+        .flat_map(|same| (1..).zip(same))
 }

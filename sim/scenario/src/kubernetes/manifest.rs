@@ -10,8 +10,8 @@ use serde::de::IgnoredAny;
 
 use super::Source;
 use super::object::{
-    Budget, BudgetStatus, ClaimSpec, Controller, ControllerSpec, HOOK, Labels, Object, Pod, PodContainer,
-    PodSpec, Share, has_all, named,
+    Budget, BudgetStatus, ClaimSpec, Controller, ControllerSpec, HOOK, Labels, Object, Pod,
+    PodContainer, PodSpec, Share, has_all, named,
 };
 use super::objects::Objects;
 use super::owners::wanted;
@@ -59,8 +59,11 @@ pub(super) fn apply(
     manifest.status.restarts_pods = has_revisions && rolls(&manifest.spec) && is_released;
     manifest.status.has_new_defaults = has_new_defaults;
     manifest.status.keeps_requests = keeps_requests(kind, manifest, saved);
-    let refusals =
-        saved.status.conditions.iter().filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
+    let refusals = saved
+        .status
+        .conditions
+        .iter()
+        .filter(|it| !has_new_defaults && is_kept_out(&it.message, new, old));
     manifest.status.conditions.extend(refusals.cloned());
     // A Job does not start again, unless Helm deletes it first.
     if kind == "Job" && !manifest.metadata.annotations.contains_key(HOOK) {
@@ -74,7 +77,14 @@ pub(super) fn apply(
 }
 
 /// Gives the manifest of a budget what stays of the saved one: a policy that was set by hand, and the condition `SyncFailed`.
-pub(super) fn apply_budget(Object { spec, status, saved, .. }: &mut Object<Budget, BudgetStatus>) {
+pub(super) fn apply_budget(
+    Object {
+        spec,
+        status,
+        saved,
+        ..
+    }: &mut Object<Budget, BudgetStatus>,
+) {
     let Some(saved) = saved else { return };
     let last = saved.metadata.annotations.get(LAST_APPLIED);
     if last.is_some_and(|last| !last.contains("unhealthyPodEvictionPolicy")) {
@@ -84,7 +94,8 @@ pub(super) fn apply_budget(Object { spec, status, saved, .. }: &mut Object<Budge
             &String::new(),
         );
     }
-    if spec.selector == saved.spec.selector && !matches!(spec.min_available, Some(Share::Number(_))) {
+    if spec.selector == saved.spec.selector && !matches!(spec.min_available, Some(Share::Number(_)))
+    {
         status.conditions.clone_from(&saved.status.conditions);
     }
 }
@@ -92,16 +103,31 @@ pub(super) fn apply_budget(Object { spec, status, saved, .. }: &mut Object<Budge
 /// Whether the pods of a new template may need other nodes. `selected` are the labels that rules look at.
 fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
     let fields = |Object { spec, .. }: &Pod| {
-        let claims = spec.volumes.iter().flat_map(|volume| &volume.ephemeral).map(|it| {
-            let ClaimSpec { storage_class_name, resources, .. } = &it.volume_claim_template.spec;
-            (storage_class_name.clone(), resources.requests.clone())
-        });
-        let others = [&spec.node_name, &spec.priority_class_name, &spec.runtime_class_name, &spec.os.name]
-            .map(String::clone);
+        let claims = spec
+            .volumes
+            .iter()
+            .flat_map(|volume| &volume.ephemeral)
+            .map(|it| {
+                let ClaimSpec {
+                    storage_class_name,
+                    resources,
+                    ..
+                } = &it.volume_claim_template.spec;
+                (storage_class_name.clone(), resources.requests.clone())
+            });
+        let others = [
+            &spec.node_name,
+            &spec.priority_class_name,
+            &spec.runtime_class_name,
+            &spec.os.name,
+        ]
+        .map(String::clone);
         (spec.requests(), claims.sorted().collect_vec(), others)
     };
     fields(new) != fields(old)
-        || selected.iter().any(|key| new.metadata.labels.get(key) != old.metadata.labels.get(key))
+        || selected
+            .iter()
+            .any(|key| new.metadata.labels.get(key) != old.metadata.labels.get(key))
         || !new.spec.has_rules_of(&old.spec)
         || new.spec.claims().sorted().ne(old.spec.claims().sorted())
         || new.spec.other_scheduler() != old.spec.other_scheduler()
@@ -124,10 +150,15 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
     let is_same = |(new, old): (&PodContainer, &PodContainer)| {
         let (limits, before) = (&new.resources.limits, &old.resources.limits);
         (&new.name, &new.image) == (&old.name, &old.image)
-            && limits.iter().all(|(resource, amount)| before.get(resource) == Some(amount))
+            && limits
+                .iter()
+                .all(|(resource, amount)| before.get(resource) == Some(amount))
             && (last.is_none() || limits.len() == before.len())
     };
-    !containers(new).iter().zip_longest(&containers(old)).all(|pair| pair.both().is_some_and(is_same))
+    !containers(new)
+        .iter()
+        .zip_longest(&containers(old))
+        .all(|pair| pair.both().is_some_and(is_same))
         || differ(|pod| &pod.metadata.labels)
         || differ(|pod| &pod.metadata.annotations)
 }
@@ -135,11 +166,17 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
 /// Whether a quota that has refused the old pods with this message refuses the new ones, too. A manifest may fix any other refusal.
 fn is_kept_out(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
     let all = |pod: &PodSpec| {
-        chain(&pod.containers, &pod.init_containers).map(|it| it.resources.clone()).collect_vec()
+        chain(&pod.containers, &pod.init_containers)
+            .map(|it| it.resources.clone())
+            .collect_vec()
     };
-    let limits =
-        |pod| all(pod).iter().fold(Amounts::new(), |sum, it| combined(sum, &it.limits, i128::saturating_add));
-    let needs_less = exceeds(&old.requests(), &new.requests()) || exceeds(&limits(old), &limits(new));
+    let limits = |pod| {
+        all(pod).iter().fold(Amounts::new(), |sum, it| {
+            combined(sum, &it.limits, i128::saturating_add)
+        })
+    };
+    let needs_less =
+        exceeds(&old.requests(), &new.requests()) || exceeds(&limits(old), &limits(new));
     // A quota fails if some container does not name the amounts that it counts.
     let names = |pod| {
         all(pod)
@@ -158,11 +195,19 @@ pub(super) fn keeps_requests(
 ) -> bool {
     let (new, old) = (&controller.spec.template.spec, &spec.template.spec);
     let is_rolled_out = status.keeps_requests || status.updated_replicas >= wanted(kind, earlier);
-    is_rolled_out && new.requests() == old.requests() && new.runtime_class_name == old.runtime_class_name
+    is_rolled_out
+        && new.requests() == old.requests()
+        && new.runtime_class_name == old.runtime_class_name
 }
 
 /// Whether a controller replaces all pods that are not like its template.
-fn rolls(ControllerSpec { paused, update_strategy, .. }: &ControllerSpec) -> bool {
+fn rolls(
+    ControllerSpec {
+        paused,
+        update_strategy,
+        ..
+    }: &ControllerSpec,
+) -> bool {
     *paused != Some(true)
         && update_strategy.r#type.as_deref() != Some("OnDelete")
         && update_strategy.rolling_update.partition.unwrap_or(0) == 0
@@ -172,7 +217,11 @@ fn rolls(ControllerSpec { paused, update_strategy, .. }: &ControllerSpec) -> boo
 fn previous(saved: &Controller) -> Option<ControllerSpec> {
     let text = saved.metadata.annotations.get(LAST_APPLIED)?.clone();
     serde_json::from_str::<IgnoredAny>(&text).ok()?;
-    let mut objects = Objects::as_written(&[Source { file: LAST_APPLIED.into(), text }]).ok()?;
+    let mut objects = Objects::as_written(&[Source {
+        file: LAST_APPLIED.into(),
+        text,
+    }])
+    .ok()?;
     Some(objects.controllers.pop()?.1.spec)
 }
 
@@ -188,7 +237,11 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
         keep!(new, saved, last: update_strategy.r#type, update_strategy.rolling_update.partition);
     }
     let (new, saved, last) = (&mut new.template, &saved.template, &last.template);
-    keep_entries(&mut new.metadata.labels, &saved.metadata.labels, &last.metadata.labels);
+    keep_entries(
+        &mut new.metadata.labels,
+        &saved.metadata.labels,
+        &last.metadata.labels,
+    );
     let (new, saved, last) = (&mut new.spec, &saved.spec, &last.spec);
     keep!(new, saved, last: node_name, tolerations, host_network, resources);
     keep!(new, saved, last: priority_class_name, runtime_class_name);
@@ -197,12 +250,27 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
         keep!(new, saved, last: node_affinity.required, pod_affinity.required, pod_anti_affinity.required);
         keep!(new, saved, last: node_affinity.preferred, pod_affinity.preferred, pod_anti_affinity.preferred);
     }
-    keep_entries(&mut new.node_selector, &saved.node_selector, &last.node_selector);
+    keep_entries(
+        &mut new.node_selector,
+        &saved.node_selector,
+        &last.node_selector,
+    );
     keep_containers(&mut new.containers, &saved.containers, &last.containers);
-    keep_containers(&mut new.init_containers, &saved.init_containers, &last.init_containers);
-    keep_items(&mut new.volumes, &saved.volumes, &last.volumes, |volume| &volume.name);
+    keep_containers(
+        &mut new.init_containers,
+        &saved.init_containers,
+        &last.init_containers,
+    );
+    keep_items(&mut new.volumes, &saved.volumes, &last.volumes, |volume| {
+        &volume.name
+    });
     let [saved, last] = [saved, last].map(|spec| &spec.topology_spread_constraints);
-    keep_items(&mut new.topology_spread_constraints, saved, last, |spread| &spread.topology_key);
+    keep_items(
+        &mut new.topology_spread_constraints,
+        saved,
+        last,
+        |spread| &spread.topology_key,
+    );
 }
 
 /// Whether a manifest leaves out a field that the last one had. That removes all that is in it.
@@ -229,7 +297,12 @@ fn keep_entries<T: Clone + PartialEq>(
 }
 
 /// For lists that are merged by a key, and not replaced.
-fn keep_items<T: Clone + PartialEq>(new: &mut Vec<T>, saved: &[T], last: &Vec<T>, key: fn(&T) -> &String) {
+fn keep_items<T: Clone + PartialEq>(
+    new: &mut Vec<T>,
+    saved: &[T],
+    last: &Vec<T>,
+    key: fn(&T) -> &String,
+) {
     if !is_dropped(new, last) {
         let is_unnamed = |item: &&T| new.iter().chain(last).all(|other| key(other) != key(item));
         new.extend(saved.iter().filter(is_unnamed).cloned().collect_vec());
@@ -237,12 +310,28 @@ fn keep_items<T: Clone + PartialEq>(new: &mut Vec<T>, saved: &[T], last: &Vec<T>
 }
 
 fn keep_containers(new: &mut Vec<PodContainer>, saved: &[PodContainer], last: &[PodContainer]) {
-    for (position, container @ PodContainer { name, image, resources, .. }) in saved.iter().enumerate() {
-        match (new.iter_mut().find(|own| own.name == *name), named(last, name)) {
+    for (
+        position,
+        container @ PodContainer {
+            name,
+            image,
+            resources,
+            ..
+        },
+    ) in saved.iter().enumerate()
+    {
+        match (
+            new.iter_mut().find(|own| own.name == *name),
+            named(last, name),
+        ) {
             (Some(own), last) => {
                 keep(&mut own.image, image, &String::new());
                 let last = last.map(|it| it.resources.clone()).unwrap_or_default();
-                keep_entries(&mut own.resources.requests, &resources.requests, &last.requests);
+                keep_entries(
+                    &mut own.resources.requests,
+                    &resources.requests,
+                    &last.requests,
+                );
                 keep_entries(&mut own.resources.limits, &resources.limits, &last.limits);
             }
             (None, None) => new.insert(position.min(new.len()), container.clone()),

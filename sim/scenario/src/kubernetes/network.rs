@@ -28,27 +28,46 @@ pub(super) type Link = ([usize; 2], Option<&'static str>);
 pub(super) fn links(cluster: &Cluster) -> Vec<Link> {
     let mut zones: IndexMap<_, Vec<usize>> = IndexMap::new();
     for (position, node) in cluster.nodes.iter().enumerate() {
-        zones.entry([REGION, ZONE].map(|label| node.place(label))).or_default().push(position);
+        zones
+            .entry([REGION, ZONE].map(|label| node.place(label)))
+            .or_default()
+            .push(position);
     }
     let (zones, mut links) = (Vec::from_iter(zones), Vec::new());
     for [([one, _], from), ([other, _], to)] in pairs(&zones, LINKED_ZONES) {
-        let latency = if one == other { BETWEEN_ZONES } else { BETWEEN_REGIONS };
+        let latency = if one == other {
+            BETWEEN_ZONES
+        } else {
+            BETWEEN_REGIONS
+        };
         let count = BETWEEN.min(from.len()).min(to.len());
         // Spread over both zones, so that no single node holds them together.
         let ends = |number| [from, to].map(|nodes| nodes[number * nodes.len() / count]);
         links.extend((0..count).map(|number| (ends(number), Some(latency))));
     }
     let inner = zones.iter().flat_map(|(_, nodes)| pairs(nodes, DEGREE + 1));
-    links.into_iter().chain(inner.map(|[from, to]| ([*from, *to], None))).collect()
+    links
+        .into_iter()
+        .chain(inner.map(|[from, to]| ([*from, *to], None)))
+        .collect()
 }
 
 /// Every pair of up to `joined` things; of more, those of a random regular graph that holds together. There is at least one thing.
 fn pairs<T>(things: &[T], joined: u32) -> Vec<[&T; 2]> {
     let topology = match things.len() as u32 {
         nodes if nodes <= joined => Topology::Complete { nodes },
-        nodes => Topology::RandomRegular { nodes, degree: DEGREE },
+        nodes => Topology::RandomRegular {
+            nodes,
+            degree: DEGREE,
+        },
     };
     let graph = generate(&topology, true, 0).build();
-    let pairs = graph.edges().iter().map(|edge| [edge.from, edge.to]).sorted();
-    pairs.map(|ends| ends.map(|end| &things[end.index()])).collect()
+    let pairs = graph
+        .edges()
+        .iter()
+        .map(|edge| [edge.from, edge.to])
+        .sorted();
+    pairs
+        .map(|ends| ends.map(|end| &things[end.index()]))
+        .collect()
 }

@@ -13,7 +13,9 @@ pub(super) const PORT: &str = "port:";
 pub(super) const SOFT: &str = "ScheduleAnyway";
 
 /// Reads a field; `null` means that it is missing.
-fn present<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(value: D) -> Result<T, D::Error> {
+fn present<'de, T: Deserialize<'de> + Default, D: Deserializer<'de>>(
+    value: D,
+) -> Result<T, D::Error> {
     Option::deserialize(value).map(Option::unwrap_or_default)
 }
 
@@ -277,7 +279,10 @@ impl Share {
 
 impl Metadata {
     pub fn namespace(&self) -> &str {
-        self.namespace.as_deref().filter(|name| !name.is_empty()).unwrap_or("default")
+        self.namespace
+            .as_deref()
+            .filter(|name| !name.is_empty())
+            .unwrap_or("default")
     }
 
     /// What made this object and looks after it.
@@ -292,19 +297,31 @@ impl Metadata {
 
     /// Whether `helm template` has printed this, although Helm only makes it for a test, a deletion or a rollback.
     pub fn is_idle_hook(&self) -> bool {
-        let is_idle = |hook: &str| ["test", "delete", "rollback"].iter().any(|word| hook.contains(word));
-        self.is_written() && self.annotations.get(HOOK).is_some_and(|hooks| hooks.split(',').all(is_idle))
+        let is_idle = |hook: &str| {
+            ["test", "delete", "rollback"]
+                .iter()
+                .any(|word| hook.contains(word))
+        };
+        self.is_written()
+            && self
+                .annotations
+                .get(HOOK)
+                .is_some_and(|hooks| hooks.split(',').all(is_idle))
     }
 }
 
 /// Whether a node or a pod says that it is not ready. Those without a word about it, as in manifests, count as ready.
 pub(super) fn is_not_ready(conditions: &[StatusCondition]) -> bool {
-    conditions.iter().any(|condition| condition.r#type == "Ready" && condition.status != "True")
+    conditions
+        .iter()
+        .any(|condition| condition.r#type == "Ready" && condition.status != "True")
 }
 
 /// Whether all wanted labels are there, with their values.
 pub(super) fn has_all(labels: &Labels, wanted: &Labels) -> bool {
-    wanted.iter().all(|(key, value)| labels.get(key) == Some(value))
+    wanted
+        .iter()
+        .all(|(key, value)| labels.get(key) == Some(value))
 }
 
 impl Spread {
@@ -327,12 +344,23 @@ impl Selector {
 
     /// The labels that it looks at, with the values that it names.
     pub fn labels(&self) -> impl Iterator<Item = (&String, &[String])> {
-        let equal = self.match_labels.iter().map(|(key, value)| (key, std::slice::from_ref(value)));
-        equal.chain(self.match_expressions.iter().map(|test| (&test.key, &test.values[..])))
+        let equal = self
+            .match_labels
+            .iter()
+            .map(|(key, value)| (key, std::slice::from_ref(value)));
+        equal.chain(
+            self.match_expressions
+                .iter()
+                .map(|test| (&test.key, &test.values[..])),
+        )
     }
 
     pub fn matches(&self, labels: &Labels) -> bool {
-        has_all(labels, &self.match_labels) && self.match_expressions.iter().all(|test| test.matches(labels))
+        has_all(labels, &self.match_labels)
+            && self
+                .match_expressions
+                .iter()
+                .all(|test| test.matches(labels))
     }
 }
 
@@ -348,7 +376,11 @@ impl Expression {
     pub fn matches(&self, labels: &Labels) -> bool {
         let found = labels.get(&self.key);
         let number = |text: &String| text.parse::<i64>().ok();
-        let numbers = || found.and_then(number).zip(self.values.first().and_then(number));
+        let numbers = || {
+            found
+                .and_then(number)
+                .zip(self.values.first().and_then(number))
+        };
         match self.operator.as_str() {
             "In" => found.is_some_and(|value| self.values.contains(value)),
             "NotIn" => found.is_none_or(|value| !self.values.contains(value)),
@@ -371,12 +403,17 @@ impl Taint {
 impl Pod {
     /// Whether the scheduler has looked at it, and found no node.
     pub fn is_unschedulable(&self) -> bool {
-        self.status.conditions.iter().any(|it| it.r#type == "PodScheduled" && it.reason == "Unschedulable")
+        self.status
+            .conditions
+            .iter()
+            .any(|it| it.r#type == "PodScheduled" && it.reason == "Unschedulable")
     }
 
     /// Whether it has a node, has started there, and does not say that it is not ready.
     pub fn is_ready(&self) -> bool {
-        self.spec.is_bound() && self.status.phase != "Pending" && !is_not_ready(&self.status.conditions)
+        self.spec.is_bound()
+            && self.status.phase != "Pending"
+            && !is_not_ready(&self.status.conditions)
     }
 
     pub fn has_ended(&self) -> bool {
@@ -387,7 +424,12 @@ impl Pod {
 impl PodContainer {
     /// Its requests, and its limits where it has none.
     fn requested(&self) -> Amounts {
-        self.resources.limits.clone().into_iter().chain(self.resources.requests.clone()).collect()
+        self.resources
+            .limits
+            .clone()
+            .into_iter()
+            .chain(self.resources.requests.clone())
+            .collect()
     }
 }
 
@@ -418,15 +460,26 @@ impl PodSpec {
         }
         for (own, written, made) in [
             (&mut like.containers, &origin.containers, &pod.containers),
-            (&mut like.init_containers, &origin.init_containers, &pod.init_containers),
+            (
+                &mut like.init_containers,
+                &origin.init_containers,
+                &pod.init_containers,
+            ),
         ] {
-            written.iter().try_for_each(|container| named(made, &container.name).map(drop))?;
+            written
+                .iter()
+                .try_for_each(|container| named(made, &container.name).map(drop))?;
             for (position, container) in made.iter().enumerate() {
-                match (own.iter_mut().find(|own| own.name == container.name), named(written, &container.name))
-                {
+                match (
+                    own.iter_mut().find(|own| own.name == container.name),
+                    named(written, &container.name),
+                ) {
                     (Some(own), written) => {
                         let mut added = container.requested();
-                        let set = written.into_iter().chain([&*own]).flat_map(PodContainer::requested);
+                        let set = written
+                            .into_iter()
+                            .chain([&*own])
+                            .flat_map(PodContainer::requested);
                         set.for_each(|(resource, _)| _ = added.remove(&resource));
                         own.resources.requests.extend(added);
                     }
@@ -440,13 +493,18 @@ impl PodSpec {
 
     /// The names of the claims that it uses, without those that are made for it.
     pub fn claims(&self) -> impl Iterator<Item = &str> {
-        self.volumes.iter().flat_map(|volume| &volume.persistent_volume_claim).map(|claim| &*claim.claim_name)
+        self.volumes
+            .iter()
+            .flat_map(|volume| &volume.persistent_volume_claim)
+            .map(|claim| &*claim.claim_name)
     }
 
     /// What the scheduler counts in scores: containers without a request as 100m of a core, or 200 MiB. (`GetNonzeroRequests`.)
     pub fn scored(&self) -> Amounts {
-        let mut scored =
-            self.requests_with(&[("cpu", Quantity(100)), ("memory", Quantity((200 << 20) * 1000))]);
+        let mut scored = self.requests_with(&[
+            ("cpu", Quantity(100)),
+            ("memory", Quantity((200 << 20) * 1000)),
+        ]);
         scored.retain(|resource, _| ["cpu", "memory"].contains(&resource.as_str()));
         scored
     }
@@ -456,7 +514,9 @@ impl PodSpec {
     /// k8s.io/component-helpers.
     fn requests_with(&self, defaults: &[(&str, Quantity)]) -> Amounts {
         let requested = |container: &PodContainer| {
-            let defaults = defaults.iter().map(|(resource, amount)| ((*resource).to_owned(), *amount));
+            let defaults = defaults
+                .iter()
+                .map(|(resource, amount)| ((*resource).to_owned(), *amount));
             defaults.chain(container.requested()).collect()
         };
         let (mut running, mut most) = (Amounts::new(), Amounts::new());
@@ -479,26 +539,41 @@ impl PodSpec {
     pub fn requests_as_a_whole(&self) -> Amounts {
         let mut whole = self.resources.limits.clone();
         for PodContainer { resources, .. } in self.containers.iter().chain(&self.init_containers) {
-            let is_set =
-                |name: &str| resources.requests.contains_key(name) || resources.limits.contains_key(name);
+            let is_set = |name: &str| {
+                resources.requests.contains_key(name) || resources.limits.contains_key(name)
+            };
             whole.retain(|name, _| name.starts_with("hugepages-") || !is_set(name));
         }
-        whole.into_iter().chain(self.resources.requests.clone()).collect()
+        whole
+            .into_iter()
+            .chain(self.resources.requests.clone())
+            .collect()
     }
 
     /// The ports of its node that it needs for itself, as resources of which each node has one.
     fn host_ports(&self) -> impl Iterator<Item = String> {
-        let sidecars = self.init_containers.iter().filter(|container| container.restart_policy == "Always");
-        self.containers.iter().chain(sidecars).flat_map(|container| &container.ports).filter_map(
-            |port| match (
-                port.host_port.max(if self.host_network { port.container_port } else { 0 }),
-                &*port.protocol,
-            ) {
-                (0, _) => None,
-                (number, "" | "TCP") => Some(format!("{PORT}{number}")),
-                (number, protocol) => Some(format!("{PORT}{number}-{protocol}")),
-            },
-        )
+        let sidecars = self
+            .init_containers
+            .iter()
+            .filter(|container| container.restart_policy == "Always");
+        self.containers
+            .iter()
+            .chain(sidecars)
+            .flat_map(|container| &container.ports)
+            .filter_map(|port| {
+                match (
+                    port.host_port.max(if self.host_network {
+                        port.container_port
+                    } else {
+                        0
+                    }),
+                    &*port.protocol,
+                ) {
+                    (0, _) => None,
+                    (number, "" | "TCP") => Some(format!("{PORT}{number}")),
+                    (number, protocol) => Some(format!("{PORT}{number}-{protocol}")),
+                }
+            })
     }
 
     /// Whether another pod has the same rules about where it runs.
@@ -516,27 +591,44 @@ impl PodSpec {
 
     /// Whether none of these taints keeps it away.
     pub fn tolerates_all(&self, taints: &[Taint]) -> bool {
-        taints.iter().all(|taint| !taint.is_hard() || self.tolerates(taint))
+        taints
+            .iter()
+            .all(|taint| !taint.is_hard() || self.tolerates(taint))
     }
 
     /// The first of its tolerations that fits a taint.
     pub fn toleration(&self, taint: &Taint) -> Option<&Toleration> {
-        self.tolerations.iter().find(|Toleration { key, operator, value, effect, .. }| {
-            (effect.is_empty() || *effect == taint.effect)
-                && (key.is_empty() || *key == taint.key)
-                && match (operator.as_str(), taint.value.parse::<i64>().ok().zip(value.parse().ok())) {
-                    ("Exists", _) => true,
-                    ("Gt", numbers) => numbers.is_some_and(|(found, limit)| found > limit),
-                    ("Lt", numbers) => numbers.is_some_and(|(found, limit)| found < limit),
-                    _ => *value == taint.value,
-                }
-        })
+        self.tolerations.iter().find(
+            |Toleration {
+                 key,
+                 operator,
+                 value,
+                 effect,
+                 ..
+             }| {
+                (effect.is_empty() || *effect == taint.effect)
+                    && (key.is_empty() || *key == taint.key)
+                    && match (
+                        operator.as_str(),
+                        taint.value.parse::<i64>().ok().zip(value.parse().ok()),
+                    ) {
+                        ("Exists", _) => true,
+                        ("Gt", numbers) => numbers.is_some_and(|(found, limit)| found > limit),
+                        ("Lt", numbers) => numbers.is_some_and(|(found, limit)| found < limit),
+                        _ => *value == taint.value,
+                    }
+            },
+        )
     }
 
     /// Its scheduler, unless that is the usual one.
     pub fn other_scheduler(&self) -> Option<&str> {
         // GKE gives pods the last name by itself. It is the usual scheduler with other scores.
-        let usual = ["", "default-scheduler", "gke.io/optimize-utilization-scheduler"];
+        let usual = [
+            "",
+            "default-scheduler",
+            "gke.io/optimize-utilization-scheduler",
+        ];
         Some(self.scheduler_name.as_str()).filter(|name| !usual.contains(name))
     }
 
@@ -547,29 +639,59 @@ impl PodSpec {
 
     /// All terms of its affinity to pods, and against them.
     pub fn pod_terms(&self) -> impl Iterator<Item = &PodTerm> {
-        let Affinity { pod_affinity, pod_anti_affinity, .. } = &self.affinity;
-        [pod_affinity, pod_anti_affinity].into_iter().flat_map(|Terms { required, preferred }| {
-            required.iter().chain(preferred.iter().map(|term| &term.pod_affinity_term))
-        })
+        let Affinity {
+            pod_affinity,
+            pod_anti_affinity,
+            ..
+        } = &self.affinity;
+        [pod_affinity, pod_anti_affinity].into_iter().flat_map(
+            |Terms {
+                 required,
+                 preferred,
+             }| {
+                required
+                    .iter()
+                    .chain(preferred.iter().map(|term| &term.pod_affinity_term))
+            },
+        )
     }
 
     /// The labels that its rules compare with its own.
     pub fn label_keys(&self) -> impl Iterator<Item = &str> {
-        let terms =
-            self.pod_terms().flat_map(|term| term.match_label_keys.iter().chain(&term.mismatch_label_keys));
+        let terms = self.pod_terms().flat_map(|term| {
+            term.match_label_keys
+                .iter()
+                .chain(&term.mismatch_label_keys)
+        });
         terms
-            .chain(self.topology_spread_constraints.iter().flat_map(|it| &it.match_label_keys))
+            .chain(
+                self.topology_spread_constraints
+                    .iter()
+                    .flat_map(|it| &it.match_label_keys),
+            )
             .map(String::as_str)
     }
 
     /// The labels of nodes that its rules ask for.
     pub fn labels_of_nodes(&self) -> impl Iterator<Item = &String> {
         let nodes = &self.affinity.node_affinity;
-        let required = nodes.required.iter().flat_map(|terms| &terms.node_selector_terms);
+        let required = nodes
+            .required
+            .iter()
+            .flat_map(|terms| &terms.node_selector_terms);
         let terms = required.chain(nodes.preferred.iter().map(|term| &term.preference));
-        let of_nodes = terms.flat_map(|term| &term.match_expressions).map(|expression| &expression.key);
+        let of_nodes = terms
+            .flat_map(|term| &term.match_expressions)
+            .map(|expression| &expression.key);
         let pods = self.pod_terms();
-        let of_spreads = self.topology_spread_constraints.iter().map(|spread| &spread.topology_key);
-        self.node_selector.keys().chain(of_nodes).chain(pods.map(|term| &term.topology_key)).chain(of_spreads)
+        let of_spreads = self
+            .topology_spread_constraints
+            .iter()
+            .map(|spread| &spread.topology_key);
+        self.node_selector
+            .keys()
+            .chain(of_nodes)
+            .chain(pods.map(|term| &term.topology_key))
+            .chain(of_spreads)
     }
 }

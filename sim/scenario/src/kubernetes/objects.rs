@@ -68,11 +68,16 @@ impl Incoming<'_> {
         own: &mut Object<Spec, Status>,
     ) {
         let are_saved = !earlier.metadata.is_written() && !own.metadata.is_written();
-        let is_default =
-            |it: &Object<Spec, Status>| IS_DEFAULT.map(|key| it.metadata.annotations.get(key).cloned());
+        let is_default = |it: &Object<Spec, Status>| {
+            IS_DEFAULT.map(|key| it.metadata.annotations.get(key).cloned())
+        };
         let differ = || earlier.spec != own.spec || is_default(earlier) != is_default(own);
         if are_saved && self.file_bytes != earlier.file_bytes && differ() {
-            let edited = if self.file_bytes < earlier.file_bytes { own } else { earlier };
+            let edited = if self.file_bytes < earlier.file_bytes {
+                own
+            } else {
+                earlier
+            };
             (edited.metadata.creation_timestamp, edited.status) = Default::default();
         }
     }
@@ -109,21 +114,39 @@ impl Incoming<'_> {
         }
         kept.insert(
             identity,
-            Object { number: self.number, place: self.place, file_bytes: self.file_bytes, ..object },
+            Object {
+                number: self.number,
+                place: self.place,
+                file_bytes: self.file_bytes,
+                ..object
+            },
         );
         Ok(())
     }
 
     /// The same for a controller. The type of `replicas` limits its pods, but a Job may have any `parallelism` if it has few `completions`.
-    fn keep_controller(self, mut controller: Controller, objects: &mut Objects) -> Result<(), Mismatch> {
-        let Document { head: Head { kind, .. }, place, .. } = *self.document;
+    fn keep_controller(
+        self,
+        mut controller: Controller,
+        objects: &mut Objects,
+    ) -> Result<(), Mismatch> {
+        let Document {
+            head: Head { kind, .. },
+            place,
+            ..
+        } = *self.document;
         let (pods, most) = (wanted(kind, &controller), u16::MAX);
         if pods > most.into() {
-            let message =
-                format!("the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit");
+            let message = format!(
+                "the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit"
+            );
             return Err(Mismatch::new(Some(place), message));
         }
-        let id = identity(kind, controller.metadata.namespace(), &controller.metadata.name);
+        let id = identity(
+            kind,
+            controller.metadata.namespace(),
+            &controller.metadata.name,
+        );
         if let Some(earlier) = objects.controllers.get_mut(&id) {
             self.recognise_edit(earlier, &mut controller);
             if earlier.metadata.is_written() == controller.metadata.is_written() {
@@ -137,7 +160,11 @@ impl Incoming<'_> {
 /// Reads a class, which has its fields beside `metadata` and not under `spec`.
 fn read_class<Spec: Field>(document: &Document) -> Result<Plain<Spec>, Mismatch> {
     let Object { metadata, .. }: Plain<IgnoredAny> = document.read()?;
-    Ok(Object { metadata, spec: document.read()?, ..Object::default() })
+    Ok(Object {
+        metadata,
+        spec: document.read()?,
+        ..Object::default()
+    })
 }
 
 /// Whether objects of a group and a kind say nothing about where pods go.
@@ -146,7 +173,9 @@ fn is_irrelevant(group: &str, kind: &str) -> bool {
                           discovery events networking rbac.authorization";
     const KINDS: &str = "ComponentStatus ConfigMap ControllerRevision CSIDriver Endpoints Event Secret ServiceAccount \
                          VolumeAttachment";
-    GROUPS.split(' ').any(|known| group.strip_suffix(".k8s.io") == Some(known))
+    GROUPS
+        .split(' ')
+        .any(|known| group.strip_suffix(".k8s.io") == Some(known))
         || KINDS.split(' ').contains(&kind)
 }
 
@@ -159,18 +188,26 @@ impl Objects {
             false => objects.selected_labels().into_keys().cloned().collect(),
         };
         for (id, manifest) in &mut objects.controllers {
-            let Some(saved) = manifest.saved.take() else { continue };
+            let Some(saved) = manifest.saved.take() else {
+                continue;
+            };
             let mut ranges = objects.limits.values().map(|range| &range.metadata);
             let mut classes = objects.runtimes.values().map(|class| &class.metadata);
             let own_class = &manifest.spec.template.spec.runtime_class_name;
-            let has_new_defaults = ranges.any(|range| range.is_written() && range.namespace() == id[1])
+            let has_new_defaults = ranges
+                .any(|range| range.is_written() && range.namespace() == id[1])
                 || classes.any(|class| class.is_written() && class.name == *own_class);
             apply(&id[0], manifest, &saved, has_new_defaults, &selected);
             manifest.saved = Some(saved);
         }
         objects.budgets.values_mut().for_each(apply_budget);
         let controllers = objects.controllers.values_mut().map(|it| &mut it.metadata);
-        for metadata in objects.pods.values_mut().map(|it| &mut it.metadata).chain(controllers) {
+        for metadata in objects
+            .pods
+            .values_mut()
+            .map(|it| &mut it.metadata)
+            .chain(controllers)
+        {
             if let Some(since) = objects.leaving.get(metadata.namespace()) {
                 metadata.deletion_timestamp = Some(since.clone());
             }
@@ -183,14 +220,27 @@ impl Objects {
         let (mut objects, mut findings) = (Self::default(), Vec::new());
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
-            for Mismatch { place, field, message } in
-                document::visit(text, |document| objects.add(document, &shown, text.len()))
+            for Mismatch {
+                place,
+                field,
+                message,
+            } in document::visit(text, |document| objects.add(document, &shown, text.len()))
             {
                 let field = field.trim_start_matches('.').to_owned();
-                findings.push(Finding { file: file.clone(), place, field, message, hint: None });
+                findings.push(Finding {
+                    file: file.clone(),
+                    place,
+                    field,
+                    message,
+                    hint: None,
+                });
             }
         }
-        if findings.is_empty() { Ok(objects) } else { Err(findings) }
+        if findings.is_empty() {
+            Ok(objects)
+        } else {
+            Err(findings)
+        }
     }
 
     fn add(&mut self, document: Document, file: &str, file_bytes: usize) -> Result<(), Mismatch> {
@@ -217,47 +267,98 @@ impl Objects {
             ("", "LimitRange") => new.keep(document.read()?, &mut self.limits),
             ("", "PersistentVolumeClaim") => {
                 let claim: Claim = document.read()?;
-                let known =
-                    self.claims.get(&identity(kind, claim.metadata.namespace(), &claim.metadata.name));
+                let known = self.claims.get(&identity(
+                    kind,
+                    claim.metadata.namespace(),
+                    &claim.metadata.name,
+                ));
                 // A manifest that is applied over a claim does not take its volume away.
                 let stays = known.is_some_and(|it| !it.spec.volume_name.is_empty())
                     && claim.spec.volume_name.is_empty();
-                if stays { Ok(()) } else { new.keep(claim, &mut self.claims) }
+                if stays {
+                    Ok(())
+                } else {
+                    new.keep(claim, &mut self.claims)
+                }
             }
             ("", "PersistentVolume") => new.keep(document.read()?, &mut self.volumes),
-            ("autoscaling", "HorizontalPodAutoscaler") => new.keep(document.read()?, &mut self.autoscalers),
-            ("policy", "PodDisruptionBudget") => new.keep(document.read()?, &mut self.budgets),
-            ("scheduling.k8s.io", "PriorityClass") => new.keep(read_class(&document)?, &mut self.priorities),
-            ("node.k8s.io", "RuntimeClass") => new.keep(read_class(&document)?, &mut self.runtimes),
-            ("storage.k8s.io", "StorageClass") => new.keep(read_class(&document)?, &mut self.storage),
-            ("apps", "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet") | ("batch", "Job") => {
-                new.keep_controller(document.read()?, self)
+            ("autoscaling", "HorizontalPodAutoscaler") => {
+                new.keep(document.read()?, &mut self.autoscalers)
             }
+            ("policy", "PodDisruptionBudget") => new.keep(document.read()?, &mut self.budgets),
+            ("scheduling.k8s.io", "PriorityClass") => {
+                new.keep(read_class(&document)?, &mut self.priorities)
+            }
+            ("node.k8s.io", "RuntimeClass") => new.keep(read_class(&document)?, &mut self.runtimes),
+            ("storage.k8s.io", "StorageClass") => {
+                new.keep(read_class(&document)?, &mut self.storage)
+            }
+            ("apps", "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet")
+            | ("batch", "Job") => new.keep_controller(document.read()?, self),
             // One run of it counts as a Job that goes on.
             ("batch", "CronJob") => {
-                let Object { metadata, mut spec, .. }: Plain<CronJob> = document.read()?;
+                let Object {
+                    metadata, mut spec, ..
+                }: Plain<CronJob> = document.read()?;
                 spec.job_template.spec.suspend = spec.job_template.spec.suspend.max(spec.suspend);
-                new.keep_controller(Object { metadata, ..spec.job_template }, self)
+                new.keep_controller(
+                    Object {
+                        metadata,
+                        ..spec.job_template
+                    },
+                    self,
+                )
             }
             // It is like a ReplicaSet, but for its selector.
             ("", "ReplicationController") => {
-                let Object { metadata, spec, .. }: Plain<ReplicationController> = document.read()?;
-                let ReplicationController { replicas, selector, template } = spec;
-                let selector = Selector { match_labels: selector, ..Selector::default() };
-                let spec = ControllerSpec { replicas, selector, template, ..ControllerSpec::default() };
-                new.keep_controller(Object { metadata, spec, ..Object::default() }, self)
+                let Object { metadata, spec, .. }: Plain<ReplicationController> =
+                    document.read()?;
+                let ReplicationController {
+                    replicas,
+                    selector,
+                    template,
+                } = spec;
+                let selector = Selector {
+                    match_labels: selector,
+                    ..Selector::default()
+                };
+                let spec = ControllerSpec {
+                    replicas,
+                    selector,
+                    template,
+                    ..ControllerSpec::default()
+                };
+                new.keep_controller(
+                    Object {
+                        metadata,
+                        spec,
+                        ..Object::default()
+                    },
+                    self,
+                )
             }
-            ("", "Namespace") => document.read().map(|Object { metadata, .. }: Plain<IgnoredAny>| {
-                // A manifest adds to the saved labels, whichever comes first.
-                let labels = self.namespaces.entry(metadata.name.clone()).or_default();
-                let mut added = metadata.labels.clone();
-                added.retain(|key, _| metadata.is_written() || !labels.contains_key(key));
-                labels.extend(added);
-                self.leaving.extend(metadata.deletion_timestamp.map(|since| (metadata.name, since)));
-            }),
+            ("", "Namespace") => {
+                document
+                    .read()
+                    .map(|Object { metadata, .. }: Plain<IgnoredAny>| {
+                        // A manifest adds to the saved labels, whichever comes first.
+                        let labels = self.namespaces.entry(metadata.name.clone()).or_default();
+                        let mut added = metadata.labels.clone();
+                        added.retain(|key, _| metadata.is_written() || !labels.contains_key(key));
+                        labels.extend(added);
+                        self.leaving.extend(
+                            metadata
+                                .deletion_timestamp
+                                .map(|since| (metadata.name, since)),
+                        );
+                    })
+            }
             (group, kind) if is_irrelevant(group, kind) => Ok(()),
             _ => {
-                self.others.entry(kind.to_owned()).or_insert((new.place, 0)).1 += 1;
+                self.others
+                    .entry(kind.to_owned())
+                    .or_insert((new.place, 0))
+                    .1 += 1;
                 Ok(())
             }
         }
@@ -265,12 +366,19 @@ impl Objects {
 
     /// Whether the files have all classes of one kind, so that a missing one does not exist. If a dump has any of them, it has all.
     pub fn are_all_listed<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
-        classes.values().any(|class| !class.metadata.is_written() || class.saved.is_some())
+        classes
+            .values()
+            .any(|class| !class.metadata.is_written() || class.saved.is_some())
     }
 
     /// The LimitRanges of a namespace.
-    pub fn limit_ranges(&self, namespace: &str) -> impl Iterator<Item = &Plain<LimitRange>> + Clone {
-        self.limits.values().filter(move |range| range.metadata.namespace() == namespace)
+    pub fn limit_ranges(
+        &self,
+        namespace: &str,
+    ) -> impl Iterator<Item = &Plain<LimitRange>> + Clone {
+        self.limits
+            .values()
+            .filter(move |range| range.metadata.namespace() == namespace)
     }
 
     /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these labels.
@@ -283,28 +391,45 @@ impl Objects {
         let is_in_scope = match (&term.namespaces[..], &term.namespace_selector) {
             ([], None) => namespace == own,
             (names, selector) => {
-                names.iter().any(|name| name == namespace) || selector.as_ref().is_some_and(by_label)
+                names.iter().any(|name| name == namespace)
+                    || selector.as_ref().is_some_and(by_label)
             }
         };
-        is_in_scope && term.label_selector.as_ref().is_some_and(|selector| selector.matches(labels))
+        is_in_scope
+            && term
+                .label_selector
+                .as_ref()
+                .is_some_and(|selector| selector.matches(labels))
     }
 
     /// All pods, and then the templates of all controllers.
     pub fn pods_and_templates(&self) -> impl Iterator<Item = &Pod> + Clone {
-        self.pods.values().chain(self.controllers.values().map(|controller| &controller.spec.template))
+        self.pods.values().chain(
+            self.controllers
+                .values()
+                .map(|controller| &controller.spec.template),
+        )
     }
 
     /// The labels of pods that budgets and rules look at, with the values that they name. Revisions are not told apart.
     pub fn selected_labels(&self) -> BTreeMap<&String, BTreeSet<&String>> {
         let specs = self.pods_and_templates().map(|pod| &pod.spec);
-        let spreads = specs.clone().flat_map(|spec| &spec.topology_spread_constraints);
+        let spreads = specs
+            .clone()
+            .flat_map(|spec| &spec.topology_spread_constraints);
         let selectors = chain!(
-            specs.flat_map(PodSpec::pod_terms).map(|term| &term.label_selector),
+            specs
+                .flat_map(PodSpec::pod_terms)
+                .map(|term| &term.label_selector),
             spreads.map(|spread| &spread.label_selector),
             self.budgets.values().map(|budget| &budget.spec.selector),
         );
         let mut all: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for (key, values) in selectors.flatten().flat_map(Selector::labels).filter(|(key, _)| *key != HASH) {
+        for (key, values) in selectors
+            .flatten()
+            .flat_map(Selector::labels)
+            .filter(|(key, _)| *key != HASH)
+        {
             all.entry(key).or_default().extend(values);
         }
         all
@@ -312,9 +437,15 @@ impl Objects {
 
     /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
     pub fn missing(&self) -> Vec<String> {
-        let has_claims = self.pods_and_templates().any(|pod| pod.spec.claims().next().is_some());
-        let terms = self.pods_and_templates().flat_map(|pod| pod.spec.pod_terms());
-        let mut labels = terms.flat_map(|term| &term.namespace_selector).flat_map(Selector::labels);
+        let has_claims = self
+            .pods_and_templates()
+            .any(|pod| pod.spec.claims().next().is_some());
+        let terms = self
+            .pods_and_templates()
+            .flat_map(|pod| pod.spec.pod_terms());
+        let mut labels = terms
+            .flat_map(|term| &term.namespace_selector)
+            .flat_map(Selector::labels);
         let selects_namespaces = labels.any(|(label, _)| label != NAMESPACE_NAME);
         let missing = [
             (selects_namespaces && self.namespaces.is_empty()).then_some("Namespace"),
@@ -342,17 +473,26 @@ impl Objects {
             };
             format!("{place}: the {kind}{more} is left out: {consequence}")
         });
-        let leaving = self
-            .leaving
-            .keys()
-            .map(|name| format!("the namespace {name} is being deleted, so all that is in it is left out"));
+        let leaving = self.leaving.keys().map(|name| {
+            format!("the namespace {name} is being deleted, so all that is in it is left out")
+        });
         chain!(notices, leaving, left_out(self), self.one_namespace()).collect()
     }
 
     /// Says so if the files look like those of `kubectl get` without `-A`.
     fn one_namespace(&self) -> Option<String> {
-        self.machines.values().next()?.metadata.creation_timestamp.as_ref()?;
-        let namespace = self.pods.values().map(|pod| pod.metadata.namespace()).all_equal_value().ok()?;
+        self.machines
+            .values()
+            .next()?
+            .metadata
+            .creation_timestamp
+            .as_ref()?;
+        let namespace = self
+            .pods
+            .values()
+            .map(|pod| pod.metadata.namespace())
+            .all_equal_value()
+            .ok()?;
         let place = &self.pods[0].place;
         Some(format!(
             "{place}: all pods are in the namespace {namespace}; if the cluster has others, nodes look emptier here than they are"

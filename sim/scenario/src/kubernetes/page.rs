@@ -26,22 +26,39 @@ pub(super) fn write(
     rules: &[Rules],
     notices: &mut Vec<String>,
 ) -> String {
-    let mut jobs: String = kinds.iter().zip(rules).map(|(kind, rules)| job(kind, rules, cluster)).collect();
+    let mut jobs: String = kinds
+        .iter()
+        .zip(rules)
+        .map(|(kind, rules)| job(kind, rules, cluster))
+        .collect();
     if kinds.is_empty() {
-        notices.push(format!("there are no pods in these files: the kind `{EXAMPLE}` stands in for them"));
+        notices.push(format!(
+            "there are no pods in these files: the kind `{EXAMPLE}` stands in for them"
+        ));
         let replicas = cluster.nodes.len().min(100);
-        jobs =
-            format!("    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n");
+        jobs = format!(
+            "    {EXAMPLE}: {{replicas: {replicas}, demand: {{cpu: 1, memory: 1024, pods: 1}}}}\n"
+        );
     }
     notices.extend(kinds.iter().filter_map(|kind| too_much(kind, cluster)));
-    let files = sources.iter().map(|source| escaped(&source.file.display().to_string())).join(", ");
+    let files = sources
+        .iter()
+        .map(|source| escaped(&source.file.display().to_string()))
+        .join(", ");
     let notes = lines("# Note: ", notices.iter().map(|notice| escaped(notice)));
     let resources = braces(resources(cluster).map(|(resource, attribute)| {
-        let mut amounts = cluster.nodes.iter().filter_map(|node| node.amounts.get(resource));
+        let mut amounts = cluster
+            .nodes
+            .iter()
+            .filter_map(|node| node.amounts.get(resource));
         let in_units = resource.contains('/')
             && !cluster.in_bytes.contains(resource)
             && amounts.all(|amount| amount.0 <= MOST_UNITS);
-        format!("{}: {}", text(attribute), braces(in_units.then_some("units: true")))
+        format!(
+            "{}: {}",
+            text(attribute),
+            braces(in_units.then_some("units: true"))
+        )
     }));
     let (title, container) = (writing::name(name), container(cluster));
     format!(
@@ -62,37 +79,79 @@ pub(super) fn write(
 }
 
 /// A kind of job: on one line if it fits there and has only simple rules.
-fn job(kind: &Kind, Rules { taints, fits, conditions }: &Rules, cluster: &Cluster) -> String {
-    let Kind { replicas, running, requests, scored, spec, available, .. } = kind;
-    let counts_as_other = scored.iter().any(|(resource, amount)| requests.get(resource) != Some(amount));
-    let nodes = running.iter().map(|node| writing::name(cluster.nodes[*node].name));
+fn job(
+    kind: &Kind,
+    Rules {
+        taints,
+        fits,
+        conditions,
+    }: &Rules,
+    cluster: &Cluster,
+) -> String {
+    let Kind {
+        replicas,
+        running,
+        requests,
+        scored,
+        spec,
+        available,
+        ..
+    } = kind;
+    let counts_as_other = scored
+        .iter()
+        .any(|(resource, amount)| requests.get(resource) != Some(amount));
+    let nodes = running
+        .iter()
+        .map(|node| writing::name(cluster.nodes[*node].name));
     let is_simple = conditions.is_empty() && taints.is_empty();
-    let simple = fits.iter().map(|(attribute, values)| format!("{}: {values}", text(attribute)));
+    let simple = fits
+        .iter()
+        .map(|(attribute, values)| format!("{}: {values}", text(attribute)));
     let fields = [
         (*replicas > 1).then(|| format!("replicas: {replicas}")),
         (!running.is_empty()).then(|| format!("running: {}", brackets(nodes))),
-        Some(format!("demand: {}", braces(amounts(requests, cluster, false)))),
+        Some(format!(
+            "demand: {}",
+            braces(amounts(requests, cluster, false))
+        )),
         counts_as_other.then(|| format!("counts_as: {}", braces(amounts(scored, cluster, false)))),
-        spec.priority.filter(|priority| *priority != 0).map(|priority| format!("priority: {priority}")),
+        spec.priority
+            .filter(|priority| *priority != 0)
+            .map(|priority| format!("priority: {priority}")),
         (spec.preemption_policy == "Never").then(|| "preempts: false".to_owned()),
         (*available > 0).then(|| format!("available: {available}")),
-        kind.reach.held.as_ref().map(|held| format!("held: {}", text(held))),
+        kind.reach
+            .held
+            .as_ref()
+            .map(|held| format!("held: {}", text(held))),
         (is_simple && !fits.is_empty()).then(|| format!("where: {}", braces(simple))),
     ];
     let (name, fields) = (writing::name(&kind.name), fields.iter().flatten());
     let line = format!("    {name}: {}\n", braces(fields.clone()));
     let block = format!("    {name}:\n{}", lines("      ", fields));
     if is_simple {
-        return if line.chars().count() <= WIDTH_MAX { line } else { block };
+        return if line.chars().count() <= WIDTH_MAX {
+            line
+        } else {
+            block
+        };
     }
-    let fits =
-        fits.iter().map(|(attribute, values)| rules::test("in", attribute, Some(values), None)).collect_vec();
-    format!("{block}      where:\n{}", lines("        - ", chain!(taints, &fits, conditions)))
+    let fits = fits
+        .iter()
+        .map(|(attribute, values)| rules::test("in", attribute, Some(values), None))
+        .collect_vec();
+    format!(
+        "{block}      where:\n{}",
+        lines("        - ", chain!(taints, &fits, conditions))
+    )
 }
 
 /// The resources that count, with their names as attributes; the usual ones first.
 fn resources<'c>(cluster: &'c Cluster) -> impl Iterator<Item = (&'c String, &'c String)> {
-    cluster.resources.iter().sorted_by_key(|(resource, _)| !USUAL_RESOURCES.contains(&resource.as_str()))
+    cluster
+        .resources
+        .iter()
+        .sorted_by_key(|(resource, _)| !USUAL_RESOURCES.contains(&resource.as_str()))
 }
 
 /// Amounts of the resources that count. What a node has none of is left out, unless no node has any: then all say so, since some pod asks
@@ -102,15 +161,27 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
         let amount = amounts.get(resource).copied().unwrap_or_default();
         let is_shown = amount.0 != 0 || (is_supply && !cluster.has(resource));
         // Virtual nodes say that they have exabytes. A request that is cut down must still not fit.
-        let most_had = (MOST / cluster.nodes.len() as f64).floor().min(MOST_NEEDED - 1.0);
+        let most_had = (MOST / cluster.nodes.len() as f64)
+            .floor()
+            .min(MOST_NEEDED - 1.0);
         let most = if is_supply { most_had } else { MOST_NEEDED };
-        let amount = amount.shown(cluster.in_bytes.contains(resource), is_supply).min(most);
+        let amount = amount
+            .shown(cluster.in_bytes.contains(resource), is_supply)
+            .min(most);
         is_shown.then(|| format!("{}: {amount}", text(attribute)))
     })
 }
 
 /// A notice if pods request more than a scenario can say, as after a typo in a unit.
-fn too_much(Kind { requests, place, name, .. }: &Kind, cluster: &Cluster) -> Option<String> {
+fn too_much(
+    Kind {
+        requests,
+        place,
+        name,
+        ..
+    }: &Kind,
+    cluster: &Cluster,
+) -> Option<String> {
     let is_beyond = |(resource, amount): &(&String, &Quantity)| {
         amount.shown(cluster.in_bytes.contains(*resource), false) > MOST_NEEDED
     };
@@ -134,13 +205,21 @@ fn container(cluster: &Cluster) -> String {
             |delay| format!("{{from: {from}, to: {to}, delay: {delay}}}"),
         )
     }));
-    let labels = cluster.labels.iter().sorted_by_key(|(label, _)| ![REGION, ZONE].contains(&label.as_str()));
+    let labels = cluster
+        .labels
+        .iter()
+        .sorted_by_key(|(label, _)| ![REGION, ZONE].contains(&label.as_str()));
     let line = |node: &Node| {
-        let labels =
-            labels.clone().filter_map(|(label, attribute)| Some((attribute, text(node.labels.get(label)?))));
-        let marks = node.marks.iter().map(|(attribute, value)| (attribute, value.clone()));
-        let attributes =
-            labels.chain(marks).map(|(attribute, value)| format!("{}: {value}", text(attribute)));
+        let labels = labels
+            .clone()
+            .filter_map(|(label, attribute)| Some((attribute, text(node.labels.get(label)?))));
+        let marks = node
+            .marks
+            .iter()
+            .map(|(attribute, value)| (attribute, value.clone()));
+        let attributes = labels
+            .chain(marks)
+            .map(|(attribute, value)| format!("{}: {value}", text(attribute)));
         format!(
             "{}: {}",
             writing::name(node.name),

@@ -14,11 +14,17 @@ pub(super) type Amounts = BTreeMap<String, Quantity>;
 
 /// Whether the first amounts have more of some resource than the others, or one that those lack.
 pub(super) fn exceeds(amounts: &Amounts, others: &Amounts) -> bool {
-    amounts.iter().any(|(resource, amount)| others.get(resource) < Some(amount))
+    amounts
+        .iter()
+        .any(|(resource, amount)| others.get(resource) < Some(amount))
 }
 
 /// Combines amounts resource by resource; missing ones are 0.
-pub(super) fn combined(mut amounts: Amounts, other: &Amounts, combine: fn(i128, i128) -> i128) -> Amounts {
+pub(super) fn combined(
+    mut amounts: Amounts,
+    other: &Amounts,
+    combine: fn(i128, i128) -> i128,
+) -> Amounts {
     for (resource, amount) in other {
         let known = amounts.entry(resource.clone()).or_default();
         known.0 = combine(known.0, amount.0);
@@ -41,17 +47,30 @@ impl Quantity {
 
     /// Reads a number that is not negative, with an optional suffix, or with an exponent.
     pub fn parse(text: &str) -> Option<Self> {
-        let binary = BINARY.into_iter().zip((1..).map(|power| (1_u64 << (10 * power)) as f64));
-        binary.chain(DECIMAL.into_iter().zip(DECIMAL_FACTORS)).find_map(|(suffix, factor)| {
-            let number = text.strip_suffix(suffix)?;
-            let is_plain = number.bytes().all(|byte| byte.is_ascii_digit() || b"+-.eE".contains(&byte));
-            let number: f64 = number.parse().ok().filter(|number| is_plain && *number >= 0.0)?;
-            let thousandths = number * factor * 1000.0;
-            let nearest = thousandths.round();
-            // What is off by less comes from the binary notation of decimals.
-            let is_whole = (thousandths - nearest).abs() <= nearest.abs() * 1e-12;
-            Some(Self(if is_whole { nearest } else { thousandths.ceil() } as i128))
-        })
+        let binary = BINARY
+            .into_iter()
+            .zip((1..).map(|power| (1_u64 << (10 * power)) as f64));
+        binary
+            .chain(DECIMAL.into_iter().zip(DECIMAL_FACTORS))
+            .find_map(|(suffix, factor)| {
+                let number = text.strip_suffix(suffix)?;
+                let is_plain = number
+                    .bytes()
+                    .all(|byte| byte.is_ascii_digit() || b"+-.eE".contains(&byte));
+                let number: f64 = number
+                    .parse()
+                    .ok()
+                    .filter(|number| is_plain && *number >= 0.0)?;
+                let thousandths = number * factor * 1000.0;
+                let nearest = thousandths.round();
+                // What is off by less comes from the binary notation of decimals.
+                let is_whole = (thousandths - nearest).abs() <= nearest.abs() * 1e-12;
+                Some(Self(if is_whole {
+                    nearest
+                } else {
+                    thousandths.ceil()
+                } as i128))
+            })
     }
 
     /// The number as scenarios have it: in MiB if it `is_bytes`, and otherwise as it is counted. Scenarios count in millionths, and a
@@ -62,7 +81,10 @@ impl Quantity {
             return self.0 as f64 / 1000.0;
         }
         let millionths =
-            self.0.saturating_mul(1000).saturating_add(if is_supply { MIB - 1 } else { 0 }) / MIB;
+            self.0
+                .saturating_mul(1000)
+                .saturating_add(if is_supply { MIB - 1 } else { 0 })
+                / MIB;
         // A pod that asks for a single one still needs a node that has some.
         millionths.max(self.0.signum()) as f64 / 1e6
     }
@@ -91,7 +113,8 @@ impl Visitor<'_> for QuantityVisitor {
     }
 
     fn visit_str<E: de::Error>(self, text: &str) -> Result<Quantity, E> {
-        Quantity::parse(text.trim()).ok_or_else(|| E::invalid_type(de::Unexpected::Str(text), &self))
+        Quantity::parse(text.trim())
+            .ok_or_else(|| E::invalid_type(de::Unexpected::Str(text), &self))
     }
 
     fn visit_i64<E: de::Error>(self, number: i64) -> Result<Quantity, E> {
@@ -125,7 +148,10 @@ mod tests {
     fn rounding_takes_no_room_away() {
         let memory = |text: &str, is_supply| Quantity::parse(text).unwrap().shown(true, is_supply);
         assert_eq!(memory("32886000Ki", true), 32_115.234_375);
-        assert_eq!([memory("64M", false), memory("64M", true)], [61.035_156, 61.035_157]);
+        assert_eq!(
+            [memory("64M", false), memory("64M", true)],
+            [61.035_156, 61.035_157]
+        );
         assert_eq!([memory("64Mi", false), memory("64Mi", true)], [64.0; 2]);
     }
 }

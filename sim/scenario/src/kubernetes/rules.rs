@@ -35,17 +35,36 @@ pub(super) fn of_all(
     objects: &Objects,
     notices: &mut Vec<String>,
 ) -> Vec<Rules> {
-    let taints = [true, false].into_iter().flat_map(|is_hard| mark_taints(cluster, is_hard)).collect_vec();
+    let taints = [true, false]
+        .into_iter()
+        .flat_map(|is_hard| mark_taints(cluster, is_hard))
+        .collect_vec();
     // Most kinds select the same nodes and ask for the same labels. Looking at these once saves up to a third of a large import.
     let mut selections = Vec::new();
-    let is_common = |label: &&String| cluster.nodes.iter().all(|node| node.labels.contains_key(*label));
-    let common = &cluster.nodes[0].labels.keys().filter(is_common).cloned().collect();
+    let is_common = |label: &&String| {
+        cluster
+            .nodes
+            .iter()
+            .all(|node| node.labels.contains_key(*label))
+    };
+    let common = &cluster.nodes[0]
+        .labels
+        .keys()
+        .filter(is_common)
+        .cloned()
+        .collect();
     let rules = workload.kinds.iter().enumerate().map(|(own, kind)| {
-        let asks = (&kind.spec.node_selector, &kind.spec.affinity.node_affinity.required);
-        let known = selections.iter().position(|(other, _)| *other == asks).unwrap_or_else(|| {
-            selections.push((asks, cluster.which(|node| node.is_selected_by(kind.spec))));
-            selections.len() - 1
-        });
+        let asks = (
+            &kind.spec.node_selector,
+            &kind.spec.affinity.node_affinity.required,
+        );
+        let known = selections
+            .iter()
+            .position(|(other, _)| *other == asks)
+            .unwrap_or_else(|| {
+                selections.push((asks, cluster.which(|node| node.is_selected_by(kind.spec))));
+                selections.len() - 1
+            });
         let selected = &selections[known].1;
         let open = cluster
             .nodes
@@ -88,13 +107,22 @@ struct TaintAttribute {
 
 /// Writes hard taints, or the others, into the attributes of nodes.
 fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
-    let all = cluster.nodes.iter().flat_map(|node| &node.taints).filter(|taint| taint.is_hard() == is_hard);
+    let all = cluster
+        .nodes
+        .iter()
+        .flat_map(|node| &node.taints)
+        .filter(|taint| taint.is_hard() == is_hard);
     let all = all.cloned().collect_vec();
-    let attributes =
-        names(all.iter().map(|taint| &*taint.key).collect(), &[]).into_iter().map(|(key, name)| {
+    let attributes = names(all.iter().map(|taint| &*taint.key).collect(), &[])
+        .into_iter()
+        .map(|(key, name)| {
             let name = format!("{}{name}", if is_hard { TAINT } else { "avoid:" });
             let is_meant = |taint: &&Taint| taint.key == key && taint.is_hard() == is_hard;
-            let has_one_effect = all.iter().filter(is_meant).map(|taint| &taint.effect).all_equal();
+            let has_one_effect = all
+                .iter()
+                .filter(is_meant)
+                .map(|taint| &taint.effect)
+                .all_equal();
             // The effect stands for a missing value, and beside the value where the key occurs with several effects.
             let value = |Taint { value, effect, .. }: &Taint| match value.as_str() {
                 "" => effect.clone(),
@@ -104,15 +132,27 @@ fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
             let mut values = Vec::new();
             for node in &mut cluster.nodes {
                 let taints = node.taints.iter().filter(is_meant).cloned().collect_vec();
-                let Some(first) = taints.first() else { continue };
-                let shown = text(&if is_hard { taints.iter().map(value).join(",") } else { value(first) });
+                let Some(first) = taints.first() else {
+                    continue;
+                };
+                let shown = text(&if is_hard {
+                    taints.iter().map(value).join(",")
+                } else {
+                    value(first)
+                });
                 node.marks.push((name.clone(), shown.clone()));
                 match is_hard {
                     true => values.push((shown, taints)),
-                    false => values.extend(taints.into_iter().map(|taint| (value(&taint), vec![taint]))),
+                    false => {
+                        values.extend(taints.into_iter().map(|taint| (value(&taint), vec![taint])))
+                    }
                 }
             }
-            TaintAttribute { name, is_hard, values }
+            TaintAttribute {
+                name,
+                is_hard,
+                values,
+            }
         });
     attributes.collect()
 }
@@ -138,37 +178,61 @@ struct Writer<'w, 'c> {
 /// A condition; with a weight it is a preference.
 fn condition(key: &str, fields: impl IntoIterator<Item = String>, weight: Option<f64>) -> String {
     let soft = weight.map(|_| "enforce: soft".to_owned());
-    let weight = weight.filter(|weight| *weight != 1.0).map(|weight| format!("weight: {weight}"));
-    format!("{key}: {}", braces(fields.into_iter().chain(soft).chain(weight)))
+    let weight = weight
+        .filter(|weight| *weight != 1.0)
+        .map(|weight| format!("weight: {weight}"));
+    format!(
+        "{key}: {}",
+        braces(fields.into_iter().chain(soft).chain(weight))
+    )
 }
 
 /// A condition on an attribute of nodes.
 pub(super) fn test(key: &str, attribute: &str, value: Option<&str>, weight: Option<f64>) -> String {
-    let fields =
-        [Some(format!("attribute: {}", text(attribute))), value.map(|value| format!("value: {value}"))];
+    let fields = [
+        Some(format!("attribute: {}", text(attribute))),
+        value.map(|value| format!("value: {value}")),
+    ];
     condition(key, fields.into_iter().flatten(), weight)
 }
 
 impl Writer<'_, '_> {
     fn add_test(&mut self, key: &str, attribute: &str, value: Option<&str>, weight: Option<f64>) {
-        self.rules.conditions.push(test(key, attribute, value, weight));
+        self.rules
+            .conditions
+            .push(test(key, attribute, value, weight));
     }
 
     /// Taints that the kind does not tolerate.
-    fn taints(&mut self, TaintAttribute { name, is_hard, values }: &TaintAttribute) {
-        let is_tolerated = |taints: &[Taint]| taints.iter().all(|taint| self.kind.spec.tolerates(taint));
+    fn taints(
+        &mut self,
+        TaintAttribute {
+            name,
+            is_hard,
+            values,
+        }: &TaintAttribute,
+    ) {
+        let is_tolerated =
+            |taints: &[Taint]| taints.iter().all(|taint| self.kind.spec.tolerates(taint));
         let (tolerated, refused): (Vec<_>, Vec<_>) =
             values.iter().partition(|(_, taints)| is_tolerated(taints));
         let refused: BTreeSet<&String> = refused.into_iter().map(|(value, _)| value).collect();
-        let (list, weight) =
-            if *is_hard { (&mut self.rules.taints, None) } else { (&mut self.rules.conditions, Some(1.0)) };
+        let (list, weight) = if *is_hard {
+            (&mut self.rules.taints, None)
+        } else {
+            (&mut self.rules.conditions, Some(1.0))
+        };
         list.extend(match (refused.len(), tolerated.len()) {
             (0, _) => None,
             (_, 0) => Some(test("not_exists", name, None, weight)),
             _ => Some(test(
                 "not_in",
                 name,
-                Some(&if *is_hard { brackets(refused) } else { texts(refused) }),
+                Some(&if *is_hard {
+                    brackets(refused)
+                } else {
+                    texts(refused)
+                }),
                 weight,
             )),
         });
@@ -181,30 +245,57 @@ impl Writer<'_, '_> {
         for (key, value) in &spec.node_selector {
             self.label(&Expression::new(key, "In", [value]), None);
         }
-        match affinity.required.as_ref().map(|terms| &terms.node_selector_terms[..]) {
+        match affinity
+            .required
+            .as_ref()
+            .map(|terms| &terms.node_selector_terms[..])
+        {
             None => {}
-            Some([NodeTerm { match_expressions, match_fields }])
-                if match_fields.is_empty() && !match_expressions.is_empty() =>
-            {
-                match_expressions.iter().for_each(|expression| self.label(expression, None));
+            Some(
+                [
+                    NodeTerm {
+                        match_expressions,
+                        match_fields,
+                    },
+                ],
+            ) if match_fields.is_empty() && !match_expressions.is_empty() => {
+                match_expressions
+                    .iter()
+                    .for_each(|expression| self.label(expression, None));
             }
-            Some(_) => {
-                self.marked("fits", &self.cluster.which(|node| node.meets_any(&affinity.required)), None)
-            }
+            Some(_) => self.marked(
+                "fits",
+                &self
+                    .cluster
+                    .which(|node| node.meets_any(&affinity.required)),
+                None,
+            ),
         }
         for PreferredNodes { weight, preference } in &affinity.preferred {
-            match (&preference.match_expressions[..], &preference.match_fields[..]) {
+            match (
+                &preference.match_expressions[..],
+                &preference.match_fields[..],
+            ) {
                 ([], []) => {}
                 // Soft conditions that something is missing count as taints do.
                 ([only], []) if !["NotIn", "DoesNotExist"].contains(&&*only.operator) => {
                     self.label(only, Some(*weight))
                 }
-                _ => self.marked("suits", &self.cluster.which(|node| node.meets(preference)), Some(*weight)),
+                _ => self.marked(
+                    "suits",
+                    &self.cluster.which(|node| node.meets(preference)),
+                    Some(*weight),
+                ),
             }
         }
         if !reach.nodes.is_empty() {
             // Each pod of a StatefulSet is a kind, and most have their disks in one of a few zones. So the attribute is named after that.
-            let nodes = self.cluster.nodes.iter().zip(&reach.nodes).filter(|(_, is_reached)| **is_reached);
+            let nodes = self
+                .cluster
+                .nodes
+                .iter()
+                .zip(&reach.nodes)
+                .filter(|(_, is_reached)| **is_reached);
             let place = match nodes.map(|(node, _)| node).exactly_one() {
                 Ok(only) => Some(only.name),
                 Err(nodes) => nodes
@@ -213,7 +304,11 @@ impl Writer<'_, '_> {
                     .ok()
                     .flatten(),
             };
-            self.marked_as(&format!("{VOLUMES}{}", place.unwrap_or(&self.kind.name)), &reach.nodes, None);
+            self.marked_as(
+                &format!("{VOLUMES}{}", place.unwrap_or(&self.kind.name)),
+                &reach.nodes,
+                None,
+            );
         }
     }
 
@@ -223,15 +318,30 @@ impl Writer<'_, '_> {
     }
 
     fn marked_as(&mut self, name: &str, nodes: &[bool], weight: Option<f64>) {
-        self.open.iter_mut().zip(nodes).for_each(|(open, holds)| *open &= *holds || weight.is_some());
+        self.open
+            .iter_mut()
+            .zip(nodes)
+            .for_each(|(open, holds)| *open &= *holds || weight.is_some());
         let attribute = self.cluster.mark(name, nodes);
         self.add_test("exists", &attribute, None, weight);
     }
 
     /// A condition on a label.
-    fn label(&mut self, expression @ Expression { key, operator, values }: &Expression, weight: Option<f64>) {
+    fn label(
+        &mut self,
+        expression @ Expression {
+            key,
+            operator,
+            values,
+        }: &Expression,
+        weight: Option<f64>,
+    ) {
         if key == HOSTNAME {
-            return self.marked("fits", &self.cluster.which(|node| expression.matches(&node.labels)), weight);
+            return self.marked(
+                "fits",
+                &self.cluster.which(|node| expression.matches(&node.labels)),
+                weight,
+            );
         }
         let is_known = self.cluster.attribute(key).is_some();
         let name = self.cluster.name_of(key);
@@ -242,13 +352,27 @@ impl Writer<'_, '_> {
             "Exists" => return self.add_test("exists", &name, None, weight),
             // What no node has fits none.
             _ if !is_known => {
-                return self.add_test("exists", &format!("{name}={}", values.join("|")), None, weight);
+                return self.add_test(
+                    "exists",
+                    &format!("{name}={}", values.join("|")),
+                    None,
+                    weight,
+                );
             }
             "In" => values.clone(),
             // Labels are text, so that the numbers that fit are listed.
             _ => {
-                let fitting = self.cluster.nodes.iter().filter(|node| expression.matches(&node.labels));
-                fitting.filter_map(|node| node.labels.get(key)).sorted().dedup().cloned().collect()
+                let fitting = self
+                    .cluster
+                    .nodes
+                    .iter()
+                    .filter(|node| expression.matches(&node.labels));
+                fitting
+                    .filter_map(|node| node.labels.get(key))
+                    .sorted()
+                    .dedup()
+                    .cloned()
+                    .collect()
             }
         };
         match &values[..] {
@@ -267,7 +391,9 @@ impl Writer<'_, '_> {
             .iter_mut()
             .zip(&self.cluster.nodes)
             .for_each(|(open, node)| *open &= node.labels.contains_key(label));
-        self.rules.conditions.push(test("exists", &self.cluster.name_of(label), None, None));
+        self.rules
+            .conditions
+            .push(test("exists", &self.cluster.name_of(label), None, None));
     }
 
     /// The positions of the kinds for which something holds.
@@ -280,7 +406,11 @@ impl Writer<'_, '_> {
         let names = kinds.iter().map(|kind| &self.workload.kinds[*kind].name);
         let jobs = (needs_jobs || kinds != [self.own]).then(|| format!("jobs: {}", texts(names)));
         jobs.into_iter()
-            .chain(self.cluster.attribute(label).map(|name| format!("attribute: {}", text(name))))
+            .chain(
+                self.cluster
+                    .attribute(label)
+                    .map(|name| format!("attribute: {}", text(name))),
+            )
             .collect()
     }
 }

@@ -15,12 +15,16 @@ static REQUIREMENT: LazyLock<Regex> = LazyLock::new(|| {
 
 impl Selector {
     /// Reads a selector; `label` says which label a name stands for.
-    pub fn parse(text: &str, label: impl Fn(&str) -> Result<String, String>) -> Result<Self, String> {
+    pub fn parse(
+        text: &str,
+        label: impl Fn(&str) -> Result<String, String>,
+    ) -> Result<Self, String> {
         let (mut rest, mut match_expressions) = (text, Vec::new());
         while !rest.trim().is_empty() {
             // `!zone=b` is a slip for `zone!=b`.
-            let is_sound =
-                |found: &Captures| found.get(1).is_none() || found.get(3).or(found.get(5)).is_none();
+            let is_sound = |found: &Captures| {
+                found.get(1).is_none() || found.get(3).or(found.get(5)).is_none()
+            };
             let Some(found) = REQUIREMENT.captures(rest).filter(is_sound) else {
                 let text = quoted(text);
                 return Err(format!(
@@ -28,17 +32,27 @@ impl Selector {
                 ));
             };
             let group = |number| found.get(number).map(|group| group.as_str());
-            let values = group(4).into_iter().flat_map(|values| values.split(',')).chain(group(6));
+            let values = group(4)
+                .into_iter()
+                .flat_map(|values| values.split(','))
+                .chain(group(6));
             let operator = match (group(1), group(3).or(group(5))) {
                 (Some(_), _) => "DoesNotExist",
                 (None, None) => "Exists",
                 (None, Some("notin" | "!=")) => "NotIn",
                 _ => "In",
             };
-            match_expressions.push(Expression::new(&label(&found[2])?, operator, values.map(str::trim)));
+            match_expressions.push(Expression::new(
+                &label(&found[2])?,
+                operator,
+                values.map(str::trim),
+            ));
             rest = &rest[found[0].len()..];
         }
-        Ok(Self { match_expressions, ..Self::default() })
+        Ok(Self {
+            match_expressions,
+            ..Self::default()
+        })
     }
 }
 
@@ -49,10 +63,12 @@ mod tests {
 
     #[test]
     fn selectors_mean_what_they_mean_to_kubectl() {
-        let labels: Labels =
-            [("app", "web"), ("tier", "front")].map(|(key, value)| (key.to_owned(), value.to_owned())).into();
+        let labels: Labels = [("app", "web"), ("tier", "front")]
+            .map(|(key, value)| (key.to_owned(), value.to_owned()))
+            .into();
         let holds = |text: &str| {
-            Selector::parse(text, |name| Ok(name.to_owned())).map(|selector| selector.matches(&labels))
+            Selector::parse(text, |name| Ok(name.to_owned()))
+                .map(|selector| selector.matches(&labels))
         };
         for text in [
             "app=web",
@@ -64,7 +80,13 @@ mod tests {
         ] {
             assert_eq!(holds(text), Ok(true), "{text}");
         }
-        for text in ["app=shop", "app=web,tier=back", "!app", "canary", "app in (a,b)"] {
+        for text in [
+            "app=shop",
+            "app=web,tier=back",
+            "!app",
+            "canary",
+            "app in (a,b)",
+        ] {
             assert_eq!(holds(text), Ok(false), "{text}");
         }
         for text in ["app in web", "=web", "app=web tier=front", "app=(web"] {

@@ -32,8 +32,10 @@ pub(super) const DISK: &str = "disk:";
 const PROVISIONED: &str = "pv.kubernetes.io/provisioned-by";
 
 /// The annotations of the class of claims that name none.
-pub(super) const IS_DEFAULT: [&str; 2] =
-    ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
+pub(super) const IS_DEFAULT: [&str; 2] = [
+    "storageclass.kubernetes.io/is-default-class",
+    "storageclass.beta.kubernetes.io/is-default-class",
+];
 
 /// The annotation that older claims and volumes have in place of `storageClassName`.
 const OLD_CLASS: &str = "volume.beta.kubernetes.io/storage-class";
@@ -59,7 +61,10 @@ impl Reach {
         let nodes = cluster.which(holds);
         if nodes.contains(&false) {
             self.nodes.resize(nodes.len(), true);
-            self.nodes.iter_mut().zip(nodes).for_each(|(reached, holds)| *reached &= holds);
+            self.nodes
+                .iter_mut()
+                .zip(nodes)
+                .for_each(|(reached, holds)| *reached &= holds);
         }
     }
 }
@@ -102,22 +107,43 @@ pub(super) struct Volumes {
 impl Volumes {
     /// Starts with the claims of pods that run, and of those that are replaced.
     pub fn new(running: &[&Pod], replaced: &[&Pod], objects: &Objects) -> Self {
-        let claim = |pod: &Pod, name: &str| identity("PersistentVolumeClaim", pod.metadata.namespace(), name);
-        let [used, released] = [running, replaced]
-            .map(|pods| pods.iter().flat_map(|pod| pod.spec.claims().map(|name| claim(pod, name))).collect());
+        let claim = |pod: &Pod, name: &str| {
+            identity("PersistentVolumeClaim", pod.metadata.namespace(), name)
+        };
+        let [used, released] = [running, replaced].map(|pods| {
+            pods.iter()
+                .flat_map(|pod| pod.spec.claims().map(|name| claim(pod, name)))
+                .collect()
+        });
         let ephemeral = replaced.iter().flat_map(|pod| {
-            let volumes = pod.spec.volumes.iter().filter(|volume| volume.ephemeral.is_some());
+            let volumes = pod
+                .spec
+                .volumes
+                .iter()
+                .filter(|volume| volume.ephemeral.is_some());
             volumes.filter_map(|it| {
-                objects.claims.get(&claim(pod, &format!("{}-{}", pod.metadata.name, it.name)))
+                objects
+                    .claims
+                    .get(&claim(pod, &format!("{}-{}", pod.metadata.name, it.name)))
             })
         });
         let volumes = ephemeral.filter_map(|it| {
-            objects.volumes.get(&identity("PersistentVolume", "default", &it.spec.volume_name))
+            objects.volumes.get(&identity(
+                "PersistentVolume",
+                "default",
+                &it.spec.volume_name,
+            ))
         });
-        let freed =
-            volumes.filter(|it| ["Delete", "Recycle"].contains(&&*it.spec.persistent_volume_reclaim_policy));
+        let freed = volumes.filter(|it| {
+            ["Delete", "Recycle"].contains(&&*it.spec.persistent_volume_reclaim_policy)
+        });
         let freed = freed.map(|volume| volume.number).collect();
-        Self { used, released, freed, ..Self::default() }
+        Self {
+            used,
+            released,
+            freed,
+            ..Self::default()
+        }
     }
 
     /// Resolves the claims of a pod. `of_set` are those that its StatefulSet makes for it.
@@ -128,37 +154,83 @@ impl Volumes {
         objects: &Objects,
         cluster: &Cluster,
     ) -> Reach {
-        let Claimant { pod, name: pod_name, place, runs, lacks_node, some_run, is_planned } = *claimant;
+        let Claimant {
+            pod,
+            name: pod_name,
+            place,
+            runs,
+            lacks_node,
+            some_run,
+            is_planned,
+        } = *claimant;
         let before = is_planned.then(|| (self.used.clone(), self.given.clone()));
-        let volumes =
-            pod.spec.volumes.iter().filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
+        let volumes = pod
+            .spec
+            .volumes
+            .iter()
+            .filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
         // With each claim its template, and whether the next pod gets a new one: a claim that is ephemeral ends with its pod.
         let own = volumes.filter_map(|volume| {
-            let named = volume.persistent_volume_claim.as_ref().map(|claim| claim.claim_name.clone());
-            let template = volume.ephemeral.as_ref().map(|ephemeral| &ephemeral.volume_claim_template);
-            Some((named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?, template, !lacks_node))
+            let named = volume
+                .persistent_volume_claim
+                .as_ref()
+                .map(|claim| claim.claim_name.clone());
+            let template = volume
+                .ephemeral
+                .as_ref()
+                .map(|ephemeral| &ephemeral.volume_claim_template);
+            Some((
+                named.or(template.map(|_| format!("{pod_name}-{}", volume.name)))?,
+                template,
+                !lacks_node,
+            ))
         });
-        let made =
-            of_set.iter().map(|claim| (format!("{}-{pod_name}", claim.metadata.name), Some(claim), false));
+        let made = of_set.iter().map(|claim| {
+            (
+                format!("{}-{pod_name}", claim.metadata.name),
+                Some(claim),
+                false,
+            )
+        });
         let mut reach = Reach::default();
         for (name, template, is_renewed) in made.chain(own) {
             let key = identity("PersistentVolumeClaim", pod.metadata.namespace(), &name);
             let known = objects.claims.get(&key);
             let is_deleted = known.is_some_and(|claim| claim.metadata.deletion_timestamp.is_some());
-            let claim = template.filter(|_| is_renewed || is_deleted).or(known).or(template);
+            let claim = template
+                .filter(|_| is_renewed || is_deleted)
+                .or(known)
+                .or(template);
             let is_excused = some_run
-                && (objects.claims.is_empty() || self.used.contains(&key) || self.released.contains(&key));
-            let is_exclusive = claim
-                .is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod"));
+                && (objects.claims.is_empty()
+                    || self.used.contains(&key)
+                    || self.released.contains(&key));
+            let is_exclusive = claim.is_some_and(|claim| {
+                claim
+                    .spec
+                    .access_modes
+                    .iter()
+                    .any(|mode| mode == "ReadWriteOncePod")
+            });
             if is_exclusive && !self.used.insert(key.clone()) && !runs {
-                reach.held =
-                    Some(format!("another pod has the volume of {name}, which is for one at a time"));
+                reach.held = Some(format!(
+                    "another pod has the volume of {name}, which is for one at a time"
+                ));
             }
             let volume = claim.and_then(|claim| {
-                objects.volumes.get(&identity("PersistentVolume", "default", &claim.spec.volume_name))
+                objects.volumes.get(&identity(
+                    "PersistentVolume",
+                    "default",
+                    &claim.spec.volume_name,
+                ))
             });
-            let is_for_one =
-                claim.is_some_and(|claim| claim.spec.access_modes.iter().any(|mode| mode.contains("Once")));
+            let is_for_one = claim.is_some_and(|claim| {
+                claim
+                    .spec
+                    .access_modes
+                    .iter()
+                    .any(|mode| mode.contains("Once"))
+            });
             let mut assumed = None;
             match (claim, volume) {
                 (None, _) if !is_excused => {
@@ -172,8 +244,8 @@ impl Volumes {
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
                     assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
                     // Only the template of an ephemeral claim has no name.
-                    let lasts =
-                        template.is_none_or(|it| !it.metadata.name.is_empty()) && reach.held.is_none();
+                    let lasts = template.is_none_or(|it| !it.metadata.name.is_empty())
+                        && reach.held.is_none();
                     reach.is_untied |= lasts && is_for_one;
                     assumed = assumed.or_else(|| (lasts && !is_planned).then(|| UNTIED.to_owned()));
                 }
@@ -202,7 +274,9 @@ impl Volumes {
                 format!("the next pod gets the claim {name}, which is still there: here, all new pods run where its volume is")
             });
             for assumed in chain!(assumed, shared, retained) {
-                self.assumed.entry(assumed).or_insert_with(|| place.to_owned());
+                self.assumed
+                    .entry(assumed)
+                    .or_insert_with(|| place.to_owned());
             }
         }
         if let Some(before) = before {
@@ -221,29 +295,49 @@ impl Volumes {
         cluster: &Cluster,
     ) -> Option<String> {
         let annotation = |key: &str| claim.metadata.annotations.get(key);
-        let wanted = annotation(OLD_CLASS).or(claim.spec.storage_class_name.as_ref()).map(String::as_str);
+        let wanted = annotation(OLD_CLASS)
+            .or(claim.spec.storage_class_name.as_ref())
+            .map(String::as_str);
         if let Some(selected) = annotation(SELECTED_NODE)
             && cluster.nodes.iter().any(|node| node.name == selected)
         {
             reach.restrict(cluster, |node| node.name == selected);
         }
-        let classes = objects.storage.values().filter(|Object { metadata, .. }| match wanted {
-            Some(wanted) => metadata.name == wanted,
-            None => {
-                IS_DEFAULT.iter().any(|key| metadata.annotations.get(*key).is_some_and(|flag| flag == "true"))
-            }
-        });
+        let classes = objects
+            .storage
+            .values()
+            .filter(|Object { metadata, .. }| match wanted {
+                Some(wanted) => metadata.name == wanted,
+                None => IS_DEFAULT.iter().any(|key| {
+                    metadata
+                        .annotations
+                        .get(*key)
+                        .is_some_and(|flag| flag == "true")
+                }),
+            });
         // Of several default classes, the API server takes the newest, and then the first by name.
-        let class = classes.max_by_key(|it| (&it.metadata.creation_timestamp, Reverse(&it.metadata.name)));
-        let class_name = wanted.or(class.map(|class| &*class.metadata.name)).unwrap_or_default();
+        let class =
+            classes.max_by_key(|it| (&it.metadata.creation_timestamp, Reverse(&it.metadata.name)));
+        let class_name = wanted
+            .or(class.map(|class| &*class.metadata.name))
+            .unwrap_or_default();
         let mut of_class = objects.volumes.values().filter(|it| {
-            it.metadata.annotations.get(OLD_CLASS).unwrap_or(&it.spec.storage_class_name) == class_name
+            it.metadata
+                .annotations
+                .get(OLD_CLASS)
+                .unwrap_or(&it.spec.storage_class_name)
+                == class_name
         });
         // A pod that runs with an ephemeral claim takes the volume that it has.
-        let own = objects.claims.get(key).filter(|_| runs).map(|known| &known.spec.volume_name);
+        let own = objects
+            .claims
+            .get(key)
+            .filter(|_| runs)
+            .map(|known| &known.spec.volume_name);
         let is_freed = |it: &Volume| self.freed.contains(&it.number);
         let is_free = |it: &&Volume| {
-            own == Some(&it.metadata.name) || suits(it, claim) && (is_freed(it) || is_available(it, key))
+            own == Some(&it.metadata.name)
+                || suits(it, claim) && (is_freed(it) || is_available(it, key))
         };
         let mut free: Vec<_> = of_class.clone().filter(is_free).collect();
         // A claim gets the volume that is reserved for it, or else the smallest.
@@ -256,57 +350,90 @@ impl Volumes {
         let only_node = |volume: &&Volume| {
             Some((
                 volume.number,
-                cluster.nodes.iter().positions(|node| reaches(node, volume)).exactly_one().ok()?,
+                cluster
+                    .nodes
+                    .iter()
+                    .positions(|node| reaches(node, volume))
+                    .exactly_one()
+                    .ok()?,
             ))
         };
-        let waits = class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
+        let waits =
+            class.is_some_and(|class| class.spec.volume_binding_mode == "WaitForFirstConsumer");
         // Of a class that is in no file, only its volumes tell whether they are made by hand.
-        let is_missing = class.is_none() && wanted != Some("") && Objects::are_all_listed(&objects.storage);
+        let is_missing =
+            class.is_none() && wanted != Some("") && Objects::are_all_listed(&objects.storage);
         let is_provisioned = !is_missing
-            && (free.is_empty() || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED)));
-        let can_make = class.map_or(is_provisioned, |class| class.spec.provisioner != NO_PROVISIONER)
-            && wanted != Some("");
+            && (free.is_empty()
+                || of_class.any(|it| it.metadata.annotations.contains_key(PROVISIONED)));
+        let can_make = class.map_or(is_provisioned, |class| {
+            class.spec.provisioner != NO_PROVISIONER
+        }) && wanted != Some("");
         let is_made = can_make && (waits || claim.status.phase != "Pending");
         match class {
             _ if !free.is_empty() && (!can_make || has_reserved) => {
-                reach.restrict(cluster, |node| free.iter().any(|volume| reaches(node, volume)));
+                reach.restrict(cluster, |node| {
+                    free.iter().any(|volume| reaches(node, volume))
+                });
                 if let Some(local) = free.iter().map(only_node).collect::<Option<Vec<_>>>() {
                     let resource = format!("{DISK}{}", wanted.unwrap_or_default());
-                    self.local.entry(resource.clone()).or_default().extend(local);
+                    self.local
+                        .entry(resource.clone())
+                        .or_default()
+                        .extend(local);
                     reach.takes.push(resource);
                     return (class.is_none() && !class_name.is_empty()).then(|| {
                         format!("the StorageClass {class_name} is in no file: here, it makes no new volumes")
                     });
                 } else if runs
-                    || free.iter().any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
+                    || free
+                        .iter()
+                        .any(|it| self.given.entry(it.number).or_insert_with(|| key.clone()) == key)
                 {
                     let consequence = "they are not counted by zone, nor for further copies";
-                    return Some(format!("pods take free volumes of the class {class_name}: {consequence}"));
+                    return Some(format!(
+                        "pods take free volumes of the class {class_name}: {consequence}"
+                    ));
                 } else {
-                    reach.held = Some(format!("no volume is left for the PersistentVolumeClaim {name}"));
+                    reach.held = Some(format!(
+                        "no volume is left for the PersistentVolumeClaim {name}"
+                    ));
                 }
             }
             _ if is_missing => {
-                let class =
-                    wanted.map_or("default StorageClass".to_owned(), |name| format!("StorageClass {name}"));
-                reach.held =
-                    Some(format!("the PersistentVolumeClaim {name} has no volume, and there is no {class}"));
+                let class = wanted.map_or("default StorageClass".to_owned(), |name| {
+                    format!("StorageClass {name}")
+                });
+                reach.held = Some(format!(
+                    "the PersistentVolumeClaim {name} has no volume, and there is no {class}"
+                ));
             }
-            _ if !is_made => reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume")),
+            _ if !is_made => {
+                reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume"))
+            }
             None => {
-                let class = wanted
-                    .map_or("the default StorageClass".to_owned(), |name| format!("the StorageClass {name}"));
-                return Some(format!("{class} is in no file: its new volumes can be used on any node"));
+                let class = wanted.map_or("the default StorageClass".to_owned(), |name| {
+                    format!("the StorageClass {name}")
+                });
+                return Some(format!(
+                    "{class} is in no file: its new volumes can be used on any node"
+                ));
             }
             Some(Object { spec, .. }) => {
                 reach.restrict(cluster, |node| {
                     let holds = |test: &Expression| {
-                        node.labels.get(&test.key).is_some_and(|value| test.values.contains(value))
+                        node.labels
+                            .get(&test.key)
+                            .is_some_and(|value| test.values.contains(value))
                     };
                     let allowed = &spec.allowed_topologies;
                     allowed.is_empty()
-                        || allowed.iter().any(|term| term.match_label_expressions.iter().all(holds))
-                        || free.iter().any(|volume| is_available(volume, key) && reaches(node, volume))
+                        || allowed
+                            .iter()
+                            .any(|term| term.match_label_expressions.iter().all(holds))
+                        || free
+                            .iter()
+                            .any(|volume| is_available(volume, key) && reaches(node, volume))
                 });
                 let consequence = "here, the pods may run in all of them";
                 return (!waits).then(|| {
@@ -321,19 +448,37 @@ impl Volumes {
     pub fn finish(self, cluster: &mut Cluster, notices: &mut Vec<String>) {
         for (resource, volumes) in self.local {
             for node in volumes.into_values() {
-                cluster.nodes[node].amounts.entry(resource.clone()).or_default().0 += Quantity::ONE.0;
+                cluster.nodes[node]
+                    .amounts
+                    .entry(resource.clone())
+                    .or_default()
+                    .0 += Quantity::ONE.0;
             }
             cluster.resources.insert(resource.clone(), resource);
         }
-        notices.extend(self.assumed.into_iter().map(|(what, place)| format!("{place}: {what}")));
+        notices.extend(
+            self.assumed
+                .into_iter()
+                .map(|(what, place)| format!("{place}: {what}")),
+        );
     }
 }
 
 /// Whether a new pod could use the claims of this one on its node. What is in no file is taken to be as it was.
 pub(super) fn claims_allow(pod: &Pod, node: &Node, objects: &Objects) -> bool {
-    let claim = |name| objects.claims.get(&identity("PersistentVolumeClaim", pod.metadata.namespace(), name));
+    let claim = |name| {
+        objects.claims.get(&identity(
+            "PersistentVolumeClaim",
+            pod.metadata.namespace(),
+            name,
+        ))
+    };
     pod.spec.claims().filter_map(claim).all(|claim| {
-        let volume = objects.volumes.get(&identity("PersistentVolume", "default", &claim.spec.volume_name));
+        let volume = objects.volumes.get(&identity(
+            "PersistentVolume",
+            "default",
+            &claim.spec.volume_name,
+        ));
         !is_gone(claim) && volume.is_none_or(|volume| reaches(node, volume))
     })
 }
@@ -351,22 +496,46 @@ fn is_available(volume: &Volume, claim: &Identity) -> bool {
 /// Whether a volume belongs to another claim. One that is released still belongs to the deleted claim, even if that had the same name.
 fn is_of_another(Object { spec, status, .. }: &Volume, [_, namespace, name]: &Identity) -> bool {
     ["Released", "Failed"].contains(&status.phase.as_str())
-        || spec.claim_ref.as_ref().is_some_and(|claim| claim.namespace() != namespace || claim.name != *name)
+        || spec
+            .claim_ref
+            .as_ref()
+            .is_some_and(|claim| claim.namespace() != namespace || claim.name != *name)
 }
 
 /// Whether a volume of its class is what a claim asks for.
-fn suits(Object { metadata, spec: volume, .. }: &Volume, Object { spec, .. }: &Claim) -> bool {
+fn suits(
+    Object {
+        metadata,
+        spec: volume,
+        ..
+    }: &Volume,
+    Object { spec, .. }: &Claim,
+) -> bool {
     let is_block = |mode: &Option<String>| mode.as_deref() == Some("Block");
     spec.selector.matches(&metadata.labels)
         && is_block(&spec.volume_mode) == is_block(&volume.volume_mode)
-        && spec.resources.requests.iter().all(|(what, amount)| volume.capacity.get(what) >= Some(amount))
-        && spec.access_modes.iter().all(|mode| volume.access_modes.contains(mode))
+        && spec
+            .resources
+            .requests
+            .iter()
+            .all(|(what, amount)| volume.capacity.get(what) >= Some(amount))
+        && spec
+            .access_modes
+            .iter()
+            .all(|mode| volume.access_modes.contains(mode))
 }
 
 /// Older volumes have no `nodeAffinity`, but labels with their zones, as in `a__b`. Nodes without any such label can use them all.
 fn reaches(node: &Node, Object { metadata, spec, .. }: &Volume) -> bool {
-    let mut places = metadata.labels.iter().filter(|(label, _)| [ZONE, REGION].contains(&current(label)));
-    let has_none = || [ZONE, REGION].iter().all(|label| node.place(label).is_none());
+    let mut places = metadata
+        .labels
+        .iter()
+        .filter(|(label, _)| [ZONE, REGION].contains(&current(label)));
+    let has_none = || {
+        [ZONE, REGION]
+            .iter()
+            .all(|label| node.place(label).is_none())
+    };
     let is_in = |(label, values): (&String, &String)| {
         let own = node.labels.get(label).or(node.labels.get(current(label)));
         own.map_or_else(has_none, |own| values.split("__").any(|value| value == own))

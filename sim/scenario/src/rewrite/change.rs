@@ -14,7 +14,9 @@ pub fn make(root: &mut Node, change: &Change) -> Result<(), RewriteError> {
             if let (Content::Map(_), [Written::Map(entries)]) = (&node.content, &values[..])
                 && entries.iter().any(|(key, _)| node.get(key).is_none())
             {
-                return Err(RewriteError::SideEffect("a name stands for several replicas"));
+                return Err(RewriteError::SideEffect(
+                    "a name stands for several replicas",
+                ));
             }
             choose(node, values);
         }
@@ -23,7 +25,12 @@ pub fn make(root: &mut Node, change: &Change) -> Result<(), RewriteError> {
             if root.get("expect").is_none() {
                 extend(root, [(Key::new("expect"), Node::new(Content::Null))]);
             }
-            extend(at(root, &[])?, entries.iter().map(|(key, value)| (Key::new(key), value.node())));
+            extend(
+                at(root, &[])?,
+                entries
+                    .iter()
+                    .map(|(key, value)| (Key::new(key), value.node())),
+            );
         }
     }
     Ok(())
@@ -62,27 +69,37 @@ fn choose(node: &mut Node, values: &[Written]) {
     match (&mut node.content, values) {
         (Content::List(items), _) => {
             for value in values.iter().map(Written::node) {
-                items.extend(Some(value).filter(|value| !items.iter().any(|item| same(item, value))));
+                items.extend(
+                    Some(value).filter(|value| !items.iter().any(|item| same(item, value))),
+                );
             }
         }
         (_, [value]) => set(node, value),
         // The present value comes first, so that it can stay as it is written.
         _ => {
             node.content = Content::List(
-                values.iter().map(Written::node).sorted_by_key(|item| !same(item, node)).collect(),
+                values
+                    .iter()
+                    .map(Written::node)
+                    .sorted_by_key(|item| !same(item, node))
+                    .collect(),
             )
         }
     }
 }
 
 fn bound(node: &mut Node, least: f64, most: f64) {
-    let Content::Map(entries) = &mut node.content else { return set(node, &Written::bounds(least, most)) };
+    let Content::Map(entries) = &mut node.content else {
+        return set(node, &Written::bounds(least, most));
+    };
     for (key, Node { content, .. }) in entries {
         match key.text.as_str() {
             "at_least" if content.number().is_none_or(|bound| bound > least) => {
                 *content = Content::Float(least)
             }
-            "at_most" if content.number().is_none_or(|bound| bound < most) => *content = Content::Float(most),
+            "at_most" if content.number().is_none_or(|bound| bound < most) => {
+                *content = Content::Float(most)
+            }
             _ => {}
         }
     }
@@ -92,13 +109,20 @@ fn bound(node: &mut Node, least: f64, most: f64) {
 pub fn same(left: &Node, right: &Node) -> bool {
     match (&left.content, &right.content) {
         (Content::List(left), Content::List(right)) => {
-            left.len() == right.len() && left.iter().zip(right).all(|(left, right)| same(left, right))
+            left.len() == right.len()
+                && left
+                    .iter()
+                    .zip(right)
+                    .all(|(left, right)| same(left, right))
         }
         (Content::Map(left), Content::Map(right)) => {
             // Nearly always they have one order; only mappings made from values may differ in it.
             let is_there = |(position, (key, value)): (usize, &(Key, Node))| {
                 let is_key = |(other, _): &&(Key, Node)| other.text == key.text;
-                let found = right.get(position).filter(is_key).or_else(|| right.iter().find(is_key));
+                let found = right
+                    .get(position)
+                    .filter(is_key)
+                    .or_else(|| right.iter().find(is_key));
                 found.is_some_and(|(_, found)| same(value, found))
             };
             left.len() == right.len() && left.iter().enumerate().all(is_there)

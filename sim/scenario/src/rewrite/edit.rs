@@ -13,25 +13,60 @@ use crate::tree::{Content, Key, Node};
 /// The text in which the section has the value `new` in place of `old`.
 pub fn edited(text: &str, old: Option<&Node>, new: Option<&Node>) -> Result<String, RewriteError> {
     let Layout { root, end, .. } = layout::read(text)?;
-    let line_break = if text.find('\n').is_some_and(|at| text[..at].ends_with('\r')) { "\r\n" } else { "\n" };
-    let mut editor = Editor { text, is_flow: root.is_flow, line_break, edits: Vec::new() };
-    match (root.inside.iter().tuples().find(|(key, _)| key.name() == "expect"), old, new) {
+    let line_break = if text.find('\n').is_some_and(|at| text[..at].ends_with('\r')) {
+        "\r\n"
+    } else {
+        "\n"
+    };
+    let mut editor = Editor {
+        text,
+        is_flow: root.is_flow,
+        line_break,
+        edits: Vec::new(),
+    };
+    match (
+        root.inside
+            .iter()
+            .tuples()
+            .find(|(key, _)| key.name() == "expect"),
+        old,
+        new,
+    ) {
         (Some((key, value)), Some(old), Some(new)) => editor.change(key, value, old, new)?,
         (None, _, Some(new)) if root.is_flow => {
             editor.insert(root.inner_end().unwrap_or(0), format!(", expect: {new}"))
         }
-        (None, _, Some(Node { content: Content::Map(entries), .. })) => {
-            let start = if end == 0 || text[..end].ends_with('\n') { "" } else { line_break };
+        (
+            None,
+            _,
+            Some(Node {
+                content: Content::Map(entries),
+                ..
+            }),
+        ) => {
+            let start = if end == 0 || text[..end].ends_with('\n') {
+                ""
+            } else {
+                line_break
+            };
             editor.insert(
                 end,
-                format!("{start}expect:{}{line_break}", editor.lines("  ", entries.iter().map(entry))),
+                format!(
+                    "{start}expect:{}{line_break}",
+                    editor.lines("  ", entries.iter().map(entry))
+                ),
             );
         }
         _ => return Err(RewriteError::SideEffect("the section is missing")),
     }
     // Edits do not overlap; of those at one place the earlier comes first.
     let mut new = text.to_owned();
-    for (range, replacement) in editor.edits.into_iter().sorted_by_key(|(range, _)| range.start).rev() {
+    for (range, replacement) in editor
+        .edits
+        .into_iter()
+        .sorted_by_key(|(range, _)| range.start)
+        .rev()
+    {
         new.replace_range(range, &replacement);
     }
     Ok(new)
@@ -57,29 +92,47 @@ impl Editor<'_> {
     }
 
     /// Changes the value of a key. What is the same stays as it is written.
-    fn change(&mut self, key: &Extent, value: &Extent, old: &Node, new: &Node) -> Result<(), RewriteError> {
+    fn change(
+        &mut self,
+        key: &Extent,
+        value: &Extent,
+        old: &Node,
+        new: &Node,
+    ) -> Result<(), RewriteError> {
         let (text, Range { start, end }) = (self.text, value.range.clone());
         let refusal = |why| {
             let line = text[..key.range.start].matches('\n').count() + 1;
-            RewriteError::Form { line, field: key.name().to_owned(), why }
+            RewriteError::Form {
+                line,
+                field: key.name().to_owned(),
+                why,
+            }
         };
-        let own_indent =
-            || indent(before(text, start)).ok_or_else(|| refusal("does not begin a line of its own"));
+        let own_indent = || {
+            indent(before(text, start)).ok_or_else(|| refusal("does not begin a line of its own"))
+        };
         match (&value.style, &old.content, &new.content) {
             _ if same(old, new) => {}
-            (Style::Map, Content::Map(_), Content::Map(after)) if let Some(last) = value.inner_end() => {
+            (Style::Map, Content::Map(_), Content::Map(after))
+                if let Some(last) = value.inner_end() =>
+            {
                 for (key, value) in value.inside.iter().tuples() {
                     let why = if key.name() == "<<" {
                         "takes values from elsewhere with `<<`"
                     } else {
                         "lacks a key"
                     };
-                    let (old, new) =
-                        old.get(key.name()).zip(new.get(key.name())).ok_or_else(|| refusal(why))?;
+                    let (old, new) = old
+                        .get(key.name())
+                        .zip(new.get(key.name()))
+                        .ok_or_else(|| refusal(why))?;
                     self.change(key, value, old, new)?;
                 }
-                let more =
-                    after.iter().filter(|(key, _)| old.get(&key.text).is_none()).map(entry).collect_vec();
+                let more = after
+                    .iter()
+                    .filter(|(key, _)| old.get(&key.text).is_none())
+                    .map(entry)
+                    .collect_vec();
                 match value.is_flow {
                     _ if more.is_empty() => {}
                     true => self.insert(last, format!(", {}", more.join(", "))),
@@ -87,13 +140,16 @@ impl Editor<'_> {
                 }
             }
             (Style::List, Content::List(known), Content::List(after)) => {
-                let last = value.inner_end().ok_or_else(|| refusal("is an empty list"))?;
+                let last = value
+                    .inner_end()
+                    .ok_or_else(|| refusal("is an empty list"))?;
                 let more = &after[known.len()..];
                 if value.is_flow {
                     self.insert(last, more.iter().map(|item| format!(", {item}")).collect());
                 } else {
-                    let dash =
-                        before(text, value.inside[0].range.start).trim_end_matches(' ').strip_suffix('-');
+                    let dash = before(text, value.inside[0].range.start)
+                        .trim_end_matches(' ')
+                        .strip_suffix('-');
                     let indent = dash
                         .and_then(indent)
                         .ok_or_else(|| refusal("does not begin on the line of its dash"))?;
@@ -105,21 +161,30 @@ impl Editor<'_> {
                 self.insert(start, if value.is_flow { "[" } else { "- " }.to_owned());
                 self.change(key, value, old, first)?;
                 if value.is_flow {
-                    self.insert(end, more.iter().map(|item| format!(", {item}")).join("") + "]");
+                    self.insert(
+                        end,
+                        more.iter().map(|item| format!(", {item}")).join("") + "]",
+                    );
                 } else {
-                    let lines = text[start..end].match_indices('\n').map(|(at, _)| start + at + 1);
+                    let lines = text[start..end]
+                        .match_indices('\n')
+                        .map(|(at, _)| start + at + 1);
                     lines
                         .filter(|at| !text[*at..].starts_with(['\n', '\r']))
                         .for_each(|at| self.insert(at, "  ".to_owned()));
                     self.add_lines(end, &format!("{}- ", own_indent()?), more);
                 }
             }
-            (Style::Fixed, ..) => return Err(refusal("has a tag or an anchor, or is a block of text")),
+            (Style::Fixed, ..) => {
+                return Err(refusal("has a tag or an anchor, or is a block of text"));
+            }
             (Style::Empty, _, Content::Map(after)) if !self.is_flow && key.name() == "expect" => {
                 self.add_lines(key.range.end, "  ", after.iter().map(entry));
             }
             (Style::Empty, ..) => {
-                let rest = text[key.range.end..].trim_start_matches([' ', '\t']).strip_prefix(':');
+                let rest = text[key.range.end..]
+                    .trim_start_matches([' ', '\t'])
+                    .strip_prefix(':');
                 let rest = rest.ok_or_else(|| refusal("has no value to replace"))?;
                 self.insert(text.len() - rest.len(), format!(" {new}"));
             }
@@ -131,12 +196,18 @@ impl Editor<'_> {
     /// Adds lines that start with a prefix below the line of a byte.
     fn add_lines(&mut self, at: usize, prefix: &str, items: impl IntoIterator<Item: Display>) {
         let rest = self.text[at..].split('\n').next().unwrap_or_default();
-        self.insert(at + rest.strip_suffix('\r').unwrap_or(rest).len(), self.lines(prefix, items));
+        self.insert(
+            at + rest.strip_suffix('\r').unwrap_or(rest).len(),
+            self.lines(prefix, items),
+        );
     }
 
     /// Lines that start with a prefix, each after a line break.
     fn lines(&self, prefix: &str, items: impl IntoIterator<Item: Display>) -> String {
-        items.into_iter().map(|item| format!("{}{prefix}{item}", self.line_break)).collect()
+        items
+            .into_iter()
+            .map(|item| format!("{}{prefix}{item}", self.line_break))
+            .collect()
     }
 }
 
@@ -147,5 +218,8 @@ fn before(text: &str, at: usize) -> &str {
 
 /// The beginning of a line, if it has only spaces.
 fn indent(beginning: &str) -> Option<&str> {
-    beginning.bytes().all(|byte| byte == b' ').then_some(beginning)
+    beginning
+        .bytes()
+        .all(|byte| byte == b' ')
+        .then_some(beginning)
 }

@@ -43,7 +43,11 @@ pub enum Style {
 impl Extent {
     /// The text of a key.
     pub fn name(&self) -> &str {
-        if let Style::Scalar(text) = &self.style { text } else { "" }
+        if let Style::Scalar(text) = &self.style {
+            text
+        } else {
+            ""
+        }
     }
 
     /// Where the last thing inside it ends. A value of which nothing is written ends with its key.
@@ -61,16 +65,30 @@ pub fn read(text: &str) -> Result<Layout, RewriteError> {
     let (mut root, mut end, mut comments) = (None, text.len(), Vec::new());
     for event in Parser::new_from_str_with_options(text, options) {
         let (event, span) = event.map_err(|error| unreadable(&error.to_string()))?;
-        let range = span.byte_range().ok_or_else(|| unreadable("a place is unknown"))?;
-        let extent = |style, is_flow| Extent { range: range.clone(), is_flow, style, inside: Vec::new() };
+        let range = span
+            .byte_range()
+            .ok_or_else(|| unreadable("a place is unknown"))?;
+        let extent = |style, is_flow| Extent {
+            range: range.clone(),
+            is_flow,
+            style,
+            inside: Vec::new(),
+        };
         let mut complete = None;
         match event {
             Event::Comment(comment, _) => comments.push(comment.into_owned()),
             Event::DocumentEnd if !range.is_empty() => end = range.start,
-            Event::SequenceStart(style, ..) => open.push(extent(Style::List, style == StructureStyle::Flow)),
-            Event::MappingStart(style, ..) => open.push(extent(Style::Map, style == StructureStyle::Flow)),
+            Event::SequenceStart(style, ..) => {
+                open.push(extent(Style::List, style == StructureStyle::Flow))
+            }
+            Event::MappingStart(style, ..) => {
+                open.push(extent(Style::Map, style == StructureStyle::Flow))
+            }
             Event::SequenceEnd | Event::MappingEnd if let Some(mut ended) = open.pop() => {
-                ended.range.end = ended.inner_end().filter(|_| !ended.is_flow).unwrap_or(range.end);
+                ended.range.end = ended
+                    .inner_end()
+                    .filter(|_| !ended.is_flow)
+                    .unwrap_or(range.end);
                 complete = Some(ended);
             }
             Event::Scalar(text, style, anchor, tag) => {
@@ -92,6 +110,12 @@ pub fn read(text: &str) -> Result<Layout, RewriteError> {
             None => root = root.or(complete),
         }
     }
-    let root = root.filter(|root| root.style == Style::Map).ok_or_else(|| unreadable("it is no mapping"))?;
-    Ok(Layout { root, end, comments })
+    let root = root
+        .filter(|root| root.style == Style::Map)
+        .ok_or_else(|| unreadable("it is no mapping"))?;
+    Ok(Layout {
+        root,
+        end,
+        comments,
+    })
 }

@@ -37,7 +37,9 @@ impl Written {
             Self::Number(number) => Content::Float(*number),
             Self::Text(text) => Content::Text(text.clone()),
             Self::List(items) => Content::List(items.iter().map(Self::node).collect()),
-            Self::Map(entries) => return Node::map(entries.iter().map(|(name, value)| (name, value.node()))),
+            Self::Map(entries) => {
+                return Node::map(entries.iter().map(|(name, value)| (name, value.node())));
+            }
         })
     }
 }

@@ -57,15 +57,21 @@ pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
         .each_entry()
         .filter(|entry| has_jobs && entry.key() != "strategy" && at.form.key(entry.key()).is_some())
     {
-        other.on_key().refuse(format!("`{}` does not go with `workload`", other.key()), None);
+        other.on_key().refuse(
+            format!("`{}` does not go with `workload`", other.key()),
+            None,
+        );
     }
     let (strategy, parameters) = match at.get("strategy") {
         Some(at) => read_strategy(&at, has_jobs)?,
         None if has_jobs => (Bidding::of_jobs().strategy, Parameters::new()),
         None => return Some(bidding),
     };
-    let first = parameters.get("start").and_then(|name| at.container()?.find(&name.to_string()));
-    if let (Some(first), Start::Nodes(listed), Some(start)) = (first, &bidding.start, at.get("start"))
+    let first = parameters
+        .get("start")
+        .and_then(|name| at.container()?.find(&name.to_string()));
+    if let (Some(first), Start::Nodes(listed), Some(start)) =
+        (first, &bidding.start, at.get("start"))
         && strategy == "classic_sync"
         && !listed.contains(&first)
     {
@@ -75,38 +81,65 @@ pub fn read(at: &At, has_jobs: bool) -> Option<Bidding> {
             "leave out one `start`",
         );
     }
-    Some(Bidding { strategy, parameters, ..bidding })
+    Some(Bidding {
+        strategy,
+        parameters,
+        ..bidding
+    })
 }
 
 /// A string is a duration when it reads as one, and the name of a node otherwise.
 fn read_start(at: &At) -> Option<Start> {
     let is_time = at.is_mapping() || duration::of(at.node).is_some();
-    if is_time { Distribution::read(at).map(Start::All) } else { read_listed(at).map(Start::Nodes) }
+    if is_time {
+        Distribution::read(at).map(Start::All)
+    } else {
+        read_listed(at).map(Start::Nodes)
+    }
 }
 
 /// A strategy's name, alone or with its parameters. It must be one for jobs, or one for requests.
 fn read_strategy(at: &At, takes_jobs: bool) -> Option<(String, Parameters)> {
     if !at.is_mapping() {
-        return Some((find_strategy(at.text()?, at, takes_jobs)?.name.clone(), Parameters::new()));
+        return Some((
+            find_strategy(at.text()?, at, takes_jobs)?.name.clone(),
+            Parameters::new(),
+        ));
     }
     let Ok(entry) = at.entries()?.exactly_one() else {
-        return at.fail("expected the name of one strategy with its parameters", None);
+        return at.fail(
+            "expected the name of one strategy with its parameters",
+            None,
+        );
     };
     let spec = find_strategy(entry.key(), &entry.on_key(), takes_jobs)?;
-    Some((spec.name.clone(), read_parameters(&entry, "strategy", spec)?))
+    Some((
+        spec.name.clone(),
+        read_parameters(&entry, "strategy", spec)?,
+    ))
 }
 
 fn find_strategy<'a>(name: &str, at: &At<'a>, takes_jobs: bool) -> Option<&'a StrategySpec> {
     let message = match at.strategies.iter().find(|spec| spec.name == name) {
         Some(spec) if spec.fits(takes_jobs) => return Some(spec),
         Some(_) if takes_jobs => {
-            format!("the strategy {} stitches a request, and takes no jobs", quoted(name))
+            format!(
+                "the strategy {} stitches a request, and takes no jobs",
+                quoted(name)
+            )
         }
-        Some(_) => format!("the strategy {} takes the jobs of a `workload`, and no request", quoted(name)),
+        Some(_) => format!(
+            "the strategy {} takes the jobs of a `workload`, and no request",
+            quoted(name)
+        ),
         None => format!("unknown strategy {}", quoted(name)),
     };
     let fitting = at.strategies.iter().filter(|spec| spec.fits(takes_jobs));
-    at.fail(message, at.findings.hint(name, fitting.map(|spec| spec.name.as_str())))
+    at.fail(
+        message,
+        at.findings
+            .hint(name, fitting.map(|spec| spec.name.as_str())),
+    )
 }
 
 /// All solvers, described as strategies are.
@@ -128,9 +161,15 @@ pub fn solvers() -> Vec<StrategySpec> {
 pub fn read_solvers(at: &At) -> Option<BTreeMap<String, Parameters>> {
     let solvers = solvers();
     at.read_entries(|entry| {
-        let position =
-            entry.on_key().find("unknown solver", entry.key(), solvers.iter().map(|spec| &*spec.name))?;
-        Some((entry.key().to_owned(), read_parameters(entry, "solver", &solvers[position])?))
+        let position = entry.on_key().find(
+            "unknown solver",
+            entry.key(),
+            solvers.iter().map(|spec| &*spec.name),
+        )?;
+        Some((
+            entry.key().to_owned(),
+            read_parameters(entry, "solver", &solvers[position])?,
+        ))
     })
 }
 
@@ -139,11 +178,17 @@ fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameter
     let owner = format!("the {what} {}", quoted(&spec.name));
     at.read_entries(|entry| {
         let Some(parameter) = spec.parameter(entry.key()) else {
-            let hint = at.findings.hint(entry.key(), spec.parameters.iter().map(|parameter| parameter.name));
+            let hint = at.findings.hint(
+                entry.key(),
+                spec.parameters.iter().map(|parameter| parameter.name),
+            );
             let hint = hint.or_else(|| {
                 Some(format!("{owner} takes no parameters")).filter(|_| spec.parameters.is_empty())
             });
-            return entry.on_key().fail(format!("{owner} has no parameter {}", quoted(entry.key())), hint);
+            return entry.on_key().fail(
+                format!("{owner} has no parameter {}", quoted(entry.key())),
+                hint,
+            );
         };
         Some((entry.key().to_owned(), read_parameter(entry, parameter)?))
     })
@@ -151,12 +196,21 @@ fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameter
 
 fn read_parameter(at: &At, spec: &ParameterSpec) -> Option<Value> {
     use ParameterKind::*;
-    let read_node =
-        |at: &At| at.value().map(|name| name.to_string()).filter(|name| at.node_named(name).is_some());
+    let read_node = |at: &At| {
+        at.value()
+            .map(|name| name.to_string())
+            .filter(|name| at.node_named(name).is_some())
+    };
     if let (ContainerNodes(most), true) = (spec.kind, at.is_list()) {
         let names = at.items().filter_map(|item| read_node(&item)).collect_vec();
         if !(1..=most).contains(&names.len()) {
-            at.refuse(format!("found {} container nodes, expected 1 to {most}", names.len()), None);
+            at.refuse(
+                format!(
+                    "found {} container nodes, expected 1 to {most}",
+                    names.len()
+                ),
+                None,
+            );
         }
         if let Some(twice) = names.iter().duplicates().next() {
             at.refuse(format!("this lists {} twice", quoted(twice)), None);
@@ -169,21 +223,36 @@ fn read_parameter(at: &At, spec: &ParameterSpec) -> Option<Value> {
             (least..=most).contains(number)
         }
         (Seconds, _) => {
-            let written =
-                duration::of(at.node).filter(|time| time % SECOND == 0).map(|time| (time / SECOND) as i64);
-            let seconds = if let Value::Integer(number) = value { Some(number) } else { written };
+            let written = duration::of(at.node)
+                .filter(|time| time % SECOND == 0)
+                .map(|time| (time / SECOND) as i64);
+            let seconds = if let Value::Integer(number) = value {
+                Some(number)
+            } else {
+                written
+            };
             match seconds.filter(|seconds| (1..=SECONDS_MAX).contains(seconds)) {
                 Some(seconds) => return Some(seconds.into()),
                 None => false,
             }
         }
         (IntegerOr(.., word), _) => value.as_text() == Some(word),
-        (Number(least, most), _) => value.number().is_some_and(|number| (least..=most).contains(&number)),
+        (Number(least, most), _) => value
+            .number()
+            .is_some_and(|number| (least..=most).contains(&number)),
         (ContainerNode | ContainerNodes(_), Value::Text(_) | Value::Integer(_)) => {
             return read_node(at).map(Value::text);
         }
         (kind, value) => matches!((kind, value), (Boolean, Value::Boolean(_))),
     };
-    let message = format!("found {}, expected {}", resources::described(&value), words::parameter(spec.kind));
-    if fits { Some(value) } else { at.fail(message, spec.summary) }
+    let message = format!(
+        "found {}, expected {}",
+        resources::described(&value),
+        words::parameter(spec.kind)
+    );
+    if fits {
+        Some(value)
+    } else {
+        at.fail(message, spec.summary)
+    }
 }

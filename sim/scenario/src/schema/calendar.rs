@@ -20,25 +20,42 @@ pub fn in_micros(seconds: f64) -> f64 {
 
 /// The seconds from the first time of a file to another one. Floats of several million seconds are not exact to a nanosecond.
 pub fn seconds_since(first: f64, time: f64) -> f64 {
-    if first > 1e6 { in_micros(time - first) } else { time - first }
+    if first > 1e6 {
+        in_micros(time - first)
+    } else {
+        time - first
+    }
 }
 
 /// A remark if the times of a file span more than 30 years. A receiver without a signal writes the time 0, or a day in 1980.
 pub fn lacks_date(span: Nanos) -> Option<&'static str> {
-    (span / SECOND > 30 * 365 * 86_400).then_some("the times span decades; look for rows without a real date")
+    (span / SECOND > 30 * 365 * 86_400)
+        .then_some("the times span decades; look for rows without a real date")
 }
 
 /// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a zone, `2024-05-01 12:00:00+02:00` or `…+02`.
 /// A date alone means midnight.
 pub fn moment(text: &str) -> Option<f64> {
     // The parser would also take `1-2-3` for a date, and `30-04-24` for one in the year 30.
-    let text = Some(text).filter(|text| text.find('-') == Some("2024".len()))?.replacen(' ', "T", 1);
+    let text = Some(text)
+        .filter(|text| text.find('-') == Some("2024".len()))?
+        .replacen(' ', "T", 1);
     let with_zone = text.parse::<DateTime<FixedOffset>>();
-    let with_zone = with_zone.or_else(|_| DateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M:%S%.f%#z"));
-    let date = || text.parse::<NaiveDate>().ok().filter(|_| text.len() == "2024-05-01".len());
+    let with_zone =
+        with_zone.or_else(|_| DateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M:%S%.f%#z"));
+    let date = || {
+        text.parse::<NaiveDate>()
+            .ok()
+            .filter(|_| text.len() == "2024-05-01".len())
+    };
     let without_seconds = || NaiveDateTime::parse_from_str(&text, "%Y-%m-%dT%H:%M").ok();
-    let moment = with_zone.map(|moment| moment.naive_utc()).or_else(|_| text.parse::<NaiveDateTime>()).ok();
-    let moment = moment.or_else(|| Some(date()?.and_time(NaiveTime::MIN))).or_else(without_seconds)?;
+    let moment = with_zone
+        .map(|moment| moment.naive_utc())
+        .or_else(|_| text.parse::<NaiveDateTime>())
+        .ok();
+    let moment = moment
+        .or_else(|| Some(date()?.and_time(NaiveTime::MIN)))
+        .or_else(without_seconds)?;
     Some(moment.and_utc().timestamp_micros() as f64 / 1e6)
 }
 
@@ -55,7 +72,9 @@ pub struct Dated<'a> {
 impl<'a> Dated<'a> {
     /// The table of a workload, if it has dates.
     pub fn jobs(field: String, workload: &'a mut Workload) -> Option<Self> {
-        let Source::Listed(jobs) = &mut workload.source else { return None };
+        let Source::Listed(jobs) = &mut workload.source else {
+            return None;
+        };
         Some(Self {
             field,
             date: workload.date?,
@@ -69,17 +88,22 @@ impl<'a> Dated<'a> {
 pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &Findings) {
     const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
     let (mut first, mut last) = (0.0, f64::NEG_INFINITY);
-    for Dated { field, date, times } in files.sorted_by(|one, other| one.date.total_cmp(&other.date)) {
+    for Dated { field, date, times } in
+        files.sorted_by(|one, other| one.date.total_cmp(&other.date))
+    {
         if date > last + WEEK {
             first = date;
         }
         last = last.max(date + times.iter().map(|time| **time).max().unwrap_or(0) as f64 / 1e9);
         let delay = (((date - first) * 1e6).round() as Nanos).saturating_mul(1_000);
-        times.into_iter().for_each(|time| *time = time.saturating_add(delay));
+        times
+            .into_iter()
+            .for_each(|time| *time = time.saturating_add(delay));
         if delay > 0 {
             let later = milliseconds(delay as f64 / 1e6);
-            findings
-                .notice(format!("{field}: by its times, the file begins {later} after the start of the run"));
+            findings.notice(format!(
+                "{field}: by its times, the file begins {later} after the start of the run"
+            ));
         }
     }
 }

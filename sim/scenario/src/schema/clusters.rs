@@ -7,7 +7,10 @@ use super::entities::{self, Plane};
 use super::lookup::{NODE_LIST, read_listed};
 use super::prelude::*;
 
-const METRES: Form = Form::Pattern(r"^[0-9]+(\.[0-9]+)?\s*(m|km)$", "a length, such as `400 m` or `1.5 km`");
+const METRES: Form = Form::Pattern(
+    r"^[0-9]+(\.[0-9]+)?\s*(m|km)$",
+    "a length, such as `400 m` or `1.5 km`",
+);
 
 const LENGTH_OR_LOSS: Form = Form::Pattern(
     r"^[0-9]+(\.[0-9]+)?\s*(m|km|dB)$",
@@ -52,7 +55,11 @@ choice! {
 }
 
 /// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end with the limit on the time of the run.
-pub fn read(entities: &At, limit: Option<Nanos>, workload: Option<&mut Workload>) -> Option<Mobility> {
+pub fn read(
+    entities: &At,
+    limit: Option<Nanos>,
+    workload: Option<&mut Workload>,
+) -> Option<Mobility> {
     let at = entities.sibling("clusters")?;
     let mut obedience = (CLUSTERS.read)(&at)?;
     if !at.has("range") {
@@ -71,33 +78,52 @@ pub fn read(entities: &At, limit: Option<Nanos>, workload: Option<&mut Workload>
     };
     if let (Some(name), Some(prefer), Some(container)) =
         (&preference.attribute, at.get("prefer"), at.container())
-        && let Some((_, value)) = container.values(name).find(|(_, value)| value.number().is_none())
+        && let Some((_, value)) = container
+            .values(name)
+            .find(|(_, value)| value.number().is_none())
     {
         prefer.refuse(
-            format!("a node has {} there, expected numbers", super::resources::described(value)),
+            format!(
+                "a node has {} there, expected numbers",
+                super::resources::described(value)
+            ),
             None,
         );
     }
-    let leaders = at.optional("leaders", read_leaders).map_or(Leaders::Elected(preference), Leaders::Given);
+    let leaders = at
+        .optional("leaders", read_leaders)
+        .map_or(Leaders::Elected(preference), Leaders::Given);
     let jobs_follow = at.field("jobs") == Some("follow");
     let plane = Plane::of(at.field("scale")?, entities)?;
     let mut entities = entities.strictly(|at| entities::read(at, &plane, workload))?;
     let is_cut = limit.is_some_and(|limit| {
-        entities.iter().any(|entity| entity.way.last().is_some_and(|last| last.at > limit))
+        entities
+            .iter()
+            .any(|entity| entity.way.last().is_some_and(|last| last.at > limit))
     });
     if let Some(limit) = limit {
         entities.retain(|entity| entity.way[0].at < limit);
         entities.iter_mut().for_each(|entity| entity.stop(limit));
     }
-    Some(Mobility { entities, places: plane.places, leaders, obedience, jobs_follow, is_cut })
+    Some(Mobility {
+        entities,
+        places: plane.places,
+        leaders,
+        obedience,
+        jobs_follow,
+        is_cut,
+    })
 }
 
 fn check_hysteresis(at: &At, obedience: &Obedience) -> Option<()> {
-    let at = at.get("hysteresis").filter(|_| obedience.hysteresis != 0.0)?;
+    let at = at
+        .get("hysteresis")
+        .filter(|_| obedience.hysteresis != 0.0)?;
     match (obedience.signal, unit(at.text()?)) {
-        (Signal::Distance, "dB") => {
-            at.fail("this unit does not go with `signal: distance`", "hysteresis: 200 m")
-        }
+        (Signal::Distance, "dB") => at.fail(
+            "this unit does not go with `signal: distance`",
+            "hysteresis: 200 m",
+        ),
         (Signal::PathLoss(_), "m" | "km") => {
             at.fail("this unit does not go with a path loss", "hysteresis: 3 dB")
         }
@@ -106,11 +132,16 @@ fn check_hysteresis(at: &At, obedience: &Obedience) -> Option<()> {
 }
 
 fn read_leaders(at: &At) -> Option<Vec<ContainerId>> {
-    if at.is_list() { read_listed(at) } else { Some(at.word().and(at.container())?.nodes().collect()) }
+    if at.is_list() {
+        read_listed(at)
+    } else {
+        Some(at.word().and(at.container())?.nodes().collect())
+    }
 }
 
 fn unit(text: &str) -> &str {
-    text.trim_start_matches(|character: char| character.is_ascii_digit() || character == '.').trim()
+    text.trim_start_matches(|character: char| character.is_ascii_digit() || character == '.')
+        .trim()
 }
 
 /// A length in metres, or a number of dB, as far as the key takes them.

@@ -15,7 +15,10 @@ const NO: [&str; 3] = ["no", "off", "n"];
 
 /// Adds a notice where no node's value of the attribute is of a kind that the test compares with; `at` is the condition.
 pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<()> {
-    let container = &at.built.filter(|built| !built.doubtful.contains(attribute))?.container;
+    let container = &at
+        .built
+        .filter(|built| !built.doubtful.contains(attribute))?
+        .container;
     let values = || container.values(attribute).map(|(_, value)| value);
     let (given, of_test): (&[Value], _) = match test {
         Test::Eq(value) | Test::Neq(value) => (std::slice::from_ref(value), None),
@@ -32,7 +35,10 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
     // A string on one side that is a boolean in YAML 1.1, where the other side has booleans.
     let misread = match wanted.contains("booleans") {
         true => values().find_map(misread),
-        false => given.iter().find_map(misread).filter(|_| found.contains("booleans")),
+        false => given
+            .iter()
+            .find_map(misread)
+            .filter(|_| found.contains("booleans")),
     };
     let result = match test {
         Test::Neq(_) | Test::NotIn(_) => "it is true for every container node",
@@ -40,7 +46,12 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
         _ => "it is false for every container node",
     };
     let [wanted, found] = [wanted, found].map(|kinds| kinds.iter().join(" and "));
-    let (path, key, name, misread) = (at.path(), test.key(), quoted(attribute), misread.unwrap_or_default());
+    let (path, key, name, misread) = (
+        at.path(),
+        test.key(),
+        quoted(attribute),
+        misread.unwrap_or_default(),
+    );
     at.findings.notice(format!(
         "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} there, so that {result}{misread}"
     ));
@@ -51,7 +62,8 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
 pub fn notice_lookalikes(container: &Container, at: &At) {
     let is_quoted = |value: &Value| {
         value.as_text().is_some_and(|text| {
-            text.parse().is_ok_and(f64::is_finite) || text.starts_with(|first: char| first.is_ascii_digit())
+            text.parse().is_ok_and(f64::is_finite)
+                || text.starts_with(|first: char| first.is_ascii_digit())
         })
     };
     for attribute in container.attributes() {
@@ -60,7 +72,8 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             .any(|(_, value)| value.number().is_some())
             .then(|| values().find(|(_, it)| is_quoted(it)));
         if let Some((node, value)) = found.flatten() {
-            let (path, attribute, node) = (at.path(), quoted(attribute), quoted(container.name(node)));
+            let (path, attribute, node) =
+                (at.path(), quoted(attribute), quoted(container.name(node)));
             at.findings.notice(format!(
                 "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have numbers; conditions and `credits` do not take it for a number"
             ));
@@ -68,9 +81,15 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
     }
     // networkx and igraph write GML like this, if their nodes are numbers.
     for key in ["label", "name"] {
-        let labels = || container.values(key).map(|(node, label)| (node, label.to_string()));
-        let other = labels().find(|(node, label)| container.find(label).is_some_and(|other| other != *node));
-        if let Some((node, label)) = other.filter(|_| labels().map(|(_, label)| label).all_unique()) {
+        let labels = || {
+            container
+                .values(key)
+                .map(|(node, label)| (node, label.to_string()))
+        };
+        let other = labels()
+            .find(|(node, label)| container.find(label).is_some_and(|other| other != *node));
+        if let Some((node, label)) = other.filter(|_| labels().map(|(_, label)| label).all_unique())
+        {
             let (path, name, label) = (at.path(), quoted(container.name(node)), quoted(&label));
             at.findings.notice(format!(
                 "{path}: node {name} has the {key} {label}, which is the id of another node; scenarios and results name nodes by their id, not by their {key}"
@@ -94,5 +113,7 @@ fn misread(value: &Value) -> Option<String> {
     let (boolean, _) = [(true, YES), (false, NO)]
         .into_iter()
         .find(|(_, words)| words.contains(&&*text.to_ascii_lowercase()))?;
-    Some(format!(" (`{text}` is a string; the boolean is `{boolean}`)"))
+    Some(format!(
+        " (`{text}` is a string; the boolean is `{boolean}`)"
+    ))
 }

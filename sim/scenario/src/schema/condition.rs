@@ -38,7 +38,9 @@ pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
     });
     if pairs.sum::<usize>() > MOST_PAIRS {
         return at.on_key().fail(
-            format!("`diff`, `share` and `nshare` relate more than {MOST_PAIRS} pairs of request nodes"),
+            format!(
+                "`diff`, `share` and `nshare` relate more than {MOST_PAIRS} pairs of request nodes"
+            ),
             None,
         );
     }
@@ -50,8 +52,11 @@ pub fn read_all(at: &At) -> Option<Vec<Condition>> {
     let (mut conditions, mut related) = (Vec::new(), 0);
     for item in at.items() {
         for condition in read(&item).unwrap_or_default() {
-            related +=
-                if let Condition::Composition(condition) = &condition { condition.nodes.len() } else { 1 };
+            related += if let Condition::Composition(condition) = &condition {
+                condition.nodes.len()
+            } else {
+                1
+            };
             conditions.push(condition);
         }
         if related > MOST_RELATED {
@@ -70,9 +75,16 @@ fn read(at: &At) -> Option<Vec<Condition>> {
     if at.form.key("node").is_some() {
         return read_on_nodes(&at, at.required("node", read_named)?);
     }
-    let (composition, nodes, enforce) =
-        (read_composition(&at), at.required("nodes", read_members), read_enforce(&at));
-    let condition = CompositionCondition { nodes: nodes?, composition: composition?, enforce };
+    let (composition, nodes, enforce) = (
+        read_composition(&at),
+        at.required("nodes", read_members),
+        read_enforce(&at),
+    );
+    let condition = CompositionCondition {
+        nodes: nodes?,
+        composition: composition?,
+        enforce,
+    };
     Some(vec![Condition::Composition(condition)])
 }
 
@@ -80,41 +92,64 @@ fn read(at: &At) -> Option<Vec<Condition>> {
 pub fn read_of_job(at: &At, kinds: &IndexSet<&str>, kind: &mut Kind) -> Option<()> {
     let at = at.choice(keys::OF_JOB.section())?.1.declared_fields()?;
     if at.form.key("jobs").is_none() {
-        kind.conditions.extend(read_on_nodes(&at, vec![RequestId(0)])?);
+        kind.conditions
+            .extend(read_on_nodes(&at, vec![RequestId(0)])?);
         return Some(());
     }
     let position = |name: &str, at: &At| {
-        kinds.get_index_of(name).or_else(|| at.unknown("unknown kind of job", name, kinds.iter().copied()))
+        kinds
+            .get_index_of(name)
+            .or_else(|| at.unknown("unknown kind of job", name, kinds.iter().copied()))
     };
     let others = match at.get("jobs") {
-        Some(jobs) => jobs.items().filter_map(|item| Some(position(&item.name()?, &item)? as u32)).collect(),
+        Some(jobs) => jobs
+            .items()
+            .filter_map(|item| Some(position(&item.name()?, &item)? as u32))
+            .collect(),
         None => vec![position(&kind.name, &at)? as u32],
     };
     let (composition, enforce) = (read_composition(&at), read_enforce(&at));
-    kind.relations.push(Relation { kinds: others, composition: composition?, enforce });
+    kind.relations.push(Relation {
+        kinds: others,
+        composition: composition?,
+        enforce,
+    });
     Some(())
 }
 
 /// The relation, without the request nodes. Where a `spread` of a request counts is found later.
 fn read_composition(at: &At) -> Option<Composition> {
-    let attribute = || at.field_by("attribute", |at| at.known_attribute()).flatten();
+    let attribute = || {
+        at.field_by("attribute", |at| at.known_attribute())
+            .flatten()
+    };
     Some(match at.key() {
         "same" => Composition::Same,
         "diff" => Composition::Diff,
         "share" => Composition::Share(attribute()?),
         "nshare" => Composition::Nshare(attribute()?),
-        "at_most" => Composition::AtMost { attribute: attribute(), count: at.field("count")? },
+        "at_most" => Composition::AtMost {
+            attribute: attribute(),
+            count: at.field("count")?,
+        },
         _ => {
             let mut values: Vec<Value> = Vec::new();
             for item in at.get("values").iter().flat_map(At::items) {
                 match item.value() {
                     Some(value) if values.contains(&value) => {
-                        item.refuse(format!("`values` lists {} twice", quoted(&value.to_string())), None);
+                        item.refuse(
+                            format!("`values` lists {} twice", quoted(&value.to_string())),
+                            None,
+                        );
                     }
                     value => values.extend(value),
                 }
             }
-            let among = at.form.key("over").and_then(|_| read_places(at)).unwrap_or_default();
+            let among = at
+                .form
+                .key("over")
+                .and_then(|_| read_places(at))
+                .unwrap_or_default();
             let attribute: Option<String> = attribute();
             // Some places may well be empty, but hardly all.
             if let Some((name, container)) = attribute.as_deref().zip(at.container())
@@ -123,7 +158,12 @@ fn read_composition(at: &At) -> Option<Composition> {
             {
                 at.notice_values(name, &values);
             }
-            Composition::Spread { attribute, skew: at.field("skew")?, values, among }
+            Composition::Spread {
+                attribute,
+                skew: at.field("skew")?,
+                values,
+                among,
+            }
         }
     })
 }
@@ -154,7 +194,9 @@ fn read_members(at: &At) -> Option<Vec<RequestId>> {
                 "list different request nodes",
             );
         }
-        has_copies |= at.requests.is_none_or(|requests| requests.copies.contains_key(&*name));
+        has_copies |= at
+            .requests
+            .is_none_or(|requests| requests.copies.contains_key(&*name));
         nodes.extend(named);
     }
     if at.node.items().len() < 2 && !has_copies {
@@ -186,19 +228,39 @@ fn read_on_nodes(at: &At, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
         false => _ = named.check_attribute(&attribute),
     }
     comparable::check(&attribute, &test, enforce, at);
-    let condition = AttributeCondition { node: RequestId(0), attribute, test, enforce };
+    let condition = AttributeCondition {
+        node: RequestId(0),
+        attribute,
+        test,
+        enforce,
+    };
     Some(
         nodes
             .into_iter()
-            .map(|node| Condition::Attribute(AttributeCondition { node, ..condition.clone() }))
+            .map(|node| {
+                Condition::Attribute(AttributeCondition {
+                    node,
+                    ..condition.clone()
+                })
+            })
             .collect(),
     )
 }
 
 fn read_test(at: &At) -> Option<Test> {
-    let compare = |ordering| Some(Test::Compare { ordering, threshold: at.field("value")? });
-    let compile =
-        |at: &At| at.findings.patterns.compile(at.text()?).map_err(|error| at.refuse(error, None)).ok();
+    let compare = |ordering| {
+        Some(Test::Compare {
+            ordering,
+            threshold: at.field("value")?,
+        })
+    };
+    let compile = |at: &At| {
+        at.findings
+            .patterns
+            .compile(at.text()?)
+            .map_err(|error| at.refuse(error, None))
+            .ok()
+    };
     match at.key() {
         "exists" => Some(Test::Exists),
         "not_exists" => Some(Test::NotExists),
@@ -216,5 +278,10 @@ fn read_test(at: &At) -> Option<Test> {
 
 /// Reads the formula for credits; findings point into it.
 pub fn read_credits(at: &At) -> Option<Expression> {
-    at.formula().inspect(|formula| formula.attributes().iter().for_each(|name| at.notice_input(name)))
+    at.formula().inspect(|formula| {
+        formula
+            .attributes()
+            .iter()
+            .for_each(|name| at.notice_input(name))
+    })
 }

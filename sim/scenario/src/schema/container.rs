@@ -118,23 +118,47 @@ pub fn read(at: &At, run_seed: u64) -> Option<Built> {
         true => at.fail("the container graph has no nodes", None),
         false => Some(builder),
     });
-    let written = ["nodes", "pools"].iter().filter_map(|key| at.node.get(key)).flat_map(Node::entries);
-    let unfit =
-        written.flat_map(|(_, node)| node.entries()).filter(|(_, value)| value.content.value().is_none());
+    let written = ["nodes", "pools"]
+        .iter()
+        .filter_map(|key| at.node.get(key))
+        .flat_map(Node::entries);
+    let unfit = written
+        .flat_map(|(_, node)| node.entries())
+        .filter(|(_, value)| value.content.value().is_none());
     let mut doubtful: BTreeSet<String> = unfit.map(|(name, _)| name.text.clone()).collect();
     for attribute in at.get("attributes").iter().flat_map(At::each_entry) {
-        if attribute.strictly(|at| lay(at, builder.as_mut(), seed)).is_none() {
+        if attribute
+            .strictly(|at| lay(at, builder.as_mut(), seed))
+            .is_none()
+        {
             doubtful.insert(attribute.key().to_owned());
         }
     }
     let container = builder?.build();
     super::comparable::notice_lookalikes(&container, at);
-    let has_latencies = || container.edges().iter().any(|edge| edge.attributes.contains_key("latency"));
-    if !at.document().get("network").is_some_and(|network| network.has("latency")) && has_latencies() {
+    let has_latencies = || {
+        container
+            .edges()
+            .iter()
+            .any(|edge| edge.attributes.contains_key("latency"))
+    };
+    if !at
+        .document()
+        .get("network")
+        .is_some_and(|network| network.has("latency"))
+        && has_latencies()
+    {
         let how = "messages take that long only with `network: {latency: {attribute: latency}}`";
-        at.findings.notice(format!("{}: edges have the attribute `latency`, but {how}", at.path()));
+        at.findings.notice(format!(
+            "{}: edges have the attribute `latency`, but {how}",
+            at.path()
+        ));
     }
-    Some(Built { doubtful, seed, ..container.into() })
+    Some(Built {
+        doubtful,
+        seed,
+        ..container.into()
+    })
 }
 
 fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
@@ -142,15 +166,28 @@ fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
         return import_file(&at.get("file")?, file, source.format, source.directed);
     }
     if let Some(mut builder) = source.nodes {
-        let at = At { nodes: Some(builder.names()), ..*at };
-        let edges =
-            at.get("edges").iter().flat_map(At::items).filter_map(|item| read_edge(&item)).collect_vec();
+        let at = At {
+            nodes: Some(builder.names()),
+            ..*at
+        };
+        let edges = at
+            .get("edges")
+            .iter()
+            .flat_map(At::items)
+            .filter_map(|item| read_edge(&item))
+            .collect_vec();
         edges.into_iter().for_each(|edge| builder.edge(edge));
         return Some(builder);
     }
-    let nodes =
-        || source.pools.iter().flat_map(|pool @ (_, count, _)| (0..*count).map(move |number| (pool, number)));
-    let names = nodes().map(|((name, ..), number)| format!("{name}-{number}")).collect_vec();
+    let nodes = || {
+        source
+            .pools
+            .iter()
+            .flat_map(|pool @ (_, count, _)| (0..*count).map(move |number| (pool, number)))
+    };
+    let names = nodes()
+        .map(|((name, ..), number)| format!("{name}-{number}"))
+        .collect_vec();
     let mut builder = ContainerBuilder::default();
     match at.get("generate") {
         Some(generate) => builder = topology::generate(&generate, names, seed)?,
@@ -158,29 +195,48 @@ fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
         None => names.into_iter().for_each(|name| _ = builder.node(name)),
     }
     for (node, ((.., attributes), _)) in builder.nodes().zip(nodes()) {
-        attributes.iter().for_each(|(name, value)| builder.attribute(node, name, value.clone()));
+        attributes
+            .iter()
+            .for_each(|(name, value)| builder.attribute(node, name, value.clone()));
     }
     Some(builder)
 }
 
 fn read_pools(at: &At) -> Option<Vec<Pool>> {
     let pools: Vec<Pool> = at.read_entries(|pool| {
-        let (count, attributes) = (pool.declared_fields()?.field("count"), pool.attributes().collect());
+        let (count, attributes) = (
+            pool.declared_fields()?.field("count"),
+            pool.attributes().collect(),
+        );
         Some((pool.key().to_owned(), count?, attributes))
     })?;
-    match (pools.iter().map(|(_, count, _)| count).sum::<u64>(), at.findings.limits.nodes) {
-        (nodes, most) if nodes > most => {
-            at.fail(format!("{nodes} nodes are too many; at most {most} are generated"), None)
-        }
+    match (
+        pools.iter().map(|(_, count, _)| count).sum::<u64>(),
+        at.findings.limits.nodes,
+    ) {
+        (nodes, most) if nodes > most => at.fail(
+            format!("{nodes} nodes are too many; at most {most} are generated"),
+            None,
+        ),
         _ => Some(pools),
     }
 }
 
 /// Findings without a place in the graph file are reported where the scenario names it; the others where they are.
-fn import_file(at: &At, path: &str, format: Option<Format>, directed: bool) -> Option<ContainerBuilder> {
+fn import_file(
+    at: &At,
+    path: &str,
+    format: Option<Format>,
+    directed: bool,
+) -> Option<ContainerBuilder> {
     let imported = import::read(&at.findings.file(path), format, directed);
-    let imported = imported.map_err(|found| found.into_iter().for_each(|finding| at.report(finding))).ok()?;
-    imported.notices.iter().for_each(|notice| at.findings.notice(format!("{path}: {notice}")));
+    let imported = imported
+        .map_err(|found| found.into_iter().for_each(|finding| at.report(finding)))
+        .ok()?;
+    imported
+        .notices
+        .iter()
+        .for_each(|notice| at.findings.notice(format!("{path}: {notice}")));
     Some(imported.builder)
 }
 
@@ -189,7 +245,10 @@ fn read_nodes(at: &At) -> Option<ContainerBuilder> {
     for entry in at.entries()? {
         let node = builder.node(entry.key());
         for attribute in entry.each_entry() {
-            attribute.value().into_iter().for_each(|value| builder.attribute(node, attribute.key(), value));
+            attribute
+                .value()
+                .into_iter()
+                .for_each(|value| builder.attribute(node, attribute.key(), value));
         }
     }
     Some(builder)
@@ -198,22 +257,40 @@ fn read_nodes(at: &At) -> Option<ContainerBuilder> {
 fn read_edge(at: &At) -> Option<Edge> {
     if at.is_list() {
         let (from, to) = at.both(ContainerId::read)?;
-        return Some(Edge { from, to, directed: false, attributes: Default::default() });
+        return Some(Edge {
+            from,
+            to,
+            directed: false,
+            attributes: Default::default(),
+        });
     }
     let at = at.declared_fields()?;
-    let (from, to, attributes) =
-        (at.field("from"), at.field("to"), BTreeMap::from_iter(at.attributes()).into());
-    Some(Edge { directed: at.field("directed")?, from: from?, to: to?, attributes })
+    let (from, to, attributes) = (
+        at.field("from"),
+        at.field("to"),
+        BTreeMap::from_iter(at.attributes()).into(),
+    );
+    Some(Edge {
+        directed: at.field("directed")?,
+        from: from?,
+        to: to?,
+        attributes,
+    })
 }
 
 /// Gives an attribute to the nodes. Without a builder its declaration is only checked.
 fn lay(at: &At, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()> {
-    let overlay = Overlay::read(&At { nodes: builder.as_ref().map(|builder| builder.names()), ..*at })?;
+    let overlay = Overlay::read(&At {
+        nodes: builder.as_ref().map(|builder| builder.names()),
+        ..*at
+    })?;
     let (builder, value) = (builder?, at.each_entry().next()?);
     if let Overlay::Copy(name) = &overlay {
         value.find(NO_ATTRIBUTE, name, builder.attributes())?;
     }
-    attributes::lay(builder, at.key(), &overlay, seed).map_err(|error| value.refuse(error, None)).ok()
+    attributes::lay(builder, at.key(), &overlay, seed)
+        .map_err(|error| value.refuse(error, None))
+        .ok()
 }
 
 /// Weights by value. Keys are strings, unless they are written as numbers or booleans.

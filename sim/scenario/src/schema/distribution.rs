@@ -24,7 +24,9 @@ pub const DRAWN: &Section = Distribution::FORM.section();
 const MEAN: Key = Form::Duration.required().such_as(&["5ms"]);
 
 /// The shortest duration that can be drawn.
-pub const LEAST: Key = Form::Duration.or("0ms").named("least", "the shortest duration");
+pub const LEAST: Key = Form::Duration
+    .or("0ms")
+    .named("least", "the shortest duration");
 
 const NORMAL: Reader<Distribution> = reader! {
     /// A normal distribution; shorter draws count as `least`.

@@ -3,14 +3,18 @@
 use super::prelude::*;
 
 /// What a duration looks like, for messages.
-pub const FORM: &str = "a number with a unit (`ns`, `us`, `ms`, `s`, `min`, `h` or `d`), such as `5ms`";
+pub const FORM: &str =
+    "a number with a unit (`ns`, `us`, `ms`, `s`, `min`, `h` or `d`), such as `5ms`";
 
 /// The names of the units.
 pub const UNITS: [&str; 7] = ["ns", "us", "ms", "s", "min", "h", "d"];
 
 /// The length of a unit in nanoseconds.
 pub fn nanos_of(unit: &str) -> Option<f64> {
-    Some([1.0, 1e3, 1e6, 1e9, 60e9, 3_600e9, 86_400e9][UNITS.iter().position(|known| *known == unit)?])
+    Some(
+        [1.0, 1e3, 1e6, 1e9, 60e9, 3_600e9, 86_400e9]
+            [UNITS.iter().position(|known| *known == unit)?],
+    )
 }
 
 /// What [`parse`] takes, as a regular expression; it also takes some durations that are too small or too large.
@@ -24,18 +28,34 @@ const NANOS_MAX: f64 = 100.0 * 365.25 * 86_400.0 * 1e9;
 /// # Errors
 /// When the text is not a number with a unit, or out of range.
 pub fn parse(text: &str) -> Result<Nanos, String> {
-    let unit_start = text.find(|character: char| character.is_alphabetic()).unwrap_or(text.len());
+    let unit_start = text
+        .find(|character: char| character.is_alphabetic())
+        .unwrap_or(text.len());
     let (number, unit) = (text[..unit_start].trim(), text[unit_start..].trim());
-    let number: f64 = number
-        .parse()
-        .map_err(|_| format!("found the string {}, expected a duration: {FORM}", quoted(text)))?;
+    let number: f64 = number.parse().map_err(|_| {
+        format!(
+            "found the string {}, expected a duration: {FORM}",
+            quoted(text)
+        )
+    })?;
     if unit.is_empty() {
-        return Err(format!("the duration {} lacks a unit, expected {FORM}", quoted(text)));
+        return Err(format!(
+            "the duration {} lacks a unit, expected {FORM}",
+            quoted(text)
+        ));
     }
-    let nanos = nanos_of(unit)
-        .ok_or_else(|| format!("unknown unit {} of a duration, expected {FORM}", quoted(unit)))?;
-    in_nanos(number * nanos)
-        .ok_or_else(|| format!("the duration {} is negative, too small or too large", quoted(text)))
+    let nanos = nanos_of(unit).ok_or_else(|| {
+        format!(
+            "unknown unit {} of a duration, expected {FORM}",
+            quoted(unit)
+        )
+    })?;
+    in_nanos(number * nanos).ok_or_else(|| {
+        format!(
+            "the duration {} is negative, too small or too large",
+            quoted(text)
+        )
+    })
 }
 
 /// The duration that a value is, if it is one.
@@ -61,7 +81,10 @@ pub fn millionths(text: &str) -> Option<u64> {
     let fits = |digits: &str, most| {
         (1..=most).contains(&digits.len()) && digits.bytes().all(|digit| digit.is_ascii_digit())
     };
-    format!("{whole}{decimals:0<4}").parse().ok().filter(|_| fits(whole, 6) && fits(decimals, 4))
+    format!("{whole}{decimals:0<4}")
+        .parse()
+        .ok()
+        .filter(|_| fits(whole, 6) && fits(decimals, 4))
 }
 
 #[cfg(test)]
@@ -84,7 +107,9 @@ mod tests {
 
     #[test]
     fn anything_else_is_refused_with_the_form_that_fits() {
-        for text in ["5", "ms", "5 hours", "-1s", "0.1ns", "1e30s", "nans", "infs", "", "5ms5"] {
+        for text in [
+            "5", "ms", "5 hours", "-1s", "0.1ns", "1e30s", "nans", "infs", "", "5ms5",
+        ] {
             assert!(parse(text).is_err(), "{text}");
         }
         assert!(parse("5").unwrap_err().contains("lacks a unit"));
@@ -93,18 +118,23 @@ mod tests {
     #[test]
     fn every_duration_matches_the_pattern() {
         let pattern = regex::Regex::new(PATTERN).unwrap();
-        for number in
-            ["5", "0", "1.5", ".5", "5.", "+5", "-5", "-0", "-0.0", "1e3", "", ".", "+", "-.0", "inf"]
-        {
+        for number in [
+            "5", "0", "1.5", ".5", "5.", "+5", "-5", "-0", "-0.0", "1e3", "", ".", "+", "-.0",
+            "inf",
+        ] {
             for unit in UNITS {
-                for text in
-                    [format!("{number}{unit}"), format!(" {number} {unit} "), format!("{number}{unit}x")]
-                {
+                for text in [
+                    format!("{number}{unit}"),
+                    format!(" {number} {unit} "),
+                    format!("{number}{unit}x"),
+                ] {
                     assert!(parse(&text).is_err() || pattern.is_match(&text), "{text}");
                 }
             }
         }
-        assert!(!pattern.is_match("5") && !pattern.is_match("-5ms") && !pattern.is_match("5 hours"));
+        assert!(
+            !pattern.is_match("5") && !pattern.is_match("-5ms") && !pattern.is_match("5 hours")
+        );
     }
 
     #[test]
@@ -114,6 +144,9 @@ mod tests {
             ["95 %", "130%", "0.0001 %", "99.95 %"].map(read),
             [950_000, 1_300_000, 1, 999_500].map(Some)
         );
-        assert_eq!(["95", "1e2 %", "-5 %", "%", ".5 %", "5. %", "1.23456 %"].map(read), [None; 7]);
+        assert_eq!(
+            ["95", "1e2 %", "-5 %", "%", ".5 %", "5. %", "1.23456 %"].map(read),
+            [None; 7]
+        );
     }
 }

@@ -62,32 +62,67 @@ section! {
 pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<Vec<Entity>> {
     let (mut groups, mut count, mut points) = (Vec::new(), 0, 0);
     for (number, entry) in at.entries()?.enumerate() {
-        let Some(group) = Movers::read(&entry) else { continue };
+        let Some(group) = Movers::read(&entry) else {
+            continue;
+        };
         let kind = group.r#type.clone().unwrap_or_default();
-        let longest_leg = group.trace.as_ref().and_then(|trace| trace.gap).unwrap_or(Nanos::MAX);
-        let (ways, date) = group.ways(&entry, plane, (number as u64) << 32).unwrap_or_default();
+        let longest_leg = group
+            .trace
+            .as_ref()
+            .and_then(|trace| trace.gap)
+            .unwrap_or(Nanos::MAX);
+        let (ways, date) = group
+            .ways(&entry, plane, (number as u64) << 32)
+            .unwrap_or_default();
         count += ways.len();
         points += ways.iter().map(|(_, way)| way.len()).sum::<usize>();
         if count > MOST_ENTITIES || points > MOST_POINTS {
-            let message = format!("more than {MOST_ENTITIES} entities or {MOST_POINTS} points are too many");
+            let message =
+                format!("more than {MOST_ENTITIES} entities or {MOST_POINTS} points are too many");
             return entry.fail(message, None);
         }
         let entities = ways.into_iter().map(|(name, way)| {
-            let name =
-                if name.is_empty() { entry.key().to_owned() } else { format!("{}-{name}", entry.key()) };
-            Entity { name: name.into(), kind: Arc::clone(&kind), way, longest_leg }
+            let name = if name.is_empty() {
+                entry.key().to_owned()
+            } else {
+                format!("{}-{name}", entry.key())
+            };
+            Entity {
+                name: name.into(),
+                kind: Arc::clone(&kind),
+                way,
+                longest_leg,
+            }
         });
         groups.push((entry.path().to_string(), date, entities.collect_vec()));
     }
     let traces = groups.iter_mut().filter_map(|(field, date, entities)| {
-        let times = entities.iter_mut().flat_map(|entity| &mut entity.way).map(|point| &mut point.at);
-        Some(Dated { field: field.clone(), date: (*date)?, times: times.collect() })
+        let times = entities
+            .iter_mut()
+            .flat_map(|entity| &mut entity.way)
+            .map(|point| &mut point.at);
+        Some(Dated {
+            field: field.clone(),
+            date: (*date)?,
+            times: times.collect(),
+        })
     });
     let jobs = workload.and_then(|workload| Dated::jobs("workload".to_owned(), workload));
     put_on_one_clock(traces.chain(jobs), at.findings);
-    let entities = groups.into_iter().flat_map(|(.., entities)| entities).collect_vec();
-    if let Some(name) = entities.iter().map(|entity| &entity.name).duplicates().next() {
-        return at.fail(format!("two entities are called {}", quoted(name)), "rename one of their groups");
+    let entities = groups
+        .into_iter()
+        .flat_map(|(.., entities)| entities)
+        .collect_vec();
+    if let Some(name) = entities
+        .iter()
+        .map(|entity| &entity.name)
+        .duplicates()
+        .next()
+    {
+        return at.fail(
+            format!("two entities are called {}", quoted(name)),
+            "rename one of their groups",
+        );
     }
     Some(entities)
 }
@@ -101,16 +136,25 @@ impl Movers {
         if let Some(trace) = self.trace {
             return trace.ways(&at.get("trace")?, plane);
         }
-        let Some(walk) = self.walk else { return Some((vec![(String::new(), self.way)], None)) };
+        let Some(walk) = self.walk else {
+            return Some((vec![(String::new(), self.way)], None));
+        };
         if plane.corners[0] == plane.corners[1] {
-            return at.fail("there is nowhere to go: all container nodes stand at the same place", None);
+            return at.fail(
+                "there is nowhere to go: all container nodes stand at the same place",
+                None,
+            );
         }
         let seed = walk.seed.unwrap_or(at.built?.seed);
         let mut points = 0;
         let ways = (0..self.count.unwrap_or(1)).map_while(|number| {
-            let way = (points <= MOST_POINTS).then(|| walk.way(plane.corners, seed, first | number))?;
+            let way =
+                (points <= MOST_POINTS).then(|| walk.way(plane.corners, seed, first | number))?;
             points += way.len();
-            Some((self.count.map_or(String::new(), |_| number.to_string()), way))
+            Some((
+                self.count.map_or(String::new(), |_| number.to_string()),
+                way,
+            ))
         });
         Some((ways.collect(), None))
     }
@@ -134,7 +178,11 @@ fn read_way(at: &At) -> Option<Vec<WayPoint>> {
 
 fn read_speeds(at: &At) -> Option<[f64; 2]> {
     let (least, most) = at.both(f64::read)?;
-    if least > most { at.fail("the first speed is the lowest", None) } else { Some([least, most]) }
+    if least > most {
+        at.fail("the first speed is the lowest", None)
+    } else {
+        Some([least, most])
+    }
 }
 
 impl Walk {
@@ -143,21 +191,37 @@ impl Walk {
         let random = |number: u64, [least, most]: [f64; 2]| {
             least + unit(draw(seed, Purpose::Way, entity, number)) * (most - least)
         };
-        let place =
-            |leg: u64| Point { x: random(3 * leg, [low.x, high.x]), y: random(3 * leg + 1, [low.y, high.y]) };
-        let mut last = WayPoint { at: 0, place: place(0) };
+        let place = |leg: u64| Point {
+            x: random(3 * leg, [low.x, high.x]),
+            y: random(3 * leg + 1, [low.y, high.y]),
+        };
+        let mut last = WayPoint {
+            at: 0,
+            place: place(0),
+        };
         let mut way = vec![last];
         for leg in 1.. {
             let (goal, speed) = (place(leg), random(3 * leg + 2, self.speed));
-            let takes = (last.place.distance(goal) / speed * SECOND as f64).round().max(1.0);
+            let takes = (last.place.distance(goal) / speed * SECOND as f64)
+                .round()
+                .max(1.0);
             let left = (self.time - last.at) as f64;
             if takes >= left || way.len() > MOST_POINTS {
                 let between = |from: f64, to: f64| from + left / takes * (to - from);
-                let place = Point { x: between(last.place.x, goal.x), y: between(last.place.y, goal.y) };
-                way.push(WayPoint { at: self.time, place });
+                let place = Point {
+                    x: between(last.place.x, goal.x),
+                    y: between(last.place.y, goal.y),
+                };
+                way.push(WayPoint {
+                    at: self.time,
+                    place,
+                });
                 break;
             }
-            last = WayPoint { at: last.at + takes as Nanos, place: goal };
+            last = WayPoint {
+                at: last.at + takes as Nanos,
+                place: goal,
+            };
             way.push(last);
         }
         way

@@ -149,7 +149,10 @@ struct Events {
 
 /// Reads the section; entries that do not fit are left out. `start` is the request at the start of the run.
 pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
-    let (names, has_rates) = (at.requests.cloned(), at.items().any(|entry| entry.has("rate")));
+    let (names, has_rates) = (
+        at.requests.cloned(),
+        at.items().any(|entry| entry.has("rate")),
+    );
     let mut events = Events {
         covered: names.clone(),
         names,
@@ -158,7 +161,9 @@ pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
         has_rates,
         faults: Faults::default(),
     };
-    at.list()?.sorted_by_cached_key(|entry| time_of(entry.node)).for_each(|entry| _ = events.read(&entry));
+    at.list()?
+        .sorted_by_cached_key(|entry| time_of(entry.node))
+        .for_each(|entry| _ = events.read(&entry));
     Some(events.faults)
 }
 
@@ -170,9 +175,16 @@ pub fn time_of(event: &Node) -> Nanos {
 /// Refuses jobs that run from the start on a node that joins later.
 pub(super) fn check_running(at: &At, faults: &Faults, kinds: &[Kind]) {
     let absent = faults.absent();
-    for kind in kinds.iter().filter(|kind| kind.running.iter().any(|node| absent.contains(node))) {
-        let message = format!("jobs of {} are `running` on a node that joins later", quoted(&kind.name));
-        at.on_key().refuse(message, "name only nodes that are there from the start");
+    for kind in kinds
+        .iter()
+        .filter(|kind| kind.running.iter().any(|node| absent.contains(node)))
+    {
+        let message = format!(
+            "jobs of {} are `running` on a node that joins later",
+            quoted(&kind.name)
+        );
+        at.on_key()
+            .refuse(message, "name only nodes that are there from the start");
     }
 }
 
@@ -180,10 +192,19 @@ impl Events {
     fn read(&mut self, entry: &At) -> Option<()> {
         let event = Event::read(entry)?;
         // The keys from `crash` on say what happens.
-        let at =
-            Event::FORM.section().names().skip_while(|key| *key != "crash").find_map(|key| entry.get(key))?;
-        if let Some(memory) = entry.get("memory").filter(|_| at.key() == "crash" && event.lasts.is_none()) {
-            memory.refuse("a crash without `lasts` is for ever, so that no memory is left", None);
+        let at = Event::FORM
+            .section()
+            .names()
+            .skip_while(|key| *key != "crash")
+            .find_map(|key| entry.get(key))?;
+        if let Some(memory) = entry
+            .get("memory")
+            .filter(|_| at.key() == "crash" && event.lasts.is_none())
+        {
+            memory.refuse(
+                "a crash without `lasts` is for ever, so that no memory is left",
+                None,
+            );
         }
         if event.rate.is_some() {
             return read_churn(&event, entry, &at).map(|churn| self.faults.churn.push(churn));
@@ -191,7 +212,9 @@ impl Events {
         let lasts = match event.lasts {
             Some(Distribution::Constant(lasts)) => Some(lasts),
             Some(_) => {
-                return entry.get("lasts")?.unfit_for("a duration: only events at a `rate` draw theirs");
+                return entry
+                    .get("lasts")?
+                    .unfit_for("a duration: only events at a `rate` draw theirs");
             }
             None => None,
         };
@@ -205,9 +228,9 @@ impl Events {
             "restart" => each(&|node| Fault::Restart { node, memory })?,
             "leave" => each(&Fault::Leave)?,
             "join" => each(&Fault::Join)?,
-            "drain" if has_request => {
-                at.on_key().fail("there are no jobs that could move", "`leave` fits")?
-            }
+            "drain" if has_request => at
+                .on_key()
+                .fail("there are no jobs that could move", "`leave` fits")?,
             "drain" => each(&Fault::Drain)?,
             "upgrade" => {
                 return Upgrade::read(&at)
@@ -221,14 +244,27 @@ impl Events {
             "heal" => at.fail("`heal: false` heals nothing", None)?,
             "attributes" => {
                 let Attributes { node, values } = Attributes::read(&at)?;
-                node.into_iter().map(|node| Fault::Attributes { node, values: values.clone() }).collect()
+                node.into_iter()
+                    .map(|node| Fault::Attributes {
+                        node,
+                        values: values.clone(),
+                    })
+                    .collect()
             }
             _ if has_request => vec![Fault::Request(Arc::new(self.read_request(entry, &at)?))],
-            _ => at.on_key().fail("there is no `request` that could change", None)?,
+            _ => at
+                .on_key()
+                .fail("there is no `request` that could change", None)?,
         };
         self.notice_idle(&at, &faults);
         event.at.map(|at| {
-            self.faults.events.extend(faults.into_iter().map(|fault| FaultEvent { at, fault, lasts }))
+            self.faults
+                .events
+                .extend(
+                    faults
+                        .into_iter()
+                        .map(|fault| FaultEvent { at, fault, lasts }),
+                )
         })
     }
 
@@ -241,46 +277,70 @@ impl Events {
             _ => return,
         };
         let ends = |fault: &Fault, earlier: &Fault| match (fault, earlier) {
-            (Fault::Restart { node, .. }, Fault::Crash(down) | Fault::Pause(down) | Fault::Leave(down)) => {
-                node == down
-            }
+            (
+                Fault::Restart { node, .. },
+                Fault::Crash(down) | Fault::Pause(down) | Fault::Leave(down),
+            ) => node == down,
             (Fault::LinkUp(from, to), Fault::LinkDown(one, other)) => {
                 [(one, other), (other, one)].contains(&(from, to))
             }
             _ => matches!((fault, earlier), (Fault::Heal, Fault::Partition(_))),
         };
         let mut earlier = self.faults.events.iter().rev();
-        if !self.has_rates && !earlier.any(|earlier| faults.iter().any(|fault| ends(fault, &earlier.fault))) {
-            at.findings.notice(format!("{}: this has no effect, since {why}", at.path()));
+        if !self.has_rates
+            && !earlier.any(|earlier| faults.iter().any(|fault| ends(fault, &earlier.fault)))
+        {
+            at.findings
+                .notice(format!("{}: this has no effect, since {why}", at.path()));
         }
     }
 
     /// Drains nodes, so many at a time, and takes them down for a while. A request has no jobs that could be drained.
     fn upgrade(
         &mut self,
-        Upgrade { nodes, at_once, notice, takes }: Upgrade,
+        Upgrade {
+            nodes,
+            at_once,
+            notice,
+            takes,
+        }: Upgrade,
         mut time: Nanos,
         has_request: bool,
     ) {
         for group in nodes.chunks(at_once as usize) {
             let events = |at: Nanos, fault: fn(ContainerId) -> Fault, lasts: Nanos| {
-                group.iter().map(move |node| FaultEvent { at, fault: fault(*node), lasts: Some(lasts) })
+                group.iter().map(move |node| FaultEvent {
+                    at,
+                    fault: fault(*node),
+                    lasts: Some(lasts),
+                })
             };
-            self.faults.events.extend(events(time, Fault::Drain, notice + takes).filter(|_| !has_request));
-            self.faults.events.extend(events(time.saturating_add(notice), Fault::Leave, takes));
+            self.faults
+                .events
+                .extend(events(time, Fault::Drain, notice + takes).filter(|_| !has_request));
+            self.faults
+                .events
+                .extend(events(time.saturating_add(notice), Fault::Leave, takes));
             time = time.saturating_add(notice + takes);
         }
     }
 
     /// The request after a change: nodes that it does not list are absent and fit nothing.
     fn read_request(&mut self, entry: &At, at: &At) -> Option<RequestChange> {
-        let at = Some(at).filter(|_| self.changed <= CHANGES_MAX)?.declared_fields()?;
-        let (listed, names) = at.optional("nodes", |at| request::read_nodes(at, request::NODE)).unzip();
+        let at = Some(at)
+            .filter(|_| self.changed <= CHANGES_MAX)?
+            .declared_fields()?;
+        let (listed, names) = at
+            .optional("nodes", |at| request::read_nodes(at, request::NODE))
+            .unzip();
         if let Some((known, listed)) = self.names.as_mut().zip(names) {
             known.copies = listed.copies;
         }
-        let conditions =
-            At { requests: self.names.as_ref(), ..at }.optional("conditions", condition::read_of_request);
+        let conditions = At {
+            requests: self.names.as_ref(),
+            ..at
+        }
+        .optional("conditions", condition::read_of_request);
         let latest = self.latest.as_mut()?;
         self.changed += latest.request.nodes.len() + latest.conditions.len();
         if self.changed > CHANGES_MAX {
@@ -290,7 +350,11 @@ impl Events {
             return entry.fail(message, None);
         }
         if let Some(listed) = listed {
-            latest.request.nodes.iter_mut().for_each(|node| node.fits.clear());
+            latest
+                .request
+                .nodes
+                .iter_mut()
+                .for_each(|node| node.fits.clear());
             for node in listed {
                 let position = at.requests?.names.get_index_of(&*node.name)?;
                 latest.request.nodes[position] = node;
@@ -298,21 +362,38 @@ impl Events {
         }
         // Conditions are kept whole, since nodes that are removed can return.
         if let Some(conditions) = conditions {
-            latest.conditions =
-                conditions.into_iter().chain(latest.conditions.drain(..).filter(is_of_request)).collect();
+            latest.conditions = conditions
+                .into_iter()
+                .chain(latest.conditions.drain(..).filter(is_of_request))
+                .collect();
             self.covered.clone_from(&self.names);
         }
         let (known, covered) = self.names.as_ref().zip(self.covered.as_ref())?;
-        let is_named = |copy| latest.conditions.iter().any(|it| !is_of_request(it) && is_about(it, copy));
-        let mut grown = covered.copies.iter().filter(|(name, count)| known.copies.get(*name) > Some(count));
-        if let Some((name, _)) =
-            grown.find(|(name, _)| known.names.get_index_of(&format!("{name}-1")).is_some_and(is_named))
-        {
-            let message = format!("`{name}` gets more copies, but the conditions so far do not cover them");
+        let is_named = |copy| {
+            latest
+                .conditions
+                .iter()
+                .any(|it| !is_of_request(it) && is_about(it, copy))
+        };
+        let mut grown = covered
+            .copies
+            .iter()
+            .filter(|(name, count)| known.copies.get(*name) > Some(count));
+        if let Some((name, _)) = grown.find(|(name, _)| {
+            known
+                .names
+                .get_index_of(&format!("{name}-1"))
+                .is_some_and(is_named)
+        }) {
+            let message =
+                format!("`{name}` gets more copies, but the conditions so far do not cover them");
             entry.refuse(message, "give all `conditions` anew in this change");
             self.covered.clone_from(&self.names);
         }
-        Some(RequestChange { request: latest.request.clone(), conditions: in_force(latest) })
+        Some(RequestChange {
+            request: latest.request.clone(),
+            conditions: in_force(latest),
+        })
     }
 }
 
@@ -320,14 +401,26 @@ impl Events {
 fn read_changes(at: &At) -> Option<BTreeMap<String, Option<Value>>> {
     at.read_entries(|entry| {
         at.notice_new_attribute(entry.key());
-        Some((entry.key().to_owned(), if entry.is_null() { None } else { Some(entry.value()?) }))
+        Some((
+            entry.key().to_owned(),
+            if entry.is_null() {
+                None
+            } else {
+                Some(entry.value()?)
+            },
+        ))
     })
 }
 
 /// Reads what happens at a rate, which stands at `at`.
 fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
     let (kind, nodes) = match at.key() {
-        "crash" => (ChurnKind::Crash { memory: event.memory }, read_any(at)?),
+        "crash" => (
+            ChurnKind::Crash {
+                memory: event.memory,
+            },
+            read_any(at)?,
+        ),
         "leave" => (ChurnKind::Leave, read_any(at)?),
         // Two nodes name their link, as they do in an event at a time.
         "link_down" if at.is_list() && at.items().count() == 2 => {
@@ -336,47 +429,77 @@ fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
         }
         "link_down" => (ChurnKind::Link, read_any(at)?),
         "partition" if at.has("hops") => ((AROUND.read)(at)?, Vec::new()),
-        "partition" => {
-            at.fail("a partition at a rate is around a random node", "say how far it reaches: `{hops: 1}`")?
-        }
+        "partition" => at.fail(
+            "a partition at a rate is around a random node",
+            "say how far it reaches: `{hops: 1}`",
+        )?,
         "attributes" => {
-            let AnyAttribute { nodes, attribute: name, values } = AnyAttribute::read(at)?;
+            let AnyAttribute {
+                nodes,
+                attribute: name,
+                values,
+            } = AnyAttribute::read(at)?;
             (ChurnKind::Attribute { name, values }, nodes)
         }
         // The declaration refuses all others.
         _ => return None,
     };
-    let (per_second, from, until, rate) = (event.rate?, event.from, event.until?, entry.get("rate")?);
+    let (per_second, from, until, rate) =
+        (event.rate?, event.from, event.until?, entry.get("rate")?);
     let expected = per_second * until.saturating_sub(from) as f64 / SECOND as f64;
     if per_second == 0.0 {
         rate.refuse("a rate is above 0", None);
     } else if from >= until {
         rate.refuse("`from` is not before `until`", None);
     } else if expected > DRAWN_MAX {
-        let message = format!("about {expected:.0} events are too many; at most {DRAWN_MAX} are drawn");
+        let message =
+            format!("about {expected:.0} events are too many; at most {DRAWN_MAX} are drawn");
         rate.refuse(message, "a lower `rate` or an earlier `until` fits");
     }
-    Some(Churn { per_second, from, until, kind, lasts: event.lasts, nodes })
+    Some(Churn {
+        per_second,
+        from,
+        until,
+        kind,
+        lasts: event.lasts,
+        nodes,
+    })
 }
 
 /// Whether a condition comes from the section `request`, and not from `conditions`.
 fn is_of_request(condition: &Condition) -> bool {
-    let Condition::Composition(condition) = condition else { return false };
-    matches!(condition.composition, Composition::Near(_) | Composition::Together)
+    let Condition::Composition(condition) = condition else {
+        return false;
+    };
+    matches!(
+        condition.composition,
+        Composition::Near(_) | Composition::Together
+    )
 }
 
 /// Whether a condition names the request node at a position.
 fn is_about(condition: &Condition, node: usize) -> bool {
     match condition {
         Condition::Attribute(condition) => condition.node.index() == node,
-        Condition::Composition(condition) => condition.nodes.iter().any(|other| other.index() == node),
+        Condition::Composition(condition) => {
+            condition.nodes.iter().any(|other| other.index() == node)
+        }
     }
 }
 
 /// What the conditions ask of the request nodes that are there. Nothing relates a single one.
-pub fn in_force(RequestChange { request, conditions }: &RequestChange) -> Vec<Condition> {
+pub fn in_force(
+    RequestChange {
+        request,
+        conditions,
+    }: &RequestChange,
+) -> Vec<Condition> {
     let relates = |it: &Condition| !matches!(it, Condition::Composition(it) if it.nodes.len() < 2);
-    conditions.iter().filter_map(|it| kept(it.clone(), request)).filter(relates).collect()
+    conditions
+        .iter()
+        .filter_map(|it| kept(it.clone(), request))
+        .filter(relates)
+        .collect()
 }
 
 /// What is left of a condition when only some request nodes are there.

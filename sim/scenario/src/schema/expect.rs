@@ -7,7 +7,9 @@ use huddle_problem::framework::Framework;
 use huddle_problem::metric::{self, Better, METRICS, Metric, Section as Of, Unit};
 use huddle_problem::model::Validator;
 use huddle_problem::outcome::Verdict;
-use huddle_problem::plan::{Expectations, Expected, ExpectedStitching, ExpectedValidators, Quota, Range};
+use huddle_problem::plan::{
+    Expectations, Expected, ExpectedStitching, ExpectedValidators, Quota, Range,
+};
 
 use super::duration::{PERCENT, millionths};
 use super::prelude::*;
@@ -18,7 +20,10 @@ pub fn section() -> &'static Section {
     static EXPECT: LazyLock<Section> = LazyLock::new(|| {
         let section = *WITHOUT_METRICS.section();
         let (before, runs) = section.keys.split_at(section.keys.len() - 1);
-        Section { keys: [before, &keys_under(""), runs].concat().leak(), ..section }
+        Section {
+            keys: [before, &keys_under(""), runs].concat().leak(),
+            ..section
+        }
     });
     &EXPECT
 }
@@ -40,9 +45,12 @@ const WITHOUT_METRICS: Form = declare! {
 
 /// What follows a beginning in the keys of metrics, each once, in the order of the list.
 fn keys_under(beginning: &str) -> Vec<Key> {
-    let below = METRICS
-        .iter()
-        .filter_map(|metric| Some((metric, metric.key.strip_prefix(beginning)?.split('.').next()?)));
+    let below = METRICS.iter().filter_map(|metric| {
+        Some((
+            metric,
+            metric.key.strip_prefix(beginning)?.split('.').next()?,
+        ))
+    });
     let keys = below.unique_by(|(_, name)| *name).map(|(metric, name)| {
         let whose = match metric.section {
             Of::Jobs if beginning.is_empty() => "of jobs: ",
@@ -62,8 +70,12 @@ fn keys_under(beginning: &str) -> Vec<Key> {
             .absent
             .filter(|_| metric.unit != Unit::Truth)
             .map_or(String::new(), |why| format!("; `null`: {why}"));
-        Key::new(name, format!("{whose}{}{absent}", metric.about).leak(), form_of(metric))
-            .such_as(examples(metric))
+        Key::new(
+            name,
+            format!("{whose}{}{absent}", metric.about).leak(),
+            form_of(metric),
+        )
+        .such_as(examples(metric))
     });
     keys.collect()
 }
@@ -71,11 +83,25 @@ fn keys_under(beginning: &str) -> Vec<Key> {
 /// The metrics whose keys begin with a path: by the names of resources or frameworks, or by the rest of their keys.
 fn mapping_under(path: &str) -> Form {
     let keys = Vec::leak(keys_under(&format!("{path}.")));
-    if let [Key { name: "*", form, .. }] = keys {
-        let from = if path == "frameworks" { "names of frameworks" } else { "resources" };
+    if let [
+        Key {
+            name: "*", form, ..
+        },
+    ] = keys
+    {
+        let from = if path == "frameworks" {
+            "names of frameworks"
+        } else {
+            "resources"
+        };
         return Form::Map(Box::leak(Box::new(by(from, *form, 1))));
     }
-    let section = Section::new(format!("expect.{path}").leak(), metric::about_group(path), keys, &[]);
+    let section = Section::new(
+        format!("expect.{path}").leak(),
+        metric::about_group(path),
+        keys,
+        &[],
+    );
     Form::Section(Box::leak(Box::new(section)))
 }
 
@@ -85,7 +111,11 @@ fn form_of(metric: &Metric) -> Form {
         _ if metric.can_be_negative() => &[f64::FORM, RANGE, Form::Nothing],
         _ => &[NOT_NEGATIVE, COUNT_RANGE, Form::Nothing],
     };
-    Form::Any(if metric.absent.is_some() { forms } else { &forms[..2] })
+    Form::Any(if metric.absent.is_some() {
+        forms
+    } else {
+        &forms[..2]
+    })
 }
 
 fn examples(metric: &Metric) -> &'static [&'static str] {
@@ -98,9 +128,19 @@ fn examples(metric: &Metric) -> &'static [&'static str] {
     }
 }
 
-words!(Verdict { Converged, Disagreement, Oscillating, Exhausted, Completed });
+words!(Verdict {
+    Converged,
+    Disagreement,
+    Oscillating,
+    Exhausted,
+    Completed
+});
 
-const STITCHING: Form = Form::Map(&by("request nodes", Form::Any(&[ContainerId::FORM, Form::Nothing]), 1));
+const STITCHING: Form = Form::Map(&by(
+    "request nodes",
+    Form::Any(&[ContainerId::FORM, Form::Nothing]),
+    1,
+));
 
 const NOT_NEGATIVE: Form = Form::Number(0.0, f64::MAX);
 
@@ -149,24 +189,37 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
     let (at, mut expect) = (at.fields(section())?, Expectations::default());
     for at in section().names().filter_map(|key| at.get(key)) {
         let key = at.key();
-        let metric = METRICS.iter().find(|metric| metric.key.split('.').next() == Some(key));
-        match (key, subject, metric.map_or(Of::Request, |metric| metric.section)) {
+        let metric = METRICS
+            .iter()
+            .find(|metric| metric.key.split('.').next() == Some(key));
+        match (
+            key,
+            subject,
+            metric.map_or(Of::Request, |metric| metric.section),
+        ) {
             ("jobs" | "refused_share" | "time_to_place_ms", Subject::Jobs([first, ..]), _) => {
-                let hint = format!("expect something of their jobs under `frameworks.{}`", first.name);
-                at.on_key()
-                    .refuse(format!("with frameworks, `{key}` would be about their hosts"), Some(hint));
+                let hint = format!(
+                    "expect something of their jobs under `frameworks.{}`",
+                    first.name
+                );
+                at.on_key().refuse(
+                    format!("with frameworks, `{key}` would be about their hosts"),
+                    Some(hint),
+                );
             }
             ("verdict", ..) => expect.verdict = each(&at, |at| read_verdict(at, subject)),
             ("runs", ..) => expect.runs = read_quota(&at).unwrap_or_default(),
             (_, Subject::Request(_), Of::Jobs | Of::Frameworks | Of::Clusters) => {
-                at.on_key().refuse(format!("`{key}` is about the jobs of a workload"), None);
+                at.on_key()
+                    .refuse(format!("`{key}` is about the jobs of a workload"), None);
             }
-            (_, Subject::Jobs(_), Of::Request) => {
-                at.on_key().refuse(format!("`{key}` is about a request, not jobs"), None)
-            }
-            (_, _, Of::Clusters) if !at.document().has("entities") => {
-                at.on_key().refuse(format!("`{key}` is about `entities`, and there are none"), None)
-            }
+            (_, Subject::Jobs(_), Of::Request) => at
+                .on_key()
+                .refuse(format!("`{key}` is about a request, not jobs"), None),
+            (_, _, Of::Clusters) if !at.document().has("entities") => at.on_key().refuse(
+                format!("`{key}` is about `entities`, and there are none"),
+                None,
+            ),
             ("stitching", ..) => expect.stitching = each(&at, read_stitching),
             ("validators", Subject::Request(known), _) => {
                 expect.validators = known.and_then(|known| read_validators(&at, known))
@@ -199,33 +252,53 @@ fn each<T>(at: &At, read: impl Fn(&At) -> Option<T>) -> Option<Vec<T>> {
 }
 
 /// Reads the metric with this key, or all whose keys begin so.
-fn read_metrics(at: &At, key: &str, subject: Subject, found: &mut Vec<(String, Expected)>) -> Option<()> {
+fn read_metrics(
+    at: &At,
+    key: &str,
+    subject: Subject,
+    found: &mut Vec<(String, Expected)>,
+) -> Option<()> {
     if let Some(metric) = metric::find(key) {
         return read_metric(at, metric).map(|expected| found.push((key.to_owned(), expected)));
     }
     let entries = match (at.form.mapping(), subject) {
-        (Some(section), _) => {
-            at.fields(section).map(|_| section.names().filter_map(|name| at.get(name)).collect_vec())?
-        }
+        (Some(section), _) => at.fields(section).map(|_| {
+            section
+                .names()
+                .filter_map(|name| at.get(name))
+                .collect_vec()
+        })?,
         (None, Subject::Jobs(frameworks)) => {
             let (unknown, known) = match key {
-                "frameworks" => {
-                    ("unknown framework", frameworks.iter().map(|framework| &*framework.name).collect_vec())
-                }
+                "frameworks" => (
+                    "unknown framework",
+                    frameworks
+                        .iter()
+                        .map(|framework| &*framework.name)
+                        .collect_vec(),
+                ),
                 _ => (
                     "unknown resource",
-                    at.resources.unwrap_or_default().iter().map(|resource| &*resource.name).collect(),
+                    at.resources
+                        .unwrap_or_default()
+                        .iter()
+                        .map(|resource| &*resource.name)
+                        .collect(),
                 ),
             };
             at.each_entry()
-                .inspect(|entry| _ = entry.on_key().find(unknown, entry.key(), known.iter().copied()))
+                .inspect(|entry| {
+                    _ = entry
+                        .on_key()
+                        .find(unknown, entry.key(), known.iter().copied())
+                })
                 .collect()
         }
         (None, Subject::Request(_)) => return None,
     };
-    entries
-        .iter()
-        .for_each(|entry| _ = read_metrics(entry, &format!("{key}.{}", entry.key()), subject, found));
+    entries.iter().for_each(|entry| {
+        _ = read_metrics(entry, &format!("{key}.{}", entry.key()), subject, found)
+    });
     Some(())
 }
 
@@ -234,18 +307,26 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
     let [at_least, at_most] = match metric.unit {
         Unit::Truth => return at.boolean().map(Expected::Is),
         _ if at.is_null() && metric.absent.is_some() => return Some(Expected::Absent),
-        _ if at.is_mapping() => {
-            at.declared_fields().map(|at| ["at_least", "at_most"].map(|key| at.optional(key, At::number)))?
-        }
+        _ if at.is_mapping() => at
+            .declared_fields()
+            .map(|at| ["at_least", "at_most"].map(|key| at.optional(key, At::number)))?,
         _ => [Some(at.number()?); 2],
     };
-    if let Some(bound) = at_least.into_iter().chain(at_most).find(|bound| *bound > metric.most()) {
-        return at.fail(format!("found {bound}, but this is a share from 0 to 1"), "5 % is written as 0.05");
+    if let Some(bound) = at_least
+        .into_iter()
+        .chain(at_most)
+        .find(|bound| *bound > metric.most())
+    {
+        return at.fail(
+            format!("found {bound}, but this is a share from 0 to 1"),
+            "5 % is written as 0.05",
+        );
     }
     match at_least.zip(at_most) {
-        Some((least, most)) if least > most => {
-            at.fail(format!("nothing is at least {least} and at most {most}"), None)
-        }
+        Some((least, most)) if least > most => at.fail(
+            format!("nothing is at least {least} and at most {most}"),
+            None,
+        ),
         _ => Some(Expected::Within(Range { at_least, at_most })),
     }
 }
@@ -254,11 +335,18 @@ fn read_stitching(at: &At) -> Option<ExpectedStitching> {
     let (mut stitches, mut unknown) = (ExpectedStitching::new(), 0);
     for entry in at.entries()? {
         let before = at.findings.count();
-        let node = if entry.is_null() { None } else { ContainerId::read(&entry) };
+        let node = if entry.is_null() {
+            None
+        } else {
+            ContainerId::read(&entry)
+        };
         let requests = resolve(entry.key(), &entry.on_key());
         unknown += at.findings.count() - before;
         for request in requests {
-            if stitches.insert(request, node).is_some_and(|other| other != node) {
+            if stitches
+                .insert(request, node)
+                .is_some_and(|other| other != node)
+            {
                 entry.on_key().refuse(
                     "an earlier entry expects the same request node elsewhere",
                     "name each replica once",
@@ -300,11 +388,20 @@ fn read_validators(at: &At, validators: &[Validator]) -> Option<ExpectedValidato
 /// `all`, or `{at_least: 95 %}`.
 fn read_quota(at: &At) -> Option<Quota> {
     if !at.is_mapping() {
-        return if at.node.text() == Some("all") { Some(Quota::All) } else { at.unfit() };
+        return if at.node.text() == Some("all") {
+            Some(Quota::All)
+        } else {
+            at.unfit()
+        };
     }
     at.declared_fields()?.required("at_least", |at| {
-        let share =
-            at.node.text().and_then(millionths).filter(|share| (1..=Quota::WHOLE.into()).contains(share));
-        share.map(|share| Quota::Share(share as u32)).or_else(|| at.unfit())
+        let share = at
+            .node
+            .text()
+            .and_then(millionths)
+            .filter(|share| (1..=Quota::WHOLE.into()).contains(share));
+        share
+            .map(|share| Quota::Share(share as u32))
+            .or_else(|| at.unfit())
     })
 }

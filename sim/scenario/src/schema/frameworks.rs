@@ -101,7 +101,14 @@ fn read_gains(at: &At) -> Option<[f64; 3]> {
 pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
     let container = at.container()?;
     let read = |(number, at): (usize, At)| {
-        let Settings { workload, host, entry, idle, startup, control: controller } = Settings::read(&at)?;
+        let Settings {
+            workload,
+            host,
+            entry,
+            idle,
+            startup,
+            control: controller,
+        } = Settings::read(&at)?;
         check_host(&at.get("host")?, &host, &workload, container);
         // A controller could take years: until the limit of the run, or else until the last job arrives.
         let steps = limit
@@ -110,16 +117,30 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
             .map_or(0, |(time, step)| time / step.max(1));
         if steps > MOST_STEPS {
             let message = format!("it would take {steps} steps; at most {MOST_STEPS} fit");
-            at.get("control")?.refuse(message, "a longer `interval`, or an earlier end of the run");
+            at.get("control")?
+                .refuse(message, "a longer `interval`, or an earlier end of the run");
         }
-        let (name, entry) = (at.key().into(), entry.unwrap_or(ContainerId::at(number % container.len())));
-        Some(Framework { name, workload: Arc::new(workload), entry, host, idle, startup, controller })
+        let (name, entry) = (
+            at.key().into(),
+            entry.unwrap_or(ContainerId::at(number % container.len())),
+        );
+        Some(Framework {
+            name,
+            workload: Arc::new(workload),
+            entry,
+            host,
+            idle,
+            startup,
+            controller,
+        })
     };
     let all = at.entries()?.enumerate().map(read).collect_vec();
     let mut frameworks: Vec<_> = all.into_iter().collect::<Option<_>>()?;
-    let dated = frameworks.iter_mut().filter_map(|Framework { name, workload, .. }| {
-        Dated::jobs(format!("frameworks.{name}"), Arc::make_mut(workload))
-    });
+    let dated = frameworks
+        .iter_mut()
+        .filter_map(|Framework { name, workload, .. }| {
+            Dated::jobs(format!("frameworks.{name}"), Arc::make_mut(workload))
+        });
     put_on_one_clock(dated, at.findings);
     Some(frameworks)
 }
@@ -134,20 +155,36 @@ fn read_workload(at: &At) -> Option<Workload> {
     };
     let ends = listed || workload.kinds.iter().all(|kind| kind.lifetime.is_some());
     if !ends && workload.lifetime.is_none() {
-        at.refuse("nothing says how long jobs run", "lifetime: {exponential: {mean: 10min}}");
+        at.refuse(
+            "nothing says how long jobs run",
+            "lifetime: {exponential: {mean: 10min}}",
+        );
     }
     if let Some(other) = at.get("when_full") {
-        other.on_key().refuse("jobs of a framework always wait for hosts", None);
+        other
+            .on_key()
+            .refuse("jobs of a framework always wait for hosts", None);
     }
     let refuse_idle = |at: &At, keys: &[&str]| {
         for idle in keys.iter().filter_map(|key| at.get(key)) {
-            idle.on_key().refuse("this has no effect on the jobs of a framework", "leave it out");
+            idle.on_key().refuse(
+                "this has no effect on the jobs of a framework",
+                "leave it out",
+            );
         }
     };
     refuse_idle(at, &["guards"]);
-    at.get("columns").inspect(|columns| refuse_idle(columns, &["worth", "estimate"]));
+    at.get("columns")
+        .inspect(|columns| refuse_idle(columns, &["worth", "estimate"]));
     if let Some(jobs) = at.get("jobs") {
-        let keys = ["worth", "at_most_once", "preempts", "available", "counts_as", "mapping"];
+        let keys = [
+            "worth",
+            "at_most_once",
+            "preempts",
+            "available",
+            "counts_as",
+            "mapping",
+        ];
         jobs.each_entry().for_each(|kind| refuse_idle(&kind, &keys));
     }
     if workload.kinds.iter().any(|kind| kind.priority != 0) {
@@ -157,13 +194,16 @@ fn read_workload(at: &At) -> Option<Workload> {
         );
     }
     if workload.kinds.iter().any(|kind| kind.held.is_some()) {
-        at.refuse("a framework starts every job in its turn, so none can be `held`", None);
+        at.refuse(
+            "a framework starts every job in its turn, so none can be `held`",
+            None,
+        );
     }
-    let is_bound =
-        |kind: &Kind| !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty();
+    let is_bound = |kind: &Kind| {
+        !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty()
+    };
     if workload.kinds.iter().any(is_bound) {
-        let message =
-            "jobs of a framework run on any of its hosts: nothing can say more about nodes than `host`";
+        let message = "jobs of a framework run on any of its hosts: nothing can say more about nodes than `host`";
         at.refuse(message, None);
     }
     Some(workload)
@@ -174,13 +214,22 @@ fn check_host(at: &At, host: &Demand, workload: &Workload, container: &Container
     if host.iter().all(|amount| *amount == 0) {
         return at.refuse("a host needs some of a resource", "host: {cpu: 1}");
     }
-    if !container.nodes().any(|node| Room::of(&workload.resources, container, node).fits(host)) {
+    if !container
+        .nodes()
+        .any(|node| Room::of(&workload.resources, container, node).fits(host))
+    {
         return at.refuse("no node has room for such a host", None);
     }
     for resource in host.iter().positions(|amount| *amount == 0) {
         if let Some(kind) = workload.kinds.iter().find(|kind| kind.total(resource) > 0) {
             let name = &workload.resources[resource].name;
-            at.refuse(format!("`{}` needs `{name}`, of which a host has nothing", kind.name), None);
+            at.refuse(
+                format!(
+                    "`{}` needs `{name}`, of which a host has nothing",
+                    kind.name
+                ),
+                None,
+            );
         }
     }
 }
@@ -189,8 +238,14 @@ fn check_host(at: &At, host: &Demand, workload: &Workload, container: &Container
 pub fn hosts(frameworks: &[Framework], resources: &[Resource]) -> Workload {
     Workload {
         resources: resources.to_vec(),
-        kinds: frameworks.iter().map(|one| Kind::single(&one.name, one.host.iter().copied())).collect(),
-        until: Until { jobs: Some(0), ..Until::default() },
+        kinds: frameworks
+            .iter()
+            .map(|one| Kind::single(&one.name, one.host.iter().copied()))
+            .collect(),
+        until: Until {
+            jobs: Some(0),
+            ..Until::default()
+        },
         ..Workload::default()
     }
 }

@@ -19,8 +19,10 @@ const EARTH_RADIUS_KM: f64 = 6_371.008_8;
 /// What fits under the key.
 pub const LATENCIES: Form = Form::Any(&[Form::Duration, LATENCY, ByAttribute::FORM]);
 
-const ATTRIBUTE: Key = Form::Name("an edge attribute")
-    .named("attribute", "the edge attribute that holds the latency: a duration, or a number in `unit`");
+const ATTRIBUTE: Key = Form::Name("an edge attribute").named(
+    "attribute",
+    "the edge attribute that holds the latency: a duration, or a number in `unit`",
+);
 
 const LATENCY: Form = declare! {
     /// A latency that is drawn for every message, or that depends on the edge.
@@ -79,17 +81,32 @@ pub fn read(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
 }
 
 fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
-    let ByAttribute { attribute, unit, default } = at.strictly(ByAttribute::read)?;
+    let ByAttribute {
+        attribute,
+        unit,
+        default,
+    } = at.strictly(ByAttribute::read)?;
     let name = quoted(&attribute);
-    let has_shortcuts = |it: &Container| (0..it.directed_links() as LinkId).any(|link| it.is_shortcut(link));
-    let overlay = at.sibling("overlay").filter(|_| at.container().is_none_or(has_shortcuts));
+    let has_shortcuts =
+        |it: &Container| (0..it.directed_links() as LinkId).any(|link| it.is_shortcut(link));
+    let overlay = at
+        .sibling("overlay")
+        .filter(|_| at.container().is_none_or(has_shortcuts));
     if let (Some(overlay), None, None) = (overlay, shortcuts, default) {
         let hint = "give `overlay` a `latency`, or `network.latency` a `default`";
         return overlay.fail(format!("shortcuts have no attribute {name}"), hint);
     }
     let (container, at) = (at.container()?, at.get("attribute")?);
-    let known: BTreeSet<&String> = container.edges().iter().flat_map(|edge| edge.attributes.keys()).collect();
-    at.find("no edge has the attribute", &attribute, known.iter().map(|name| name.as_str()))?;
+    let known: BTreeSet<&String> = container
+        .edges()
+        .iter()
+        .flat_map(|edge| edge.attributes.keys())
+        .collect();
+    at.find(
+        "no edge has the attribute",
+        &attribute,
+        known.iter().map(|name| name.as_str()),
+    )?;
     // For each link the fastest edge that leads its way, or else the fastest that only leads back, which the flag tells.
     let mut fastest: Vec<Option<(bool, Nanos)>> = vec![None; container.directed_links()];
     let mut unusable = Vec::new();
@@ -98,11 +115,17 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
             .attributes
             .get(&attribute)
             .map(|value| as_duration(value, unit.and_then(duration::nanos_of)));
-        let nanos = nanos.transpose().map_err(|why| unusable.push(("edge", [edge.from, edge.to], why)));
-        for (from, to, leads_back) in [(edge.from, edge.to, false), (edge.to, edge.from, edge.directed)] {
-            if let (Some(link), Some(nanos)) =
-                (container.link(from, to), nanos.unwrap_or_default().or(default))
-            {
+        let nanos = nanos
+            .transpose()
+            .map_err(|why| unusable.push(("edge", [edge.from, edge.to], why)));
+        for (from, to, leads_back) in [
+            (edge.from, edge.to, false),
+            (edge.to, edge.from, edge.directed),
+        ] {
+            if let (Some(link), Some(nanos)) = (
+                container.link(from, to),
+                nanos.unwrap_or_default().or(default),
+            ) {
                 let known = &mut fastest[link as usize];
                 *known = known.iter().copied().chain([(leads_back, nanos)]).min();
             }
@@ -110,7 +133,9 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     }
     refuse_unusable(&at, &unusable)?;
     let lacking = format!("lacks {name}, and there is no `default`");
-    per_link(&at, shortcuts, &lacking, |link| fastest[link as usize].map(|(_, nanos)| nanos).or(default))
+    per_link(&at, shortcuts, &lacking, |link| {
+        fastest[link as usize].map(|(_, nanos)| nanos).or(default)
+    })
 }
 
 /// Refuses edges and shortcuts without a usable latency, each given with its ends and the reason. One finding names the first and counts
@@ -130,7 +155,14 @@ fn refuse_unusable(at: &At, unusable: &[(&str, [ContainerId; 2], impl Display)])
 
 /// A number, also if a graph file has it as text.
 fn number(value: &Value) -> Option<f64> {
-    value.number().or_else(|| value.as_text()?.trim().parse().ok().filter(|number: &f64| number.is_finite()))
+    value.number().or_else(|| {
+        value
+            .as_text()?
+            .trim()
+            .parse()
+            .ok()
+            .filter(|number: &f64| number.is_finite())
+    })
 }
 
 fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
@@ -138,29 +170,54 @@ fn as_duration(value: &Value, unit: Option<f64>) -> Result<Nanos, String> {
         (Value::Text(text), None, _) => {
             duration::parse(text).map_err(|error| format!("has no usable latency: {error}"))
         }
-        (_, Some(number), Some(unit)) => duration::in_nanos(number * unit)
-            .ok_or_else(|| format!("has the latency {value}, which is negative, too small or too large")),
-        (_, Some(_), None) => Err(format!("has the latency {value} without a unit: give `unit`")),
+        (_, Some(number), Some(unit)) => duration::in_nanos(number * unit).ok_or_else(|| {
+            format!("has the latency {value}, which is negative, too small or too large")
+        }),
+        (_, Some(_), None) => Err(format!(
+            "has the latency {value} without a unit: give `unit`"
+        )),
         _ => Err(format!("has the latency {value}, which is not a duration")),
     }
 }
 
 fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
-    let Geographic { latitude, longitude, per_km, least, default } = Geographic::read(at)?;
+    let Geographic {
+        latitude,
+        longitude,
+        per_km,
+        least,
+        default,
+    } = Geographic::read(at)?;
     if duration::in_nanos(distance_km((0.0, 0.0), (0.0, 180.0)) * per_km as f64).is_none() {
         let message = "a message to the other side of the globe would take more than 100 years";
-        return at.get("per_km")?.fail(message, "light in a fibre takes about `5us`");
+        return at
+            .get("per_km")?
+            .fail(message, "light in a fibre takes about `5us`");
     }
     let container = at.container()?;
     for (key, attribute, most, hint) in [
-        ("latitude", &latitude, 90.0, "a latitude is in degrees, from -90 to 90"),
-        ("longitude", &longitude, f64::MAX, "a longitude is in degrees, such as 13.4"),
+        (
+            "latitude",
+            &latitude,
+            90.0,
+            "a latitude is in degrees, from -90 to 90",
+        ),
+        (
+            "longitude",
+            &longitude,
+            f64::MAX,
+            "a longitude is in degrees, such as 13.4",
+        ),
     ] {
         let is_empty = |value: &Value| value.as_text().is_some_and(|text| is_missing(text.trim()));
-        let fits =
-            |value: &Value| is_empty(value) || number(value).is_some_and(|degrees| degrees.abs() <= most);
+        let fits = |value: &Value| {
+            is_empty(value) || number(value).is_some_and(|degrees| degrees.abs() <= most)
+        };
         if let Some((node, value)) = container.values(attribute).find(|(_, value)| !fits(value)) {
-            let message = format!("node {} has the {key} {value}", quoted(container.name(node)));
+            let message = format!(
+                "node {} has the {key} {value}",
+                quoted(container.name(node))
+            );
             return at.get(key).as_ref().unwrap_or(at).fail(message, hint);
         }
     }
@@ -168,11 +225,19 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
         let degrees = |name: &str| number(container.attribute(container.target(link), name)?);
         degrees(&latitude).zip(degrees(&longitude))
     };
-    per_link(at, shortcuts, "has an end without a position, and there is no `default`", |link| {
-        let distance =
-            position(container.reverse(link)).zip(position(link)).map(|(from, to)| distance_km(from, to));
-        distance.map(|km| ((km * per_km as f64).round() as Nanos).max(least)).or(default)
-    })
+    per_link(
+        at,
+        shortcuts,
+        "has an end without a position, and there is no `default`",
+        |link| {
+            let distance = position(container.reverse(link))
+                .zip(position(link))
+                .map(|(from, to)| distance_km(from, to));
+            distance
+                .map(|km| ((km * per_km as f64).round() as Nanos).max(least))
+                .or(default)
+        },
+    )
 }
 
 /// One latency per link; `lacking` says what is wrong with a link that has none. Shortcuts with their own latency get its median.
@@ -182,11 +247,17 @@ fn per_link(
     lacking: &str,
     latency: impl Fn(LinkId) -> Option<Nanos>,
 ) -> Option<Latency> {
-    let (container, median) =
-        (at.container()?, shortcuts.map(|latency| sample_distribution(&latency, 1 << 63)));
+    let (container, median) = (
+        at.container()?,
+        shortcuts.map(|latency| sample_distribution(&latency, 1 << 63)),
+    );
     let (mut latencies, mut unusable) = (Vec::new(), Vec::new());
     for link in 0..container.directed_links() as LinkId {
-        let (kind, own) = if container.is_shortcut(link) { ("shortcut", median) } else { ("edge", None) };
+        let (kind, own) = if container.is_shortcut(link) {
+            ("shortcut", median)
+        } else {
+            ("edge", None)
+        };
         let ends = [container.reverse(link), link].map(|link| container.target(link));
         match own.or_else(|| latency(link)) {
             Some(nanos) => latencies.push(nanos),
@@ -203,8 +274,8 @@ fn distance_km(from: (f64, f64), to: (f64, f64)) -> f64 {
     let [from_latitude, to_latitude] = [from.0, to.0].map(f64::to_radians);
     let (north, east) = (to_latitude - from_latitude, (to.1 - from.1).to_radians());
     let (sin_north, sin_east) = (libm::sin(north / 2.0), libm::sin(east / 2.0));
-    let chord =
-        sin_north * sin_north + libm::cos(from_latitude) * libm::cos(to_latitude) * sin_east * sin_east;
+    let chord = sin_north * sin_north
+        + libm::cos(from_latitude) * libm::cos(to_latitude) * sin_east * sin_east;
     2.0 * EARTH_RADIUS_KM * libm::asin(libm::sqrt(chord.clamp(0.0, 1.0)))
 }
 

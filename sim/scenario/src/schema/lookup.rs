@@ -32,14 +32,23 @@ pub struct Built {
 
 impl From<Container> for Built {
     fn from(container: Container) -> Self {
-        Self { types: Types::of(&container), container, doubtful: BTreeSet::new(), seed: 0 }
+        Self {
+            types: Types::of(&container),
+            container,
+            doubtful: BTreeSet::new(),
+            seed: 0,
+        }
     }
 }
 
 impl<'a> At<'a> {
     /// The same value, where all inside it can refer to this container.
     pub(super) fn among(self, built: Option<&'a Built>) -> Self {
-        Self { built, nodes: built.map(|built| built.container.names()), ..self }
+        Self {
+            built,
+            nodes: built.map(|built| built.container.names()),
+            ..self
+        }
     }
 
     /// The container, where it could be built.
@@ -49,23 +58,36 @@ impl<'a> At<'a> {
 
     /// The types of container nodes, unless some have findings.
     pub(super) fn types(&self) -> Option<&'a Types> {
-        self.built.filter(|built| !built.doubtful.contains("type")).map(|built| &built.types)
+        self.built
+            .filter(|built| !built.doubtful.contains("type"))
+            .map(|built| &built.types)
     }
 
     /// The container node of that name, of several the first.
     pub(super) fn node_named(&self, name: &str) -> Option<ContainerId> {
         let nodes = self.nodes?;
-        nodes.find(name).or_else(|| self.unknown("unknown container node", name, nodes.iter()))
+        nodes
+            .find(name)
+            .or_else(|| self.unknown("unknown container node", name, nodes.iter()))
     }
 
     /// Two neighbours, or a finding.
-    pub(super) fn link(&self, (from, to): (ContainerId, ContainerId)) -> Option<(ContainerId, ContainerId)> {
+    pub(super) fn link(
+        &self,
+        (from, to): (ContainerId, ContainerId),
+    ) -> Option<(ContainerId, ContainerId)> {
         let container = self.container()?;
         if container.link(from, to).is_some() {
             return Some((from, to));
         }
-        let neighbours = container.neighbours(from).iter().map(|node| container.name(*node));
-        let message = format!("there is no link between {} and", quoted(container.name(from)));
+        let neighbours = container
+            .neighbours(from)
+            .iter()
+            .map(|node| container.name(*node));
+        let message = format!(
+            "there is no link between {} and",
+            quoted(container.name(from))
+        );
         self.unknown(&message, container.name(to), neighbours)
     }
 
@@ -78,7 +100,8 @@ impl<'a> At<'a> {
     /// Whether it is certain that no container node has an attribute.
     fn lacks(&self, attribute: &str) -> bool {
         self.built.is_some_and(|built| {
-            built.container.values(attribute).next().is_none() && !built.doubtful.contains(attribute)
+            built.container.values(attribute).next().is_none()
+                && !built.doubtful.contains(attribute)
         })
     }
 
@@ -94,36 +117,54 @@ impl<'a> At<'a> {
     /// Adds a notice if no container node has an attribute, for a `user` to which its absence is an answer.
     pub(super) fn notice_attribute(&self, name: &str, user: &str) {
         if self.lacks(name) {
-            self.findings.notice(format!("{}: {NO_ATTRIBUTE} {} of `{user}`", self.path(), quoted(name)));
+            self.findings.notice(format!(
+                "{}: {NO_ATTRIBUTE} {} of `{user}`",
+                self.path(),
+                quoted(name)
+            ));
         }
     }
 
     /// Adds a notice about the first of some values of an attribute that no container node has.
     pub(super) fn notice_values(&self, name: &str, values: &[Value]) {
-        let Some(container) = self.container() else { return };
-        if let Some(value) = values.iter().find(|value| container.values(name).all(|(_, own)| own != *value))
+        let Some(container) = self.container() else {
+            return;
+        };
+        if let Some(value) = values
+            .iter()
+            .find(|value| container.values(name).all(|(_, own)| own != *value))
         {
             let [name, value] = [name, &value.to_string()].map(quoted);
-            self.findings.notice(format!("{}: no container node has {value} as its {name}", self.path()));
+            self.findings.notice(format!(
+                "{}: no container node has {value} as its {name}",
+                self.path()
+            ));
         }
     }
 
     /// Adds a notice if an event sets a new attribute whose name looks like a misspelt old one.
     pub(super) fn notice_new_attribute(&self, name: &str) {
-        let known =
-            self.container().map(Container::attributes).filter(|known| !known.clone().contains(&name));
+        let known = self
+            .container()
+            .map(Container::attributes)
+            .filter(|known| !known.clone().contains(&name));
         if let Some(near) = known.and_then(|known| self.findings.nearest(name, known)) {
             let [name, near] = [name, near].map(quoted);
-            self.findings.notice(format!("events: {name} is a new attribute; did you mean {near}?"));
+            self.findings.notice(format!(
+                "events: {name} is a new attribute; did you mean {near}?"
+            ));
         }
     }
 
     /// Adds a notice if the formula for credits cannot read an attribute: no container node has it, or it is text.
     pub(super) fn notice_input(&self, name: &str) {
         self.notice_attribute(name, "credits");
-        let Some(container) = self.container() else { return };
-        if let Some((node, text)) =
-            container.values(name).find_map(|(node, value)| Some((node, value.as_text()?)))
+        let Some(container) = self.container() else {
+            return;
+        };
+        if let Some((node, text)) = container
+            .values(name)
+            .find_map(|(node, value)| Some((node, value.as_text()?)))
         {
             let [name, node, text] = [name, container.name(node), text].map(quoted);
             self.findings.notice(format!(
@@ -139,12 +180,21 @@ pub const NO_ATTRIBUTE: &str = "no container node has the attribute";
 
 /// The nodes that a list names, or a single name; unknown ones are left out.
 pub fn read_listed(at: &At) -> Option<Vec<ContainerId>> {
-    Some(at.one_or_more().iter().filter_map(ContainerId::read).collect())
+    Some(
+        at.one_or_more()
+            .iter()
+            .filter_map(ContainerId::read)
+            .collect(),
+    )
 }
 
 /// As [`read_nodes`], or none for `any` of all.
 pub fn read_any(at: &At) -> Option<Vec<ContainerId>> {
-    if at.node.text() == Some("any") { Some(Vec::new()) } else { read_nodes(at) }
+    if at.node.text() == Some("any") {
+        Some(Vec::new())
+    } else {
+        read_nodes(at)
+    }
 }
 
 /// The nodes that a value names: one, a list, or all whose attributes have the given values.
@@ -152,7 +202,9 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
     if !at.is_mapping() {
         return read_listed(at);
     }
-    let (Some(container), before) = (at.container(), at.findings.count()) else { return Some(Vec::new()) };
+    let (Some(container), before) = (at.container(), at.findings.count()) else {
+        return Some(Vec::new());
+    };
     let mut found = container.nodes().collect_vec();
     for entry in at.each_entry() {
         let values = entry.one_or_more_values();
@@ -160,23 +212,37 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
             [] => entry.key(),
             [name] => name,
             [one, other, ..] => {
-                entry.refuse(format!("{} can be {one} or {other}", quoted(entry.key())), None);
+                entry.refuse(
+                    format!("{} can be {one} or {other}", quoted(entry.key())),
+                    None,
+                );
                 continue;
             }
         };
         entry.check_attribute(name);
-        if at.findings.count() == before && !container.values(name).any(|(_, value)| values.contains(value)) {
-            let known: BTreeSet<String> =
-                container.values(name).map(|(_, value)| value.to_string()).collect();
+        if at.findings.count() == before
+            && !container
+                .values(name)
+                .any(|(_, value)| values.contains(value))
+        {
+            let known: BTreeSet<String> = container
+                .values(name)
+                .map(|(_, value)| value.to_string())
+                .collect();
             let wanted = values.first().map_or(String::new(), Value::to_string);
-            let hint = match known.contains(&wanted) && !matches!(values[..], [Value::Text(_), ..]) {
+            let hint = match known.contains(&wanted) && !matches!(values[..], [Value::Text(_), ..])
+            {
                 true => Some(format!("its values are text; write \"{wanted}\" in quotes")),
                 false => at.findings.hint(&wanted, known.iter().map(String::as_str)),
             };
             entry.refuse(format!("no container node has this {}", quoted(name)), hint);
         }
         entry.notice_values(name, &values);
-        found.retain(|node| container.attribute(*node, name).is_some_and(|value| values.contains(value)));
+        found.retain(|node| {
+            container
+                .attribute(*node, name)
+                .is_some_and(|value| values.contains(value))
+        });
     }
     if found.is_empty() && at.findings.count() == before {
         at.refuse("no container node has all of these attributes", None);

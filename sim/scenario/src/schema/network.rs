@@ -109,31 +109,60 @@ pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
     let pairs = scenario.optional("network", |network| {
         let at = network.get("overlay")?;
         let Shortcuts { degree, seed, .. } = Shortcuts::read(&at)?;
-        let (count, most) = (built.container.len() as u64 * u64::from(degree) / 2, at.findings.limits.edges);
+        let (count, most) = (
+            built.container.len() as u64 * u64::from(degree) / 2,
+            at.findings.limits.edges,
+        );
         if count > most {
-            return at.fail(format!("{count} shortcuts are too many; at most {most} are drawn"), None);
+            return at.fail(
+                format!("{count} shortcuts are too many; at most {most} are drawn"),
+                None,
+            );
         }
-        Some(generate::shortcuts(&built.container, degree, seed.unwrap_or(built.seed)))
+        Some(generate::shortcuts(
+            &built.container,
+            degree,
+            seed.unwrap_or(built.seed),
+        ))
     });
     let Some(pairs) = pairs else { return built };
-    Built { container: built.container.with_shortcuts(pairs), ..built }
+    Built {
+        container: built.container.with_shortcuts(pairs),
+        ..built
+    }
 }
 
 /// Reads the section; the shortcuts have been laid before. Nodes find out by the detector that a neighbour is gone.
 pub fn read(at: &At) -> Option<(Network, Detector)> {
     let impairment = (NETWORK.read)(at)?;
-    let shortcuts = at.optional("overlay", Shortcuts::read).and_then(|shortcuts| shortcuts.latency);
-    let latency =
-        match (at.field_by("latency", |at| latency::read(at, shortcuts))?, shortcuts.zip(at.container())) {
-            // Latencies per link already include constant ones of shortcuts.
-            (edges @ Latency::PerLink(_), Some((Distribution::Constant(_), _))) | (edges, None) => edges,
-            (edges, Some((shortcuts, container))) => {
-                let is_shortcut = links(container).map(|link| container.is_shortcut(link)).collect();
-                Latency::Overlaid { edges: Box::new(edges), shortcuts, is_shortcut }
+    let shortcuts = at
+        .optional("overlay", Shortcuts::read)
+        .and_then(|shortcuts| shortcuts.latency);
+    let latency = match (
+        at.field_by("latency", |at| latency::read(at, shortcuts))?,
+        shortcuts.zip(at.container()),
+    ) {
+        // Latencies per link already include constant ones of shortcuts.
+        (edges @ Latency::PerLink(_), Some((Distribution::Constant(_), _))) | (edges, None) => {
+            edges
+        }
+        (edges, Some((shortcuts, container))) => {
+            let is_shortcut = links(container)
+                .map(|link| container.is_shortcut(link))
+                .collect();
+            Latency::Overlaid {
+                edges: Box::new(edges),
+                shortcuts,
+                is_shortcut,
             }
-        };
-    let network =
-        Network { latency, processing: at.field("processing")?, injected: at.has("latency"), impairment };
+        }
+    };
+    let network = Network {
+        latency,
+        processing: at.field("processing")?,
+        injected: at.has("latency"),
+        impairment,
+    };
     Some((network, at.field_by("detector", read_detector)?))
 }
 
@@ -149,38 +178,51 @@ pub fn is_near(condition: &Condition) -> bool {
 /// Refuses latencies without a largest value, if a condition needs one.
 pub fn check_latencies(at: &At, network: &Network, conditions: &[Condition]) -> Option<()> {
     let container = at.container().filter(|_| conditions.iter().any(is_near))?;
-    links(container).find(|link| !container.is_shortcut(*link) && network.most_latency(*link).is_none())?;
+    links(container)
+        .find(|link| !container.is_shortcut(*link) && network.most_latency(*link).is_none())?;
     let message = "an edge of the request limits the latency, but here it has no largest value";
     at.fail(message, "such as `5ms` or `{uniform: [1ms, 10ms]}`")
 }
 
 /// The bytes per second of a text such as `100kB/s`; `None` if it is no bandwidth.
 pub fn parse_bandwidth(text: &str) -> Option<f64> {
-    BANDWIDTHS
-        .iter()
-        .find_map(|(unit, bytes)| Some(text.strip_suffix(unit)?.trim().parse::<f64>().ok()? * bytes))
+    BANDWIDTHS.iter().find_map(|(unit, bytes)| {
+        Some(text.strip_suffix(unit)?.trim().parse::<f64>().ok()? * bytes)
+    })
 }
 
 fn read_bandwidth(at: &At) -> Option<u64> {
     let bytes = parse_bandwidth(at.text()?);
-    bytes.filter(|bytes| (1.0..1e18).contains(bytes)).map(|bytes| bytes as u64).or_else(|| at.unfit())
+    bytes
+        .filter(|bytes| (1.0..1e18).contains(bytes))
+        .map(|bytes| bytes as u64)
+        .or_else(|| at.unfit())
 }
 
 /// Directed links that differ, by the position of the link.
 fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
     let mut links = BTreeMap::new();
     for entry in at.list()? {
-        let Some(differs) = (LINKS.read)(&entry) else { continue };
+        let Some(differs) = (LINKS.read)(&entry) else {
+            continue;
+        };
         let ends = ["from", "to"].map(|key| entry.required(key, read_nodes));
-        let ([Some(from), Some(to)], Some(container)) = (ends, at.container()) else { continue };
+        let ([Some(from), Some(to)], Some(container)) = (ends, at.container()) else {
+            continue;
+        };
         if let ([from], [to]) = (&from[..], &to[..]) {
             entry.link((*from, *to))?;
         }
         let to = HashSet::<ContainerId>::from_iter(to);
         let found = from.iter().flat_map(|from| container.links(*from));
-        let found = found.filter(|link| to.contains(&container.target(*link))).collect_vec();
+        let found = found
+            .filter(|link| to.contains(&container.target(*link)))
+            .collect_vec();
         if found.is_empty() && !from.is_empty() && !to.is_empty() {
-            entry.refuse("there is no link from any of these nodes to any of those", None);
+            entry.refuse(
+                "there is no link from any of these nodes to any of those",
+                None,
+            );
         }
         links.extend(found.into_iter().map(|link| (link, differs)));
     }
@@ -189,11 +231,12 @@ fn read_links(at: &At) -> Option<BTreeMap<LinkId, LinkImpairment>> {
 
 fn read_detector(at: &At) -> Option<Detector> {
     let detector = Detector::read(at)?;
-    if detector.interval.is_some_and(|interval| detector.lost_after < Some(2 * interval))
+    if detector
+        .interval
+        .is_some_and(|interval| detector.lost_after < Some(2 * interval))
         && at.has("lost_after")
     {
-        let message =
-            "`lost_after` is below two times `interval`: neighbours would be lost between two probes";
+        let message = "`lost_after` is below two times `interval`: neighbours would be lost between two probes";
         return at.get("lost_after")?.fail(message, None);
     }
     Some(detector)

@@ -97,14 +97,34 @@ impl<'a> At<'a> {
     /// The value under a key, with what is declared for it.
     fn entry<'b>(&'b self, (key, node): &'b (tree::Key, Node)) -> At<'b> {
         let (parent, form) = (Some((self, Position::Key(key))), self.form.under(&key.text));
-        let example = self.form.key(&key.text).and_then(|key| key.examples.first().copied());
-        At { node, mark: node.mark, parent, form, example, ..*self }
+        let example = self
+            .form
+            .key(&key.text)
+            .and_then(|key| key.examples.first().copied());
+        At {
+            node,
+            mark: node.mark,
+            parent,
+            form,
+            example,
+            ..*self
+        }
     }
 
     /// An entry of a list, with what is declared for it.
     fn item(&self, index: usize) -> At<'_> {
-        let (node, parent) = (&self.node.items()[index], Some((self, Position::Index(index))));
-        At { node, mark: node.mark, parent, form: self.form.item(), example: None, ..*self }
+        let (node, parent) = (
+            &self.node.items()[index],
+            Some((self, Position::Index(index))),
+        );
+        At {
+            node,
+            mark: node.mark,
+            parent,
+            form: self.form.item(),
+            example: None,
+            ..*self
+        }
     }
 
     /// The field path, such as `conditions[2].gt.node`.
@@ -118,7 +138,11 @@ impl<'a> At<'a> {
     }
 
     fn own_key(&self) -> Option<&'a tree::Key> {
-        if let Some((_, Position::Key(key))) = self.parent { Some(key) } else { None }
+        if let Some((_, Position::Key(key))) = self.parent {
+            Some(key)
+        } else {
+            None
+        }
     }
 
     /// The key of this value; empty for list entries and the document itself.
@@ -128,13 +152,22 @@ impl<'a> At<'a> {
 
     /// The same value, but findings point at its key.
     pub fn on_key(&self) -> Self {
-        Self { mark: self.own_key().map_or(self.mark, |key| key.mark), ..*self }
+        Self {
+            mark: self.own_key().map_or(self.mark, |key| key.mark),
+            ..*self
+        }
     }
 
     /// The key as an attribute value, of the kind that is written.
     pub fn key_value(&self) -> Option<Value> {
-        let Some(scalar) = &self.own_key()?.scalar else { return Some(Value::text(self.key())) };
-        At { node: &Node::new(scalar.clone()), ..self.on_key() }.value()
+        let Some(scalar) = &self.own_key()?.scalar else {
+            return Some(Value::text(self.key()));
+        };
+        At {
+            node: &Node::new(scalar.clone()),
+            ..self.on_key()
+        }
+        .value()
     }
 
     /// The key as the text of a value: `1.10` and `1.1` are two names, but one value.
@@ -155,7 +188,14 @@ impl<'a> At<'a> {
 
     /// Adds a finding about this value.
     pub fn refuse(&self, message: impl ToString, hint: impl Hint) {
-        self.findings.refuse(&Spot { mark: self.mark, field: self.path() }, message.to_string(), hint.text());
+        self.findings.refuse(
+            &Spot {
+                mark: self.mark,
+                field: self.path(),
+            },
+            message.to_string(),
+            hint.text(),
+        );
     }
 
     /// The same, in place of a result.
@@ -168,7 +208,10 @@ impl<'a> At<'a> {
     pub fn report(&self, finding: Finding) {
         match finding.place {
             Some(_) => self.findings.add(finding),
-            None => self.refuse(format!("{}: {}", finding.file.display(), finding.message), finding.hint),
+            None => self.refuse(
+                format!("{}: {}", finding.file.display(), finding.message),
+                finding.hint,
+            ),
         }
     }
 
@@ -179,7 +222,10 @@ impl<'a> At<'a> {
         name: &str,
         known: impl Iterator<Item = &'n str> + Clone,
     ) -> Option<T> {
-        self.fail(format!("{message} {}", quoted(name)), self.findings.hint(name, known))
+        self.fail(
+            format!("{message} {}", quoted(name)),
+            self.findings.hint(name, known),
+        )
     }
 
     /// The position of a name among the known ones, or the finding of [`At::unknown`].
@@ -189,7 +235,10 @@ impl<'a> At<'a> {
         name: &str,
         known: impl Iterator<Item = &'n str> + Clone,
     ) -> Option<usize> {
-        known.clone().position(|known| known == name).or_else(|| self.unknown(message, name, known))
+        known
+            .clone()
+            .position(|known| known == name)
+            .or_else(|| self.unknown(message, name, known))
     }
 
     /// What `read` returns, unless it adds a finding.
@@ -205,7 +254,10 @@ impl<'a> At<'a> {
 
     /// Adds the finding that this value is not what is expected here.
     pub fn unfit_for<T>(&self, expected: &str) -> Option<T> {
-        self.fail(format!("found {}, expected {expected}", self.node.describe()), None)
+        self.fail(
+            format!("found {}, expected {expected}", self.node.describe()),
+            None,
+        )
     }
 
     /// Adds the finding that a list or mapping has too few or too many entries.
@@ -215,7 +267,14 @@ impl<'a> At<'a> {
             0 => " without entries".to_owned(),
             _ => format!(" of {count}"),
         };
-        self.fail(format!("found {}{count}, expected {}", self.node.describe(), self.expected(form)), None)
+        self.fail(
+            format!(
+                "found {}{count}, expected {}",
+                self.node.describe(),
+                self.expected(form)
+            ),
+            None,
+        )
     }
 
     /// What fits here, in words and with an example.
@@ -228,7 +287,10 @@ impl<'a> At<'a> {
     /// What is declared here and of the same kind as `usual`; that itself if nothing is.
     fn declared_like(&self, usual: Form) -> Form {
         let kind = std::mem::discriminant;
-        self.form.alternatives().find(|form| kind(form) == kind(&usual)).unwrap_or(usual)
+        self.form
+            .alternatives()
+            .find(|form| kind(form) == kind(&usual))
+            .unwrap_or(usual)
     }
 
     /// The value, or the finding that what stands here is not of this form.
@@ -254,8 +316,10 @@ impl<'a> At<'a> {
     /// The value as a string.
     pub fn text(&self) -> Option<&'a str> {
         use Form::{Name, Pattern, Strategy, Word};
-        let form =
-            self.form.alternatives().find(|form| matches!(form, Pattern(..) | Word(_) | Name(_) | Strategy));
+        let form = self
+            .form
+            .alternatives()
+            .find(|form| matches!(form, Pattern(..) | Word(_) | Name(_) | Strategy));
         self.or_unfit(self.node.text(), form.unwrap_or(Form::Text))
     }
 
@@ -263,8 +327,13 @@ impl<'a> At<'a> {
     pub fn formula(&self) -> Option<Expression> {
         let text = self.text()?;
         let refused = Expression::parse(text).map_err(|error| {
-            let columns = error.offset.and_then(|offset| self.findings.columns_to(self.mark, text, offset));
-            let mark = Mark { column: self.mark.column + columns.unwrap_or(0), ..self.mark };
+            let columns = error
+                .offset
+                .and_then(|offset| self.findings.columns_to(self.mark, text, offset));
+            let mark = Mark {
+                column: self.mark.column + columns.unwrap_or(0),
+                ..self.mark
+            };
             Self { mark, ..*self }.refuse(error, None);
         });
         refused.ok()
@@ -280,38 +349,71 @@ impl<'a> At<'a> {
             Content::Null | Content::List(_) | Content::Map(_) => None,
             _ => Some("write it in quotes if it is a name".to_owned()),
         };
-        let form = self.form.alternatives().find(|form| matches!(form, Form::Name(_) | Form::Pattern(..)));
+        let form = self
+            .form
+            .alternatives()
+            .find(|form| matches!(form, Form::Name(_) | Form::Pattern(..)));
         let expected = self.expected(form.unwrap_or(Form::Text));
-        self.fail(format!("found {}, expected {expected}", self.node.describe()), hint)
+        self.fail(
+            format!("found {}, expected {expected}", self.node.describe()),
+            hint,
+        )
     }
 
     /// The value as one of the words that are declared.
     pub fn word(&self) -> Option<&'static str> {
-        let Form::Word(words) = self.declared_like(Form::Word(&[])) else { return None };
+        let Form::Word(words) = self.declared_like(Form::Word(&[])) else {
+            return None;
+        };
         // An entry of a list is what the key of the list says.
-        let key = if self.key().is_empty() { self.parent?.0.key() } else { self.key() };
-        Some(words[self.find(&format!("unknown {key}"), self.text()?, words.iter().copied())?])
+        let key = if self.key().is_empty() {
+            self.parent?.0.key()
+        } else {
+            self.key()
+        };
+        Some(
+            words[self.find(
+                &format!("unknown {key}"),
+                self.text()?,
+                words.iter().copied(),
+            )?],
+        )
     }
 
     /// The value as an attribute value.
     pub fn value(&self) -> Option<Value> {
-        self.node.content.value().or_else(|| match self.node.content {
-            Content::Integer(_) => self.unfit_for("an integer of 64 bits with sign, or a float"),
-            Content::Float(_) => self.unfit_for("a finite number"),
-            _ => self.unfit_for(&words::expected(&Form::Value)),
-        })
+        self.node
+            .content
+            .value()
+            .or_else(|| match self.node.content {
+                Content::Integer(_) => {
+                    self.unfit_for("an integer of 64 bits with sign, or a float")
+                }
+                Content::Float(_) => self.unfit_for("a finite number"),
+                _ => self.unfit_for(&words::expected(&Form::Value)),
+            })
     }
 
     /// The value as a finite number within the bounds that are declared.
     pub fn number(&self) -> Option<f64> {
-        let form @ Form::Number(least, most) = self.declared_like(f64::FORM) else { return None };
-        self.or_unfit(self.node.content.number().filter(|number| (least..=most).contains(number)), form)
+        let form @ Form::Number(least, most) = self.declared_like(f64::FORM) else {
+            return None;
+        };
+        self.or_unfit(
+            self.node
+                .content
+                .number()
+                .filter(|number| (least..=most).contains(number)),
+            form,
+        )
     }
 
     /// The value as a whole number within the bounds that are declared.
     pub fn integer<T: TryFrom<i128>>(&self) -> Option<T> {
         match (&self.node.content, self.declared_like(i64::FORM)) {
-            (&Content::Integer(number), Form::Whole(least, most)) if (least..=most).contains(&number) => {
+            (&Content::Integer(number), Form::Whole(least, most))
+                if (least..=most).contains(&number) =>
+            {
                 number.try_into().ok()
             }
             (_, form) => self.or_unfit(None, form),
@@ -329,9 +431,14 @@ impl<'a> At<'a> {
 
     /// The value as a duration with a unit.
     pub fn duration(&self) -> Option<Nanos> {
-        let form = self.form.alternatives().find(|form| form.is_duration()).unwrap_or(Form::Duration);
+        let form = self
+            .form
+            .alternatives()
+            .find(|form| form.is_duration())
+            .unwrap_or(Form::Duration);
         let parsed = duration::parse(self.or_unfit(self.node.text(), form)?);
-        let is_too_short = matches!(form, Form::DurationFrom(least) if parsed < duration::parse(least));
+        let is_too_short =
+            matches!(form, Form::DurationFrom(least) if parsed < duration::parse(least));
         parsed.map_or_else(
             |error| self.fail(error, None),
             |nanos| self.or_unfit((!is_too_short).then_some(nanos), form),
@@ -340,7 +447,11 @@ impl<'a> At<'a> {
 
     /// The entries of a list, at least as many as are declared. Nothing is an empty list where it may stand.
     pub fn list(&self) -> Option<impl ExactSizeIterator<Item = At<'_>>> {
-        let is_empty = self.is_null() && self.form.alternatives().any(|form| matches!(form, Form::Nothing));
+        let is_empty = self.is_null()
+            && self
+                .form
+                .alternatives()
+                .any(|form| matches!(form, Form::Nothing));
         let count = self.node.items().len();
         match self.declared_like(Form::List(&Form::Anything, 0)) {
             _ if !self.is_list() && !is_empty => self.unfit(),
@@ -356,7 +467,11 @@ impl<'a> At<'a> {
 
     /// The entries of a list, or else the value itself.
     pub fn one_or_more(&self) -> Vec<At<'_>> {
-        if self.is_list() { self.items().collect() } else { vec![*self] }
+        if self.is_list() {
+            self.items().collect()
+        } else {
+            vec![*self]
+        }
     }
 
     /// An attribute value, or a list of them; those that do not fit are left out.
@@ -366,7 +481,11 @@ impl<'a> At<'a> {
 
     /// The entries of a list, if all of them fit.
     pub fn all<T: Readable>(&self) -> Option<Vec<T>> {
-        self.list()?.map(|item| T::read(&item)).collect_vec().into_iter().collect()
+        self.list()?
+            .map(|item| T::read(&item))
+            .collect_vec()
+            .into_iter()
+            .collect()
     }
 
     /// The entries of a list of exactly two.

@@ -121,13 +121,29 @@ pub fn read_named(at: &At) -> Option<Vec<RequestId>> {
 
 /// The request nodes of that name; none after a finding.
 pub fn resolve(name: &str, at: &At) -> Vec<RequestId> {
-    let Some(RequestNames { names, copies }) = at.requests else { return Vec::new() };
+    let Some(RequestNames { names, copies }) = at.requests else {
+        return Vec::new();
+    };
     let position = |name: &str| names.get_index_of(name).map(RequestId::at);
-    let of_copies =
-        || Some(copies_of(name, Some(*copies.get(name)?)).filter_map(|copy| position(&copy)).collect());
-    let unknown =
-        || at.unknown("unknown request node", name, names.iter().chain(copies.keys()).map(String::as_str));
-    position(name).map(|node| vec![node]).or_else(of_copies).or_else(unknown).unwrap_or_default()
+    let of_copies = || {
+        Some(
+            copies_of(name, Some(*copies.get(name)?))
+                .filter_map(|copy| position(&copy))
+                .collect(),
+        )
+    };
+    let unknown = || {
+        at.unknown(
+            "unknown request node",
+            name,
+            names.iter().chain(copies.keys()).map(String::as_str),
+        )
+    };
+    position(name)
+        .map(|node| vec![node])
+        .or_else(of_copies)
+        .or_else(unknown)
+        .unwrap_or_default()
 }
 
 /// The names of the copies of a node; its own if there is no number.
@@ -140,11 +156,17 @@ fn copies_of(name: &str, replicas: Option<u32>) -> impl Iterator<Item = String> 
 /// nothing fits them until then.
 pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     let together = at.declared_fields()?.field("together")?;
-    let (mut nodes, RequestNames { mut names, copies }) = at.required("nodes", |at| read_nodes(at, NODE))?;
+    let (mut nodes, RequestNames { mut names, copies }) =
+        at.required("nodes", |at| read_nodes(at, NODE))?;
     let mut lists = vec![(0..names.len()).collect_vec()];
     let (mut left, mut copied) = (MOST_RELATED, copies.keys().collect::<BTreeSet<_>>());
     // Whether the nodes of events fit is checked when those are read.
-    let events = at.document().node.get("events").map(Node::items).unwrap_or_default();
+    let events = at
+        .document()
+        .node
+        .get("events")
+        .map(Node::items)
+        .unwrap_or_default();
     for listed in events
         .iter()
         .sorted_by_cached_key(|event| time_of(event))
@@ -152,26 +174,52 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     {
         let mut list = Vec::new();
         for (key, node) in listed.entries() {
-            let replicas = node.get("replicas").and_then(|count| count.content.number());
+            let replicas = node
+                .get("replicas")
+                .and_then(|count| count.content.number());
             let replicas = replicas.map(|count| count.min(MOST_REQUEST_NODES as f64) as u32);
             copied.extend(replicas.map(|_| &key.text));
             if copied.contains(&key.text) && (replicas.is_none() || names.contains(&key.text)) {
-                let message =
-                    format!("{} has `replicas` in one request, but not in another", quoted(&key.text));
-                let spot = Spot { mark: key.mark, field: "events".to_owned() };
-                at.findings.refuse(&spot, message, Some("write `replicas: 1` for a single copy".to_owned()));
+                let message = format!(
+                    "{} has `replicas` in one request, but not in another",
+                    quoted(&key.text)
+                );
+                let spot = Spot {
+                    mark: key.mark,
+                    field: "events".to_owned(),
+                };
+                at.findings.refuse(
+                    &spot,
+                    message,
+                    Some("write `replicas: 1` for a single copy".to_owned()),
+                );
                 return None;
             }
             for name in copies_of(&key.text, replicas).take(left - list.len()) {
                 if !names.contains(&name) {
-                    let kind = node.get("type").and_then(|kind| kind.content.value()).unwrap_or_default();
-                    nodes.push(RequestNode { name: name.as_str().into(), kind, ..RequestNode::default() });
+                    let kind = node
+                        .get("type")
+                        .and_then(|kind| kind.content.value())
+                        .unwrap_or_default();
+                    nodes.push(RequestNode {
+                        name: name.as_str().into(),
+                        kind,
+                        ..RequestNode::default()
+                    });
                 }
                 list.push(names.insert_full(name).0);
             }
             if names.len() > MOST_REQUEST_NODES {
-                let message = format!("with this one there are more than {MOST_REQUEST_NODES} request nodes");
-                at.findings.refuse(&Spot { mark: key.mark, field: "events".to_owned() }, message, None);
+                let message =
+                    format!("with this one there are more than {MOST_REQUEST_NODES} request nodes");
+                at.findings.refuse(
+                    &Spot {
+                        mark: key.mark,
+                        field: "events".to_owned(),
+                    },
+                    message,
+                    None,
+                );
                 return None;
             }
         }
@@ -179,9 +227,14 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
         lists.push(list);
     }
     let order = order(names.len(), lists);
-    let mut request =
-        Request { nodes: order.iter().map(|node| nodes[*node].clone()).collect(), edges: Vec::new() };
-    let names = RequestNames { names: order.iter().map(|node| names[*node].clone()).collect(), copies };
+    let mut request = Request {
+        nodes: order.iter().map(|node| nodes[*node].clone()).collect(),
+        edges: Vec::new(),
+    };
+    let names = RequestNames {
+        names: order.iter().map(|node| names[*node].clone()).collect(),
+        copies,
+    };
     // Edges are also those of copies that events add.
     let mut all = names.clone();
     for (name, count) in &mut all.copies {
@@ -191,13 +244,26 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     }
     let mut conditions = read_edges(at, &mut request, &all);
     if together {
-        conditions.push(composed(request.requested().collect(), Composition::Together));
+        conditions.push(composed(
+            request.requested().collect(),
+            Composition::Together,
+        ));
     }
-    Some((RequestChange { request, conditions }, names))
+    Some((
+        RequestChange {
+            request,
+            conditions,
+        },
+        names,
+    ))
 }
 
 fn composed(nodes: Vec<RequestId>, composition: Composition) -> Condition {
-    Condition::Composition(CompositionCondition { nodes, composition, enforce: Enforce::Hard })
+    Condition::Composition(CompositionCondition {
+        nodes,
+        composition,
+        enforce: Enforce::Hard,
+    })
 }
 
 /// The order of all request nodes, which decides ties: that of the latest list, because the end of a run is judged by it. Nodes
@@ -215,29 +281,43 @@ fn order(end: usize, lists: Vec<Vec<usize>>) -> Vec<usize> {
             next = node;
         }
     }
-    let backwards = std::iter::successors(before[end], |node| before[*node]).take_while(|node| *node != end);
+    let backwards =
+        std::iter::successors(before[end], |node| before[*node]).take_while(|node| *node != end);
     backwards.collect_vec().into_iter().rev().collect()
 }
 
 /// Reads request nodes or the tasks of a job, with the container types that fit them. Nothing fits a node that has findings; it keeps its
 /// position.
-pub fn read_nodes(at: &At, reader: Reader<RequestNode>) -> Option<(Vec<RequestNode>, RequestNames)> {
+pub fn read_nodes(
+    at: &At,
+    reader: Reader<RequestNode>,
+) -> Option<(Vec<RequestNode>, RequestNames)> {
     let entries = at.entries()?;
     if entries.len() > MOST_REQUEST_NODES {
-        return at
-            .fail(format!("found {} request nodes, at most {MOST_REQUEST_NODES} fit", entries.len()), None);
+        return at.fail(
+            format!(
+                "found {} request nodes, at most {MOST_REQUEST_NODES} fit",
+                entries.len()
+            ),
+            None,
+        );
     }
     let (mut nodes, mut names, mut total) = (Vec::new(), RequestNames::default(), 0);
     let mut is_copy = HashMap::new();
     for entry in entries {
-        let typed =
-            |node| entry.field_by("type", read_type).map(|(kind, fits)| RequestNode { kind, fits, ..node });
+        let typed = |node| {
+            entry
+                .field_by("type", read_type)
+                .map(|(kind, fits)| RequestNode { kind, fits, ..node })
+        };
         let node = (reader.read)(&entry).and_then(typed).unwrap_or_default();
         let (replicas, key) = (entry.optional("replicas", At::integer), entry.on_key());
         total += node.fits.len();
         if total > MOST_FITS {
-            return key
-                .fail(format!("up to here more than {MOST_FITS} container types fit request nodes"), None);
+            return key.fail(
+                format!("up to here more than {MOST_FITS} container types fit request nodes"),
+                None,
+            );
         }
         if nodes.len() + replicas.unwrap_or(1) as usize > MOST_REQUEST_NODES {
             return key.fail(
@@ -247,19 +327,27 @@ pub fn read_nodes(at: &At, reader: Reader<RequestNode>) -> Option<(Vec<RequestNo
         }
         for name in copies_of(entry.key(), replicas) {
             match is_copy.insert(name.clone(), replicas.is_some()) {
-                None => nodes.push(RequestNode { name: name.as_str().into(), ..node.clone() }),
+                None => nodes.push(RequestNode {
+                    name: name.as_str().into(),
+                    ..node.clone()
+                }),
                 // Two equal keys have a finding already.
                 Some(false) if replicas.is_none() => {}
                 Some(_) => {
                     return key.fail(
-                        format!("the request node {} is there twice, once as a copy", quoted(&name)),
+                        format!(
+                            "the request node {} is there twice, once as a copy",
+                            quoted(&name)
+                        ),
                         None,
                     );
                 }
             }
             names.names.insert(name);
         }
-        names.copies.extend(replicas.map(|count| (entry.key().to_owned(), count)));
+        names
+            .copies
+            .extend(replicas.map(|count| (entry.key().to_owned(), count)));
     }
     Some((nodes, names))
 }
@@ -273,20 +361,44 @@ fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
     let kind = at.value()?;
     let fits = at.mapping.and_then(|mapping| {
         let (text, known) = (kind.to_string(), mapping.keys().map(String::as_str));
-        mapping.get(&text).cloned().or_else(|| at.unknown("the mapping lacks the request type", &text, known))
+        mapping
+            .get(&text)
+            .cloned()
+            .or_else(|| at.unknown("the mapping lacks the request type", &text, known))
     });
     Some((kind, fits.unwrap_or_default()))
 }
 
 /// Reads the `edges` at `at` into a request with these names, and returns the conditions that they contain.
 pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<Condition> {
-    let (at, mut conditions) = (At { requests: Some(names), ..*at }, Vec::new());
+    let (at, mut conditions) = (
+        At {
+            requests: Some(names),
+            ..*at
+        },
+        Vec::new(),
+    );
     for item in at.get("edges").iter().flat_map(At::items) {
-        let of_pair = || item.both(read_named).map(|(from, to)| RequestEdge { from, to, latency: None });
-        let edge = if item.is_mapping() { RequestEdge::read(&item) } else { of_pair() };
-        let Some(RequestEdge { from, to, latency }) = edge else { continue };
+        let of_pair = || {
+            item.both(read_named).map(|(from, to)| RequestEdge {
+                from,
+                to,
+                latency: None,
+            })
+        };
+        let edge = if item.is_mapping() {
+            RequestEdge::read(&item)
+        } else {
+            of_pair()
+        };
+        let Some(RequestEdge { from, to, latency }) = edge else {
+            continue;
+        };
         if request.edges.len() + from.len() * to.len() > MOST_RELATED {
-            item.refuse(format!("with its copies there are more than {MOST_RELATED} edges"), None);
+            item.refuse(
+                format!("with its copies there are more than {MOST_RELATED} edges"),
+                None,
+            );
             break;
         }
         for (from, to) in from.into_iter().cartesian_product(to) {

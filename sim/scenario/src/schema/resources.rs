@@ -46,20 +46,34 @@ const UNFIT_MAX: usize = 50;
 pub fn read(at: &At) -> Option<Vec<Resource>> {
     // Where a task holds a unit, one byte says of which resource.
     if let Some(extra) = at.each_entry().nth(usize::from(u8::MAX) + 1) {
-        return extra.on_key().fail("with this one there are more than 256 resources", None);
+        return extra
+            .on_key()
+            .fail("with this one there are more than 256 resources", None);
     }
     at.read_entries(|entry| {
-        let (name, in_units) =
-            (entry.key(), entry.declared_fields().and_then(|at| at.field("units")) == Some(true));
+        let (name, in_units) = (
+            entry.key(),
+            entry.declared_fields().and_then(|at| at.field("units")) == Some(true),
+        );
         check_values(entry, name, &amounts(in_units));
-        let values = at.container().into_iter().flat_map(|container| container.values(name));
+        let values = at
+            .container()
+            .into_iter()
+            .flat_map(|container| container.values(name));
         let total: f64 = values.filter_map(|(_, value)| value.number()).sum();
         if total > MOST {
-            let message =
-                format!("all nodes together have {total:e} of {}, more than {MOST:e}", quoted(name));
-            entry.on_key().refuse(message, "use a larger unit, such as GiB for bytes");
+            let message = format!(
+                "all nodes together have {total:e} of {}, more than {MOST:e}",
+                quoted(name)
+            );
+            entry
+                .on_key()
+                .refuse(message, "use a larger unit, such as GiB for bytes");
         }
-        Some(Resource { name: name.into(), in_units })
+        Some(Resource {
+            name: name.into(),
+            in_units,
+        })
     })
 }
 
@@ -73,31 +87,47 @@ fn amounts(in_units: bool) -> Fitting {
             |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,
             format!("a whole number of units from 0 to {UNITS}"),
         ),
-        false => (|number| (0.0..=MOST).contains(&number), format!("a number from 0 to {MOST:e}")),
+        false => (
+            |number| (0.0..=MOST).contains(&number),
+            format!("a number from 0 to {MOST:e}"),
+        ),
     }
 }
 
 /// Checks the capacities that nodes have, and the capacities and amounts that the events of a scenario give them.
 pub fn check(scenario: &At, faults: &Faults) {
     let check_changes = |at: &At, name: &str, (fits, expected): &Fitting| {
-        if let Some(value) = faults.values_set(name).find(|value| !value.number().is_some_and(fits)) {
-            let message =
-                format!("an event changes {} to {}, expected {expected}", quoted(name), described(value));
+        if let Some(value) = faults
+            .values_set(name)
+            .find(|value| !value.number().is_some_and(fits))
+        {
+            let message = format!(
+                "an event changes {} to {}, expected {expected}",
+                quoted(name),
+                described(value)
+            );
             at.on_key().refuse(message, None);
         }
     };
     let (resources, capacity) = (scenario.get("resources"), scenario.get("capacity"));
-    for (resource, entry) in
-        scenario.resources.unwrap_or_default().iter().zip(resources.iter().flat_map(At::each_entry))
+    for (resource, entry) in scenario
+        .resources
+        .unwrap_or_default()
+        .iter()
+        .zip(resources.iter().flat_map(At::each_entry))
     {
         check_changes(&entry, &resource.name, &amounts(resource.in_units));
     }
-    if let Some(at) = capacity.as_ref().and_then(|capacity| capacity.get("attribute"))
+    if let Some(at) = capacity
+        .as_ref()
+        .and_then(|capacity| capacity.get("attribute"))
         && let Some(name) = at.node.text()
     {
         let expected = "a whole number of request nodes, 0 or more".to_owned();
-        let capacities: Fitting =
-            (|number| (0.0..=i64::MAX as f64).contains(&number) && number.fract() == 0.0, expected);
+        let capacities: Fitting = (
+            |number| (0.0..=i64::MAX as f64).contains(&number) && number.fract() == 0.0,
+            expected,
+        );
         check_values(&at, name, &capacities);
         check_changes(&at, name, &capacities);
     }
@@ -114,17 +144,21 @@ pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> O
     let (container, document) = (at.container()?, at.document());
     let section = document.get("container")?;
     let nodes = section.get("nodes");
-    for (node, value) in
-        container.values(name).filter(|(_, value)| !value.number().is_some_and(fits)).take(UNFIT_MAX)
+    for (node, value) in container
+        .values(name)
+        .filter(|(_, value)| !value.number().is_some_and(fits))
+        .take(UNFIT_MAX)
     {
         let node = container.name(node);
         let written = nodes.as_ref().and_then(|nodes| nodes.get(node));
         let written = written.as_ref().and_then(|node| node.get(name));
-        let Some(written) = written.filter(|at| at.node.content.value().as_ref() == Some(value)) else {
+        let Some(written) = written.filter(|at| at.node.content.value().as_ref() == Some(value))
+        else {
             let (name, node, value) = (quoted(name), quoted(node), described(value));
-            return at
-                .on_key()
-                .fail(format!("{name} of the container node {node} is {value}, expected {expected}"), None);
+            return at.on_key().fail(
+                format!("{name} of the container node {node} is {value}, expected {expected}"),
+                None,
+            );
         };
         written.unfit_for::<()>(expected);
     }
@@ -135,11 +169,19 @@ fn read_demand(at: &At) -> Option<Demand> {
     let resources = at.resources?;
     let mut all = Demand::from_elem(0, resources.len());
     for entry in at.entries()? {
-        let Some((position, amount)) = find_resource(&entry).zip(entry.number()) else { continue };
+        let Some((position, amount)) = find_resource(&entry).zip(entry.number()) else {
+            continue;
+        };
         match demand(amount, &resources[position]) {
             Ok(amount) => all[position] = amount,
-            Err(why) => entry
-                .refuse(format!("found {} of {}; {why}", entry.node.describe(), quoted(entry.key())), None),
+            Err(why) => entry.refuse(
+                format!(
+                    "found {} of {}; {why}",
+                    entry.node.describe(),
+                    quoted(entry.key())
+                ),
+                None,
+            ),
         }
     }
     Some(all)
@@ -150,9 +192,15 @@ pub fn find_resource(at: &At) -> Option<usize> {
     let (name, resources) = (at.key(), at.resources?);
     if resources.is_empty() {
         let hint = format!("declare it: `resources: {{{name}: {{}}}}`");
-        return at.on_key().fail(format!("unknown resource {}", quoted(name)), Some(hint));
+        return at
+            .on_key()
+            .fail(format!("unknown resource {}", quoted(name)), Some(hint));
     }
-    at.on_key().find("unknown resource", name, resources.iter().map(|resource| &*resource.name))
+    at.on_key().find(
+        "unknown resource",
+        name,
+        resources.iter().map(|resource| &*resource.name),
+    )
 }
 
 /// An amount in millionths, or why a task cannot need that.
@@ -162,7 +210,9 @@ pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
     }
     if resource.in_units && amount > 1.0 && amount.fract() != 0.0 {
         let name = quoted(&resource.name);
-        return Err(format!("{name} comes in units: a task takes up to 1, or a whole number of units"));
+        return Err(format!(
+            "{name} comes in units: a task takes up to 1, or a whole number of units"
+        ));
     }
     // It is rounded down, so that six tasks that need a sixth each fit together. The hundredth makes up for errors of floats.
     Ok((amount * WHOLE as f64 + 0.01) as u64)

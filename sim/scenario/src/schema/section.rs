@@ -31,7 +31,11 @@ pub trait Readable: Sized {
 
     /// What it is where a key without a default is left out: what an empty mapping would be.
     fn absent(at: &At) -> Option<Self> {
-        Self::read(&At { node: &Node::new(Content::Null), form: Form::Anything, ..*at })
+        Self::read(&At {
+            node: &Node::new(Content::Null),
+            form: Form::Anything,
+            ..*at
+        })
     }
 }
 

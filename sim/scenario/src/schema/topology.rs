@@ -58,22 +58,41 @@ pub fn names() -> impl Iterator<Item = &'static str> + Clone {
 /// Generates the graph that `container.generate` asks for. `names` are those of its nodes; without any, it says itself how many nodes
 /// there are.
 pub fn generate(at: &At, names: Vec<String>, seed: u64) -> Option<ContainerBuilder> {
-    let Generate { topology, connected, nodes, .. } = at.strictly(Generate::read)?;
+    let Generate {
+        topology,
+        connected,
+        nodes,
+        ..
+    } = at.strictly(Generate::read)?;
     let given = names.len();
-    let takes_nodes = Topology::ALL.iter().any(|(name, keys)| *name == topology && keys.contains(&"nodes"));
+    let takes_nodes = Topology::ALL
+        .iter()
+        .any(|(name, keys)| *name == topology && keys.contains(&"nodes"));
     if let Some(nodes) = at.get("nodes").filter(|_| given > 0) {
         return nodes.fail("`container.pools` says how many nodes there are", None);
     }
     // All numbers that the topology needs are there, except perhaps for the nodes.
-    let number = |key: &str| at.get(key).and_then(|at| at.node.content.number()).unwrap_or(given as f64);
+    let number = |key: &str| {
+        at.get(key)
+            .and_then(|at| at.node.content.number())
+            .unwrap_or(given as f64)
+    };
     let topology = Topology::named(topology, number)?;
     if given > 0 && topology.nodes() != given as u64 {
-        return at
-            .fail(format!("this graph has {} nodes, but the pools have {given}", topology.nodes()), None);
+        return at.fail(
+            format!(
+                "this graph has {} nodes, but the pools have {given}",
+                topology.nodes()
+            ),
+            None,
+        );
     }
     if given == 0 && nodes.is_none() && takes_nodes {
         return at.fail("nothing says how many nodes there are", "nodes: 100");
     }
-    topology.check_within(at.findings.limits).map_err(|error| at.refuse(error, None)).ok()?;
+    topology
+        .check_within(at.findings.limits)
+        .map_err(|error| at.refuse(error, None))
+        .ok()?;
     Some(generate::generate_named(&topology, names, connected, seed))
 }

@@ -15,7 +15,10 @@ impl Types {
         let mut types: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         let all = container.values(TYPE_ATTRIBUTE).map(|(_, value)| value);
         for value in all.unique().sorted_by_key(|value| value.kind()) {
-            types.entry(value.to_string()).or_default().push(value.clone());
+            types
+                .entry(value.to_string())
+                .or_default()
+                .push(value.clone());
         }
         Self(types)
     }
@@ -23,10 +26,23 @@ impl Types {
     /// The types whose text is the key of `at`, or a finding. Types that events give to nodes count, too.
     pub fn named(&self, at: &At) -> Option<Vec<Value>> {
         let key = at.key_of_value();
-        let later = set_by_events(&at.document()).into_iter().filter(|value| value.to_string() == key);
-        let named = self.0.get(&key).into_iter().flatten().cloned().chain(later).unique().collect_vec();
+        let later = set_by_events(&at.document())
+            .into_iter()
+            .filter(|value| value.to_string() == key);
+        let named = self
+            .0
+            .get(&key)
+            .into_iter()
+            .flatten()
+            .cloned()
+            .chain(later)
+            .unique()
+            .collect_vec();
         if named.is_empty() {
-            return at.on_key().fail(format!("unknown container type {}", quoted(&key)), self.hint(&key, at));
+            return at.on_key().fail(
+                format!("unknown container type {}", quoted(&key)),
+                self.hint(&key, at),
+            );
         }
         Some(named)
     }
@@ -36,15 +52,19 @@ impl Types {
             return at.findings.hint(name, self.0.keys().map(String::as_str));
         }
         let container = at.container()?;
-        let has_it =
-            |attribute: &&str| container.values(attribute).any(|(_, value)| value.to_string() == name);
+        let has_it = |attribute: &&str| {
+            container
+                .values(attribute)
+                .any(|(_, value)| value.to_string() == name)
+        };
         Some(match container.attributes().find(has_it) {
             Some(other) => format!(
                 "container nodes have it as {}, but no `type`; `attributes: {{type: {{attribute: {other}}}}}` under \
                  `container` makes it their type",
                 quoted(other)
             ),
-            None => "no container node has a `type`; `container.attributes` can give them one".to_owned(),
+            None => "no container node has a `type`; `container.attributes` can give them one"
+                .to_owned(),
         })
     }
 
@@ -52,12 +72,22 @@ impl Types {
     /// that nobody requests is only a notice. Types that events give to nodes count, too.
     pub fn check(&self, mapping: &At, request: &Request) {
         let later = set_by_events(&mapping.document());
-        let requested: HashSet<String> = request.nodes.iter().map(|node| node.kind.to_string()).collect();
+        let requested: HashSet<String> = request
+            .nodes
+            .iter()
+            .map(|node| node.kind.to_string())
+            .collect();
         for entry in mapping.each_entry() {
-            let fits = entry.one_or_more().into_iter().filter_map(|at| Some((at, at.node.content.value()?)));
+            let fits = entry
+                .one_or_more()
+                .into_iter()
+                .filter_map(|at| Some((at, at.node.content.value()?)));
             let is_known = |value: &Value| {
                 later.contains(value)
-                    || self.0.get(&value.to_string()).is_some_and(|types| types.contains(value))
+                    || self
+                        .0
+                        .get(&value.to_string())
+                        .is_some_and(|types| types.contains(value))
             };
             let (known, unknown): (Vec<_>, Vec<_>) = fits.partition(|(_, value)| is_known(value));
             let kind = quoted(&entry.key_of_value());
@@ -69,7 +99,10 @@ impl Types {
                         "mapping: no container node has the type {fit} that request type {kind} maps to"
                     ));
                 } else if known.is_empty() {
-                    let names = unknown.iter().map(|(_, value)| self.described(value)).join(" or ");
+                    let names = unknown
+                        .iter()
+                        .map(|(_, value)| self.described(value))
+                        .join(" or ");
                     let message = format!(
                         "no container node can take the request type {kind}: none has the type {names}"
                     );
@@ -89,8 +122,10 @@ impl Types {
     fn described(&self, value: &Value) -> String {
         let (text, kind) = (value.to_string(), value.kind());
         let article = if kind == "integer" { "an" } else { "a" };
-        let note =
-            self.0.get(&text).map(|others| format!(" as {article} {kind}, which is no {}", others[0].kind()));
+        let note = self
+            .0
+            .get(&text)
+            .map(|others| format!(" as {article} {kind}, which is no {}", others[0].kind()));
         quoted(&text) + &note.unwrap_or_default()
     }
 }
@@ -99,12 +134,26 @@ impl Types {
 fn set_by_events(scenario: &At) -> Vec<Value> {
     let (events, mut types) = (scenario.get("events"), Vec::new());
     for event in events.iter().flat_map(At::one_or_more) {
-        let Some(change) = event.get("attributes") else { continue };
-        let Some(values) = change.get("values") else { continue };
-        let named = change.get("attribute").and_then(|at| at.node.content.value());
+        let Some(change) = event.get("attributes") else {
+            continue;
+        };
+        let Some(values) = change.get("values") else {
+            continue;
+        };
+        let named = change
+            .get("attribute")
+            .and_then(|at| at.node.content.value());
         let is_drawn = named.is_some_and(|name| name.to_string() == TYPE_ATTRIBUTE);
-        let set = if is_drawn { Some(values) } else { values.get(TYPE_ATTRIBUTE) };
-        types.extend(set.iter().flat_map(At::one_or_more).filter_map(|at| at.node.content.value()));
+        let set = if is_drawn {
+            Some(values)
+        } else {
+            values.get(TYPE_ATTRIBUTE)
+        };
+        types.extend(
+            set.iter()
+                .flat_map(At::one_or_more)
+                .filter_map(|at| at.node.content.value()),
+        );
     }
     types
 }

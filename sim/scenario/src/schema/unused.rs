@@ -9,47 +9,77 @@ use super::prelude::*;
 
 /// Adds the notices for a workload; `at` is the whole scenario.
 pub fn notice(at: &At, workload: &Workload) {
-    let Workload { rule, kinds, resources, .. } = workload;
-    let is_scored = |resource: &Resource| Workload::SCORED.iter().any(|[name, _]| *resource.name == **name);
+    let Workload {
+        rule,
+        kinds,
+        resources,
+        ..
+    } = workload;
+    let is_scored = |resource: &Resource| {
+        Workload::SCORED
+            .iter()
+            .any(|[name, _]| *resource.name == **name)
+    };
     if rule.is_of_kubernetes() && !resources.iter().any(is_scored) {
-        let why =
-            "this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike";
+        let why = "this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike";
         at.findings.notice(format!("credits: {why}"));
     }
-    at.get("workload").inspect(|at| notice_arrivals(at, workload));
+    at.get("workload")
+        .inspect(|at| notice_arrivals(at, workload));
     let lowest = kinds.iter().map(|kind| kind.priority).min();
     let is_above = |kind: &&Kind| kind.preempts && Some(kind.priority) > lowest;
-    if let Some(kind) = kinds.iter().filter(is_above).find(|kind| kind.demands.len() > 1) {
+    if let Some(kind) = kinds
+        .iter()
+        .filter(is_above)
+        .find(|kind| kind.demands.len() > 1)
+    {
         let name = quoted(&kind.name);
-        at.findings
-            .notice(format!("priority: {name} has several tasks, so it takes the room of no other job"));
+        at.findings.notice(format!(
+            "priority: {name} has several tasks, so it takes the room of no other job"
+        ));
     }
-    if let Some((kind, what)) = kinds.iter().find_map(|kind| Some((kind, ignored_wish(kind, rule)?))) {
-        at.findings.notice(format!("credits: {} has {what}", quoted(&kind.name)));
+    if let Some((kind, what)) = kinds
+        .iter()
+        .find_map(|kind| Some((kind, ignored_wish(kind, rule)?)))
+    {
+        at.findings
+            .notice(format!("credits: {} has {what}", quoted(&kind.name)));
     }
 }
 
 /// Adds the notices about which jobs arrive; `at` is the workload, which may be that of a framework.
 pub fn notice_arrivals(at: &At, workload: &Workload) {
     let (Workload { kinds, source, .. }, field) = (workload, at.path());
-    let mut weights = kinds.iter().map(|kind| kind.weight).filter(|weight| *weight > 0.0);
+    let mut weights = kinds
+        .iter()
+        .map(|kind| kind.weight)
+        .filter(|weight| *weight > 0.0);
     if at.has("jobs") && !matches!(source, Source::Kinds) && !weights.all_equal() {
-        at.findings
-            .notice(format!("{field}.order: each kind comes as often as any other, whatever its `weight`"));
+        at.findings.notice(format!(
+            "{field}.order: each kind comes as often as any other, whatever its `weight`"
+        ));
     }
-    if let (Source::Listed(jobs), Some(limit), None) = (source, workload.until.time, workload.arrivals)
+    if let (Source::Listed(jobs), Some(limit), None) =
+        (source, workload.until.time, workload.arrivals)
         && jobs.first().is_some_and(|first| first.arrives > limit)
     {
-        at.findings.notice(format!("{field}.until.time: it is over before the first job arrives"));
+        at.findings.notice(format!(
+            "{field}.until.time: it is over before the first job arrives"
+        ));
     }
 }
 
 /// Adds a notice if the formula for the credits of a request leaves out what other fields give.
 pub fn notice_base(at: &At, formula: &Expression, request: &Request, conditions: &[Condition]) {
-    let has_wish =
-        conditions.iter().filter_map(Condition::as_attribute).any(|it| it.enforce != Enforce::Hard);
-    if !formula.uses_base() && (has_wish || request.nodes.iter().any(|node| !node.scores.is_empty())) {
-        let why = "a formula only counts `scores` and soft conditions on one node as part of `base`";
+    let has_wish = conditions
+        .iter()
+        .filter_map(Condition::as_attribute)
+        .any(|it| it.enforce != Enforce::Hard);
+    if !formula.uses_base()
+        && (has_wish || request.nodes.iter().any(|node| !node.scores.is_empty()))
+    {
+        let why =
+            "a formula only counts `scores` and soft conditions on one node as part of `base`";
         at.findings.notice(format!("credits: {why}"));
     }
 }
@@ -57,17 +87,21 @@ pub fn notice_base(at: &At, formula: &Expression, request: &Request, conditions:
 /// A soft condition of a kind that does not count under a rule, in words.
 fn ignored_wish(kind: &Kind, rule: &Rule) -> Option<&'static str> {
     let on_nodes = || kind.conditions.iter().filter_map(Condition::as_attribute);
-    let mut soft = on_nodes().filter(|it| it.enforce != Enforce::Hard).map(|it| &it.test);
-    let is_limit =
-        |it: &Relation| it.enforce != Enforce::Hard && matches!(it.composition, Composition::AtMost { .. });
-    let mut weights = on_nodes().map(|it| it.enforce).chain(kind.relations.iter().map(|it| it.enforce));
-    let is_tiny =
-        |enforce| matches!(enforce, Enforce::Soft(weight) if weight > Credits::ZERO && weight.to_f64() < 0.5);
+    let mut soft = on_nodes()
+        .filter(|it| it.enforce != Enforce::Hard)
+        .map(|it| &it.test);
+    let is_limit = |it: &Relation| {
+        it.enforce != Enforce::Hard && matches!(it.composition, Composition::AtMost { .. })
+    };
+    let mut weights = on_nodes()
+        .map(|it| it.enforce)
+        .chain(kind.relations.iter().map(|it| it.enforce));
+    let is_tiny = |enforce| matches!(enforce, Enforce::Soft(weight) if weight > Credits::ZERO && weight.to_f64() < 0.5);
     match rule {
         Rule::Formula(formula) if formula.uses_base() => None,
-        Rule::Formula(_) => {
-            soft.next().map(|_| "a soft condition on nodes, which a formula only counts as part of `base`")
-        }
+        Rule::Formula(_) => soft
+            .next()
+            .map(|_| "a soft condition on nodes, which a formula only counts as part of `base`"),
         _ if soft.any(|test| matches!(test, Test::Compare { .. })) => {
             Some("a soft `gt`, `gte`, `lt` or `lte`, which only counts in a formula with `base`")
         }

@@ -17,8 +17,10 @@ pub const VALIDATE: Form = declare! {
     }
 };
 
-const PROMOTE: Key =
-    Form::Boolean.or("false").named("promote", "whether it is a hard limit that bidding respects");
+const PROMOTE: Key = Form::Boolean.or("false").named(
+    "promote",
+    "whether it is a hard limit that bidding respects",
+);
 
 const BY_EDGES: Reader<Validator> = reader! {
     /// A limit on incoming edges.
@@ -43,7 +45,12 @@ const BY_RANK: Reader<Validator> = reader! {
 };
 
 /// What a limit is before its keys and its type are known.
-const ANY: Validator = Validator { kind: Value::Boolean(false), edges: 0, rank: None, promote: false };
+const ANY: Validator = Validator {
+    kind: Value::Boolean(false),
+    edges: 0,
+    rank: None,
+    promote: false,
+};
 
 /// Reads the section; entries that do not fit are left out.
 pub fn read(at: &At) -> Option<Vec<Validator>> {
@@ -58,9 +65,16 @@ pub fn read(at: &At) -> Option<Vec<Validator>> {
             } else {
                 entry.integer().map(|edges| Validator { edges, ..ANY })
             };
-            let Some((limit, types)) = limit.zip(at.types()) else { continue };
-            validators
-                .extend(types.named(&entry).into_iter().flatten().map(|kind| Validator { kind, ..limit }));
+            let Some((limit, types)) = limit.zip(at.types()) else {
+                continue;
+            };
+            validators.extend(
+                types
+                    .named(&entry)
+                    .into_iter()
+                    .flatten()
+                    .map(|kind| Validator { kind, ..limit }),
+            );
         }
     }
     Some(validators)

@@ -15,7 +15,11 @@ use super::prelude::*;
 use super::resources::find_resource;
 use crate::learned;
 
-words!(WhenFull { Refuse, Wait, Backfill });
+words!(WhenFull {
+    Refuse,
+    Wait,
+    Backfill
+});
 
 /// The section, and the fields of a workload that it gives as they are.
 pub const WORKLOAD: Reader<Workload> = reader! {
@@ -101,38 +105,64 @@ pub fn read(at: &At) -> Option<Workload> {
         check_requested(&until, &workload);
         check_time(&until, &workload);
     } else if !matches!(workload.source, Source::Listed(_)) {
-        at.refuse("nothing says when the last job has arrived", "until: {jobs: 10000}");
+        at.refuse(
+            "nothing says when the last job has arrived",
+            "until: {jobs: 10000}",
+        );
     }
     Some(workload)
 }
 
 /// Reads all of the section but its limits.
 fn read_jobs(at: &At) -> Option<Workload> {
-    let mut workload = Workload { resources: at.resources?.to_vec(), ..(WORKLOAD.read)(at)? };
+    let mut workload = Workload {
+        resources: at.resources?.to_vec(),
+        ..(WORKLOAD.read)(at)?
+    };
     workload.kinds = at.optional("jobs", kind::read_all).unwrap_or_default();
-    let over = at.optional("guards", |at| at.declared_fields()?.required("over", At::known_attribute));
+    let over = at.optional("guards", |at| {
+        at.declared_fields()?.required("over", At::known_attribute)
+    });
     workload.guarded_over = over.map(Arc::from);
     let order = at.optional("order", At::word);
-    let ordered = if order == Some("shuffled") { Source::Shuffled } else { Source::Listed };
+    let ordered = if order == Some("shuffled") {
+        Source::Shuffled
+    } else {
+        Source::Listed
+    };
     let mut has_times = order.is_some();
     if let Some(file) = at.optional("file", At::text) {
         let list = table::read(at, file)?;
         (workload.kinds, has_times) = (list.kinds, list.has_times);
         if list.is_weighted && order.is_some() {
-            at.get("order")?.refuse("rows with a `weight` are drawn by it, in no order", "leave out `order`");
+            at.get("order")?.refuse(
+                "rows with a `weight` are drawn by it, in no order",
+                "leave out `order`",
+            );
         }
-        workload.source = if list.is_weighted { Source::Kinds } else { ordered(list.jobs) };
+        workload.source = if list.is_weighted {
+            Source::Kinds
+        } else {
+            ordered(list.jobs)
+        };
         if matches!(workload.source, Source::Listed(_)) {
             workload.ids = list.ids.into();
             workload.date = list.date.filter(|_| workload.arrivals.is_none());
         }
     } else if order.is_some() {
-        let once = |kind| Listed { kind, arrives: 0, runs: None, estimate: None };
+        let once = |kind| Listed {
+            kind,
+            arrives: 0,
+            runs: None,
+            estimate: None,
+        };
         workload.source = ordered((0..workload.kinds.len() as u32).map(once).collect());
     }
     if workload.overtaking && workload.when_full == WhenFull::Backfill {
-        at.get("overtaking")?
-            .refuse("`backfill` already says which jobs may overtake", "leave out `overtaking`");
+        at.get("overtaking")?.refuse(
+            "`backfill` already says which jobs may overtake",
+            "leave out `overtaking`",
+        );
     }
     // A list is shuffled again and again, so its own times say nothing.
     let has_times = has_times && matches!(workload.source, Source::Listed(_));
@@ -145,17 +175,23 @@ fn read_jobs(at: &At) -> Option<Workload> {
 /// The time between two jobs.
 fn read_arrivals(at: &At) -> Option<Distribution> {
     match at.choice(ARRIVALS.section())? {
-        ("rate", at) => {
-            Some(Distribution::Exponential { mean: (SECOND as f64 / at.number()?).round() as u64, least: 0 })
-        }
+        ("rate", at) => Some(Distribution::Exponential {
+            mean: (SECOND as f64 / at.number()?).round() as u64,
+            least: 0,
+        }),
         (_, at) => Distribution::read(&at),
     }
 }
 
 /// A resource, and a share of what all nodes have of it.
 fn read_requested(at: &At) -> Option<(usize, u64)> {
-    let Ok(entry) = at.entries()?.exactly_one() else { return at.fail("the limit is on one resource", None) };
-    Some((find_resource(&entry)?, millionths(entry.text()?).or_else(|| entry.unfit())?))
+    let Ok(entry) = at.entries()?.exactly_one() else {
+        return at.fail("the limit is on one resource", None);
+    };
+    Some((
+        find_resource(&entry)?,
+        millionths(entry.text()?).or_else(|| entry.unfit())?,
+    ))
 }
 
 /// Refuses a limit on what is requested that is never reached, or only by too many jobs.
@@ -163,10 +199,17 @@ fn check_requested(until: &At, workload: &Workload) -> Option<()> {
     let ((resource, share), requested) = workload.until.requested.zip(until.get("requested"))?;
     let entry = requested.each_entry().next()?;
     let wanted = workload.shares().into_iter().zip(&workload.kinds);
-    let mean: f64 = wanted.map(|(popular, kind)| popular * kind.total(resource) as f64).sum();
+    let mean: f64 = wanted
+        .map(|(popular, kind)| popular * kind.total(resource) as f64)
+        .sum();
     if mean == 0.0 {
-        return entry
-            .fail(format!("no job needs {}, so this limit is never reached", quoted(entry.key())), None);
+        return entry.fail(
+            format!(
+                "no job needs {}, so this limit is never reached",
+                quoted(entry.key())
+            ),
+            None,
+        );
     }
     check_count(
         &entry,
@@ -176,10 +219,17 @@ fn check_requested(until: &At, workload: &Workload) -> Option<()> {
 
 /// Refuses a limit on the time alone in which too many jobs arrive.
 fn check_time(until: &At, workload: &Workload) -> Option<()> {
-    let Until { time: Some(time), jobs: None, requested: None } = workload.until else { return None };
+    let Until {
+        time: Some(time),
+        jobs: None,
+        requested: None,
+    } = workload.until
+    else {
+        return None;
+    };
     let endless = "no time passes between two arrivals, so the limit on the time is never reached";
-    let is_drawn =
-        matches!(workload.source, Source::Kinds) && workload.kinds.iter().any(|kind| kind.weight > 0.0);
+    let is_drawn = matches!(workload.source, Source::Kinds)
+        && workload.kinds.iter().any(|kind| kind.weight > 0.0);
     match workload.arrivals.map(|interval| interval.mean()) {
         None if is_drawn => until.fail(endless, "arrivals: {rate: 100}"),
         None => None,
@@ -187,8 +237,14 @@ fn check_time(until: &At, workload: &Workload) -> Option<()> {
         Some(_) if !is_drawn && !matches!(workload.source, Source::Shuffled(_)) => None,
         Some(interval) => {
             // All copies of a job arrive together.
-            let shares = workload.shares().into_iter().zip(&workload.kinds).filter(|(share, _)| *share > 0.0);
-            let arrivals_per_job: f64 = shares.map(|(share, kind)| share / f64::from(kind.replicas)).sum();
+            let shares = workload
+                .shares()
+                .into_iter()
+                .zip(&workload.kinds)
+                .filter(|(share, _)| *share > 0.0);
+            let arrivals_per_job: f64 = shares
+                .map(|(share, kind)| share / f64::from(kind.replicas))
+                .sum();
             check_count(
                 &until.get("time").filter(|_| arrivals_per_job > 0.0)?,
                 time as f64 / interval / arrivals_per_job,
@@ -199,17 +255,25 @@ fn check_time(until: &At, workload: &Workload) -> Option<()> {
 
 fn check_count(at: &At, jobs: f64) -> Option<()> {
     let most = Workload::MOST_JOBS;
-    (jobs > most as f64)
-        .then(|| at.refuse(format!("this takes about {jobs:.0} jobs; at most {most} are drawn"), None))
+    (jobs > most as f64).then(|| {
+        at.refuse(
+            format!("this takes about {jobs:.0} jobs; at most {most} are drawn"),
+            None,
+        )
+    })
 }
 
 /// Says so if a node is too small for the jobs that are said to run there.
 pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
-    let Some(container) = at.container() else { return };
+    let Some(container) = at.container() else {
+        return;
+    };
     let mut rooms = HashMap::new();
     for kind in &workload.kinds {
         for node in &kind.running {
-            let room = rooms.entry(node).or_insert_with(|| workload.room(container, *node));
+            let room = rooms
+                .entry(node)
+                .or_insert_with(|| workload.room(container, *node));
             if !room.fits(&kind.demands[0]) {
                 let (node, kind) = (container.name(*node), quoted(&kind.name));
                 return at.findings.notice(format!(
@@ -224,18 +288,23 @@ pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
 /// Reads `credits` for the jobs of a workload: the name of a rule, a formula, or a learned table.
 pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
     if at.is_mapping() {
-        let path = at.findings.file(at.declared_fields()?.required("learned", At::text)?);
+        let path = at
+            .findings
+            .file(at.declared_fields()?.required("learned", At::text)?);
         return match learned::read(&path, workload, at.container()?) {
             Ok((table, _)) => Some(Rule::Learned(Arc::new(table))),
-            Err((message, hint)) => {
-                at.get("learned")?.fail(format!("{}: {message}", path.display()), Some(hint))
-            }
+            Err((message, hint)) => at
+                .get("learned")?
+                .fail(format!("{}: {message}", path.display()), Some(hint)),
         };
     }
     let resources = &workload.resources;
     match Rule::named(at.text()?.trim()) {
         Some(Rule::Fragmentation) if !resources.iter().any(|resource| resource.in_units) => {
-            return at.fail("`fragmentation` needs a resource in units", "resources: {gpu: {units: true}}");
+            return at.fail(
+                "`fragmentation` needs a resource in units",
+                "resources: {gpu: {units: true}}",
+            );
         }
         Some(rule) => return Some(rule),
         None => {}
@@ -244,7 +313,11 @@ pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
     for attribute in formula.attributes() {
         match attribute.strip_prefix(FREE) {
             Some(free) => {
-                _ = at.find("unknown resource", free, resources.iter().map(|resource| &*resource.name))
+                _ = at.find(
+                    "unknown resource",
+                    free,
+                    resources.iter().map(|resource| &*resource.name),
+                )
             }
             None => at.notice_input(attribute),
         }

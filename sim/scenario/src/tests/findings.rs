@@ -4,8 +4,10 @@ use super::*;
 
 /// Every text that is given with what it is reported as.
 fn each(texts: &[&str]) -> String {
-    let reported: Vec<String> =
-        texts.iter().map(|text| format!("{text}\n{}", reported(&with(text)))).collect();
+    let reported: Vec<String> = texts
+        .iter()
+        .map(|text| format!("{text}\n{}", reported(&with(text))))
+        .collect();
     reported.join("\n\n")
 }
 
@@ -23,7 +25,10 @@ fn syntax_errors_are_one_located_finding() {
         "# nothing\n",
         "{}",
     ];
-    let reported: Vec<String> = texts.iter().map(|text| format!("{text:?}\n{}", reported(text))).collect();
+    let reported: Vec<String> = texts
+        .iter()
+        .map(|text| format!("{text:?}\n{}", reported(text)))
+        .collect();
     insta::assert_snapshot!(reported.join("\n\n"));
 }
 
@@ -200,8 +205,15 @@ fn unknown_names_are_reported_with_the_nearest_known_one() {
 #[test]
 fn mistakes_repeated_by_an_alias_are_reported_once() {
     let reported = reported(&with("request: {nodes: {x: &x {typ: t}, y: *x, z: *x}}"));
-    assert_eq!(reported.matches("unknown key `typ`").count(), 1, "{reported}");
-    assert!(reported.contains("scenario.yaml:5:26: "), "it is reported where the anchor stands: {reported}");
+    assert_eq!(
+        reported.matches("unknown key `typ`").count(),
+        1,
+        "{reported}"
+    );
+    assert!(
+        reported.contains("scenario.yaml:5:26: "),
+        "it is reported where the anchor stands: {reported}"
+    );
 }
 
 #[test]
@@ -230,8 +242,7 @@ fn invalid_conditions_are_reported() {
 
 #[test]
 fn invalid_latencies_per_link_are_reported() {
-    const GRAPH: &str =
-        "container: {nodes: {A: {type: a, lat: 1}, B: {type: b}}, edges: [{from: A, to: B, delay: 3}]}";
+    const GRAPH: &str = "container: {nodes: {A: {type: a, lat: 1}, B: {type: b}}, edges: [{from: A, to: B, delay: 3}]}";
     let each = |latencies: &[&str]| {
         let reported: Vec<String> = latencies
             .iter()
@@ -282,8 +293,9 @@ fn invalid_capacities_are_reported() {
 #[test]
 fn invalid_resources_and_demands_are_reported() {
     let nodes = "container: {nodes: {A: {type: a, cpu: 4, gpu: 2}, B: {type: b}}}\nresources: {cpu: {}, gpu: {units: true}}";
-    let with_demand =
-        |demand| format!("{nodes}\nrequest: {{nodes: {{x: {{type: t, demand: {demand}}}, y: {{type: u}}}}}}");
+    let with_demand = |demand| {
+        format!("{nodes}\nrequest: {{nodes: {{x: {{type: t, demand: {demand}}}, y: {{type: u}}}}}}")
+    };
     let with_event = |event| format!("{nodes}\nevents: [{{at: 1s, {event}}}]");
     insta::assert_snapshot!(each(&[
         &with_demand("{gpu: 1.5}"),
@@ -301,14 +313,21 @@ fn invalid_resources_and_demands_are_reported() {
 
 #[test]
 fn a_parameter_takes_one_node_or_a_list_of_different_ones() {
-    let with_nodes = |nodes: &str| with(&format!("bidding: {{strategy: {{classic: {{several: {nodes}}}}}}}"));
+    let with_nodes = |nodes: &str| {
+        with(&format!(
+            "bidding: {{strategy: {{classic: {{several: {nodes}}}}}}}"
+        ))
+    };
     for (nodes, finding) in [
         ("[A, A]", "this lists `A` twice"),
         ("[]", "found 0 container nodes, expected 1 to 2"),
         ("[A, C]", "unknown container node `C`"),
     ] {
         let found = reported(&with_nodes(nodes));
-        assert!(found.contains("bidding.strategy.classic.several") && found.contains(finding), "{found}");
+        assert!(
+            found.contains("bidding.strategy.classic.several") && found.contains(finding),
+            "{found}"
+        );
     }
     for (nodes, names) in [("B", "B"), ("[B, A]", "B\0A")] {
         let plan = load(&with_nodes(nodes)).expect("it fits");
@@ -321,15 +340,22 @@ fn what_would_never_end_is_refused_at_its_place() {
     let nodes = "container: {nodes: {A: {cpu: 4}}}\nresources: {cpu: {}}\nrequest:\nmapping:";
     let with_jobs = |arrivals| {
         let jobs = "jobs: {web: {demand: {cpu: 1}, lifetime: 1s}}";
-        reported(&without_request(&format!("{nodes}\nworkload: {{{jobs}, {arrivals}}}")))
+        reported(&without_request(&format!(
+            "{nodes}\nworkload: {{{jobs}, {arrivals}}}"
+        )))
     };
     let endless = with_jobs("arrivals: {interval: 0s}, until: {time: 1min}");
-    assert!(endless.ends_with("so the limit on the time is never reached"), "{endless}");
+    assert!(
+        endless.ends_with("so the limit on the time is never reached"),
+        "{endless}"
+    );
     assert!(endless.contains("workload.arrivals: "), "{endless}");
     let crowded = with_jobs("arrivals: {rate: 1000000}, until: {time: 1min}");
-    assert!(crowded.ends_with("this takes about 60000000 jobs; at most 50000000 are drawn"), "{crowded}");
-    let framework =
-        "workload: {jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, until: {jobs: 9}}";
+    assert!(
+        crowded.ends_with("this takes about 60000000 jobs; at most 50000000 are drawn"),
+        "{crowded}"
+    );
+    let framework = "workload: {jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, until: {jobs: 9}}";
     let text = format!(
         "{nodes}\nframeworks: {{f: {{{framework}, host: {{cpu: 1}}, control: {{pid: {{interval: 0s}}}}}}}}"
     );
@@ -342,18 +368,27 @@ fn what_would_never_end_is_refused_at_its_place() {
     );
     let text = text.replace("interval: 0s", "interval: 1ms") + "\nrun: {until: {time: 365d}}";
     let steps = reported(&without_request(&text));
-    assert!(steps.contains("frameworks.f.control: it would take 31536000000 steps"), "{steps}");
+    assert!(
+        steps.contains("frameworks.f.control: it would take 31536000000 steps"),
+        "{steps}"
+    );
 }
 
 #[test]
 fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
-    for (host, mistake) in [("cpu: 2e9", "cpu: found the float"), ("cpus: 1", "cpus: unknown resource")] {
+    for (host, mistake) in [
+        ("cpu: 2e9", "cpu: found the float"),
+        ("cpus: 1", "cpus: unknown resource"),
+    ] {
         let text = format!(
             "version: 1\nname: hosts\ncontainer: {{nodes: {{A: {{cpu: 4}}}}}}\nresources: {{cpu: {{}}}}\nframeworks:\n  f:\n    host: {{{host}}}
     workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 1}}, until: {{jobs: 9}}}}"
         );
         let found = reported(&text);
-        assert!(found.contains(mistake) && found.matches("frameworks.f").count() == 1, "{found}");
+        assert!(
+            found.contains(mistake) && found.matches("frameworks.f").count() == 1,
+            "{found}"
+        );
     }
 }
 
@@ -368,8 +403,7 @@ fn without_request(sections: &str) -> String {
 
 #[test]
 fn a_capacity_that_an_overlay_replaces_is_not_judged() {
-    let overlay =
-        "container: {nodes: {A: {type: a, slots: -1}, B: {type: b}}, attributes: {slots: {constant: 2.0}}}";
+    let overlay = "container: {nodes: {A: {type: a, slots: -1}, B: {type: b}}, attributes: {slots: {constant: 2.0}}}";
     assert!(load(&with(&format!("{overlay}\ncapacity: {{attribute: slots}}"))).is_ok());
 }
 

@@ -3,8 +3,8 @@
 use huddle_problem::model::{Capacity, Condition, ContainerId, RequestId, Value};
 use huddle_problem::plan::faults::Fault;
 use huddle_problem::plan::{
-    Auction, Distribution, Expected, ExpectedValidators, Latency, MILLISECOND, Quota, Range, RuntimeKind,
-    SECOND, Start,
+    Auction, Distribution, Expected, ExpectedValidators, Latency, MILLISECOND, Quota, Range,
+    RuntimeKind, SECOND, Start,
 };
 
 use super::*;
@@ -16,11 +16,19 @@ fn every_section_of_a_full_scenario_reaches_the_plan() {
     let container = &plan.instance.container;
     assert_eq!((container.len(), container.edges().len()), (3, 2));
     assert_eq!(container.kind(ContainerId(2)), Some(&Value::Integer(1)));
-    assert_eq!(container.attribute(ContainerId(1), "zone"), Some(&Value::from("z2")));
+    assert_eq!(
+        container.attribute(ContainerId(1), "zone"),
+        Some(&Value::from("z2"))
+    );
     assert!(container.edges()[1].directed);
-    assert_eq!(plan.instance.request.nodes[1].fits, [Value::from("b"), Value::Integer(1)]);
+    assert_eq!(
+        plan.instance.request.nodes[1].fits,
+        [Value::from("b"), Value::Integer(1)]
+    );
     assert_eq!(plan.instance.conditions.len(), 10);
-    assert!(matches!(&plan.instance.conditions[1], Condition::Attribute(lg) if lg.test.key() == "gt"));
+    assert!(
+        matches!(&plan.instance.conditions[1], Condition::Attribute(lg) if lg.test.key() == "gt")
+    );
     assert_eq!(plan.instance.request.nodes[0].demand[..], [1_500_000]);
     assert_eq!(plan.instance.capacity, Some(Capacity::Uniform(2)));
     assert_eq!(plan.instance.validators.len(), 2);
@@ -32,46 +40,105 @@ fn every_section_of_a_full_scenario_reaches_the_plan() {
 fn the_settings_of_a_full_scenario_reach_the_plan() {
     let plan = load(FULL).unwrap();
     assert_eq!(plan.bidding.parameters["first"], Value::from("3"));
-    assert_eq!(plan.bidding.auction, Auction::Dutch { duration: 2 * SECOND, start: Some(10.0) });
+    assert_eq!(
+        plan.bidding.auction,
+        Auction::Dutch {
+            duration: 2 * SECOND,
+            start: Some(10.0)
+        }
+    );
     assert_eq!(plan.bidding.gossip_interval, 7 * MILLISECOND);
-    assert_eq!(plan.bidding.start, Start::Nodes(vec![ContainerId(0), ContainerId(2)]));
-    let Latency::PerLink(latencies) = &plan.network.latency else { panic!("one latency per link") };
-    assert_eq!(**latencies, [MILLISECOND, MILLISECOND, 3 * MILLISECOND, 3 * MILLISECOND]);
+    assert_eq!(
+        plan.bidding.start,
+        Start::Nodes(vec![ContainerId(0), ContainerId(2)])
+    );
+    let Latency::PerLink(latencies) = &plan.network.latency else {
+        panic!("one latency per link")
+    };
+    assert_eq!(
+        **latencies,
+        [MILLISECOND, MILLISECOND, 3 * MILLISECOND, 3 * MILLISECOND]
+    );
     assert_eq!(plan.network.processing, Distribution::Uniform(1_000, 2_000));
-    assert_eq!((plan.run.runtime, plan.run.seed, plan.run.repeat), (RuntimeKind::Live, u64::MAX, 3));
-    assert_eq!((plan.run.until.time, plan.run.until.messages), (60 * SECOND, 1_000));
+    assert_eq!(
+        (plan.run.runtime, plan.run.seed, plan.run.repeat),
+        (RuntimeKind::Live, u64::MAX, 3)
+    );
+    assert_eq!(
+        (plan.run.until.time, plan.run.until.messages),
+        (60 * SECOND, 1_000)
+    );
     let stitching = &plan.expect.stitching.as_ref().unwrap()[0];
     assert_eq!(stitching[&RequestId(0)], Some(ContainerId(0)));
     assert_eq!(stitching[&RequestId(1)], None);
-    let three = Range { at_least: Some(3.0), at_most: Some(3.0) };
-    assert!(plan.expect.metrics.contains(&("flips".to_owned(), Expected::Within(three))));
+    let three = Range {
+        at_least: Some(3.0),
+        at_most: Some(3.0),
+    };
+    assert!(
+        plan.expect
+            .metrics
+            .contains(&("flips".to_owned(), Expected::Within(three)))
+    );
 }
 
 #[test]
 fn absent_sections_are_the_defaults_of_the_plan() {
     let plan = load(&with("")).unwrap();
-    assert_eq!(format!("{:?}", plan.bidding), format!("{:?}", huddle_problem::plan::Bidding::default()));
-    assert_eq!(format!("{:?}", plan.network), format!("{:?}", huddle_problem::plan::Network::default()));
-    assert_eq!(format!("{:?}", plan.run), format!("{:?}", huddle_problem::plan::RunSettings::default()));
+    assert_eq!(
+        format!("{:?}", plan.bidding),
+        format!("{:?}", huddle_problem::plan::Bidding::default())
+    );
+    assert_eq!(
+        format!("{:?}", plan.network),
+        format!("{:?}", huddle_problem::plan::Network::default())
+    );
+    assert_eq!(
+        format!("{:?}", plan.run),
+        format!("{:?}", huddle_problem::plan::RunSettings::default())
+    );
 }
 
 #[test]
 fn every_distribution_is_read() {
     for (text, expected) in [
         ("3ms", Distribution::Constant(3_000_000)),
-        ("{uniform: [1ms, 2ms]}", Distribution::Uniform(1_000_000, 2_000_000)),
+        (
+            "{uniform: [1ms, 2ms]}",
+            Distribution::Uniform(1_000_000, 2_000_000),
+        ),
         (
             "{normal: {mean: 5us, deviation: 1us, least: 1ns}}",
-            Distribution::Normal { mean: 5_000, deviation: 1_000, least: 1 },
+            Distribution::Normal {
+                mean: 5_000,
+                deviation: 1_000,
+                least: 1,
+            },
         ),
         (
             "{log_normal: {median: 5us, sigma: 0.5}}",
-            Distribution::LogNormal { median: 5_000, sigma: 0.5, least: 0 },
+            Distribution::LogNormal {
+                median: 5_000,
+                sigma: 0.5,
+                least: 0,
+            },
         ),
-        ("{exponential: {mean: 5us, least: 1us}}", Distribution::Exponential { mean: 5_000, least: 1_000 }),
+        (
+            "{exponential: {mean: 5us, least: 1us}}",
+            Distribution::Exponential {
+                mean: 5_000,
+                least: 1_000,
+            },
+        ),
     ] {
-        let plan = load(&with(&format!("network: {{latency: {text}}}\nbidding: {{start: {text}}}"))).unwrap();
-        assert!(matches!(plan.network.latency, Latency::Drawn(drawn) if drawn == expected), "{text}");
+        let plan = load(&with(&format!(
+            "network: {{latency: {text}}}\nbidding: {{start: {text}}}"
+        )))
+        .unwrap();
+        assert!(
+            matches!(plan.network.latency, Latency::Drawn(drawn) if drawn == expected),
+            "{text}"
+        );
         assert_eq!(plan.bidding.start, Start::All(expected), "{text}");
     }
 }
@@ -83,7 +150,9 @@ fn latency_follows_the_distance_on_the_globe() {
 network: {latency: {geographic: {latitude: lat, longitude: lon, per_km: 5us, least: 1ms, default: 2ms}}}",
     ))
     .unwrap();
-    let Latency::PerLink(latencies) = &plan.network.latency else { panic!("one latency per link") };
+    let Latency::PerLink(latencies) = &plan.network.latency else {
+        panic!("one latency per link")
+    };
     // A quarter of a great circle, π / 2 · 6,371.0088 km, at 5 us a kilometre.
     assert_eq!(**latencies, [50_037_786, 50_037_786, 2_000_000, 2_000_000]);
 }
@@ -97,9 +166,10 @@ fn a_message_takes_the_fastest_edge_that_leads_its_way() {
 network: {{latency: {{attribute: delay{default}}}}}"
         )));
         match plan.unwrap().network.latency {
-            Latency::PerLink(latencies) => {
-                latencies.iter().map(|nanos| nanos / MILLISECOND).collect::<Vec<_>>()
-            }
+            Latency::PerLink(latencies) => latencies
+                .iter()
+                .map(|nanos| nanos / MILLISECOND)
+                .collect::<Vec<_>>(),
             _ => panic!("one latency per link"),
         }
     };
@@ -108,7 +178,11 @@ network: {{latency: {{attribute: delay{default}}}}}"
     let both = "{from: B, to: A, delay: 3ms}";
     for order in [[there, back, "[A, B]"], ["[A, B]", back, there]].map(|edges| edges.join(", ")) {
         assert_eq!(ways(&order, ""), [9, 1]);
-        assert_eq!(ways(&order, ", default: 2ms"), [2, 1], "an edge without the attribute has the default");
+        assert_eq!(
+            ways(&order, ", default: 2ms"),
+            [2, 1],
+            "an edge without the attribute has the default"
+        );
     }
     assert_eq!(ways(there, ""), [9, 9]);
     assert_eq!(ways(&format!("{there}, {both}"), ""), [3, 3]);
@@ -127,13 +201,19 @@ fn overlaid(network: &str) -> (Plan, Vec<Distribution>, Vec<Distribution>) {
             name.as_bytes()[0]
         )
     });
-    let container = format!("container: {{nodes: {{{}}}, edges: [{}]}}", nodes.join(", "), edges.join(", "));
+    let container = format!(
+        "container: {{nodes: {{{}}}, edges: [{}]}}",
+        nodes.join(", "),
+        edges.join(", ")
+    );
     let plan = load(&with(&format!("{container}\nnetwork: {network}"))).unwrap();
     let container = &plan.instance.container;
     let of = |shortcuts| {
         let links = 0..container.directed_links() as u32;
         let chosen = links.filter(|link| container.is_shortcut(*link) == shortcuts);
-        chosen.map(|link| plan.network.latency.on(link)).collect::<Vec<_>>()
+        chosen
+            .map(|link| plan.network.latency.on(link))
+            .collect::<Vec<_>>()
     };
     let (shortcuts, edges) = (of(true), of(false));
     assert!(!shortcuts.is_empty() && edges.len() == 12);
@@ -147,20 +227,48 @@ fn messages_take_over_shortcuts_what_the_overlay_says_or_what_the_network_says_w
     let uniform = Distribution::Uniform(MILLISECOND, 2 * MILLISECOND);
     for (network, shortcut, edge) in [
         (format!("{{{overlay}}}}}"), constant(1), constant(1)),
-        (format!("{{latency: {{uniform: [1ms, 2ms]}}, {overlay}}}}}"), uniform, uniform),
-        (format!("{{{overlay}, latency: 7ms}}}}"), constant(7), constant(1)),
-        (format!("{{latency: 2ms, {overlay}, latency: {{uniform: [1ms, 2ms]}}}}}}"), uniform, constant(2)),
-        (format!("{{latency: {{attribute: delay, default: 9ms}}, {overlay}}}}}"), constant(9), constant(3)),
-        (format!("{{latency: {{attribute: delay}}, {overlay}, latency: 7ms}}}}"), constant(7), constant(3)),
         (
-            format!("{{latency: {{attribute: delay}}, {overlay}, latency: {{uniform: [1ms, 2ms]}}}}}}"),
+            format!("{{latency: {{uniform: [1ms, 2ms]}}, {overlay}}}}}"),
+            uniform,
+            uniform,
+        ),
+        (
+            format!("{{{overlay}, latency: 7ms}}}}"),
+            constant(7),
+            constant(1),
+        ),
+        (
+            format!("{{latency: 2ms, {overlay}, latency: {{uniform: [1ms, 2ms]}}}}}}"),
+            uniform,
+            constant(2),
+        ),
+        (
+            format!("{{latency: {{attribute: delay, default: 9ms}}, {overlay}}}}}"),
+            constant(9),
+            constant(3),
+        ),
+        (
+            format!("{{latency: {{attribute: delay}}, {overlay}, latency: 7ms}}}}"),
+            constant(7),
+            constant(3),
+        ),
+        (
+            format!(
+                "{{latency: {{attribute: delay}}, {overlay}, latency: {{uniform: [1ms, 2ms]}}}}}}"
+            ),
             uniform,
             constant(3),
         ),
     ] {
         let (plan, shortcuts, edges) = overlaid(&network);
-        assert!(shortcuts.iter().all(|latency| *latency == shortcut), "{network}: {shortcuts:?}");
-        assert!(edges.iter().all(|latency| *latency == edge), "{network}: {edges:?}");
+        assert!(
+            shortcuts.iter().all(|latency| *latency == shortcut),
+            "{network}: {shortcuts:?}"
+        );
+        assert!(
+            edges.iter().all(|latency| *latency == edge),
+            "{network}: {edges:?}"
+        );
         let constant = [shortcut, edge].iter().all(Distribution::is_constant);
         assert_eq!(plan.network.latency.is_constant(), constant, "{network}");
     }
@@ -172,22 +280,42 @@ fn messages_take_over_shortcuts_as_long_as_the_way_between_their_ends() {
     let overlay = "overlay: {topology: random_regular, degree: 2, seed: 1}";
     let (plan, ..) = overlaid(&format!("{{latency: {{{geographic}}}, {overlay}}}"));
     let container = &plan.instance.container;
-    let degrees = |node| container.attribute(node, "lon").and_then(Value::number).unwrap();
+    let degrees = |node| {
+        container
+            .attribute(node, "lon")
+            .and_then(Value::number)
+            .unwrap()
+    };
     for link in 0..container.directed_links() as u32 {
-        let (from, to) = (container.target(container.reverse(link)), container.target(link));
+        let (from, to) = (
+            container.target(container.reverse(link)),
+            container.target(link),
+        );
         // A degree of the equator, 6,371.0088 km · π / 180, at 5 us a kilometre.
         let expected = (degrees(from) - degrees(to)).abs() * 555_975.4;
-        let Distribution::Constant(found) = plan.network.latency.on(link) else { panic!("it is fixed") };
-        assert!((found as f64 - expected).abs() < 5.0, "{found} for {expected}");
+        let Distribution::Constant(found) = plan.network.latency.on(link) else {
+            panic!("it is fixed")
+        };
+        assert!(
+            (found as f64 - expected).abs() < 5.0,
+            "{found} for {expected}"
+        );
     }
 }
 
 #[test]
 fn another_seed_by_option_leaves_the_overlay_as_it_is() {
-    let nodes: Vec<String> =
-        (0..30).map(|node| format!("n{node}: {{type: {}}}", if node == 0 { "b" } else { "a" })).collect();
-    let edges: Vec<String> = (1..30).map(|node| format!("[n{}, n{node}]", node - 1)).collect();
-    let container = format!("container: {{nodes: {{{}}}, edges: [{}]}}", nodes.join(", "), edges.join(", "));
+    let nodes: Vec<String> = (0..30)
+        .map(|node| format!("n{node}: {{type: {}}}", if node == 0 { "b" } else { "a" }))
+        .collect();
+    let edges: Vec<String> = (1..30)
+        .map(|node| format!("[n{}, n{node}]", node - 1))
+        .collect();
+    let container = format!(
+        "container: {{nodes: {{{}}}, edges: [{}]}}",
+        nodes.join(", "),
+        edges.join(", ")
+    );
     let text = |overlay: &str, run: &str| {
         with(&format!(
             "{container}\nnetwork: {{overlay: {{topology: random_regular, degree: 2{overlay}}}}}\nrun: {{seed: {run}}}"
@@ -220,16 +348,33 @@ fn a_recorded_scenario_with_overrides_reads_as_the_same_plan() {
         ("conditions[0].gt.value", "-3"),
         ("network.latency", "{uniform: [1ms, 2ms]}"),
     ];
-    let set = set.map(|(path, value)| (path.to_owned(), value.to_owned())).to_vec();
-    let overrides =
-        Overrides { set, seed: Some(7), strategy: Some("coalition".into()), ..Overrides::default() };
+    let set = set
+        .map(|(path, value)| (path.to_owned(), value.to_owned()))
+        .to_vec();
+    let overrides = Overrides {
+        set,
+        seed: Some(7),
+        strategy: Some("coalition".into()),
+        ..Overrides::default()
+    };
     let plan = overridden(FULL, &overrides).unwrap();
     assert_eq!((plan.run.seed, plan.run.until.time), (7, 5 * SECOND));
-    assert!(plan.source.starts_with("# changed by --set run.until.time=5s\n"), "{}", plan.source);
+    assert!(
+        plan.source
+            .starts_with("# changed by --set run.until.time=5s\n"),
+        "{}",
+        plan.source
+    );
     let again = load(&plan.source).unwrap();
-    assert_eq!(format!("{:?}", again.instance), format!("{:?}", plan.instance));
+    assert_eq!(
+        format!("{:?}", again.instance),
+        format!("{:?}", plan.instance)
+    );
     assert_eq!(format!("{:?}", again.run), format!("{:?}", plan.run));
-    assert_eq!(format!("{:?}", again.bidding), format!("{:?}", plan.bidding));
+    assert_eq!(
+        format!("{:?}", again.bidding),
+        format!("{:?}", plan.bidding)
+    );
 }
 
 const DRAWN: &str = "container:
@@ -238,7 +383,14 @@ const DRAWN: &str = "container:
 ";
 
 fn seeded(text: &str, seed: u64) -> Plan {
-    overridden(text, &Overrides { seed: Some(seed), ..Overrides::default() }).unwrap()
+    overridden(
+        text,
+        &Overrides {
+            seed: Some(seed),
+            ..Overrides::default()
+        },
+    )
+    .unwrap()
 }
 
 fn problem(plan: &Plan) -> String {
@@ -261,17 +413,31 @@ fn the_seed_of_the_container_draws_it_whatever_the_seed_of_the_run() {
     let drawn = of("  seed: 42\nrun: {seed: 7}");
     assert_eq!(problem(&drawn), problem(&of("run: {seed: 42}")));
     assert_ne!(problem(&drawn), problem(&of("run: {seed: 7}")));
-    assert_eq!(problem(&drawn), problem(&seeded(&with(&format!("{DRAWN}  seed: 42")), 9)));
+    assert_eq!(
+        problem(&drawn),
+        problem(&seeded(&with(&format!("{DRAWN}  seed: 42")), 9))
+    );
     let set = vec![("container.seed".to_owned(), "5".to_owned())];
-    let overrides = Overrides { set, seed: Some(6), ..Overrides::default() };
+    let overrides = Overrides {
+        set,
+        seed: Some(6),
+        ..Overrides::default()
+    };
     let plan = overridden(&with(&format!("{DRAWN}run: {{seed: 42}}")), &overrides).unwrap();
-    assert_eq!((problem(&plan), plan.run.seed), (problem(&of("run: {seed: 5}")), 6));
+    assert_eq!(
+        (problem(&plan), plan.run.seed),
+        (problem(&of("run: {seed: 5}")), 6)
+    );
 }
 
 #[test]
 fn a_recorded_scenario_with_another_seed_reads_as_the_same_plan() {
     let plan = seeded(&with(&format!("{DRAWN}run: {{seed: 42}}")), 43);
-    assert!(plan.source.starts_with("# changed by --seed 43\n"), "{}", plan.source);
+    assert!(
+        plan.source.starts_with("# changed by --seed 43\n"),
+        "{}",
+        plan.source
+    );
     let again = load(&plan.source).unwrap();
     assert_eq!((problem(&again), again.run.seed), (problem(&plan), 43));
     assert_eq!(problem(&seeded(&plan.source, 44)), problem(&plan));
@@ -286,20 +452,40 @@ fn a_container_of_which_nothing_is_drawn_gets_no_seed() {
 #[test]
 fn an_invalid_seed_of_a_random_container_is_reported_at_its_place() {
     insta::assert_snapshot!(reported(&with(&format!("{DRAWN}  seed: many"))), @"scenario.yaml:8:9: container.seed: found the string `many`, expected a whole number of at least 0");
-    let overrides = Overrides { seed: Some(1), ..Overrides::default() };
+    let overrides = Overrides {
+        seed: Some(1),
+        ..Overrides::default()
+    };
     let found = overridden(&with(&format!("{DRAWN}run: {{seed: -1}}")), &overrides).unwrap_err();
     insta::assert_snapshot!(found, @"scenario.yaml:8:13: container.seed: found the integer `-1`, expected a whole number of at least 0");
 }
 
 #[test]
 fn naming_the_strategy_of_the_scenario_keeps_its_parameters() {
-    let overrides = Overrides { strategy: Some("classic".into()), ..Overrides::default() };
-    assert_eq!(overridden(FULL, &overrides).unwrap().bidding.parameters.len(), 3);
+    let overrides = Overrides {
+        strategy: Some("classic".into()),
+        ..Overrides::default()
+    };
+    assert_eq!(
+        overridden(FULL, &overrides)
+            .unwrap()
+            .bidding
+            .parameters
+            .len(),
+        3
+    );
 }
 
 fn setting(text: &str, set: &[(&str, &str)], strategy: Option<&str>) -> Result<Plan, Diagnostics> {
-    let set = set.iter().map(|(path, value)| ((*path).to_owned(), (*value).to_owned())).collect();
-    let overrides = Overrides { set, strategy: strategy.map(str::to_owned), ..Overrides::default() };
+    let set = set
+        .iter()
+        .map(|(path, value)| ((*path).to_owned(), (*value).to_owned()))
+        .collect();
+    let overrides = Overrides {
+        set,
+        strategy: strategy.map(str::to_owned),
+        ..Overrides::default()
+    };
     overridden(text, &overrides)
 }
 
@@ -312,30 +498,63 @@ fn a_parameter_under_bidding_is_that_of_the_strategy_that_is_run_whatever_comes_
         setting(&text, &[boost], Some("classic")),
         setting(&text, &[boost, classic], None),
         setting(&text, &[classic, boost], None),
-        setting(&text, &[classic, ("bidding.strategy.classic.assigned_boost", "1.75")], None),
+        setting(
+            &text,
+            &[classic, ("bidding.strategy.classic.assigned_boost", "1.75")],
+            None,
+        ),
         setting(&with("bidding: {strategy: classic}"), &[boost], None),
-        setting(&with("bidding: {strategy: {classic: {bid_boost: 1.5}}}"), &[boost], Some("classic")),
+        setting(
+            &with("bidding: {strategy: {classic: {bid_boost: 1.5}}}"),
+            &[boost],
+            Some("classic"),
+        ),
     ];
     for (way, plan) in ways.into_iter().enumerate() {
         let plan = plan.unwrap_or_else(|findings| panic!("way {way}: {findings}"));
         assert_eq!(plan.bidding.strategy, "classic", "way {way}");
-        assert_eq!(plan.bidding.parameters["assigned_boost"], Value::Float(1.75), "way {way}");
-        assert_eq!(plan.bidding.parameters.contains_key("bid_boost"), way == 5, "way {way}");
+        assert_eq!(
+            plan.bidding.parameters["assigned_boost"],
+            Value::Float(1.75),
+            "way {way}"
+        );
+        assert_eq!(
+            plan.bidding.parameters.contains_key("bid_boost"),
+            way == 5,
+            "way {way}"
+        );
     }
     let unfit = setting(&text, &[boost], None).unwrap_err().to_string();
-    assert!(unfit.contains("`coalition` has no parameter `assigned_boost`"), "{unfit}");
+    assert!(
+        unfit.contains("`coalition` has no parameter `assigned_boost`"),
+        "{unfit}"
+    );
 }
 
 #[test]
 fn a_plus_before_a_value_adds_to_what_is_written_or_to_the_default() {
-    let set =
-        [("run.repeat", "+4"), ("run.threads", "+1"), ("run.until.time", "+2s"), ("network.loss", "+0.25")];
+    let set = [
+        ("run.repeat", "+4"),
+        ("run.threads", "+1"),
+        ("run.until.time", "+2s"),
+        ("network.loss", "+0.25"),
+    ];
     let plan = setting(&with("run: {repeat: 2}"), &set, None).unwrap();
     assert_eq!((plan.run.repeat, plan.run.threads), (6, 2));
-    assert_eq!((plan.run.until.time, plan.network.impairment.loss), (62 * SECOND, 0.25));
-    let boosted = setting(&with(""), &[("bidding.assigned_boost", "+1")], Some("classic")).unwrap();
+    assert_eq!(
+        (plan.run.until.time, plan.network.impairment.loss),
+        (62 * SECOND, 0.25)
+    );
+    let boosted = setting(
+        &with(""),
+        &[("bidding.assigned_boost", "+1")],
+        Some("classic"),
+    )
+    .unwrap();
     assert_eq!(boosted.bidding.parameters["assigned_boost"], 2.5.into());
-    let refused = setting(&with("description: x"), &[("description", "+1")], None).unwrap_err().to_string();
+    let refused = setting(&with("description: x"), &[("description", "+1")], None)
+        .unwrap_err()
+        .to_string();
     assert_eq!(
         refused,
         "--set description=+1: description: found the string `x`, to which this cannot be added"
@@ -344,10 +563,21 @@ fn a_plus_before_a_value_adds_to_what_is_written_or_to_the_default() {
 
 #[test]
 fn findings_about_overrides_name_the_option() {
-    let set =
-        [("run.treads", "2"), ("name.x", "1"), ("conditions[99].gt", "1"), ("a..b", "1"), ("run.until", "[")];
-    let set = set.map(|(path, value)| (path.to_owned(), value.to_owned())).to_vec();
-    let overrides = Overrides { set, runtime: Some("lively".into()), ..Overrides::default() };
+    let set = [
+        ("run.treads", "2"),
+        ("name.x", "1"),
+        ("conditions[99].gt", "1"),
+        ("a..b", "1"),
+        ("run.until", "["),
+    ];
+    let set = set
+        .map(|(path, value)| (path.to_owned(), value.to_owned()))
+        .to_vec();
+    let overrides = Overrides {
+        set,
+        runtime: Some("lively".into()),
+        ..Overrides::default()
+    };
     insta::assert_snapshot!(overridden(FULL, &overrides).unwrap_err());
 }
 
@@ -373,24 +603,36 @@ container: {nodes: {A: {type: a, cpu: 2}, B: {type: a, cpu: 3}, C: {type: a, cpu
             instance
                 .container
                 .nodes()
-                .map(|node| instance.base_credits(node, RequestId(request)).unwrap().to_f64())
+                .map(|node| {
+                    instance
+                        .base_credits(node, RequestId(request))
+                        .unwrap()
+                        .to_f64()
+                })
                 .collect()
         };
         [credits(0), credits(1)]
     };
     let none: [Vec<f64>; 2] = scored("");
     assert_eq!(none, [vec![5.0, 1.0, -2.5], vec![1.0, 1.0, 1.0]]);
-    assert_eq!(scored("conditions: [{gt: {node: x, attribute: cpu, value: 1}}]")[0], [6.0, 3.0, 0.5]);
+    assert_eq!(
+        scored("conditions: [{gt: {node: x, attribute: cpu, value: 1}}]")[0],
+        [6.0, 3.0, 0.5]
+    );
     assert_eq!(scored("credits: base * cpu")[0], [10.0, 3.0, -10.0]);
-    let mistaken = "request: {nodes: {x: {type: t, scores: {AA: 5, B: high, A: 2e9}}, y: {type: u}}}";
+    let mistaken =
+        "request: {nodes: {x: {type: t, scores: {AA: 5, B: high, A: 2e9}}, y: {type: u}}}";
     insta::assert_snapshot!(reported(&with(mistaken)));
 }
 
 #[test]
 fn types_can_come_from_another_attribute() {
     let nodes = "{A: {kind: a}, B: {kind: b, type: c}, C: {type: c}}";
-    let container =
-        |attributes| with(&format!("container: {{nodes: {nodes}, attributes: {{{attributes}}}}}"));
+    let container = |attributes| {
+        with(&format!(
+            "container: {{nodes: {nodes}, attributes: {{{attributes}}}}}"
+        ))
+    };
     let plan = load(&container("type: {attribute: kind}")).unwrap();
     let types = ["a", "b", "c"].map(|kind| Some(Value::from(kind)));
     assert_eq!(
@@ -419,15 +661,32 @@ mapping: {1.50: 1.50, 2: 2.0}
 validate: {max_incoming_edges: {1.50: 3}}
 expect: {stitching: {1e1: \"1.10\"}}\n";
     let set = vec![("run.repeat".to_owned(), "2".to_owned())];
-    let plan = overridden(text, &Overrides { set, ..Overrides::default() }).unwrap();
+    let plan = overridden(
+        text,
+        &Overrides {
+            set,
+            ..Overrides::default()
+        },
+    )
+    .unwrap();
     let again = load(&plan.source).unwrap();
     for plan in [&plan, &again] {
         let container = &plan.instance.container;
         let names: Vec<&str> = container.nodes().map(|node| container.name(node)).collect();
         assert_eq!(names, ["1.10", "1.1", "12e4", "0x1F", "31", "+5"]);
-        let rank = |name| container.attribute(container.find(name).unwrap(), "rank").cloned();
-        assert_eq!([rank("0x1F"), rank("12e4"), rank("31")], [Some(9.into()), Some(8.into()), None]);
-        assert_eq!(container.attribute(ContainerId(0), "cost"), Some(&2.5.into()));
+        let rank = |name| {
+            container
+                .attribute(container.find(name).unwrap(), "rank")
+                .cloned()
+        };
+        assert_eq!(
+            [rank("0x1F"), rank("12e4"), rank("31")],
+            [Some(9.into()), Some(8.into()), None]
+        );
+        assert_eq!(
+            container.attribute(ContainerId(0), "cost"),
+            Some(&2.5.into())
+        );
         assert_eq!(&*plan.instance.request.nodes[0].name, "1e1");
         assert_eq!(plan.instance.request.nodes[0].fits, [Value::Float(1.5)]);
         assert_eq!(plan.instance.validators.len(), 1);
@@ -437,9 +696,13 @@ expect: {stitching: {1e1: \"1.10\"}}\n";
 #[test]
 fn a_number_that_is_not_written_as_its_digits_is_no_name_without_quotes() {
     for number in ["0x1F", "+31", "0o37", "31.0", "3.1e1"] {
-        let message =
-            reported(&with(&format!("container: {{nodes: {{31: {{}}, A: {{}}}}, edges: [[A, {number}]]}}")));
-        assert!(message.contains("write it in quotes if it is a name"), "{message}");
+        let message = reported(&with(&format!(
+            "container: {{nodes: {{31: {{}}, A: {{}}}}, edges: [[A, {number}]]}}"
+        )));
+        assert!(
+            message.contains("write it in quotes if it is a name"),
+            "{message}"
+        );
     }
 }
 
@@ -460,10 +723,21 @@ network: {latency: {attribute: delay, unit: ms, default: 1ms}}",
     std::fs::write(&path, text).unwrap();
     let plan = crate::load(&path, &Overrides::default(), &strategies()).unwrap();
     assert_eq!(plan.instance.container.edges().len(), 2);
-    assert!(plan.source.starts_with("# container read from file graph.graphml\n"), "{}", plan.source);
+    assert!(
+        plan.source
+            .starts_with("# container read from file graph.graphml\n"),
+        "{}",
+        plan.source
+    );
     let again = load(&plan.source).unwrap();
-    assert_eq!(format!("{:?}", again.instance), format!("{:?}", plan.instance));
-    assert_eq!(format!("{:?}", again.network), format!("{:?}", plan.network));
+    assert_eq!(
+        format!("{:?}", again.instance),
+        format!("{:?}", plan.instance)
+    );
+    assert_eq!(
+        format!("{:?}", again.network),
+        format!("{:?}", plan.network)
+    );
     assert_eq!(again.source, plan.source);
 }
 
@@ -471,23 +745,34 @@ network: {latency: {attribute: delay, unit: ms, default: 1ms}}",
 fn a_recorded_scenario_has_the_shortcuts_of_the_seed_of_its_container() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("scenario.yaml");
-    let ring: Vec<String> = (0..40).map(|node| format!("{node} {}\n", (node + 1) % 40)).collect();
+    let ring: Vec<String> = (0..40)
+        .map(|node| format!("{node} {}\n", (node + 1) % 40))
+        .collect();
     std::fs::write(folder.path().join("ring.edges"), ring.concat()).unwrap();
     let text = "container: {file: ring.edges, seed: 7, attributes: {type: {cycle: [a, b]}}}\nnetwork: {overlay: {degree: 1}}";
     std::fs::write(&path, with(text)).unwrap();
     let plan = crate::load(&path, &Overrides::default(), &strategies()).unwrap();
     let again = load(&plan.source).unwrap();
-    assert!(plan.instance.container.shortcuts().eq(again.instance.container.shortcuts()));
+    assert!(
+        plan.instance
+            .container
+            .shortcuts()
+            .eq(again.instance.container.shortcuts())
+    );
 }
 
 #[test]
 fn numbers_that_are_written_as_text_give_the_same_latencies() {
     let graph = "container: {nodes: {A: {type: a, y: ~52.5~, x: ~13.4~}, B: {type: b, y: 40.7, x: -74}}, edges: [{from: A, to: B, d: ~5~}]}";
-    for latency in
-        ["{geographic: {latitude: y, longitude: x, per_km: 5us, default: 1ms}}", "{attribute: d, unit: ms}"]
-    {
+    for latency in [
+        "{geographic: {latitude: y, longitude: x, per_km: 5us, default: 1ms}}",
+        "{attribute: d, unit: ms}",
+    ] {
         let [numbers, texts] = ["", "'"].map(|quote| {
-            let text = format!("{}\nnetwork: {{latency: {latency}}}", graph.replace('~', quote));
+            let text = format!(
+                "{}\nnetwork: {{latency: {latency}}}",
+                graph.replace('~', quote)
+            );
             format!("{:?}", load(&with(&text)).unwrap().network)
         });
         assert_eq!(numbers, texts);
@@ -505,7 +790,9 @@ fn mistakes_in_a_graph_file_are_reported_with_its_lines() {
     let path = folder.path().join("scenario.yaml");
     std::fs::write(&path, with("container: {file: graph.json}\ncreditz: 1")).unwrap();
     let diagnostics = crate::load(&path, &Overrides::default(), &strategies()).unwrap_err();
-    let shown = diagnostics.render(false).replace(&*folder.path().to_string_lossy(), "FOLDER");
+    let shown = diagnostics
+        .render(false)
+        .replace(&*folder.path().to_string_lossy(), "FOLDER");
     insta::assert_snapshot!(shown);
 }
 
@@ -518,62 +805,126 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     ))
     .unwrap();
     let expect = &plan.expect;
-    assert_eq!(expect.verdict.as_deref(), Some(["converged", "exhausted"].map(str::to_owned).as_slice()));
+    assert_eq!(
+        expect.verdict.as_deref(),
+        Some(["converged", "exhausted"].map(str::to_owned).as_slice())
+    );
     let [x, y] = [RequestId(0), RequestId(1)];
-    let choices = vec![[(x, Some(ContainerId(0)))].into(), [(x, None), (y, Some(ContainerId(1)))].into()];
+    let choices = vec![
+        [(x, Some(ContainerId(0)))].into(),
+        [(x, None), (y, Some(ContainerId(1)))].into(),
+    ];
     assert_eq!(expect.stitching, Some(choices));
     let named = ExpectedValidators::Named([("max_incoming_edges.b".to_owned(), true)].into());
     assert_eq!(expect.validators, Some(named));
-    assert!(expect.metrics.contains(&("flips".to_owned(), Expected::Absent)));
+    assert!(
+        expect
+            .metrics
+            .contains(&("flips".to_owned(), Expected::Absent))
+    );
     assert_eq!(expect.runs, Quota::Share(950_000));
-    assert!(load(&with("expect: {runs: all}")).unwrap().expect.is_empty());
+    assert!(
+        load(&with("expect: {runs: all}"))
+            .unwrap()
+            .expect
+            .is_empty()
+    );
 }
 
 #[test]
 fn credits_out_of_range_are_reported_once() {
     let notices = |cores: &str, rest: &str| {
-        let container =
-            format!("container: {{nodes: {{A: {{type: a, cores: 2}}, B: {{type: a, cores: {cores}}}}}}}");
-        load(&with(&format!("{container}\nmapping: {{t: a, u: a}}\n{rest}"))).unwrap().notices
+        let container = format!(
+            "container: {{nodes: {{A: {{type: a, cores: 2}}, B: {{type: a, cores: {cores}}}}}}}"
+        );
+        load(&with(&format!(
+            "{container}\nmapping: {{t: a, u: a}}\n{rest}"
+        )))
+        .unwrap()
+        .notices
     };
     let gte = "conditions: [gte: {node: x, attribute: cores, value: 1}]";
     let beyond = "credits that are not finite or beyond ±1000000000 make no bid: ";
-    for cores in ["99999999999999999999999", "1e308", "9223372036854775807", "-2e9"] {
+    for cores in [
+        "99999999999999999999999",
+        "1e308",
+        "9223372036854775807",
+        "-2e9",
+    ] {
         let soft = gte.replace("value: 1", "value: 1, enforce: soft");
-        assert_eq!(notices(cores, &soft), [format!("{beyond}for `x` on 1 node (`B`)")], "{cores}");
+        assert_eq!(
+            notices(cores, &soft),
+            [format!("{beyond}for `x` on 1 node (`B`)")],
+            "{cores}"
+        );
         assert_eq!(notices(cores, ""), [""; 0], "{cores}");
     }
     assert_eq!(notices("4", gte), [""; 0]);
     let scores = "request: {nodes: {x: {type: t, scores: {B: 1000000000}}, y: {type: u}}}";
-    assert_eq!(notices("4", &format!("{gte}\n{scores}")), [format!("{beyond}for `x` on 1 node (`B`)")]);
+    assert_eq!(
+        notices("4", &format!("{gte}\n{scores}")),
+        [format!("{beyond}for `x` on 1 node (`B`)")]
+    );
     assert_eq!(notices("4", "credits: base * cores"), [""; 0]);
     let all = "for `x` on 2 nodes (the first is `A`), for `y` on 2 nodes (the first is `A`)";
-    assert_eq!(notices("4", "credits: base / 0"), [format!("{beyond}{all}")]);
-    assert_eq!(notices("4", "credits: base + gpu").len(), 1, "a missing attribute is another matter");
+    assert_eq!(
+        notices("4", "credits: base / 0"),
+        [format!("{beyond}{all}")]
+    );
+    assert_eq!(
+        notices("4", "credits: base + gpu").len(),
+        1,
+        "a missing attribute is another matter"
+    );
 }
 
 #[test]
 fn the_notice_on_bids_out_of_range_names_few_of_many_request_nodes() {
-    let names: Vec<String> = (0..40).map(|number| format!("r{number}: {{type: t}}")).collect();
-    let plan = load(&with(&format!("request: {{nodes: {{{}}}}}\ncredits: 1 / 0", names.join(", ")))).unwrap();
-    let [notice] = plan.notices.iter().filter(|notice| notice.contains("no bid")).collect::<Vec<_>>()[..]
+    let names: Vec<String> = (0..40)
+        .map(|number| format!("r{number}: {{type: t}}"))
+        .collect();
+    let plan = load(&with(&format!(
+        "request: {{nodes: {{{}}}}}\ncredits: 1 / 0",
+        names.join(", ")
+    )))
+    .unwrap();
+    let [notice] = plan
+        .notices
+        .iter()
+        .filter(|notice| notice.contains("no bid"))
+        .collect::<Vec<_>>()[..]
     else {
         panic!("{:?}", plan.notices)
     };
-    assert!(notice.contains("`r4`") && !notice.contains("`r5`"), "{notice}");
-    assert!(notice.ends_with("and for 35 more request nodes"), "{notice}");
+    assert!(
+        notice.contains("`r4`") && !notice.contains("`r5`"),
+        "{notice}"
+    );
+    assert!(
+        notice.ends_with("and for 35 more request nodes"),
+        "{notice}"
+    );
 }
 
 #[test]
 fn a_condition_that_no_value_can_be_compared_with_is_reported() {
     let notices = |values: [&str; 2], condition: &str| {
-        let nodes = format!("A: {{type: a, at: {}}}, B: {{type: b, at: {}}}", values[0], values[1]);
-        let plan =
-            load(&with(&format!("container: {{nodes: {{{nodes}}}}}\nconditions: [{condition}]"))).unwrap();
-        let Condition::Attribute(condition) = &plan.instance.conditions[0] else { panic!("of an attribute") };
+        let nodes = format!(
+            "A: {{type: a, at: {}}}, B: {{type: b, at: {}}}",
+            values[0], values[1]
+        );
+        let plan = load(&with(&format!(
+            "container: {{nodes: {{{nodes}}}}}\nconditions: [{condition}]"
+        )))
+        .unwrap();
+        let Condition::Attribute(condition) = &plan.instance.conditions[0] else {
+            panic!("of an attribute")
+        };
         let container = &plan.instance.container;
-        let admitted =
-            container.nodes().filter(|node| condition.admits(container.attribute(*node, "at"))).count();
+        let admitted = container
+            .nodes()
+            .filter(|node| condition.admits(container.attribute(*node, "at")))
+            .count();
         (plan.notices, admitted)
     };
     for (values, condition, admitted, parts) in [
@@ -601,14 +952,24 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
             0,
             "`gte`|numbers|booleans and strings|is false for every",
         ),
-        (["eight", "nine"], "lt: {node: x, attribute: at, value: 8, enforce: soft}", 2, "adds nothing"),
+        (
+            ["eight", "nine"],
+            "lt: {node: x, attribute: at, value: 8, enforce: soft}",
+            2,
+            "adds nothing",
+        ),
         (
             ["1", "2.5"],
             "regex: {node: x, attribute: at, value: a}",
             0,
             "with strings|only numbers|is false for every",
         ),
-        (["1", "2"], "eq: {node: x, attribute: at, value: '1'}", 0, "with strings|only numbers"),
+        (
+            ["1", "2"],
+            "eq: {node: x, attribute: at, value: '1'}",
+            0,
+            "with strings|only numbers",
+        ),
         (
             ["1", "2"],
             "in: {node: x, attribute: at, value: [a, true]}",
@@ -617,14 +978,24 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
         ),
     ] {
         let (notices, found) = notices(values, condition);
-        assert_eq!((notices.len(), found), (1, admitted), "{condition}: {notices:?}");
+        assert_eq!(
+            (notices.len(), found),
+            (1, admitted),
+            "{condition}: {notices:?}"
+        );
         assert!(notices[0].starts_with("conditions[0]."), "{notices:?}");
         for part in parts.split('|') {
-            assert!(notices[0].contains(part), "`{part}` is missing: {notices:?}");
+            assert!(
+                notices[0].contains(part),
+                "`{part}` is missing: {notices:?}"
+            );
         }
     }
     for (values, condition) in [
-        (["true", "eight"], "eq: {node: x, attribute: at, value: yes}"),
+        (
+            ["true", "eight"],
+            "eq: {node: x, attribute: at, value: yes}",
+        ),
         (["8", "eight"], "gte: {node: x, attribute: at, value: 8}"),
         (["8", "9"], "in: {node: x, attribute: at, value: [a, 8.0]}"),
         (["true", "false"], "exists: {node: x, attribute: at}"),
@@ -636,16 +1007,24 @@ fn a_condition_that_no_value_can_be_compared_with_is_reported() {
 #[test]
 fn an_invalid_version_is_reported_with_the_valid_one() {
     assert!(reported(&with("version: \"1\"")).contains("found the string `1`, expected `1`"));
-    assert!(reported(&with("version: 2")).contains("version 2 of the format is not known (version: 1)"));
+    assert!(
+        reported(&with("version: 2")).contains("version 2 of the format is not known (version: 1)")
+    );
 }
 
 #[test]
 fn a_list_entry_that_is_written_as_a_key_is_shown_in_brackets() {
     let text = with("conditions: [neq: {node: x, attribute: rank, value: 1}]");
-    let overrides = |path: &str| Overrides { set: vec![(path.into(), "5".into())], ..Overrides::default() };
+    let overrides = |path: &str| Overrides {
+        set: vec![(path.into(), "5".into())],
+        ..Overrides::default()
+    };
     let refused = |path: &str| overridden(&text, &overrides(path)).unwrap_err().to_string();
     let reported = refused("conditions.0.neq.value");
-    assert!(reported.contains("write list entries as in `conditions[0].neq.value`"), "{reported}");
+    assert!(
+        reported.contains("write list entries as in `conditions[0].neq.value`"),
+        "{reported}"
+    );
     assert!(overridden(&text, &overrides("conditions[0].neq.value")).is_ok());
     assert!(!refused("conditions.neq.value").contains("list entries"));
 }
@@ -659,13 +1038,19 @@ fn a_name_stands_for_all_copies_of_a_request_node() {
     ))
     .unwrap();
     let instance = &plan.instance;
-    let names: Vec<&str> = instance.request.ids().map(|node| instance.request.name(node)).collect();
+    let names: Vec<&str> = instance
+        .request
+        .ids()
+        .map(|node| instance.request.name(node))
+        .collect();
     assert_eq!(names, ["x-1", "x-2", "y"]);
     let conditions: Vec<String> = (0..instance.conditions.len())
         .map(|position| {
             let nodes = match &instance.conditions[position] {
                 Condition::Attribute(condition) => vec![condition.node.0],
-                Condition::Composition(condition) => condition.nodes.iter().map(|node| node.0).collect(),
+                Condition::Composition(condition) => {
+                    condition.nodes.iter().map(|node| node.0).collect()
+                }
             };
             format!("{} {nodes:?}", instance.describe_condition(position))
         })
@@ -682,7 +1067,10 @@ fn a_name_stands_for_all_copies_of_a_request_node() {
             "together [0, 1, 2]",
         ]
     );
-    assert_eq!(plan.expect.stitching.map(|stitchings| stitchings[0].len()), Some(2));
+    assert_eq!(
+        plan.expect.stitching.map(|stitchings| stitchings[0].len()),
+        Some(2)
+    );
 }
 
 #[test]
@@ -692,12 +1080,16 @@ fn an_event_that_adds_copies_keeps_what_the_request_demands_of_all() {
          events: [{at: 1s, request: {nodes: {x: {type: t, replicas: 3}, y: {type: u}}, conditions: [diff: {nodes: [x]}]}}]",
     ))
     .unwrap();
-    let Fault::Request(change) = &plan.faults.events[0].fault else { panic!("the request changes") };
+    let Fault::Request(change) = &plan.faults.events[0].fault else {
+        panic!("the request changes")
+    };
     let sizes: Vec<(&str, usize)> = change
         .conditions
         .iter()
         .map(|condition| match condition {
-            Condition::Composition(condition) => (condition.composition.key(), condition.nodes.len()),
+            Condition::Composition(condition) => {
+                (condition.composition.key(), condition.nodes.len())
+            }
             Condition::Attribute(_) => panic!("there is none"),
         })
         .collect();
@@ -712,7 +1104,11 @@ fn values_that_look_like_something_else_get_a_notice() {
     };
     assert!(notices("c: {cpu: 4}, d: {cpu: '500'}").contains("`cpu` of `d` is the string \"500\""));
     assert!(notices("0: {label: '1'}, 1: {label: '2'}").contains("node `0` has the label `1`"));
-    for nodes in ["c: {cpu: 4}, d: {cpu: many}", "0: {label: '0'}", "0: {label: '1'}, 1: {label: '1'}"] {
+    for nodes in [
+        "c: {cpu: 4}, d: {cpu: many}",
+        "0: {label: '0'}",
+        "0: {label: '1'}, 1: {label: '1'}",
+    ] {
         assert!(!notices(nodes).contains("container:"), "{nodes}");
     }
 }
@@ -726,7 +1122,10 @@ network: {latency: {geographic: {latitude: y, longitude: x, per_km: 5us}}}";
 
 #[test]
 fn merged_entries_come_last() {
-    let plan = load(&with("container: {nodes: {<<: {A: {type: a}}, B: {type: b}}}")).unwrap();
+    let plan = load(&with(
+        "container: {nodes: {<<: {A: {type: a}}, B: {type: b}}}",
+    ))
+    .unwrap();
     assert_eq!(plan.instance.container.name(ContainerId(0)), "B");
 }
 
@@ -734,16 +1133,29 @@ fn merged_entries_come_last() {
 fn a_tag_is_refused_and_not_dropped() {
     for tag in ["!include", "!ENV"] {
         let message = reported(&with(&format!("description: {tag} other")));
-        assert!(message.contains(&format!("the tag `{tag}` is not supported")), "{message}");
+        assert!(
+            message.contains(&format!("the tag `{tag}` is not supported")),
+            "{message}"
+        );
         assert!(crate::tree::parse_all(&format!("password: {tag} other")).is_ok());
     }
 }
 
 #[test]
 fn a_new_key_that_is_set_is_a_number_unless_it_is_in_quotes() {
-    let text = with("container: {nodes: {A: {type: a}, B: {type: b}}, attributes: {gpu: {choice: {0: 0}}}}");
+    let text = with(
+        "container: {nodes: {A: {type: a}, B: {type: b}}, attributes: {gpu: {choice: {0: 0}}}}",
+    );
     for (key, value) in [("8", Value::Integer(8)), ("\"8\"", Value::text("8"))] {
-        let plan = setting(&text, &[(&format!("container.attributes.gpu.choice.{key}"), "1")], None).unwrap();
-        assert_eq!(plan.instance.container.attribute(ContainerId(0), "gpu"), Some(&value));
+        let plan = setting(
+            &text,
+            &[(&format!("container.attributes.gpu.choice.{key}"), "1")],
+            None,
+        )
+        .unwrap();
+        assert_eq!(
+            plan.instance.container.attribute(ContainerId(0), "gpu"),
+            Some(&value)
+        );
     }
 }

@@ -12,7 +12,11 @@ use crate::tree::{self, Content, Key, Mark, Node};
 fn reported_soon(text: &str) -> String {
     let start = Instant::now();
     let reported = reported(text);
-    assert!(start.elapsed() < Duration::from_secs(60), "{:?}", start.elapsed());
+    assert!(
+        start.elapsed() < Duration::from_secs(60),
+        "{:?}",
+        start.elapsed()
+    );
     reported
 }
 
@@ -28,7 +32,9 @@ fn an_alias_bomb_is_one_located_finding() {
 
 #[test]
 fn deep_nesting_is_one_located_finding() {
-    let deep: String = (0..200).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect();
+    let deep: String = (0..200)
+        .map(|depth| format!("{}a:\n", " ".repeat(depth)))
+        .collect();
     insta::assert_snapshot!(reported_soon(&deep), @"scenario.yaml:49:49: lists and mappings are nested more than 48 deep");
     insta::assert_snapshot!(reported_soon(&"[".repeat(100_000)), @"scenario.yaml:1:256: lists and mappings are nested too deep");
 }
@@ -36,18 +42,29 @@ fn deep_nesting_is_one_located_finding() {
 #[test]
 fn a_name_that_is_too_long_is_one_located_finding() {
     let long = "n".repeat(1_001);
-    let found = reported_soon(&with(&format!("mapping: {{t: a, u: b}}\nevents:\n  - {{{long}: 1}}")));
-    let shown = format!("the name `{}...` has 1001 characters, at most 1000 fit", "n".repeat(60));
+    let found = reported_soon(&with(&format!(
+        "mapping: {{t: a, u: b}}\nevents:\n  - {{{long}: 1}}"
+    )));
+    let shown = format!(
+        "the name `{}...` has 1001 characters, at most 1000 fit",
+        "n".repeat(60)
+    );
     assert_eq!(found, format!("scenario.yaml:7:6: {shown}"));
 }
 
 #[test]
 fn more_values_than_a_document_may_hold_are_one_finding() {
     let list = |length| format!("[{}]", "0,".repeat(length));
-    assert!(tree::parse_up_to(100, &list(99), 0).is_ok(), "the list itself is a value, too");
+    assert!(
+        tree::parse_up_to(100, &list(99), 0).is_ok(),
+        "the list itself is a value, too"
+    );
     let error = tree::parse_up_to(100, &list(100), 0).expect_err("one too many");
     let found = crate::unparsed("scenario.yaml".as_ref(), &list(100), error);
-    assert_eq!(found.to_string(), "scenario.yaml:1:200: the document holds more than 100 values");
+    assert_eq!(
+        found.to_string(),
+        "scenario.yaml:1:200: the document holds more than 100 values"
+    );
 }
 
 #[test]
@@ -59,20 +76,31 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
         "{beyond}"
     );
     let too_many = reported_soon(&generated("topology: grid, rows: 5000, columns: 5000"));
-    assert!(too_many.contains("25000000 nodes are too many; at most 20000000 are generated"), "{too_many}");
+    assert!(
+        too_many.contains("25000000 nodes are too many; at most 20000000 are generated"),
+        "{too_many}"
+    );
     let too_dense = reported_soon(&generated("topology: complete, nodes: 20000"));
     assert!(
         too_dense.contains("about 199990000 edges are too many; at most 100000000 are generated"),
         "{too_dense}"
     );
-    let text =
-        with("container: {generate: {topology: ring, nodes: 11}, attributes: {type: {cycle: [a, b]}}}");
+    let text = with(
+        "container: {generate: {topology: ring, nodes: 11}, attributes: {type: {cycle: [a, b]}}}",
+    );
     assert!(load(&text).is_ok());
     for (nodes, edges, expected) in [
         (10, 100, "11 nodes are too many; at most 10 are generated"),
-        (100, 10, "about 11 edges are too many; at most 10 are generated"),
+        (
+            100,
+            10,
+            "about 11 edges are too many; at most 10 are generated",
+        ),
     ] {
-        let overrides = Overrides { generated: Limits { nodes, edges }, ..Overrides::default() };
+        let overrides = Overrides {
+            generated: Limits { nodes, edges },
+            ..Overrides::default()
+        };
         let lowered = load_text(&text, Path::new("scenario.yaml"), &overrides, &strategies());
         let found = lowered.expect_err("it is beyond the limits").to_string();
         assert!(found.contains(expected), "{found}");
@@ -81,35 +109,52 @@ fn containers_are_generated_within_limits_that_can_be_lowered() {
 
 #[test]
 fn request_nodes_that_come_later_count_among_all() {
-    let nodes: String = (0..65_535).map(|node| format!("r{node}: {{type: t}}, ")).collect();
+    let nodes: String = (0..65_535)
+        .map(|node| format!("r{node}: {{type: t}}, "))
+        .collect();
     let text = with(&format!(
         "request: {{nodes: {{{nodes}}}}}\nevents: [{{at: 1s, request: {{nodes: {{later: {{type: t}}}}}}}}]"
     ));
     let found = reported(&text);
-    assert!(found.contains("events: with this one there are more than 65535 request nodes"), "{found}");
+    assert!(
+        found.contains("events: with this one there are more than 65535 request nodes"),
+        "{found}"
+    );
 }
 
 #[test]
 fn types_that_fit_are_limited_over_all_request_nodes() {
     let types: String = (0..2_000).map(|kind| format!("a{kind}, ")).collect();
-    let nodes: String = (0..3_000).map(|node| format!("r{node}: {{type: t}}, ")).collect();
-    let found = reported(&with(&format!("request: {{nodes: {{{nodes}}}}}\nmapping: {{t: [{types}]}}")));
-    assert!(found.contains("up to here more than 5000000 container types fit request nodes"), "{found}");
+    let nodes: String = (0..3_000)
+        .map(|node| format!("r{node}: {{type: t}}, "))
+        .collect();
+    let found = reported(&with(&format!(
+        "request: {{nodes: {{{nodes}}}}}\nmapping: {{t: [{types}]}}"
+    )));
+    assert!(
+        found.contains("up to here more than 5000000 container types fit request nodes"),
+        "{found}"
+    );
 }
 
 #[test]
 fn changes_of_a_large_request_are_limited_together() {
-    let nodes: String = (0..20_000).map(|node| format!("r{node}: {{type: t}}, ")).collect();
+    let nodes: String = (0..20_000)
+        .map(|node| format!("r{node}: {{type: t}}, "))
+        .collect();
     let changes = "{at: 1s, request: {conditions: []}}, ".repeat(51);
-    let found = reported(&with(&format!("request: {{nodes: {{{nodes}}}}}\nevents: [{changes}]")));
-    let expected =
-        "events[50]: the changes of the request have more than 1000000 nodes and conditions together";
+    let found = reported(&with(&format!(
+        "request: {{nodes: {{{nodes}}}}}\nevents: [{changes}]"
+    )));
+    let expected = "events[50]: the changes of the request have more than 1000000 nodes and conditions together";
     assert!(found.contains(expected), "{found}");
 }
 
 #[test]
 fn more_events_at_a_rate_than_are_drawn_are_refused_with_what_fits() {
-    let found = reported(&with("events: [{rate: 1000, until: 101s, crash: any, lasts: 1s}]"));
+    let found = reported(&with(
+        "events: [{rate: 1000, until: 101s, crash: any, lasts: 1s}]",
+    ));
     assert!(
         found.contains("about 101000 events are too many; at most 100000 are drawn")
             && found.contains("a lower `rate` or an earlier `until` fits"),
@@ -123,10 +168,16 @@ fn patterns_are_compiled_within_limits() {
     let found = reported_soon(&with(&format!(
         "conditions: [{{regex: {{node: x, attribute: type, value: '{large}'}}}}]"
     )));
-    assert!(found.contains("takes more than 10 MiB when compiled"), "{found}");
+    assert!(
+        found.contains("takes more than 10 MiB when compiled"),
+        "{found}"
+    );
     let condition = r"{regex: {node: x, attribute: type, value: '\w{60}'}}, ".repeat(100);
     let found = reported(&with(&format!("conditions: [{condition}]")));
-    assert!(found.contains("with those before it, it takes more than 64 MiB when compiled"), "{found}");
+    assert!(
+        found.contains("with those before it, it takes more than 64 MiB when compiled"),
+        "{found}"
+    );
 }
 
 #[test]
@@ -154,10 +205,19 @@ fn every_kind_of_empty_container_is_a_finding() {
 
 #[test]
 fn thousands_of_unknown_names_are_reported_soon() {
-    let nodes: String = (0..2_000).map(|node| format!("node{node}: {{}}, ")).collect();
-    let edges: String = (0..2_000).map(|edge| format!("[nod{edge}, {edge}], ")).collect();
-    let reported = reported_soon(&with(&format!("container: {{nodes: {{{nodes}}}, edges: [{edges}]}}")));
-    assert!(reported.contains("unknown container node `nod0` (did you mean `node0`?)"), "{reported}");
+    let nodes: String = (0..2_000)
+        .map(|node| format!("node{node}: {{}}, "))
+        .collect();
+    let edges: String = (0..2_000)
+        .map(|edge| format!("[nod{edge}, {edge}], "))
+        .collect();
+    let reported = reported_soon(&with(&format!(
+        "container: {{nodes: {{{nodes}}}, edges: [{edges}]}}"
+    )));
+    assert!(
+        reported.contains("unknown container node `nod0` (did you mean `node0`?)"),
+        "{reported}"
+    );
     assert!(reported.contains("and 39"), "{reported}");
 }
 
@@ -169,7 +229,11 @@ expect: {stitching: {x: n999999}}",
     );
     let start = Instant::now();
     load(&text).unwrap();
-    assert!(start.elapsed() < Duration::from_secs(60), "{:?}", start.elapsed());
+    assert!(
+        start.elapsed() < Duration::from_secs(60),
+        "{:?}",
+        start.elapsed()
+    );
 }
 
 proptest! {
@@ -266,7 +330,11 @@ fn nth<'n>(node: &'n mut Node, left: &mut usize) -> Option<&'n mut Node> {
 fn same(left: &Node, right: &Node) -> bool {
     match (&left.content, &right.content) {
         (Content::List(left), Content::List(right)) => {
-            left.len() == right.len() && left.iter().zip(right).all(|(left, right)| same(left, right))
+            left.len() == right.len()
+                && left
+                    .iter()
+                    .zip(right)
+                    .all(|(left, right)| same(left, right))
         }
         (Content::Map(left), Content::Map(right)) => {
             let equal = |((left_key, left), (right_key, right)): (&(Key, Node), &(Key, Node))| {
@@ -284,8 +352,10 @@ fn nodes() -> impl Strategy<Value = Node> {
         "\\PC{0,6}",
         "[a-z \n:#-]{0,200}",
         prop::sample::select(
-            &["null", "~", "no", "true", "1", "1.0", "0x1F", "1e3", "007", "<<", "*a", "- x", "a: b", ".inf"]
-                [..]
+            &[
+                "null", "~", "no", "true", "1", "1.0", "0x1F", "1e3", "007", "<<", "*a", "- x",
+                "a: b", ".inf"
+            ][..]
         )
         .prop_map(str::to_owned),
     ];
@@ -293,12 +363,18 @@ fn nodes() -> impl Strategy<Value = Node> {
         Just(Content::Null),
         any::<bool>().prop_map(Content::Boolean),
         any::<i64>().prop_map(|number| Content::Integer(number.into())),
-        any::<f64>().prop_filter("finite", |number| number.is_finite()).prop_map(Content::Float),
+        any::<f64>()
+            .prop_filter("finite", |number| number.is_finite())
+            .prop_map(Content::Float),
         text.clone().prop_map(Content::Text),
     ];
     leaf.prop_recursive(4, 40, 5, move |inner| {
         let value = || inner.clone().prop_map(node);
-        let key = text.clone().prop_map(|text| Key { text, scalar: None, mark: Mark::default() });
+        let key = text.clone().prop_map(|text| Key {
+            text,
+            scalar: None,
+            mark: Mark::default(),
+        });
         prop_oneof![
             proptest::collection::vec(value(), 0..5).prop_map(Content::List),
             proptest::collection::vec((key, value()), 0..5).prop_map(Content::Map),
@@ -308,5 +384,8 @@ fn nodes() -> impl Strategy<Value = Node> {
 }
 
 fn node(content: Content) -> Node {
-    Node { content, mark: Mark::default() }
+    Node {
+        content,
+        mark: Mark::default(),
+    }
 }

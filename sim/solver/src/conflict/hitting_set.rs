@@ -30,7 +30,10 @@ enum Membership {
 impl HittingSet {
     /// A collection without sets.
     pub fn new(count: usize) -> Self {
-        Self { count, sets: Vec::new() }
+        Self {
+            count,
+            sets: Vec::new(),
+        }
     }
 
     /// Adds a set. Supersets of other sets are not needed, and are dropped.
@@ -55,19 +58,37 @@ impl HittingSet {
     pub fn of_size(&self, size: usize, meter: &mut Meter) -> Result<Option<Vec<usize>>, Spent> {
         let mut states = vec![Membership::Open; self.count];
         let found = self.choose(&mut states, size, meter)?;
-        Ok(found.then(|| (0..self.count).filter(|number| states[*number] == Membership::Chosen).collect()))
+        Ok(found.then(|| {
+            (0..self.count)
+                .filter(|number| states[*number] == Membership::Chosen)
+                .collect()
+        }))
     }
 
     /// Chooses at most `more` further numbers so that all sets are hit, if that is possible.
-    fn choose(&self, states: &mut Vec<Membership>, more: usize, meter: &mut Meter) -> Result<bool, Spent> {
+    fn choose(
+        &self,
+        states: &mut Vec<Membership>,
+        more: usize,
+        meter: &mut Meter,
+    ) -> Result<bool, Spent> {
         if !meter.step() {
             return Err(Spent);
         }
-        let undecided =
-            |set: &Vec<usize>| set.iter().copied().filter(|it| states[*it] == Membership::Open).collect_vec();
-        let missed = self.sets.iter().filter(|set| set.iter().all(|it| states[*it] != Membership::Chosen));
+        let undecided = |set: &Vec<usize>| {
+            set.iter()
+                .copied()
+                .filter(|it| states[*it] == Membership::Open)
+                .collect_vec()
+        };
+        let missed = self
+            .sets
+            .iter()
+            .filter(|set| set.iter().all(|it| states[*it] != Membership::Chosen));
         let open = missed.map(undecided).ordered_by_key(Vec::len).collect_vec();
-        let Some(narrowest) = open.first().cloned() else { return Ok(true) };
+        let Some(narrowest) = open.first().cloned() else {
+            return Ok(true);
+        };
         if disjoint(&open) > more {
             return Ok(false);
         }
@@ -78,7 +99,9 @@ impl HittingSet {
             }
             states[*number] = Membership::Excluded;
         }
-        narrowest.iter().for_each(|number| states[*number] = Membership::Open);
+        narrowest
+            .iter()
+            .for_each(|number| states[*number] = Membership::Open);
         Ok(false)
     }
 }
@@ -87,7 +110,10 @@ impl HittingSet {
 fn disjoint(sets: &[Vec<usize>]) -> usize {
     let mut taken: Vec<&Vec<usize>> = Vec::new();
     for set in sets {
-        if taken.iter().all(|other| !set.iter().any(|number| other.contains(number))) {
+        if taken
+            .iter()
+            .all(|other| !set.iter().any(|number| other.contains(number)))
+        {
             taken.push(set);
         }
     }
@@ -108,7 +134,8 @@ mod tests {
     use huddle_problem::random::{Purpose, stream};
 
     fn hits(sets: &[Vec<usize>], chosen: u32) -> bool {
-        sets.iter().all(|set| set.iter().any(|number| chosen >> number & 1 == 1))
+        sets.iter()
+            .all(|set| set.iter().any(|number| chosen >> number & 1 == 1))
     }
 
     #[test]
@@ -119,17 +146,26 @@ mod tests {
             let sets: Vec<Vec<usize>> = (0..source.random_range(0..=12_u32))
                 .map(|_| {
                     let must = source.random_range(0..count as u32) as usize;
-                    (0..count).filter(|number| *number == must || source.random_bool(0.3)).collect()
+                    (0..count)
+                        .filter(|number| *number == must || source.random_bool(0.3))
+                        .collect()
                 })
                 .collect();
             let mut hitting = HittingSet::new(count);
             sets.iter().for_each(|set| hitting.add(set.clone()));
             let all = (0..1_u32 << count).filter(|chosen| hits(&sets, *chosen));
-            let least = all.map(u32::count_ones).min().expect("all numbers hit every set");
+            let least = all
+                .map(u32::count_ones)
+                .min()
+                .expect("all numbers hit every set");
             let mut meter = Meter::new(Limits::NONE);
             for size in 0..=count {
                 let found = hitting.of_size(size, &mut meter).unwrap();
-                assert_eq!(found.is_some(), size >= least as usize, "seed {seed}, size {size}: {sets:?}");
+                assert_eq!(
+                    found.is_some(),
+                    size >= least as usize,
+                    "seed {seed}, size {size}: {sets:?}"
+                );
                 if let Some(found) = found {
                     assert!(found.len() <= size, "seed {seed}, size {size}: {found:?}");
                     assert!(
@@ -146,6 +182,9 @@ mod tests {
         let mut hitting = HittingSet::new(4);
         hitting.add(vec![0, 1]);
         hitting.add(vec![2, 3]);
-        assert_eq!(hitting.of_size(2, &mut Meter::new(Limits::steps(2))), Err(Spent));
+        assert_eq!(
+            hitting.of_size(2, &mut Meter::new(Limits::steps(2))),
+            Err(Spent)
+        );
     }
 }

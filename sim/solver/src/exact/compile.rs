@@ -18,7 +18,8 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 
 use huddle_problem::model::{
-    Composition, CompositionCondition, ContainerId, Credits, Enforce, Free, Instance, RequestId, WHOLE,
+    Composition, CompositionCondition, ContainerId, Credits, Enforce, Free, Instance, RequestId,
+    WHOLE,
 };
 use huddle_problem::plan::Nanos;
 use itertools::Itertools;
@@ -32,25 +33,44 @@ const FINEST: u64 = 60;
 
 /// The programs of a part with these container nodes, in ascending order. Together they have all request nodes.
 pub fn compile(instance: &Instance, nodes: &[ContainerId]) -> Vec<Program> {
-    let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
-    let same = conditions().filter(|it| it.composition == Composition::Same && it.enforce == Enforce::Hard);
-    let joined =
-        join(instance.request.len(), same.map(|same| same.nodes.iter().map(|request| request.index())));
-    let items =
-        joined.into_iter().map(|members| members.into_iter().map(RequestId::at).collect_vec()).collect_vec();
-    let rules = conditions().map(|condition| ItemCondition::new(instance, condition, &items)).collect_vec();
+    let conditions = || {
+        instance
+            .composition_conditions()
+            .map(|(_, condition)| condition)
+    };
+    let same = conditions()
+        .filter(|it| it.composition == Composition::Same && it.enforce == Enforce::Hard);
+    let joined = join(
+        instance.request.len(),
+        same.map(|same| same.nodes.iter().map(|request| request.index())),
+    );
+    let items = joined
+        .into_iter()
+        .map(|members| members.into_iter().map(RequestId::at).collect_vec())
+        .collect_vec();
+    let rules = conditions()
+        .map(|condition| ItemCondition::new(instance, condition, &items))
+        .collect_vec();
 
     let limited = instance.has_room_limits();
     let columns = items.iter().enumerate().map(|(item, members)| {
-        let fitting = nodes.iter().filter(|node| !limited || instance.holds(**node, members.iter().copied()));
+        let fitting = nodes
+            .iter()
+            .filter(|node| !limited || instance.holds(**node, members.iter().copied()));
         columns_of(instance, item, members, &rules, fitting)
     });
     let mut columns = columns.collect_vec();
-    while rules.iter().any(|rule| rule.drop_unshared_values(&mut columns)) {}
+    while rules
+        .iter()
+        .any(|rule| rule.drop_unshared_values(&mut columns))
+    {}
 
     let mut program = Program::default();
     for (members, columns) in items.into_iter().zip(columns) {
-        let demands = members.iter().map(|member| instance.demand(*member)).collect();
+        let demands = members
+            .iter()
+            .map(|member| instance.demand(*member))
+            .collect();
         program.add_item(members, demands, columns);
     }
     rules.iter().for_each(|rule| rule.add_rows(&mut program));
@@ -71,21 +91,34 @@ fn columns_of<'a>(
     // The attributes by which compositions judge the item, each with what a node without it costs; `None` if it is needed.
     let mut judged: Vec<(&str, Option<i64>)> = Vec::new();
     for rule in rules {
-        let Some((_, listed)) = rule.items.iter().find(|(other, _)| *other == item) else { continue };
+        let Some((_, listed)) = rule.items.iter().find(|(other, _)| *other == item) else {
+            continue;
+        };
         // Members of an item are on the same node, so they cannot be on different ones, or have different values.
         if rule.weight.is_none() && rule.most_per_place().is_some_and(|most| *listed > most) {
             return Vec::new();
         }
         judged.extend(
-            rule.composition.attribute().map(|name| (name, rule.weight.map(|weight| weight * listed))),
+            rule.composition
+                .attribute()
+                .map(|name| (name, rule.weight.map(|weight| weight * listed))),
         );
     }
     let columns = nodes.filter_map(|&node| {
-        let credits: Option<Credits> =
-            members.iter().map(|member| instance.base_credits(node, *member).ok()).sum();
-        let lacking = judged.iter().filter(|(name, _)| instance.container.attribute(node, name).is_none());
+        let credits: Option<Credits> = members
+            .iter()
+            .map(|member| instance.base_credits(node, *member).ok())
+            .sum();
+        let lacking = judged
+            .iter()
+            .filter(|(name, _)| instance.container.attribute(node, name).is_none());
         let credits = credits?.micros() - lacking.map(|(_, cost)| *cost).sum::<Option<i64>>()?;
-        Some(Column { item, node, credits, rows: Vec::new() })
+        Some(Column {
+            item,
+            node,
+            credits,
+            rows: Vec::new(),
+        })
     });
     columns.collect()
 }
@@ -106,13 +139,33 @@ struct ItemCondition<'a> {
 type Terms = Vec<(usize, i64)>;
 
 impl<'a> ItemCondition<'a> {
-    fn new(instance: &'a Instance, condition: &'a CompositionCondition, items: &[Vec<RequestId>]) -> Self {
-        let CompositionCondition { nodes, composition, enforce } = condition;
-        let tied =
-            nodes.iter().filter_map(|request| items.iter().position(|members| members.contains(request)));
-        let listed =
-            |item: usize| (item, items[item].iter().filter(|member| nodes.contains(member)).count() as i64);
-        let weight = if let Enforce::Soft(weight) = enforce { Some(weight.micros()) } else { None };
+    fn new(
+        instance: &'a Instance,
+        condition: &'a CompositionCondition,
+        items: &[Vec<RequestId>],
+    ) -> Self {
+        let CompositionCondition {
+            nodes,
+            composition,
+            enforce,
+        } = condition;
+        let tied = nodes
+            .iter()
+            .filter_map(|request| items.iter().position(|members| members.contains(request)));
+        let listed = |item: usize| {
+            (
+                item,
+                items[item]
+                    .iter()
+                    .filter(|member| nodes.contains(member))
+                    .count() as i64,
+            )
+        };
+        let weight = if let Enforce::Soft(weight) = enforce {
+            Some(weight.micros())
+        } else {
+            None
+        };
         Self {
             instance,
             composition,
@@ -133,26 +186,39 @@ impl<'a> ItemCondition<'a> {
 
     /// For a hard `share`, drops the columns with a value that another of its items cannot have. Returns whether there were any.
     fn drop_unshared_values(&self, columns: &mut [Vec<Column>]) -> bool {
-        let (Composition::Share(attribute), None) = (self.composition, self.weight) else { return false };
+        let (Composition::Share(attribute), None) = (self.composition, self.weight) else {
+            return false;
+        };
         let value = |column: &Column| self.instance.container.attribute(column.node, attribute);
-        let values =
-            self.items.iter().map(|(item, _)| columns[*item].iter().map(value).collect::<FxHashSet<_>>());
-        let shared = values.reduce(|shared, own| &shared & &own).unwrap_or_default();
+        let values = self
+            .items
+            .iter()
+            .map(|(item, _)| columns[*item].iter().map(value).collect::<FxHashSet<_>>());
+        let shared = values
+            .reduce(|shared, own| &shared & &own)
+            .unwrap_or_default();
         let is_unshared = |column: &mut Column| !shared.contains(&value(column));
-        self.items.iter().map(|(item, _)| columns[*item].extract_if(.., is_unshared).count()).sum::<usize>()
+        self.items
+            .iter()
+            .map(|(item, _)| columns[*item].extract_if(.., is_unshared).count())
+            .sum::<usize>()
             > 0
     }
 
     fn add_rows(&self, program: &mut Program) {
         match (self.composition, self.weight) {
-            (Composition::Same | Composition::Share(_), Some(weight)) => self.gather_softly(program, weight),
+            (Composition::Same | Composition::Share(_), Some(weight)) => {
+                self.gather_softly(program, weight)
+            }
             (Composition::Share(_) | Composition::Together, None) => self.keep_together(program),
             (Composition::Spread { skew, among, .. }, _) => {
                 self.spread(program, i64::from(*skew), among.count)
             }
             (Composition::Near(most), _) => self.near(program, *most),
             _ => {
-                let Some(most) = self.most_per_place().filter(|most| self.requests > *most) else { return };
+                let Some(most) = self.most_per_place().filter(|most| self.requests > *most) else {
+                    return;
+                };
                 for place in self.places(program, &self.items) {
                     let row = program.add_row(most, place);
                     program.add_breaches(row, self.weight, self.requests - most);
@@ -164,19 +230,27 @@ impl<'a> ItemCondition<'a> {
     /// For each place that counts, a container node or a value, the columns of some items there, with the coefficients of
     /// their items.
     fn places(&self, program: &Program, items: &[(usize, i64)]) -> Vec<Terms> {
-        let terms = items
-            .iter()
-            .flat_map(|(item, factor)| program.items[*item].columns.clone().map(|column| (column, *factor)));
+        let terms = items.iter().flat_map(|(item, factor)| {
+            program.items[*item]
+                .columns
+                .clone()
+                .map(|column| (column, *factor))
+        });
         group(terms.filter_map(|term| {
             let node = program.columns[term.0].node;
             let place = match (self.composition, self.composition.attribute()) {
-                (Composition::Spread { among, .. }, _) if among.nodes.binary_search(&node).is_err() => {
+                (Composition::Spread { among, .. }, _)
+                    if among.nodes.binary_search(&node).is_err() =>
+                {
                     return None;
                 }
                 // It only matters whether an item is stitched.
                 (Composition::Together, _) => (None, None),
                 (_, None) => (Some(node), None),
-                (_, Some(attribute)) => (None, Some(self.instance.container.attribute(node, attribute)?)),
+                (_, Some(attribute)) => (
+                    None,
+                    Some(self.instance.container.attribute(node, attribute)?),
+                ),
             };
             Some((place, term))
         }))
@@ -194,7 +268,11 @@ impl<'a> ItemCondition<'a> {
     /// Adds an item for the smallest number of request nodes on any of `count` places, and rows that relate the others to it.
     fn spread(&self, program: &mut Program, skew: i64, count: usize) {
         let places = self.places(program, &self.items);
-        let most = if places.len() < count { 0 } else { self.requests / count.max(1) as i64 };
+        let most = if places.len() < count {
+            0
+        } else {
+            self.requests / count.max(1) as i64
+        };
         let mut of_least = Terms::new();
         for place in places {
             let above = program.add_row(skew, place.clone());
@@ -202,7 +280,10 @@ impl<'a> ItemCondition<'a> {
             of_least.push((above, -1));
             if most > 0 {
                 of_least.push((
-                    program.add_row(0, place.into_iter().map(|(column, listed)| (column, -listed))),
+                    program.add_row(
+                        0,
+                        place.into_iter().map(|(column, listed)| (column, -listed)),
+                    ),
                     1,
                 ));
             }
@@ -214,13 +295,25 @@ impl<'a> ItemCondition<'a> {
     fn gather_softly(&self, program: &mut Program, weight: i64) {
         let places = self.places(program, &self.items);
         for place in &places {
-            let by_item =
-                group(place.iter().map(|(column, _)| (program.columns[*column].item, (*column, 1))));
-            let (most, items) = (most_together(self.instance, program, place), by_item.len() as i64);
-            let mut in_use = by_item.into_iter().map(|terms| (program.add_row(0, terms), -1)).collect_vec();
+            let by_item = group(
+                place
+                    .iter()
+                    .map(|(column, _)| (program.columns[*column].item, (*column, 1))),
+            );
+            let (most, items) = (
+                most_together(self.instance, program, place),
+                by_item.len() as i64,
+            );
+            let mut in_use = by_item
+                .into_iter()
+                .map(|terms| (program.add_row(0, terms), -1))
+                .collect_vec();
             // Without this row, fractions of all items would share each place, and the bound would cost almost nothing.
             if most < items {
-                in_use.push((program.add_row(0, place.iter().map(|(column, _)| (*column, 1))), -most));
+                in_use.push((
+                    program.add_row(0, place.iter().map(|(column, _)| (*column, 1))),
+                    -most,
+                ));
             }
             program.add_number(1, -weight, &in_use);
         }
@@ -234,7 +327,9 @@ impl<'a> ItemCondition<'a> {
             let mut rows = Terms::new();
             for column in program.items[*left].columns.clone() {
                 let latency = |other: usize| {
-                    self.instance.container.latency(program.columns[column].node, program.columns[other].node)
+                    self.instance
+                        .container
+                        .latency(program.columns[column].node, program.columns[other].node)
                 };
                 let far = program.items[*right]
                     .columns
@@ -257,15 +352,21 @@ fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
     let columns = terms.iter().map(|(column, _)| &program.columns[*column]);
     let on_node = |(node, items): (ContainerId, Vec<&Item>)| {
         let room = instance.room(node);
-        let by_resource = room.lacking(items.iter().flat_map(|item| &item.demands)).map(|resource| {
-            let needs =
-                items.iter().map(|item| item.demands.iter().map(|demand| demand[resource]).sum::<u64>());
-            let rests = needs.sorted().scan(room.amount(resource), |rest, need| {
-                *rest = rest.checked_sub(need)?;
-                Some(())
+        let by_resource = room
+            .lacking(items.iter().flat_map(|item| &item.demands))
+            .map(|resource| {
+                let needs = items.iter().map(|item| {
+                    item.demands
+                        .iter()
+                        .map(|demand| demand[resource])
+                        .sum::<u64>()
+                });
+                let rests = needs.sorted().scan(room.amount(resource), |rest, need| {
+                    *rest = rest.checked_sub(need)?;
+                    Some(())
+                });
+                rests.count()
             });
-            rests.count()
-        });
         by_resource.min().unwrap_or(items.len()) as i64
     };
     columns
@@ -278,14 +379,22 @@ fn most_together(instance: &Instance, program: &Program, terms: &Terms) -> i64 {
 
 fn limit_room(instance: &Instance, program: &mut Program) {
     let mut by_node: BTreeMap<ContainerId, Vec<usize>> = BTreeMap::new();
-    for column in
-        program.items.iter().filter(|item| !item.members.is_empty()).flat_map(|item| item.columns.clone())
+    for column in program
+        .items
+        .iter()
+        .filter(|item| !item.members.is_empty())
+        .flat_map(|item| item.columns.clone())
     {
-        by_node.entry(program.columns[column].node).or_default().push(column);
+        by_node
+            .entry(program.columns[column].node)
+            .or_default()
+            .push(column);
     }
     for (node, columns) in by_node {
         let room = instance.room(node);
-        let demands = columns.iter().flat_map(|column| &program.items[program.columns[*column].item].demands);
+        let demands = columns
+            .iter()
+            .flat_map(|column| &program.items[program.columns[*column].item].demands);
         for resource in room.lacking(demands).collect_vec() {
             limit(program, &columns, resource, room.free(resource));
             program.rooms.insert(node, room.clone());
@@ -303,39 +412,66 @@ fn limit(program: &mut Program, columns: &[usize], resource: usize, free: &Free)
         Free::Amount(amount) => (1, *amount),
         Free::Units(units) => (units.len() as u64, WHOLE),
     };
-    let demands = columns.iter().map(|column| &program.items[program.columns[*column].item].demands);
-    let taken =
-        demands.map(|demands| demands.iter().map(|demand| demand[resource]).collect_vec()).collect_vec();
+    let demands = columns
+        .iter()
+        .map(|column| &program.items[program.columns[*column].item].demands);
+    let taken = demands
+        .map(|demands| demands.iter().map(|demand| demand[resource]).collect_vec())
+        .collect_vec();
     let all = || taken.iter().flatten().copied();
     // With small numbers, such as slots or whole cores, one row is exact.
     let divisor = all().fold(0, gcd);
     let is_exact = units == 1 && all().max() <= Some(divisor * FINEST);
-    let steps: &[u64] = if is_exact { &[size / divisor] } else { &[1, 2, 3, 5, FINEST] };
+    let steps: &[u64] = if is_exact {
+        &[size / divisor]
+    } else {
+        &[1, 2, 3, 5, FINEST]
+    };
     for step in steps {
         let coefficient = |taken: &u64| match taken / size {
-            0 => (u128::from(step + 1) * u128::from(*taken)).div_ceil(u128::from(size)).saturating_sub(1),
+            0 => (u128::from(step + 1) * u128::from(*taken))
+                .div_ceil(u128::from(size))
+                .saturating_sub(1),
             whole => u128::from(whole * step),
         };
-        let coefficients = taken.iter().map(|taken| taken.iter().map(coefficient).sum::<u128>() as i64);
+        let coefficients = taken
+            .iter()
+            .map(|taken| taken.iter().map(coefficient).sum::<u128>() as i64);
         let bound = (units * step) as i64;
         if coefficients.clone().sum::<i64>() > bound {
             program.add_row(
                 bound,
-                columns.iter().copied().zip(coefficients).filter(|(_, coefficient)| *coefficient > 0),
+                columns
+                    .iter()
+                    .copied()
+                    .zip(coefficients)
+                    .filter(|(_, coefficient)| *coefficient > 0),
             );
         }
     }
 }
 
 fn gcd(left: u64, right: u64) -> u64 {
-    if right == 0 { left } else { gcd(right, left % right) }
+    if right == 0 {
+        left
+    } else {
+        gcd(right, left % right)
+    }
 }
 
 /// Splits a program into independent ones: no row and no room has items of two of them.
 fn split(program: &Program) -> Vec<Program> {
-    let in_rooms = program.columns.iter().filter(|column| program.rooms.contains_key(&column.node));
+    let in_rooms = program
+        .columns
+        .iter()
+        .filter(|column| program.rooms.contains_key(&column.node));
     let by_room = group(in_rooms.map(|column| (column.node, column.item)));
-    let by_row = group(program.columns.iter().flat_map(|it| it.rows.iter().map(|(row, _)| (*row, it.item))));
+    let by_row = group(
+        program
+            .columns
+            .iter()
+            .flat_map(|it| it.rows.iter().map(|(row, _)| (*row, it.item))),
+    );
     let sets = join(program.items.len(), by_room.into_iter().chain(by_row));
     sets.iter().map(|items| extract(program, items)).collect()
 }
@@ -343,7 +479,12 @@ fn split(program: &Program) -> Vec<Program> {
 /// The program of these items, with their rows.
 fn extract(program: &Program, items: &[usize]) -> Program {
     let (mut own, mut row_of) = (Program::default(), FxHashMap::default());
-    for Item { members, demands, columns } in items.iter().map(|item| program.items[*item].clone()) {
+    for Item {
+        members,
+        demands,
+        columns,
+    } in items.iter().map(|item| program.items[*item].clone())
+    {
         own.add_item(members, demands, program.columns[columns].to_vec());
     }
     for (row, _) in own.columns.iter_mut().flat_map(|column| &mut column.rows) {
@@ -353,8 +494,11 @@ fn extract(program: &Program, items: &[usize]) -> Program {
         });
         *row = *renumbered;
     }
-    own.rooms =
-        own.columns.iter().filter_map(|it| Some((it.node, program.rooms.get(&it.node)?.clone()))).collect();
+    own.rooms = own
+        .columns
+        .iter()
+        .filter_map(|it| Some((it.node, program.rooms.get(&it.node)?.clone())))
+        .collect();
     own
 }
 

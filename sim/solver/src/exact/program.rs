@@ -64,16 +64,29 @@ const NOWHERE: ContainerId = ContainerId(u32::MAX);
 
 impl Program {
     /// Adds a row in which these coefficients of columns add up to at most `bound`, and returns its position.
-    pub fn add_row(&mut self, bound: i64, coefficients: impl IntoIterator<Item = (usize, i64)>) -> usize {
+    pub fn add_row(
+        &mut self,
+        bound: i64,
+        coefficients: impl IntoIterator<Item = (usize, i64)>,
+    ) -> usize {
         for (column, coefficient) in coefficients {
-            self.columns[column].rows.push((self.rows.len(), coefficient));
+            self.columns[column]
+                .rows
+                .push((self.rows.len(), coefficient));
         }
-        self.rows.push(Row { bound, equal: false });
+        self.rows.push(Row {
+            bound,
+            equal: false,
+        });
         self.rows.len() - 1
     }
 
     /// Adds a row in which these coefficients of columns add up to exactly `bound`.
-    pub fn add_equation(&mut self, bound: i64, coefficients: impl IntoIterator<Item = (usize, i64)>) {
+    pub fn add_equation(
+        &mut self,
+        bound: i64,
+        coefficients: impl IntoIterator<Item = (usize, i64)>,
+    ) {
         let row = self.add_row(bound, coefficients);
         self.rows[row].equal = true;
     }
@@ -86,15 +99,28 @@ impl Program {
         columns: impl IntoIterator<Item = Column>,
     ) {
         let (item, start) = (self.items.len(), self.columns.len());
-        self.columns.extend(columns.into_iter().map(|column| Column { item, ..column }));
-        self.items.push(Item { members, demands, columns: start..self.columns.len() });
+        self.columns
+            .extend(columns.into_iter().map(|column| Column { item, ..column }));
+        self.items.push(Item {
+            members,
+            demands,
+            columns: start..self.columns.len(),
+        });
     }
 
     /// Adds a number from 0 to `most`, worth `credits` for each 1, with its coefficients in rows.
     pub fn add_number(&mut self, most: i64, credits: i64, coefficients: &[(usize, i64)]) {
         let columns = (1..=most).map(|number| {
-            let rows = coefficients.iter().map(|(row, coefficient)| (*row, coefficient * number)).collect();
-            Column { item: 0, node: NOWHERE, credits: credits * number, rows }
+            let rows = coefficients
+                .iter()
+                .map(|(row, coefficient)| (*row, coefficient * number))
+                .collect();
+            Column {
+                item: 0,
+                node: NOWHERE,
+                credits: credits * number,
+                rows,
+            }
         });
         self.add_item(Vec::new(), Vec::new(), columns);
     }
@@ -111,21 +137,34 @@ impl Program {
         let mut sums = vec![0_i64; self.rows.len()];
         let mut taken: BTreeMap<ContainerId, Vec<&Demand>> = BTreeMap::new();
         for column in choice.iter().flatten().map(|column| &self.columns[*column]) {
-            column.rows.iter().for_each(|(row, coefficient)| sums[*row] += coefficient);
+            column
+                .rows
+                .iter()
+                .for_each(|(row, coefficient)| sums[*row] += coefficient);
             if self.rooms.contains_key(&column.node) {
-                taken.entry(column.node).or_default().extend(&self.items[column.item].demands);
+                taken
+                    .entry(column.node)
+                    .or_default()
+                    .extend(&self.items[column.item].demands);
             }
         }
-        self.rows
+        self.rows.iter().zip(sums).all(|(row, sum)| {
+            if row.equal {
+                sum == row.bound
+            } else {
+                sum <= row.bound
+            }
+        }) && taken
             .iter()
-            .zip(sums)
-            .all(|(row, sum)| if row.equal { sum == row.bound } else { sum <= row.bound })
-            && taken.iter().all(|(node, taken)| self.rooms[node].holds(taken.iter().copied()))
+            .all(|(node, taken)| self.rooms[node].holds(taken.iter().copied()))
     }
 
     /// The number of request nodes of each column.
     pub fn counts(&self) -> Vec<i64> {
-        self.columns.iter().map(|column| self.items[column.item].members.len() as i64).collect()
+        self.columns
+            .iter()
+            .map(|column| self.items[column.item].members.len() as i64)
+            .collect()
     }
 
     /// The credits of each column, in millionths.
@@ -141,7 +180,13 @@ impl Program {
     /// This program with one more row: exactly `count` request nodes are stitched.
     pub fn with_count(&self, count: i64) -> Self {
         let mut program = self.clone();
-        program.add_equation(count, self.counts().into_iter().enumerate().filter(|(_, count)| *count > 0));
+        program.add_equation(
+            count,
+            self.counts()
+                .into_iter()
+                .enumerate()
+                .filter(|(_, count)| *count > 0),
+        );
         program
     }
 
@@ -156,10 +201,15 @@ impl Program {
 
     /// The choice for a stitching; `None` if it is not a choice of this program.
     pub fn choice_of(&self, stitching: &Stitching) -> Option<Choice> {
-        let choose = |item: &Item| match item.members.first().and_then(|first| stitching.get(*first)) {
-            None => Some(None),
-            Some(node) => item.columns.clone().find(|column| self.columns[*column].node == node).map(Some),
-        };
+        let choose =
+            |item: &Item| match item.members.first().and_then(|first| stitching.get(*first)) {
+                None => Some(None),
+                Some(node) => item
+                    .columns
+                    .clone()
+                    .find(|column| self.columns[*column].node == node)
+                    .map(Some),
+            };
         let choice: Option<Choice> = self.items.iter().map(choose).collect();
         choice.filter(|choice| self.admits(choice))
     }

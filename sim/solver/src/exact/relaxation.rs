@@ -43,17 +43,26 @@ pub struct Subproblem {
 impl Subproblem {
     /// All choices of a program.
     pub fn everything(program: &Program) -> Self {
-        Self { open: vec![true; program.columns.len()], may_rest: vec![true; program.items.len()] }
+        Self {
+            open: vec![true; program.columns.len()],
+            may_rest: vec![true; program.items.len()],
+        }
     }
 
     /// The columns that an item may take.
     pub fn columns(&self, program: &Program, item: usize) -> impl Iterator<Item = usize> {
-        program.items[item].columns.clone().filter(|column| self.open[*column])
+        program.items[item]
+            .columns
+            .clone()
+            .filter(|column| self.open[*column])
     }
 
     /// Whether a choice of open columns leaves out only items that may be left out.
     pub fn allows(&self, choice: &[Option<usize>]) -> bool {
-        choice.iter().zip(&self.may_rest).all(|(taken, may_rest)| taken.is_some() || *may_rest)
+        choice
+            .iter()
+            .zip(&self.may_rest)
+            .all(|(taken, may_rest)| taken.is_some() || *may_rest)
     }
 
     /// The subproblem in which an item takes one of these ascending columns, or is left out if there are none.
@@ -95,13 +104,28 @@ pub struct DualBound {
 impl<'a> Relaxation<'a> {
     /// The relaxation of a program. `objective` is the value of each column.
     pub fn new(program: &'a Program, objective: Vec<i64>, meter: &Meter) -> Self {
-        let scale = objective.iter().map(|value| value.unsigned_abs()).max().unwrap_or(0).max(1) as f64;
-        Self { program, pool: vec![false; objective.len()], objective, scale, meter: meter.clone() }
+        let scale = objective
+            .iter()
+            .map(|value| value.unsigned_abs())
+            .max()
+            .unwrap_or(0)
+            .max(1) as f64;
+        Self {
+            program,
+            pool: vec![false; objective.len()],
+            objective,
+            scale,
+            meter: meter.clone(),
+        }
     }
 
     /// The value of a choice.
     pub fn value(&self, choice: &[Option<usize>]) -> i64 {
-        choice.iter().flatten().map(|column| self.objective[*column]).sum()
+        choice
+            .iter()
+            .flatten()
+            .map(|column| self.objective[*column])
+            .sum()
     }
 
     /// An upper bound for a subproblem. Stops improving it when it is at most `enough`.
@@ -113,20 +137,34 @@ impl<'a> Relaxation<'a> {
                 break;
             }
             for item in 0..program.items.len() {
-                let first_best =
-                    subproblem.columns(program, item).min_by_key(|column| Reverse(self.objective[*column]));
-                first_best.into_iter().for_each(|column| self.pool[column] = true);
+                let first_best = subproblem
+                    .columns(program, item)
+                    .min_by_key(|column| Reverse(self.objective[*column]));
+                first_best
+                    .into_iter()
+                    .for_each(|column| self.pool[column] = true);
             }
-            let Some((multipliers, assumed)) = self.suggest_multipliers(subproblem) else { break };
+            let Some((multipliers, assumed)) = self.suggest_multipliers(subproblem) else {
+                break;
+            };
             // The best columns of each item that add more than the floating-point program assumed.
             let missing = assumed.iter().enumerate().flat_map(|(item, assumed)| {
-                let outside = subproblem.columns(program, item).filter(|column| !self.pool[*column]);
-                let adding = outside.map(|column| (Reverse(self.reduced(column, &multipliers)), column));
-                adding.filter(|(adds, _)| adds.0 > *assumed).k_smallest(ADDED_AT_ONCE)
+                let outside = subproblem
+                    .columns(program, item)
+                    .filter(|column| !self.pool[*column]);
+                let adding =
+                    outside.map(|column| (Reverse(self.reduced(column, &multipliers)), column));
+                adding
+                    .filter(|(adds, _)| adds.0 > *assumed)
+                    .k_smallest(ADDED_AT_ONCE)
             });
             let missing = missing.collect_vec();
-            missing.iter().for_each(|(_, column)| self.pool[*column] = true);
-            best = std::cmp::min_by_key(best, self.evaluate(subproblem, multipliers), |bound| bound.total);
+            missing
+                .iter()
+                .for_each(|(_, column)| self.pool[*column] = true);
+            best = std::cmp::min_by_key(best, self.evaluate(subproblem, multipliers), |bound| {
+                bound.total
+            });
             if missing.is_empty() {
                 break;
             }
@@ -136,10 +174,17 @@ impl<'a> Relaxation<'a> {
 
     /// For each column, whether a choice of the subproblem with it may reach a value.
     pub fn columns_that_reach(&mut self, subproblem: &Subproblem, value: i64) -> Vec<bool> {
-        let DualBound { total, most, multipliers, .. } = self.bound(subproblem, value);
+        let DualBound {
+            total,
+            most,
+            multipliers,
+            ..
+        } = self.bound(subproblem, value);
         let columns = self.program.columns.iter().enumerate();
         columns
-            .map(|(at, column)| whole(total - most[column.item] + self.reduced(at, &multipliers)) >= value)
+            .map(|(at, column)| {
+                whole(total - most[column.item] + self.reduced(at, &multipliers)) >= value
+            })
             .collect()
     }
 
@@ -157,7 +202,13 @@ impl<'a> Relaxation<'a> {
                 rows[*row].push((variable, *coefficient as f64));
             }
         }
-        let operator = |equal| if equal { ComparisonOp::Eq } else { ComparisonOp::Le };
+        let operator = |equal| {
+            if equal {
+                ComparisonOp::Eq
+            } else {
+                ComparisonOp::Le
+            }
+        };
         for (terms, may_rest) in items.into_iter().zip(&subproblem.may_rest) {
             problem.add_constraint(terms, operator(!may_rest), 1.0);
         }
@@ -168,13 +219,19 @@ impl<'a> Relaxation<'a> {
         }
         let solution = self.solve(problem)?;
         Some(
-            variables.into_iter().map(|variable| variable.map_or(0.0, |it| solution.var_value(it))).collect(),
+            variables
+                .into_iter()
+                .map(|variable| variable.map_or(0.0, |it| solution.var_value(it)))
+                .collect(),
         )
     }
 
     /// The optimum of a floating-point program; `None` if there is no optimum, or the time is up.
     fn solve(&self, mut problem: Problem) -> Option<Solution> {
-        self.meter.time_left().into_iter().for_each(|time| problem.set_time_limit(time));
+        self.meter
+            .time_left()
+            .into_iter()
+            .for_each(|time| problem.set_time_limit(time));
         problem.solve().ok()?.into_solution().ok()
     }
 
@@ -185,7 +242,9 @@ impl<'a> Relaxation<'a> {
     /// The amount that a column adds to the bound with these multipliers.
     fn reduced(&self, column: usize, multipliers: &[i128]) -> i128 {
         let rows = self.program.columns[column].rows.iter();
-        let paid: i128 = rows.map(|(row, coefficient)| multipliers[*row] * i128::from(*coefficient)).sum();
+        let paid: i128 = rows
+            .map(|(row, coefficient)| multipliers[*row] * i128::from(*coefficient))
+            .sum();
         UNIT * i128::from(self.objective[column]) - paid
     }
 
@@ -193,8 +252,9 @@ impl<'a> Relaxation<'a> {
     fn evaluate(&self, subproblem: &Subproblem, multipliers: Vec<i128>) -> DualBound {
         let (mut most, mut is_possible) = (Vec::new(), true);
         for (item, may_rest) in subproblem.may_rest.iter().enumerate() {
-            let open =
-                subproblem.columns(self.program, item).map(|column| self.reduced(column, &multipliers));
+            let open = subproblem
+                .columns(self.program, item)
+                .map(|column| self.reduced(column, &multipliers));
             let adds = open.chain(may_rest.then_some(0)).max();
             is_possible &= adds.is_some();
             most.push(adds.unwrap_or(0));
@@ -206,7 +266,12 @@ impl<'a> Relaxation<'a> {
             .zip(&multipliers)
             .map(|(row, multiplier)| i128::from(row.bound) * multiplier);
         let total = rows.sum::<i128>() + most.iter().sum::<i128>();
-        DualBound { value: is_possible.then(|| whole(total)), multipliers, most, total }
+        DualBound {
+            value: is_possible.then(|| whole(total)),
+            multipliers,
+            most,
+            total,
+        }
     }
 
     /// Solves the dual of the relaxation over the pool. Returns the multipliers, and the amount that each item adds.
@@ -217,27 +282,49 @@ impl<'a> Relaxation<'a> {
         let most = 100.0 * (self.program.items.len() + 1) as f64;
         let range = |free: bool| if free { (-most, most) } else { (0.0, most) };
         let mut problem = Problem::new(OptimizationDirection::Minimize);
-        let items =
-            subproblem.may_rest.iter().map(|may_rest| problem.add_var(1.0, range(!may_rest))).collect_vec();
-        let mut is_needed = self.program.rows.iter().map(|row| row.equal && row.bound != 0).collect_vec();
-        let touched = self.pooled(subproblem).flat_map(|column| &self.program.columns[column].rows);
+        let items = subproblem
+            .may_rest
+            .iter()
+            .map(|may_rest| problem.add_var(1.0, range(!may_rest)))
+            .collect_vec();
+        let mut is_needed = self
+            .program
+            .rows
+            .iter()
+            .map(|row| row.equal && row.bound != 0)
+            .collect_vec();
+        let touched = self
+            .pooled(subproblem)
+            .flat_map(|column| &self.program.columns[column].rows);
         touched.for_each(|(row, _)| is_needed[*row] = true);
         let rows = self.program.rows.iter().zip(is_needed);
-        let rows = rows
-            .map(|(row, is_needed)| is_needed.then(|| problem.add_var(row.bound as f64, range(row.equal))));
+        let rows = rows.map(|(row, is_needed)| {
+            is_needed.then(|| problem.add_var(row.bound as f64, range(row.equal)))
+        });
         let rows = rows.collect_vec();
         for position in self.pooled(subproblem) {
             let column = &self.program.columns[position];
             let mut terms = vec![(items[column.item], 1.0)];
             terms.extend(
-                column.rows.iter().filter_map(|(row, coefficient)| Some((rows[*row]?, *coefficient as f64))),
+                column
+                    .rows
+                    .iter()
+                    .filter_map(|(row, coefficient)| Some((rows[*row]?, *coefficient as f64))),
             );
-            problem.add_constraint(terms, ComparisonOp::Ge, self.objective[position] as f64 / self.scale);
+            problem.add_constraint(
+                terms,
+                ComparisonOp::Ge,
+                self.objective[position] as f64 / self.scale,
+            );
         }
         let solution = self.solve(problem)?;
-        let value = |variable| (solution.var_value(variable) * self.scale * UNIT as f64).round() as i128;
+        let value =
+            |variable| (solution.var_value(variable) * self.scale * UNIT as f64).round() as i128;
         let multiplier = |(row, variable): (&Row, Option<Variable>)| {
-            variable.map(value).filter(|multiplier| row.equal || *multiplier > 0).unwrap_or(0)
+            variable
+                .map(value)
+                .filter(|multiplier| row.equal || *multiplier > 0)
+                .unwrap_or(0)
         };
         Some((
             self.program.rows.iter().zip(rows).map(multiplier).collect(),
@@ -248,7 +335,9 @@ impl<'a> Relaxation<'a> {
 
 /// Whole units of the objective, rounded down. Saturates at 64 bits.
 fn whole(amount: i128) -> i64 {
-    amount.div_euclid(UNIT).clamp(i128::from(i64::MIN), i128::from(i64::MAX)) as i64
+    amount
+        .div_euclid(UNIT)
+        .clamp(i128::from(i64::MIN), i128::from(i64::MAX)) as i64
 }
 
 #[cfg(test)]

@@ -34,33 +34,49 @@ pub fn search(
     let mut best = known.map(|choice| (relaxation.value(&choice), choice));
     // Subproblems with this bound or a lower one are done.
     let cut = |best: &Option<(i64, Choice)>| {
-        best.as_ref().map_or(values.start, |(value, _)| values.start.max(*value))
+        best.as_ref()
+            .map_or(values.start, |(value, _)| values.start.max(*value))
     };
     // By bound, depth and number.
     let (mut open, mut number) = (BTreeMap::from([((i64::MAX, 0, 0_u64), start)]), 0);
-    while let Some(((bound, depth, _), subproblem)) =
-        open.pop_last().filter(|((bound, ..), _)| *bound > cut(&best))
+    while let Some(((bound, depth, _), subproblem)) = open
+        .pop_last()
+        .filter(|((bound, ..), _)| *bound > cut(&best))
     {
         if !meter.step() {
-            return Found { best, unexplored: Some(bound) };
+            return Found {
+                best,
+                unexplored: Some(bound),
+            };
         }
         let own = relaxation.bound(&subproblem, cut(&best)).value;
-        let Some(bound) = own.map(|own| own.min(bound)).filter(|bound| *bound > cut(&best)) else { continue };
-        let shares = relaxation.fractional(&subproblem).unwrap_or_else(|| vec![0.0; program.columns.len()]);
+        let Some(bound) = own
+            .map(|own| own.min(bound))
+            .filter(|bound| *bound > cut(&best))
+        else {
+            continue;
+        };
+        let shares = relaxation
+            .fractional(&subproblem)
+            .unwrap_or_else(|| vec![0.0; program.columns.len()]);
         let offer = |choice: Choice, best: &mut Option<(i64, Choice)>| {
             let value = relaxation.value(&choice);
             if value > cut(best) && subproblem.allows(&choice) && program.admits(&choice) {
                 *best = Some((value, choice));
             }
         };
-        let rounded =
-            program.items.iter().map(|item| item.columns.clone().rfind(|column| shares[*column] > 0.5));
+        let rounded = program
+            .items
+            .iter()
+            .map(|item| item.columns.clone().rfind(|column| shares[*column] > 0.5));
         offer(rounded.collect(), &mut best);
         if bound > cut(&best) {
             let halves = split(program, &subproblem, &shares);
             if halves.is_none() {
                 offer(
-                    (0..program.items.len()).map(|item| subproblem.columns(program, item).next()).collect(),
+                    (0..program.items.len())
+                        .map(|item| subproblem.columns(program, item).next())
+                        .collect(),
                     &mut best,
                 );
             }
@@ -73,7 +89,10 @@ pub fn search(
             break;
         }
     }
-    Found { best, unexplored: None }
+    Found {
+        best,
+        unexplored: None,
+    }
 }
 
 /// What a split decides about an item. Earlier kinds are decided first.
@@ -94,17 +113,35 @@ enum SplitKind {
 fn split(program: &Program, subproblem: &Subproblem, shares: &[f64]) -> Option<[Subproblem; 2]> {
     let share_of = |columns: &[usize]| columns.iter().map(|column| shares[*column]).sum::<f64>();
     let splits = (0..program.items.len()).flat_map(|item| {
-        splits_of(program, subproblem, shares, item).into_iter().map(move |(kind, side)| (item, kind, side))
+        splits_of(program, subproblem, shares, item)
+            .into_iter()
+            .map(move |(kind, side)| (item, kind, side))
     });
     let ranked = splits.map(|(item, kind, side)| {
-        let distance = if kind == SplitKind::FirstColumn { 0.5 } else { (share_of(&side) - 0.5).abs() };
+        let distance = if kind == SplitKind::FirstColumn {
+            0.5
+        } else {
+            (share_of(&side) - 0.5).abs()
+        };
         ((distance > 0.499_999, kind, distance), item, side)
     });
-    let ((_, kind, _), item, side) = ranked.reduce(|best, next| if next.0 < best.0 { next } else { best })?;
-    let (inside, mut outside) = (subproblem.with_only(program, item, &side), subproblem.clone());
+    let ((_, kind, _), item, side) =
+        ranked.reduce(|best, next| if next.0 < best.0 { next } else { best })?;
+    let (inside, mut outside) = (
+        subproblem.with_only(program, item, &side),
+        subproblem.clone(),
+    );
     side.iter().for_each(|column| outside.open[*column] = false);
-    let is_inside = if kind == SplitKind::LeftOut { share_of(&side) > 0.5 } else { share_of(&side) >= 0.5 };
-    Some(if is_inside { [outside, inside] } else { [inside, outside] })
+    let is_inside = if kind == SplitKind::LeftOut {
+        share_of(&side) > 0.5
+    } else {
+        share_of(&side) >= 0.5
+    };
+    Some(if is_inside {
+        [outside, inside]
+    } else {
+        [inside, outside]
+    })
 }
 
 /// The ways to split the choices of an item, each with the columns of one half.
@@ -123,8 +160,16 @@ fn splits_of(
         let rows_of = |column: &usize| program.columns[*column].rows.iter().map(|(row, _)| *row);
         let shared = open.iter().filter(|column| shares[**column] > 0.0);
         for row in shared.clone().flat_map(rows_of).unique() {
-            let side = open.iter().copied().filter(|column| rows_of(column).contains(&row)).collect_vec();
-            let kind = if program.rows[row].equal { SplitKind::Equation } else { SplitKind::Inequality };
+            let side = open
+                .iter()
+                .copied()
+                .filter(|column| rows_of(column).contains(&row))
+                .collect_vec();
+            let kind = if program.rows[row].equal {
+                SplitKind::Equation
+            } else {
+                SplitKind::Inequality
+            };
             splits.extend((side.len() > 1 && side.len() < open.len()).then_some((kind, side)));
         }
         splits.extend(shared.map(|column| (SplitKind::Column, vec![*column])));

@@ -1,6 +1,6 @@
 use huddle_problem::model::{
-    AttributeCondition, Capacity, Composition, CompositionCondition, Condition, ContainerBuilder, Enforce,
-    Ordering, Request, RequestId, RequestNode, Test, Value,
+    AttributeCondition, Capacity, Composition, CompositionCondition, Condition, ContainerBuilder,
+    Enforce, Ordering, Request, RequestId, RequestNode, Test, Value,
 };
 
 use super::*;
@@ -12,14 +12,29 @@ fn check(seed: u64, mix: &Mix) {
     let instance = random(seed, mix);
     let (solved, best) = (solve(&instance, Limits::NONE), exhaustive::best(&instance));
     assert_eq!(solved.headline, best.headline, "seed {seed}");
-    for (part, SolvedComponent { stitching, welfare, .. }) in solved.components.iter().zip(&best.components) {
+    for (
+        part,
+        SolvedComponent {
+            stitching, welfare, ..
+        },
+    ) in solved.components.iter().zip(&best.components)
+    {
         assert_eq!(part.status, Status::Optimal { lowest: true }, "seed {seed}");
-        assert_eq!((&part.stitching, part.welfare), (stitching, *welfare), "seed {seed}");
+        assert_eq!(
+            (&part.stitching, part.welfare),
+            (stitching, *welfare),
+            "seed {seed}"
+        );
     }
 }
 
 fn check_all(seeds: std::ops::Range<u64>) {
-    for mix in [Mix::small(), Mix::coupled(), Mix::everything(), Mix::further()] {
+    for mix in [
+        Mix::small(),
+        Mix::coupled(),
+        Mix::everything(),
+        Mix::further(),
+    ] {
         for seed in seeds.clone() {
             check(seed, &mix);
         }
@@ -57,7 +72,10 @@ fn hosts(ranks: &[f64], racks: u32, requests: u32, compositions: &[Composition])
     };
     let nodes: Vec<RequestId> = (0..requests).map(RequestId).collect();
     let soft = |node: &RequestId| {
-        let test = Test::Compare { ordering: Ordering::Gt, threshold: 0.0 };
+        let test = Test::Compare {
+            ordering: Ordering::Gt,
+            threshold: 0.0,
+        };
         Condition::Attribute(AttributeCondition {
             node: *node,
             attribute: "rank".to_owned(),
@@ -76,7 +94,10 @@ fn hosts(ranks: &[f64], racks: u32, requests: u32, compositions: &[Composition])
     }));
     Instance {
         container: container.build(),
-        request: Request { nodes: (0..requests).map(node).collect(), edges: Vec::new() },
+        request: Request {
+            nodes: (0..requests).map(node).collect(),
+            edges: Vec::new(),
+        },
         conditions,
         ..Instance::default()
     }
@@ -89,13 +110,28 @@ fn share_rack() -> Composition {
 #[test]
 fn a_difference_of_one_millionth_in_a_hundred_million_counts() {
     for seed in 0..20_u64 {
-        let offset =
-            |node| huddle_problem::random::draw(seed, huddle_problem::random::Purpose::Sampling, node, 0) % 4;
-        let ranks: Vec<f64> = (0..9).map(|node| 1e8 + offset(node) as f64 * 1e-6).collect();
+        let offset = |node| {
+            huddle_problem::random::draw(seed, huddle_problem::random::Purpose::Sampling, node, 0)
+                % 4
+        };
+        let ranks: Vec<f64> = (0..9)
+            .map(|node| 1e8 + offset(node) as f64 * 1e-6)
+            .collect();
         let instance = hosts(&ranks, 2, 4, &[share_rack(), Composition::Diff]);
-        let (solved, best) = (solve(&instance, Limits::steps(20_000)), exhaustive::best(&instance));
-        assert_eq!(solved.status(), Status::Optimal { lowest: true }, "seed {seed}");
-        assert_eq!((solved.stitching(), solved.welfare()), (best.stitching(), best.welfare()), "seed {seed}");
+        let (solved, best) = (
+            solve(&instance, Limits::steps(20_000)),
+            exhaustive::best(&instance),
+        );
+        assert_eq!(
+            solved.status(),
+            Status::Optimal { lowest: true },
+            "seed {seed}"
+        );
+        assert_eq!(
+            (solved.stitching(), solved.welfare()),
+            (best.stitching(), best.welfare()),
+            "seed {seed}"
+        );
     }
 }
 
@@ -104,26 +140,41 @@ fn the_lowest_of_many_equal_hosts_are_found_in_few_steps() {
     let instance = hosts(&[1.0; 400], 20, 14, &[share_rack(), Composition::Diff]);
     let solved = solve(&instance, Limits::steps(2_000));
     assert_eq!(solved.status(), Status::Optimal { lowest: true });
-    let lowest: Vec<_> = (0..14).map(|position| Some(ContainerId(position * 20))).collect();
+    let lowest: Vec<_> = (0..14)
+        .map(|position| Some(ContainerId(position * 20)))
+        .collect();
     assert_eq!(solved.stitching().entries(), lowest);
 }
 
 #[test]
 fn the_optimum_is_proven_in_few_steps_if_request_nodes_would_rather_share_a_host_but_cannot() {
-    let mut instance = Instance { capacity: Some(Capacity::Uniform(1)), ..hosts(&[1.0; 15], 1, 6, &[]) };
+    let mut instance = Instance {
+        capacity: Some(Capacity::Uniform(1)),
+        ..hosts(&[1.0; 15], 1, 6, &[])
+    };
     let (nodes, enforce) = ((0..6).map(RequestId).collect(), Enforce::Soft(Credits::ONE));
-    instance.conditions.push(Condition::Composition(CompositionCondition {
-        nodes,
-        composition: Composition::Same,
-        enforce,
-    }));
-    assert_eq!(solve(&instance, Limits::steps(2_000)).status(), Status::Optimal { lowest: true });
+    instance
+        .conditions
+        .push(Condition::Composition(CompositionCondition {
+            nodes,
+            composition: Composition::Same,
+            enforce,
+        }));
+    assert_eq!(
+        solve(&instance, Limits::steps(2_000)).status(),
+        Status::Optimal { lowest: true }
+    );
 }
 
 #[test]
 fn request_nodes_without_a_rack_of_their_own_are_proven_to_be_left_out() {
     let ranks: Vec<f64> = (0..600).map(|node| f64::from(node % 97)).collect();
-    let instance = hosts(&ranks, 7, 18, &[Composition::Nshare("rack".to_owned()), Composition::Diff]);
+    let instance = hosts(
+        &ranks,
+        7,
+        18,
+        &[Composition::Nshare("rack".to_owned()), Composition::Diff],
+    );
     let solved = solve(&instance, Limits::steps(5_000));
     assert_eq!(solved.stitching().stitched(), 7);
     assert_eq!(solved.status(), Status::Optimal { lowest: true });

@@ -24,13 +24,25 @@ fn naive(instance: &Instance, nodes: &[ContainerId]) -> (Stitching, Credits) {
 
 #[test]
 fn the_best_stitching_has_the_lowest_rank_of_all_valid_ones() {
-    let small = Mix { nodes: 1..=6, requests: 1..=3, ..Mix::everything() };
-    let further = Mix { nodes: 1..=6, requests: 1..=3, ..Mix::further() };
+    let small = Mix {
+        nodes: 1..=6,
+        requests: 1..=3,
+        ..Mix::everything()
+    };
+    let further = Mix {
+        nodes: 1..=6,
+        requests: 1..=3,
+        ..Mix::further()
+    };
     for seed in 0..800 {
         let instance = random(seed, if seed % 2 == 0 { &small } else { &further });
         let best = best(&instance);
         for (nodes, found) in instance.container.components().iter().zip(&best.components) {
-            assert_eq!((found.stitching.clone(), found.welfare), naive(&instance, nodes), "seed {seed}");
+            assert_eq!(
+                (found.stitching.clone(), found.welfare),
+                naive(&instance, nodes),
+                "seed {seed}"
+            );
         }
     }
 }
@@ -45,7 +57,11 @@ fn once_it_is_cancelled_it_claims_no_optimum() {
 #[test]
 fn it_judges_compositions_as_the_model_does() {
     for seed in 0..300 {
-        let mix = if seed % 2 == 0 { Mix::everything() } else { Mix::further() };
+        let mix = if seed % 2 == 0 {
+            Mix::everything()
+        } else {
+            Mix::further()
+        };
         let instance = random(seed, &mix);
         let nodes = instance.container.len() as u64;
         for trial in 0..40 {
@@ -58,13 +74,20 @@ fn it_judges_compositions_as_the_model_does() {
                 );
                 (!bits.is_multiple_of(5)).then(|| ContainerId(((bits >> 8) % nodes) as u32))
             };
-            let entries: Vec<Option<ContainerId>> = (0..instance.request.len()).map(entry).collect();
+            let entries: Vec<Option<ContainerId>> =
+                (0..instance.request.len()).map(entry).collect();
             let stitching = Stitching::from(entries.clone());
             for (_, condition) in instance.composition_conditions() {
-                let keeps = condition.broken_by(&stitching, &instance.container).is_none();
+                let keeps = condition
+                    .broken_by(&stitching, &instance.container)
+                    .is_none();
                 let cost = condition.cost(&stitching, &instance.container);
                 let found = breaches(condition, &entries, &instance.container);
-                assert_eq!(found.is_some(), keeps, "seed {seed}: {condition:?} {entries:?}");
+                assert_eq!(
+                    found.is_some(),
+                    keeps,
+                    "seed {seed}: {condition:?} {entries:?}"
+                );
                 if let Enforce::Soft(weight) = condition.enforce {
                     assert_eq!(
                         found.map(|count| weight.times(count)),
@@ -81,8 +104,15 @@ fn it_judges_compositions_as_the_model_does() {
 fn the_best_stitching_is_valid_and_has_the_right_welfare() {
     for seed in 0..500 {
         let instance = random(seed, &Mix::everything());
-        for SolvedComponent { stitching, welfare, .. } in best(&instance).components {
-            assert!(instance.is_valid(&stitching), "seed {seed}: {:?}", instance.violations(&stitching));
+        for SolvedComponent {
+            stitching, welfare, ..
+        } in best(&instance).components
+        {
+            assert!(
+                instance.is_valid(&stitching),
+                "seed {seed}: {:?}",
+                instance.violations(&stitching)
+            );
             assert_eq!(instance.welfare(&stitching), welfare, "seed {seed}");
         }
     }
@@ -92,10 +122,14 @@ fn the_best_stitching_is_valid_and_has_the_right_welfare() {
 fn a_part_with_too_many_candidates_is_not_solved() {
     let instance = feasible(3, &Mix::small());
     let candidates =
-        u64::try_from(BruteForce::new(&instance, &instance.container.components()[0]).stitchings()).unwrap();
+        u64::try_from(BruteForce::new(&instance, &instance.container.components()[0]).stitchings())
+            .unwrap();
     assert_eq!(best_of_part(&instance, 0, candidates - 1), None);
     let best = best(&instance).components.remove(0);
-    assert_eq!(best_of_part(&instance, 0, candidates), Some((best.stitching, best.welfare)));
+    assert_eq!(
+        best_of_part(&instance, 0, candidates),
+        Some((best.stitching, best.welfare))
+    );
 }
 
 #[test]
@@ -111,8 +145,16 @@ fn the_headline_is_the_best_part_or_the_lowest_of_equal_ones() {
         Solved::new(parts.iter().cloned().map(part).collect(), 0).headline
     };
     let entries = |node| vec![Some(ContainerId(node)), None];
-    let one = |node, credits| (Stitching::from(entries(node)), Credits::from_micros(credits));
-    assert_eq!(headline(&[empty.clone(), one(1, 5), one(3, 7), one(2, 7)]), 3);
+    let one = |node, credits| {
+        (
+            Stitching::from(entries(node)),
+            Credits::from_micros(credits),
+        )
+    };
+    assert_eq!(
+        headline(&[empty.clone(), one(1, 5), one(3, 7), one(2, 7)]),
+        3
+    );
     assert_eq!(headline(&[one(1, -5), empty.clone()]), 0);
     assert_eq!(headline(&[empty.clone(), empty]), 0);
 }
@@ -124,36 +166,68 @@ fn an_instance_without_container_nodes_stitches_nothing() {
 
 #[test]
 fn the_list_has_every_complete_stitching_of_fitting_types_once() {
-    let small = Mix { nodes: 1..=6, requests: 1..=3, ..Mix::everything() };
+    let small = Mix {
+        nodes: 1..=6,
+        requests: 1..=3,
+        ..Mix::everything()
+    };
     for seed in 0..300 {
         let instance = random(seed, &small);
         let listed: Vec<Candidate> = candidates(&instance).collect();
-        assert_eq!(listed.len() as u128, count_candidates(&instance), "seed {seed}");
-        let distinct: std::collections::BTreeSet<&Stitching> =
-            listed.iter().map(|candidate| &candidate.stitching).collect();
+        assert_eq!(
+            listed.len() as u128,
+            count_candidates(&instance),
+            "seed {seed}"
+        );
+        let distinct: std::collections::BTreeSet<&Stitching> = listed
+            .iter()
+            .map(|candidate| &candidate.stitching)
+            .collect();
         assert_eq!(distinct.len(), listed.len(), "seed {seed}");
-        assert!(listed.iter().all(|candidate| candidate.stitching.is_complete()));
+        assert!(
+            listed
+                .iter()
+                .all(|candidate| candidate.stitching.is_complete())
+        );
         let valid = listed.iter().filter(|candidate| candidate.is_valid);
         let listed_best = valid.min_by_key(|candidate| candidate.stitching.rank(candidate.welfare));
         let best = best(&instance);
         let complete = best.stitching().is_complete().then(|| best.stitching());
-        assert_eq!(listed_best.map(|candidate| &candidate.stitching), complete, "seed {seed}");
+        assert_eq!(
+            listed_best.map(|candidate| &candidate.stitching),
+            complete,
+            "seed {seed}"
+        );
     }
 }
 
 #[test]
 fn the_list_has_the_verdicts_of_conditions_and_validators() {
     let mut instance = feasible(3, &Mix::small());
-    let kind = instance.container.kind(ContainerId(0)).expect("every node has a type").clone();
-    instance.validators =
-        vec![huddle_problem::model::Validator { kind: kind.clone(), edges: 0, rank: None, promote: false }];
+    let kind = instance
+        .container
+        .kind(ContainerId(0))
+        .expect("every node has a type")
+        .clone();
+    instance.validators = vec![huddle_problem::model::Validator {
+        kind: kind.clone(),
+        edges: 0,
+        rank: None,
+        promote: false,
+    }];
     for candidate in candidates(&instance).take(1_000) {
         let over = instance.container.nodes().any(|node| {
-            let stitched = candidate.stitching.stitches().any(|(_, holder)| holder == node);
+            let stitched = candidate
+                .stitching
+                .stitches()
+                .any(|(_, holder)| holder == node);
             instance.container.kind(node) == Some(&kind)
                 && (stitched || instance.container.incoming(node) > 0)
         });
         let is_valid = instance.is_valid(&candidate.stitching);
-        assert_eq!((candidate.is_valid, candidate.passes), (is_valid, is_valid && !over));
+        assert_eq!(
+            (candidate.is_valid, candidate.passes),
+            (is_valid, is_valid && !over)
+        );
     }
 }

@@ -40,7 +40,11 @@ enum Order {
 enum Pending {
     Start(ContainerId),
     Timer(ContainerId, Timer),
-    Message { from: ContainerId, to: ContainerId, message: CbbaMessage },
+    Message {
+        from: ContainerId,
+        to: ContainerId,
+        message: CbbaMessage,
+    },
 }
 
 impl Pending {
@@ -62,7 +66,11 @@ struct NodeWorld<'a> {
 impl World<CbbaMessage> for NodeWorld<'_> {
     fn send(&mut self, neighbour: usize, message: CbbaMessage) {
         let to = self.container.neighbours(self.node)[neighbour];
-        self.pending.push(Pending::Message { from: self.node, to, message });
+        self.pending.push(Pending::Message {
+            from: self.node,
+            to,
+            message,
+        });
     }
 
     fn wake_after(&mut self, _delay: Nanos, timer: Timer) {
@@ -81,13 +89,22 @@ fn run_by(
     source: &mut ChaCha8Rng,
 ) -> (Vec<CbbaAgent>, BTreeMap<(ContainerId, ContainerId), usize>) {
     let container = &instance.container;
-    let mut agents: Vec<CbbaAgent> = container.nodes().map(|node| strategy.agent(node, 0)).collect();
+    let mut agents: Vec<CbbaAgent> = container
+        .nodes()
+        .map(|node| strategy.agent(node, 0))
+        .collect();
     let mut pending: Vec<Pending> = match &bidding.start {
         Start::All(_) => container.nodes().map(Pending::Start).collect(),
-        Start::Nodes(_) => container.components().iter().map(|nodes| Pending::Start(nodes[0])).collect(),
+        Start::Nodes(_) => container
+            .components()
+            .iter()
+            .map(|nodes| Pending::Start(nodes[0]))
+            .collect(),
     };
     let mut carried = BTreeMap::new();
-    let speeds: Vec<u32> = (0..997).map(|_| source.random_range(0..1_000_000)).collect();
+    let speeds: Vec<u32> = (0..997)
+        .map(|_| source.random_range(0..1_000_000))
+        .collect();
     let speed = |pending: &Pending| match pending.link() {
         Some((from, to)) => speeds[(from.index() * 31 + to.index()) % speeds.len()],
         None => 500_000,
@@ -103,32 +120,54 @@ fn run_by(
             Order::Oldest => 0,
             Order::Starved(node) => {
                 let free = |one: &Pending| one.link().is_none_or(|(from, _)| from != node);
-                (any..pending.len()).chain(0..any).find(|position| free(&pending[*position])).unwrap_or(any)
+                (any..pending.len())
+                    .chain(0..any)
+                    .find(|position| free(&pending[*position]))
+                    .unwrap_or(any)
             }
-            Order::Speeds => {
-                (0..pending.len()).max_by_key(|position| speed(&pending[*position])).unwrap_or(any)
-            }
+            Order::Speeds => (0..pending.len())
+                .max_by_key(|position| speed(&pending[*position]))
+                .unwrap_or(any),
         };
         let (node, input) = match pending.remove(position) {
             Pending::Start(node) => (node, Input::Start),
             Pending::Timer(node, timer) => (node, Input::Timer(timer)),
             Pending::Message { from, to, message } => {
-                let neighbour = container.neighbours(to).binary_search(&from).expect("they are neighbours");
+                let neighbour = container
+                    .neighbours(to)
+                    .binary_search(&from)
+                    .expect("they are neighbours");
                 (to, Input::Message { neighbour, message })
             }
         };
         let (before, sent) = (agents[node.index()].beliefs().clone(), pending.len());
-        let mut world = NodeWorld { node, container, pending: &mut pending };
+        let mut world = NodeWorld {
+            node,
+            container,
+            pending: &mut pending,
+        };
         strategy.step(&mut agents[node.index()], input, 0, &mut world);
-        for (held, now) in before.all().iter().zip(agents[node.index()].beliefs().all()) {
-            let rises = held.is_none_or(|held| now.is_some_and(|now| now == held || now.beats(&held)));
-            assert!(rises, "{order:?}: {} falls from {held:?} to {now:?}", container.name(node));
+        for (held, now) in before
+            .all()
+            .iter()
+            .zip(agents[node.index()].beliefs().all())
+        {
+            let rises =
+                held.is_none_or(|held| now.is_some_and(|now| now == held || now.beats(&held)));
+            assert!(
+                rises,
+                "{order:?}: {} falls from {held:?} to {now:?}",
+                container.name(node)
+            );
         }
         for link in pending[sent..].iter().filter_map(Pending::link) {
             *carried.entry(link).or_default() += 1;
         }
     }
-    panic!("{} messages are pending after {MOST_DELIVERIES} deliveries", pending.len());
+    panic!(
+        "{} messages are pending after {MOST_DELIVERIES} deliveries",
+        pending.len()
+    );
 }
 
 /// The diameter of a part in hops.
@@ -157,7 +196,12 @@ fn judge(instance: &Instance, agents: &[CbbaAgent], case: &str) {
         let expected = greedy(instance, nodes);
         for node in nodes {
             let view = agents[node.index()].beliefs().winners().collect::<Vec<_>>();
-            assert_eq!(view, expected.entries(), "{case}, node {}", instance.container.name(*node));
+            assert_eq!(
+                view,
+                expected.entries(),
+                "{case}, node {}",
+                instance.container.name(*node)
+            );
         }
     }
 }
@@ -165,7 +209,11 @@ fn judge(instance: &Instance, agents: &[CbbaAgent], case: &str) {
 /// The number of bids that some nodes can make.
 fn bids(instance: &Instance, nodes: &[ContainerId]) -> usize {
     let of = |node: &ContainerId| {
-        instance.request.ids().filter(|request| instance.base_credits(*node, *request).is_ok()).count()
+        instance
+            .request
+            .ids()
+            .filter(|request| instance.base_credits(*node, *request).is_ok())
+            .count()
     };
     nodes.iter().map(of).sum()
 }
@@ -174,15 +222,23 @@ fn bids(instance: &Instance, nodes: &[ContainerId]) -> usize {
 /// are made, lost and given up all the time.
 fn contended(seed: u64) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 78);
-    let (nodes, requests) = (source.random_range(4..=9_u32), source.random_range(4..=12_u32));
-    let scores: Vec<String> = (0..requests).map(|request| format!("score{request}")).collect();
+    let (nodes, requests) = (
+        source.random_range(4..=9_u32),
+        source.random_range(4..=12_u32),
+    );
+    let scores: Vec<String> = (0..requests)
+        .map(|request| format!("score{request}"))
+        .collect();
     let name = |position: u32| format!("n{position}");
     let mut sketch = Sketch::default();
     for position in 0..nodes {
         let slots = Value::from(i64::from(source.random_range(1..=3_u32)));
         let mut attributes = vec![("slots", slots)];
         for score in &scores {
-            attributes.push((score.as_str(), Value::from(i64::from(source.random_range(0..20_u32)))));
+            attributes.push((
+                score.as_str(),
+                Value::from(i64::from(source.random_range(0..20_u32))),
+            ));
         }
         sketch = sketch.node(&name(position), "host", &attributes);
         // The trees are mostly long and thin.
@@ -195,28 +251,53 @@ fn contended(seed: u64) -> Instance {
         }
     }
     for score in &scores {
-        sketch = sketch.request(score, &["host"]).test(score, score, soft(Ordering::Gte, 0.0));
+        sketch = sketch
+            .request(score, &["host"])
+            .test(score, score, soft(Ordering::Gte, 0.0));
     }
-    sketch.capacity(Capacity::Attribute("slots".to_owned())).build()
+    sketch
+        .capacity(Capacity::Attribute("slots".to_owned()))
+        .build()
 }
 
 fn scarce() -> Mix {
-    Mix { nodes: 6..=16, requests: 3..=8, capacity: 1.0, missing: 0.0, edge_density: 0.1, ..plain() }
+    Mix {
+        nodes: 6..=16,
+        requests: 3..=8,
+        capacity: 1.0,
+        missing: 0.0,
+        edge_density: 0.1,
+        ..plain()
+    }
 }
 
 #[test]
 fn beliefs_only_rise_to_the_greedy_assignment_within_the_proven_number_of_messages_in_any_order() {
     let mut most = 0;
     for seed in 5_000_000..5_000_000 + from_environment("HUDDLE_INSTANCES", 600) {
-        let drawn = if seed % 4 == 0 { instances::random(seed, &scarce()) } else { contended(seed) };
+        let drawn = if seed % 4 == 0 {
+            instances::random(seed, &scarce())
+        } else {
+            contended(seed)
+        };
         let instance = Arc::new(drawn);
         let mut source = stream(seed, Purpose::Sampling, 77);
         let starved = ContainerId(source.random_range(0..instance.container.len() as u32));
-        let orders =
-            [Order::Any, Order::Newest, Order::Oldest, Order::Starved(starved), Order::Speeds, Order::Speeds];
+        let orders = [
+            Order::Any,
+            Order::Newest,
+            Order::Oldest,
+            Order::Starved(starved),
+            Order::Speeds,
+            Order::Speeds,
+        ];
         for (number, order) in orders.into_iter().enumerate() {
             let bidding = Bidding {
-                gossip_interval: if (seed + number as u64).is_multiple_of(3) { 0 } else { MILLISECOND },
+                gossip_interval: if (seed + number as u64).is_multiple_of(3) {
+                    0
+                } else {
+                    MILLISECOND
+                },
                 start: match seed % 4 {
                     0 => Start::Nodes(vec![ContainerId(0)]),
                     _ => Start::default(),
@@ -228,7 +309,10 @@ fn beliefs_only_rise_to_the_greedy_assignment_within_the_proven_number_of_messag
             let case = format!("seed {seed}, {order:?}");
             judge(&instance, &agents, &case);
             for ((from, to), messages) in carried {
-                let part = instance.container.component_of(from).expect("no node is lost");
+                let part = instance
+                    .container
+                    .component_of(from)
+                    .expect("no node is lost");
                 let part = &instance.container.components()[part];
                 let bound = bids(&instance, part) + 1;
                 assert!(
@@ -246,7 +330,11 @@ fn beliefs_only_rise_to_the_greedy_assignment_within_the_proven_number_of_messag
 fn runs_converge_within_the_proven_time() {
     let latency_most = 10 * MILLISECOND;
     for seed in 6_000_000..6_000_000 + from_environment("HUDDLE_INSTANCES", 150) {
-        let instance = if seed % 2 == 0 { instances::random(seed, &scarce()) } else { contended(seed) };
+        let instance = if seed % 2 == 0 {
+            instances::random(seed, &scarce())
+        } else {
+            contended(seed)
+        };
         for order in 0..20 {
             let plan = plan(&instance, order);
             let case = format!("seed {seed}, order {order}");
@@ -263,9 +351,14 @@ fn runs_converge_within_the_proven_time() {
                 begun.max(fallen) + greedy(&instance, nodes).stitched() as u64 * hops
             });
             let most = most.max().unwrap_or(0);
-            let at =
-                outcome.request().converged_at.unwrap_or_else(|| panic!("{case}: {:?}", outcome.verdict));
-            assert!(at <= most, "{case}: converged at {at} ns, at most {most} ns are allowed");
+            let at = outcome
+                .request()
+                .converged_at
+                .unwrap_or_else(|| panic!("{case}: {:?}", outcome.verdict));
+            assert!(
+                at <= most,
+                "{case}: converged at {at} ns, at most {most} ns are allowed"
+            );
         }
     }
 }

@@ -20,7 +20,11 @@ pub struct Rally {
 impl Rally {
     /// Balls that never rest.
     pub fn endless() -> Self {
-        Self { passes: u64::MAX, clumsy: None, missing: None }
+        Self {
+            passes: u64::MAX,
+            clumsy: None,
+            missing: None,
+        }
     }
 }
 
@@ -40,7 +44,13 @@ impl Strategy for Rally {
         Player { node, touched: 0 }
     }
 
-    fn step<W: World<u64>>(&self, player: &mut Player, input: Input<u64>, _now: Nanos, world: &mut W) {
+    fn step<W: World<u64>>(
+        &self,
+        player: &mut Player,
+        input: Input<u64>,
+        _now: Nanos,
+        world: &mut W,
+    ) {
         match input {
             Input::Start => {
                 world.note(EventKind::Started);
@@ -63,7 +73,11 @@ impl Strategy for Rally {
     fn snapshot(&self, _player: &Player) {}
 
     fn decide(&self, _snapshot: &()) -> Decision {
-        Decision { stitching: Stitching::empty(0), budget_exhausted: false, steps: 0 }
+        Decision {
+            stitching: Stitching::empty(0),
+            budget_exhausted: false,
+            steps: 0,
+        }
     }
 
     fn wire_bytes(&self, _message: &u64) -> u32 {
@@ -71,7 +85,12 @@ impl Strategy for Rally {
     }
 
     fn footprint(&self, _player: &Player) -> Footprint {
-        Footprint { bids: 0, capped: false, pruning_incomplete: false, bytes: size_of::<Player>() }
+        Footprint {
+            bids: 0,
+            capped: false,
+            pruning_incomplete: false,
+            bytes: size_of::<Player>(),
+        }
     }
 }
 

@@ -24,8 +24,10 @@ fn instance(composition: Composition) -> Instance {
 /// Whether stitching x and y to these nodes is valid; `-` leaves one out. The request node z, without a condition, goes to A.
 fn valid(composition: &Composition, x: &str, y: &str) -> bool {
     let instance = instance(composition.clone());
-    let stitches: Vec<(&str, &str)> =
-        [("x", x), ("y", y), ("z", "A")].into_iter().filter(|(_, node)| *node != "-").collect();
+    let stitches: Vec<(&str, &str)> = [("x", x), ("y", y), ("z", "A")]
+        .into_iter()
+        .filter(|(_, node)| *node != "-")
+        .collect();
     let stitching = stitching(&instance, &stitches);
     instance.is_valid(&stitching)
 }
@@ -46,7 +48,10 @@ fn diff_demands_different_nodes_for_all_that_are_stitched() {
     assert!(!valid(&diff, "A", "A"));
     assert!(valid(&diff, "A", "-"));
     assert!(valid(&diff, "-", "-"));
-    assert!(valid(&diff, "B", "C"), "the free request node may hold A as well");
+    assert!(
+        valid(&diff, "B", "C"),
+        "the free request node may hold A as well"
+    );
 }
 
 #[test]
@@ -68,7 +73,10 @@ fn nshare_demands_different_values_for_all_that_are_stitched() {
     assert!(!valid(&nshare, "A", "B"), "1 equals 1.0");
     assert!(!valid(&nshare, "A", "A"));
     assert!(!valid(&nshare, "A", "D"));
-    assert!(!valid(&nshare, "D", "-"), "the attribute is required even for one stitch");
+    assert!(
+        !valid(&nshare, "D", "-"),
+        "the attribute is required even for one stitch"
+    );
     assert!(valid(&nshare, "C", "-"));
 }
 
@@ -89,7 +97,10 @@ fn a_violation_names_its_condition_its_rule_and_its_request_nodes() {
     assert_eq!(violations[0].rule, "share group");
     assert_eq!(
         violations[0].nodes,
-        [instance.request.find("x").unwrap(), instance.request.find("y").unwrap()]
+        [
+            instance.request.find("x").unwrap(),
+            instance.request.find("y").unwrap()
+        ]
     );
     assert_eq!(violations[0].message, "their values of `group` differ");
 }
@@ -99,7 +110,11 @@ fn hosts(requests: &[&str], composition: Composition, enforce: Enforce) -> Insta
     let mut sketch = Sketch::default();
     for zone in ["a", "b", "c"] {
         for number in 1..=3 {
-            sketch = sketch.node(&format!("{zone}{number}"), "host", &[("zone", Value::text(zone))]);
+            sketch = sketch.node(
+                &format!("{zone}{number}"),
+                "host",
+                &[("zone", Value::text(zone))],
+            );
         }
     }
     sketch = sketch.node("d", "host", &[]);
@@ -116,11 +131,19 @@ fn hosts(requests: &[&str], composition: Composition, enforce: Enforce) -> Insta
 
 fn spread(attribute: Option<&str>, skew: u32, values: &[&str]) -> Composition {
     let values = values.iter().map(|value| Value::text(*value)).collect();
-    Composition::Spread { attribute: attribute.map(str::to_owned), skew, values, among: Places::default() }
+    Composition::Spread {
+        attribute: attribute.map(str::to_owned),
+        skew,
+        values,
+        among: Places::default(),
+    }
 }
 
 fn at_most(attribute: Option<&str>, count: u32) -> Composition {
-    Composition::AtMost { attribute: attribute.map(str::to_owned), count }
+    Composition::AtMost {
+        attribute: attribute.map(str::to_owned),
+        count,
+    }
 }
 
 /// The breaches with request nodes on these container nodes; `-` leaves one out.
@@ -128,17 +151,28 @@ fn breaches(composition: &Composition, nodes: &str) -> i64 {
     const NAMES: [&str; 7] = ["r1", "r2", "r3", "r4", "r5", "r6", "r7"];
     let nodes: Vec<&str> = nodes.split(' ').collect();
     let requests = &NAMES[..nodes.len()];
-    let stitches: Vec<(&str, &str)> =
-        requests.iter().copied().zip(nodes).filter(|(_, node)| *node != "-").collect();
+    let stitches: Vec<(&str, &str)> = requests
+        .iter()
+        .copied()
+        .zip(nodes)
+        .filter(|(_, node)| *node != "-")
+        .collect();
     let cost = |enforce| {
         let instance = hosts(requests, composition.clone(), enforce);
         let stitching = stitching(&instance, &stitches);
         let bids = Credits::from_micros(1_000_000 * stitches.len() as i64);
-        (instance.is_valid(&stitching), (bids - instance.welfare(&stitching)).micros())
+        (
+            instance.is_valid(&stitching),
+            (bids - instance.welfare(&stitching)).micros(),
+        )
     };
     let (is_valid, soft) = cost(Enforce::Soft(Credits::from_micros(1)));
     assert!(is_valid, "a soft condition rules nothing out");
-    assert_eq!(cost(Enforce::Hard), (soft == 0, 0), "{composition:?}: a hard one is broken by any breach");
+    assert_eq!(
+        cost(Enforce::Hard),
+        (soft == 0, 0),
+        "{composition:?}: a hard one is broken by any breach"
+    );
     soft
 }
 
@@ -146,9 +180,20 @@ fn breaches(composition: &Composition, nodes: &str) -> i64 {
 #[test]
 fn spread_counts_what_is_beyond_the_smallest_number_plus_skew() {
     let zones = spread(Some("zone"), 1, &["a", "b"]);
-    assert_eq!(breaches(&zones, "a1 a2 b1 b2"), 0, "the fourth pod goes to zone b");
-    assert_eq!(breaches(&zones, "a1 a2 b1 a3"), 1, "in zone a it would make 3 against 1");
-    assert_eq!(breaches(&spread(Some("zone"), 2, &["a", "b"]), "a1 a2 b1 a3"), 0);
+    assert_eq!(
+        breaches(&zones, "a1 a2 b1 b2"),
+        0,
+        "the fourth pod goes to zone b"
+    );
+    assert_eq!(
+        breaches(&zones, "a1 a2 b1 a3"),
+        1,
+        "in zone a it would make 3 against 1"
+    );
+    assert_eq!(
+        breaches(&spread(Some("zone"), 2, &["a", "b"]), "a1 a2 b1 a3"),
+        0
+    );
     let all = spread(Some("zone"), 1, &[]);
     assert_eq!(breaches(&all, "a1 b1 - -"), 0);
     assert_eq!(breaches(&all, "a1 b1 a2 b2"), 2, "zone c has none");
@@ -163,12 +208,20 @@ fn spread_counts_what_is_beyond_the_smallest_number_plus_skew() {
 fn a_zone_counts_only_if_a_request_node_may_be_there() {
     let requests = ["r1", "r2", "r3", "r4"];
     let mut instance = hosts(&requests, spread(Some("zone"), 1, &[]), Enforce::Hard);
-    let stitching = stitching(&instance, &[("r1", "a1"), ("r2", "b1"), ("r3", "a2"), ("r4", "b2")]);
+    let stitching = stitching(
+        &instance,
+        &[("r1", "a1"), ("r2", "b1"), ("r3", "a2"), ("r4", "b2")],
+    );
     assert!(!instance.is_valid(&stitching));
     for node in instance.request.ids() {
         let test = Test::NotIn(vec![Value::text("c")]);
         let attribute = "zone".to_owned();
-        let condition = AttributeCondition { node, attribute, test, enforce: Enforce::Hard };
+        let condition = AttributeCondition {
+            node,
+            attribute,
+            test,
+            enforce: Enforce::Hard,
+        };
         instance.conditions.push(Condition::Attribute(condition));
     }
     instance.find_places();
@@ -190,25 +243,41 @@ fn each_kind_of_breach_is_counted_as_the_format_says() {
         (share("zone"), "a1 a2 b1 c1 d", 3),
         (Composition::Same, "a1 - a1 a1", 0),
     ] {
-        let requests: Vec<&str> = ["r1", "r2", "r3", "r4", "r5"][..nodes.split(' ').count()].to_vec();
+        let requests: Vec<&str> =
+            ["r1", "r2", "r3", "r4", "r5"][..nodes.split(' ').count()].to_vec();
         let instance = hosts(&requests, composition, Enforce::Soft(Credits::ONE));
-        let stitches: Vec<(&str, &str)> =
-            requests.into_iter().zip(nodes.split(' ')).filter(|(_, node)| *node != "-").collect();
+        let stitches: Vec<(&str, &str)> = requests
+            .into_iter()
+            .zip(nodes.split(' '))
+            .filter(|(_, node)| *node != "-")
+            .collect();
         let welfare = instance.welfare(&stitching(&instance, &stitches));
-        assert_eq!(welfare.to_f64(), stitches.len() as f64 - f64::from(expected), "{nodes}");
+        assert_eq!(
+            welfare.to_f64(),
+            stitches.len() as f64 - f64::from(expected),
+            "{nodes}"
+        );
     }
 }
 
 #[test]
 fn a_latency_is_that_of_the_fastest_way_and_counts_in_both_directions() {
-    let sketch =
-        Sketch::default().node("A", "a", &[]).node("B", "a", &[]).node("C", "a", &[]).node("D", "a", &[]);
-    let sketch = sketch.path(&["A", "B", "C", "A"]).request("x", &["a"]).request("y", &["a"]);
+    let sketch = Sketch::default()
+        .node("A", "a", &[])
+        .node("B", "a", &[])
+        .node("C", "a", &[])
+        .node("D", "a", &[]);
+    let sketch = sketch
+        .path(&["A", "B", "C", "A"])
+        .request("x", &["a"])
+        .request("y", &["a"]);
     let mut instance = sketch.compose(Composition::Near(5), &["x", "y"]).build();
     let find = |name: &str| instance.container.find(name).unwrap();
     let (a, b, c) = (find("A"), find("B"), find("C"));
     let slow = instance.container.link(c, a);
-    instance.container.set_latencies(|link| if Some(link) == slow { 9 } else { 2 });
+    instance
+        .container
+        .set_latencies(|link| if Some(link) == slow { 9 } else { 2 });
     assert_eq!(
         [(a, b), (a, c), (c, a), (b, b)].map(|(from, to)| instance.container.latency(from, to)),
         [2, 4, 4, 0].map(Some)

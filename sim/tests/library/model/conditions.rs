@@ -10,7 +10,12 @@ use crate::support::sketch::{Enforced, hard, soft};
 
 fn condition(test: impl Into<Enforced>) -> AttributeCondition {
     let Enforced(test, enforce) = test.into();
-    AttributeCondition { node: RequestId(0), attribute: "attribute".to_owned(), test, enforce }
+    AttributeCondition {
+        node: RequestId(0),
+        attribute: "attribute".to_owned(),
+        test,
+        enforce,
+    }
 }
 
 fn admits(test: impl Into<Enforced>, value: impl Into<Value>) -> bool {
@@ -22,9 +27,14 @@ fn pattern(pattern: &str) -> Test {
 }
 
 fn every_hard_test_but_neq() -> Vec<Test> {
-    let comparisons =
-        [Ordering::Lt, Ordering::Lte, Ordering::Gt, Ordering::Gte].map(|ordering| hard(ordering, 0.0));
-    let others = [Test::Eq(Value::Integer(1)), pattern(""), Test::In(vec![Value::Integer(1)]), Test::Exists];
+    let comparisons = [Ordering::Lt, Ordering::Lte, Ordering::Gt, Ordering::Gte]
+        .map(|ordering| hard(ordering, 0.0));
+    let others = [
+        Test::Eq(Value::Integer(1)),
+        pattern(""),
+        Test::In(vec![Value::Integer(1)]),
+        Test::Exists,
+    ];
     comparisons.into_iter().chain(others).collect()
 }
 
@@ -57,13 +67,26 @@ fn whole_numbers_equal_their_floating_point_form_and_have_the_same_hash() {
         assert_eq!(hash(&whole), hash(&float));
     }
     assert_ne!(Value::from(1), Value::from(1.5));
-    assert_ne!(Value::from(i64::MAX), Value::from(i64::MAX as f64), "2^63 - 1 is not 2^63");
-    assert_ne!(Value::from(9_007_199_254_740_993), Value::from(9_007_199_254_740_992.0));
+    assert_ne!(
+        Value::from(i64::MAX),
+        Value::from(i64::MAX as f64),
+        "2^63 - 1 is not 2^63"
+    );
+    assert_ne!(
+        Value::from(9_007_199_254_740_993),
+        Value::from(9_007_199_254_740_992.0)
+    );
 }
 
 #[test]
 fn values_of_different_kinds_never_equal_each_other() {
-    let values = [Value::from(1), Value::from("1"), Value::from(true), Value::from("true"), Value::from(1.5)];
+    let values = [
+        Value::from(1),
+        Value::from("1"),
+        Value::from(true),
+        Value::from("true"),
+        Value::from(1.5),
+    ];
     for (position, left) in values.iter().enumerate() {
         for (other, right) in values.iter().enumerate() {
             assert_eq!(left == right, position == other, "{left:?} {right:?}");
@@ -94,8 +117,16 @@ fn lt_and_gt_are_strict_and_lte_and_gte_are_not() {
         (Ordering::Gte, [false, true, true]),
     ];
     for (ordering, outcomes) in expected {
-        assert_eq!([1, 2, 3].map(|value: i64| admits(hard(ordering, 2.0), value)), outcomes, "{ordering:?}");
-        assert_eq!([1.0, 2.0, 3.0].map(|value| admits(hard(ordering, 2.0), value)), outcomes, "{ordering:?}");
+        assert_eq!(
+            [1, 2, 3].map(|value: i64| admits(hard(ordering, 2.0), value)),
+            outcomes,
+            "{ordering:?}"
+        );
+        assert_eq!(
+            [1.0, 2.0, 3.0].map(|value| admits(hard(ordering, 2.0), value)),
+            outcomes,
+            "{ordering:?}"
+        );
     }
 }
 
@@ -119,9 +150,12 @@ fn regex_matches_anywhere_in_a_string_and_nothing_but_strings() {
 
 #[test]
 fn a_soft_comparison_rules_out_no_node_and_adds_its_term_even_if_negative() {
-    for (ordering, value, term) in
-        [(Ordering::Gt, 5, 3.0), (Ordering::Gte, 1, -1.0), (Ordering::Lt, 5, -3.0), (Ordering::Lte, 1, 1.0)]
-    {
+    for (ordering, value, term) in [
+        (Ordering::Gt, 5, 3.0),
+        (Ordering::Gte, 1, -1.0),
+        (Ordering::Lt, 5, -3.0),
+        (Ordering::Lte, 1, 1.0),
+    ] {
         let condition = condition(soft(ordering, 2.0));
         let value = Value::from(value);
         assert!(condition.admits(Some(&value)));
@@ -136,9 +170,12 @@ fn a_term_is_zero_without_a_number_and_for_all_other_tests() {
     assert_eq!(comparison.term(None), 0.0);
     assert_eq!(comparison.term(Some(&Value::from("7"))), 0.0);
     assert_eq!(comparison.term(Some(&Value::from(true))), 0.0);
-    for test in
-        [Test::Eq(Value::from(7)), Test::Neq(Value::from(1)), Test::In(vec![Value::from(7)]), Test::Exists]
-    {
+    for test in [
+        Test::Eq(Value::from(7)),
+        Test::Neq(Value::from(1)),
+        Test::In(vec![Value::from(7)]),
+        Test::Exists,
+    ] {
         assert_eq!(condition(test).term(Some(&Value::from(7))), 0.0);
     }
 }

@@ -6,9 +6,17 @@ use crate::support::sketch::Sketch;
 
 /// Two parts: A and B with two edges, an arrow from B to A and a self-loop at A; and an arrow from D to C.
 fn container() -> Container {
-    let sketch =
-        Sketch::default().node("A", "a", &[]).node("C", "a", &[]).node("B", "a", &[]).node("D", "a", &[]);
-    sketch.path(&["A", "B", "A", "A"]).arrow("B", "A").arrow("D", "C").build().container
+    let sketch = Sketch::default()
+        .node("A", "a", &[])
+        .node("C", "a", &[])
+        .node("B", "a", &[])
+        .node("D", "a", &[]);
+    sketch
+        .path(&["A", "B", "A", "A"])
+        .arrow("B", "A")
+        .arrow("D", "C")
+        .build()
+        .container
 }
 
 #[test]
@@ -16,7 +24,11 @@ fn gossip_links_connect_different_nodes_once_and_in_both_directions() {
     let container = container();
     let neighbours = |name| {
         let node = container.find(name).unwrap();
-        container.neighbours(node).iter().map(|node| container.name(*node)).collect::<Vec<_>>()
+        container
+            .neighbours(node)
+            .iter()
+            .map(|node| container.name(*node))
+            .collect::<Vec<_>>()
     };
     assert_eq!(neighbours("A"), ["B"]);
     assert_eq!(neighbours("B"), ["A"]);
@@ -43,7 +55,10 @@ fn parts_are_ordered_by_their_lowest_node_and_list_their_nodes_in_order() {
     let container = container();
     assert_eq!(
         container.components(),
-        [vec![ContainerId(0), ContainerId(2)], vec![ContainerId(1), ContainerId(3)]]
+        [
+            vec![ContainerId(0), ContainerId(2)],
+            vec![ContainerId(1), ContainerId(3)]
+        ]
     );
     assert_eq!(container.component_of(ContainerId(3)), Some(1));
 }
@@ -52,7 +67,11 @@ fn parts_are_ordered_by_their_lowest_node_and_list_their_nodes_in_order() {
 fn incoming_counts_arrows_at_a_node_undirected_edges_and_each_self_loop_once() {
     let container = container();
     let incoming = |name| container.incoming(container.find(name).unwrap());
-    assert_eq!(incoming("A"), 4, "two edges with B, the loop, the arrow from B");
+    assert_eq!(
+        incoming("A"),
+        4,
+        "two edges with B, the loop, the arrow from B"
+    );
     assert_eq!(incoming("B"), 2, "an outgoing edge does not count");
     assert_eq!(incoming("C"), 1);
     assert_eq!(incoming("D"), 0);
@@ -84,7 +103,9 @@ fn an_attribute_is_missing_on_all_nodes_that_were_not_given_it() {
 #[test]
 fn shortcuts_are_links_and_change_neither_edges_nor_parts_nor_incoming_counts() {
     let names = ["A", "B", "C", "D"];
-    let sketch = names.iter().fold(Sketch::default(), |sketch, name| sketch.node(name, "a", &[]));
+    let sketch = names.iter().fold(Sketch::default(), |sketch, name| {
+        sketch.node(name, "a", &[])
+    });
     let bare = sketch.path(&names).build().container;
     let id = |name| bare.find(name).unwrap();
     let (a, b, d) = (id("A"), id("B"), id("D"));
@@ -96,12 +117,18 @@ fn shortcuts_are_links_and_change_neither_edges_nor_parts_nor_incoming_counts() 
     for node in container.nodes() {
         for link in container.links(node) {
             assert_eq!(container.target(container.reverse(link)), node);
-            let ends = (node.min(container.target(link)), node.max(container.target(link)));
+            let ends = (
+                node.min(container.target(link)),
+                node.max(container.target(link)),
+            );
             assert_eq!(container.is_shortcut(link), ends == (a, d));
         }
         assert_eq!(container.incoming(node), bare.incoming(node));
     }
-    assert_eq!((container.edges(), container.components()), (bare.edges(), bare.components()));
+    assert_eq!(
+        (container.edges(), container.components()),
+        (bare.edges(), bare.components())
+    );
     let more = container.with_shortcuts([(b, d)]);
     assert_eq!(more.shortcuts().collect::<Vec<_>>(), [(a, d), (b, d)]);
 }

@@ -9,7 +9,9 @@ fn base_of(sketch: Sketch) -> Result<Credits, NoBid> {
 }
 
 fn ranked(rank: impl Into<Value>) -> Sketch {
-    Sketch::default().node("A", "a", &[("rank", rank.into())]).request("x", &["a"])
+    Sketch::default()
+        .node("A", "a", &[("rank", rank.into())])
+        .request("x", &["a"])
 }
 
 fn credits(number: f64) -> Credits {
@@ -26,23 +28,37 @@ fn credits_round_to_the_nearest_millionth() {
 
 #[test]
 fn credits_must_be_finite_and_within_the_limit() {
-    for number in [f64::NAN, f64::INFINITY, f64::NEG_INFINITY, 1.1e9, -1.1e9, f64::MAX] {
+    for number in [
+        f64::NAN,
+        f64::INFINITY,
+        f64::NEG_INFINITY,
+        1.1e9,
+        -1.1e9,
+        f64::MAX,
+    ] {
         assert_eq!(Credits::from_f64(number), None, "{number}");
     }
     assert_eq!(Credits::from_f64(1e9), Some(Credits::LIMIT));
-    assert_eq!(Credits::from_f64(-1e9), Some(Credits::ZERO - Credits::LIMIT));
+    assert_eq!(
+        Credits::from_f64(-1e9),
+        Some(Credits::ZERO - Credits::LIMIT)
+    );
 }
 
 #[test]
 fn sums_beyond_64_bits_stay_at_the_limit() {
     let total: Credits = std::iter::repeat_n(Credits::LIMIT, 10_000).sum();
     assert_eq!(total.micros(), i64::MAX);
-    assert_eq!((Credits::from_micros(i64::MIN) - Credits::ONE).micros(), i64::MIN);
+    assert_eq!(
+        (Credits::from_micros(i64::MIN) - Credits::ONE).micros(),
+        i64::MIN
+    );
 }
 
 #[test]
 fn credits_are_displayed_without_trailing_zeros() {
-    let displayed = [0.0, 3.0, 2.5, -0.25, 0.000_001, -1000.1].map(|number| credits(number).to_string());
+    let displayed =
+        [0.0, 3.0, 2.5, -0.25, 0.000_001, -1000.1].map(|number| credits(number).to_string());
     assert_eq!(displayed, ["0", "3", "2.5", "-0.25", "0.000001", "-1000.1"]);
 }
 
@@ -58,43 +74,71 @@ fn a_bid_is_1_plus_the_term_of_each_comparison() {
 
 #[test]
 fn conditions_on_another_request_node_do_not_count() {
-    let sketch = ranked(5).request("y", &["a"]).test("y", "rank", hard(Ordering::Gt, 9.0));
+    let sketch = ranked(5)
+        .request("y", &["a"])
+        .test("y", "rank", hard(Ordering::Gt, 9.0));
     assert_eq!(base_of(sketch), Ok(Credits::ONE));
 }
 
 #[test]
 fn a_negative_bid_is_a_bid() {
-    assert_eq!(base_of(ranked(1).test("x", "rank", soft(Ordering::Gt, 3.0))), Ok(credits(-1.0)));
+    assert_eq!(
+        base_of(ranked(1).test("x", "rank", soft(Ordering::Gt, 3.0))),
+        Ok(credits(-1.0))
+    );
 }
 
 #[test]
 fn there_is_no_bid_without_a_fitting_type_or_with_a_failed_hard_condition() {
-    let other = Sketch::default().node("A", "b", &[]).request("x", &["a", "c"]);
+    let other = Sketch::default()
+        .node("A", "b", &[])
+        .request("x", &["a", "c"]);
     assert_eq!(base_of(other), Err(NoBid::Type));
-    let failed = ranked(3).test("x", "rank", Test::Exists).test("x", "rank", hard(Ordering::Gt, 3.0));
+    let failed =
+        ranked(3)
+            .test("x", "rank", Test::Exists)
+            .test("x", "rank", hard(Ordering::Gt, 3.0));
     assert_eq!(base_of(failed), Err(NoBid::Condition(1)));
 }
 
 #[test]
 fn a_credits_expression_replaces_the_base_and_may_use_it() {
     let sketch = || ranked(4).test("x", "rank", soft(Ordering::Gt, 2.0));
-    assert_eq!(base_of(sketch().credits("base + 0.1 * rank")), Ok(credits(3.4)));
+    assert_eq!(
+        base_of(sketch().credits("base + 0.1 * rank")),
+        Ok(credits(3.4))
+    );
     assert_eq!(base_of(sketch().credits("10")), Ok(credits(10.0)));
 }
 
 #[test]
 fn a_missing_attribute_in_the_expression_and_a_division_by_zero_are_different_reasons_for_no_bid() {
-    assert_eq!(base_of(ranked(4).credits("base + cpu")), Err(NoBid::MissingInExpression));
-    assert_eq!(base_of(ranked("4").credits("base + rank")), Err(NoBid::MissingInExpression));
-    assert_eq!(base_of(ranked(4).credits("base + or(cpu, 2)")), Ok(credits(3.0)));
+    assert_eq!(
+        base_of(ranked(4).credits("base + cpu")),
+        Err(NoBid::MissingInExpression)
+    );
+    assert_eq!(
+        base_of(ranked("4").credits("base + rank")),
+        Err(NoBid::MissingInExpression)
+    );
+    assert_eq!(
+        base_of(ranked(4).credits("base + or(cpu, 2)")),
+        Ok(credits(3.0))
+    );
     for expression in ["1 / (rank - 4)", "0 / (rank - 4)", "1e9 * rank", "ln(0)"] {
-        assert_eq!(base_of(ranked(4).credits(expression)), Err(NoBid::OutOfRange), "{expression}");
+        assert_eq!(
+            base_of(ranked(4).credits(expression)),
+            Err(NoBid::OutOfRange),
+            "{expression}"
+        );
     }
 }
 
 #[test]
 fn a_failed_condition_is_reported_before_the_expression() {
-    let sketch = ranked(4).test("x", "rank", hard(Ordering::Lt, 4.0)).credits("base + cpu");
+    let sketch = ranked(4)
+        .test("x", "rank", hard(Ordering::Lt, 4.0))
+        .credits("base + cpu");
     assert_eq!(base_of(sketch), Err(NoBid::Condition(0)));
 }
 
@@ -117,7 +161,11 @@ fn welfare_is_the_sum_of_the_base_credits_of_all_stitches() {
     assert_eq!(welfare(&[]), Credits::ZERO);
     assert_eq!(welfare(&[("x", "A")]), credits(2.0));
     assert_eq!(welfare(&[("x", "B"), ("y", "B")]), credits(3.25 + 2.25));
-    assert_eq!(welfare(&[("x", "A"), ("y", "A")]), credits(2.0), "a stitch without a bid adds nothing");
+    assert_eq!(
+        welfare(&[("x", "A"), ("y", "A")]),
+        credits(2.0),
+        "a stitch without a bid adds nothing"
+    );
 }
 
 #[test]
@@ -125,7 +173,10 @@ fn a_stitch_without_a_bid_violates_the_condition_that_ruled_it_out() {
     let instance = two_nodes();
     let violations = instance.violations(&stitching(&instance, &[("x", "A"), ("y", "A")]));
     assert_eq!(violations.len(), 1);
-    assert_eq!((violations[0].condition, violations[0].nodes.as_slice()), (Some(1), &[RequestId(1)][..]));
+    assert_eq!(
+        (violations[0].condition, violations[0].nodes.as_slice()),
+        (Some(1), &[RequestId(1)][..])
+    );
 }
 
 #[test]
@@ -143,11 +194,27 @@ fn rank_prefers_more_stitched_then_more_welfare_then_lower_positions() {
 
 #[test]
 fn bids_out_of_range_are_counted_like_single_bids() {
-    let ranks = [0.0, 3.0, -5e8, 5e8, 1e9 - 1.0, 1e9, -1e9, 1.1e9, 1e23, 1e308, -1e308, i64::MAX as f64];
+    let ranks = [
+        0.0,
+        3.0,
+        -5e8,
+        5e8,
+        1e9 - 1.0,
+        1e9,
+        -1e9,
+        1.1e9,
+        1e23,
+        1e308,
+        -1e308,
+        i64::MAX as f64,
+    ];
     let (mut most, mut found) = (0, 0);
     for threshold in [0.0, 2.0, -5e8, 6e8, 1e9, -1e308] {
         for expression in [None, Some("base"), Some("1 / rank"), Some("base * base")] {
-            let mut sketch = Sketch::default().request("x", &["a"]).request("y", &["a"]).request("z", &["b"]);
+            let mut sketch = Sketch::default()
+                .request("x", &["a"])
+                .request("y", &["a"])
+                .request("z", &["b"]);
             for (position, rank) in ranks.into_iter().enumerate() {
                 let kind = ["a", "b"][position % 2];
                 sketch = sketch.node(&format!("n{position}"), kind, &[("rank", rank.into())]);
@@ -161,15 +228,22 @@ fn bids_out_of_range_are_counted_like_single_bids() {
             assert_eq!(instance.out_of_range(0), []);
             for looked_at in [5, 12, 99] {
                 let told = instance.out_of_range(looked_at).into_iter();
-                let told: Vec<_> = told.map(|out| (out.request, out.nodes, out.first)).collect();
+                let told: Vec<_> = told
+                    .map(|out| (out.request, out.nodes, out.first))
+                    .collect();
                 let by_itself = instance.request.ids().filter_map(|request| {
-                    let is_out =
-                        |node: &ContainerId| instance.base_credits(*node, request) == Err(NoBid::OutOfRange);
+                    let is_out = |node: &ContainerId| {
+                        instance.base_credits(*node, request) == Err(NoBid::OutOfRange)
+                    };
                     let nodes = instance.container.nodes().take(looked_at).filter(is_out);
                     let nodes: Vec<ContainerId> = nodes.collect();
                     Some((request, nodes.len(), *nodes.first()?))
                 });
-                assert_eq!(told, by_itself.collect::<Vec<_>>(), "{threshold}, {expression:?}, {looked_at}");
+                assert_eq!(
+                    told,
+                    by_itself.collect::<Vec<_>>(),
+                    "{threshold}, {expression:?}, {looked_at}"
+                );
                 found += told.len();
                 most += instance.request.len();
             }

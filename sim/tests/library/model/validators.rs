@@ -20,7 +20,12 @@ fn instance(validator: Validator) -> Instance {
 }
 
 fn limit(edges: u32, rank: Option<f64>, promote: bool) -> Validator {
-    Validator { kind: Value::from("b"), edges, rank, promote }
+    Validator {
+        kind: Value::from("b"),
+        edges,
+        rank,
+        promote,
+    }
 }
 
 fn broken_by(validator: Validator, stitches: &[(&str, &str)]) -> Option<String> {
@@ -30,11 +35,20 @@ fn broken_by(validator: Validator, stitches: &[(&str, &str)]) -> Option<String> 
 
 #[test]
 fn max_incoming_edges_counts_stitches_arrows_and_undirected_edges() {
-    assert_eq!(broken_by(limit(4, None, false), &[("x", "B"), ("y", "B")]), None);
+    assert_eq!(
+        broken_by(limit(4, None, false), &[("x", "B"), ("y", "B")]),
+        None
+    );
     let message = broken_by(limit(3, None, false), &[("x", "B"), ("y", "B")]).unwrap();
-    assert_eq!(message, "node B has 4 incoming edges, at most 3 are allowed");
+    assert_eq!(
+        message,
+        "node B has 4 incoming edges, at most 3 are allowed"
+    );
     assert_eq!(broken_by(limit(3, None, false), &[("x", "B")]), None);
-    assert!(broken_by(limit(1, None, false), &[]).is_some(), "the graph alone may be over the limit");
+    assert!(
+        broken_by(limit(1, None, false), &[]).is_some(),
+        "the graph alone may be over the limit"
+    );
 }
 
 #[test]
@@ -54,18 +68,35 @@ fn max_incoming_rank_limits_only_nodes_of_at_least_that_rank() {
 #[test]
 fn max_incoming_rank_ignores_nodes_without_a_numeric_rank() {
     for attributes in [&[][..], &[("rank", Value::from("9"))][..]] {
-        let instance = Sketch::default().node("B", "b", attributes).request("x", &["b"]).build();
+        let instance = Sketch::default()
+            .node("B", "b", attributes)
+            .request("x", &["b"])
+            .build();
         let stitching = stitching(&instance, &[("x", "B")]);
-        assert_eq!(limit(0, Some(1.0), false).broken_by(&stitching, &instance.container), None);
+        assert_eq!(
+            limit(0, Some(1.0), false).broken_by(&stitching, &instance.container),
+            None
+        );
     }
 }
 
 #[test]
 fn a_self_loop_counts_once() {
-    let instance = Sketch::default().node("B", "b", &[]).path(&["B", "B"]).request("x", &["b"]).build();
+    let instance = Sketch::default()
+        .node("B", "b", &[])
+        .path(&["B", "B"])
+        .request("x", &["b"])
+        .build();
     let stitching = stitching(&instance, &[("x", "B")]);
-    assert_eq!(limit(2, None, false).broken_by(&stitching, &instance.container), None);
-    assert!(limit(1, None, false).broken_by(&stitching, &instance.container).is_some());
+    assert_eq!(
+        limit(2, None, false).broken_by(&stitching, &instance.container),
+        None
+    );
+    assert!(
+        limit(1, None, false)
+            .broken_by(&stitching, &instance.container)
+            .is_some()
+    );
 }
 
 #[test]
@@ -83,7 +114,10 @@ fn a_promoted_validator_limits_the_stitches_of_a_node() {
     assert_eq!(violations[0].rule, "promoted validator");
 
     let none = instance(limit(2, None, true));
-    let (x, b) = (none.request.find("x").unwrap(), none.container.find("B").unwrap());
+    let (x, b) = (
+        none.request.find("x").unwrap(),
+        none.container.find("B").unwrap(),
+    );
     assert_eq!(none.base_credits(b, x), Err(NoBid::NoRoom));
     assert!(!none.is_valid(&stitching(&none, &[("x", "B")])));
 }
@@ -93,6 +127,9 @@ fn the_lowest_limit_of_several_promoted_validators_applies() {
     let mut instance = instance(limit(9, None, true));
     instance.validators.push(limit(3, Some(1.0), true));
     instance.validators.push(limit(0, None, false));
-    assert_eq!(instance.slots(instance.container.find("B").unwrap()), Some(1));
+    assert_eq!(
+        instance.slots(instance.container.find("B").unwrap()),
+        Some(1)
+    );
     assert_eq!(instance.slots(instance.container.find("A").unwrap()), None);
 }

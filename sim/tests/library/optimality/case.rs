@@ -52,9 +52,13 @@ impl Case {
     pub fn from_environment() -> Option<Self> {
         let text = std::env::var(CASE).ok()?;
         let (size, seed) = text.split_once(' ')?;
-        let size =
-            [Size::Scarce, Size::Medium, Size::Large].into_iter().find(|known| known.name() == size)?;
-        Some(Self { size, seed: seed.parse().ok()? })
+        let size = [Size::Scarce, Size::Medium, Size::Large]
+            .into_iter()
+            .find(|known| known.name() == size)?;
+        Some(Self {
+            size,
+            seed: seed.parse().ok()?,
+        })
     }
 
     fn name(self) -> String {
@@ -66,11 +70,22 @@ impl Case {
         let drawn = |index: u64, below: u64| draw(self.seed, Purpose::Sampling, index, 99) % below;
         let mixed = |mix: Mix| match drawn(0, 2) {
             0 => mix,
-            _ => Mix { disconnected: 0.3, capacity: 0.3, promoted: 0.3, expression: 0.3, ..mix },
+            _ => Mix {
+                disconnected: 0.3,
+                capacity: 0.3,
+                promoted: 0.3,
+                expression: 0.3,
+                ..mix
+            },
         };
         match self.size {
             Size::Scarce => {
-                let mix = Mix { requests: 2..=5, compositions: 1..=4, demands: 1.0, ..Mix::small() };
+                let mix = Mix {
+                    requests: 2..=5,
+                    compositions: 1..=4,
+                    demands: 1.0,
+                    ..Mix::small()
+                };
                 instances::random(self.seed, &mixed(mix))
             }
             Size::Medium => instances::random(self.seed, &mixed(Mix::medium())),
@@ -84,16 +99,25 @@ impl Case {
     }
 
     /// Solves the instance, runs a strategy and compares both. `proved` is called with the proof before the run starts.
-    pub fn judge(self, strategy: &str, exact_limit: Duration, proved: impl FnOnce(&Judgement)) -> Judgement {
+    pub fn judge(
+        self,
+        strategy: &str,
+        exact_limit: Duration,
+        proved: impl FnOnce(&Judgement),
+    ) -> Judgement {
         let mut plan = Plan::new("random", self.instance());
         plan.bidding.strategy = strategy.to_owned();
-        plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND));
+        plan.network.latency =
+            Latency::Drawn(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND));
         let instance = &plan.instance;
         let started = Instant::now();
         let solved = exact::solve(instance, Limits::time(exact_limit));
         let mut judgement = Judgement {
             about: describe(instance),
-            proven: solved.components.iter().all(|part| matches!(part.status, Status::Optimal { .. })),
+            proven: solved
+                .components
+                .iter()
+                .all(|part| matches!(part.status, Status::Optimal { .. })),
             gap: gap(&solved),
             exact_ms: started.elapsed().as_millis() as u64,
             ..Judgement::unfinished(self.name())
@@ -105,8 +129,13 @@ impl Case {
             .expect("the run is possible");
         judgement.run_ms = started.elapsed().as_millis() as u64;
         judgement.ended = true;
-        judgement.agreed = outcome.verdict == Verdict::Converged && outcome.request().agreement == 1.0;
-        judgement.valid = outcome.request().components.iter().all(|part| instance.is_valid(&part.stitching));
+        judgement.agreed =
+            outcome.verdict == Verdict::Converged && outcome.request().agreement == 1.0;
+        judgement.valid = outcome
+            .request()
+            .components
+            .iter()
+            .all(|part| instance.is_valid(&part.stitching));
         judgement.complete = outcome.stitching().is_complete();
         judgement.optimal = compare(&outcome, &solved, |run, exact| run == exact);
         judgement.beyond = !compare(&outcome, &solved, |run, exact| run <= exact);
@@ -117,15 +146,25 @@ impl Case {
 
     /// Judges the case in a separate process, which is killed after the time of both limits.
     pub fn judge_apart(self, limit: Duration, exact_limit: Duration) -> Judgement {
-        let mut process = Command::new(std::env::current_exe().expect("the test knows its own file"))
-            .args(["--ignored", "--exact", "optimality::one_case_apart", "--nocapture"])
-            .env(CASE, self.name())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("the system starts a process");
+        let mut process =
+            Command::new(std::env::current_exe().expect("the test knows its own file"))
+                .args([
+                    "--ignored",
+                    "--exact",
+                    "optimality::one_case_apart",
+                    "--nocapture",
+                ])
+                .env(CASE, self.name())
+                .stdout(Stdio::piped())
+                .stderr(Stdio::null())
+                .spawn()
+                .expect("the system starts a process");
         let end = Instant::now() + limit + exact_limit;
-        while process.try_wait().expect("the process can be watched").is_none() {
+        while process
+            .try_wait()
+            .expect("the process can be watched")
+            .is_none()
+        {
             if Instant::now() >= end {
                 process.kill().expect("the process can be ended");
                 break;
@@ -136,7 +175,9 @@ impl Case {
         assert!(in_time || Instant::now() >= end, "{} crashed", self.name());
         let mut text = String::new();
         let mut output = process.stdout.take().expect("it was piped");
-        output.read_to_string(&mut text).expect("the process prints text");
+        output
+            .read_to_string(&mut text)
+            .expect("the process prints text");
         // The last line is about the whole case or, if that took too long, about the proof alone.
         text.lines()
             .rev()
@@ -146,28 +187,47 @@ impl Case {
 }
 
 /// Whether a comparison of (request nodes stitched, welfare) holds in every part.
-fn compare(outcome: &Outcome, solved: &Solved, holds: impl Fn((usize, i64), (usize, i64)) -> bool) -> bool {
-    outcome.request().components.iter().zip(&solved.components).all(|(run, exact)| {
-        holds(
-            (run.stitching.stitched(), run.welfare.micros()),
-            (exact.stitching.stitched(), exact.welfare.micros()),
-        )
-    })
+fn compare(
+    outcome: &Outcome,
+    solved: &Solved,
+    holds: impl Fn((usize, i64), (usize, i64)) -> bool,
+) -> bool {
+    outcome
+        .request()
+        .components
+        .iter()
+        .zip(&solved.components)
+        .all(|(run, exact)| {
+            holds(
+                (run.stitching.stitched(), run.welfare.micros()),
+                (exact.stitching.stitched(), exact.welfare.micros()),
+            )
+        })
 }
 
 /// Whether every part ends in its lowest optimum where that is proven.
 fn is_lowest(outcome: &Outcome, solved: &Solved) -> bool {
-    outcome.request().components.iter().zip(&solved.components).all(|(run, exact)| {
-        exact.status != Status::Optimal { lowest: true } || run.stitching == exact.stitching
-    })
+    outcome
+        .request()
+        .components
+        .iter()
+        .zip(&solved.components)
+        .all(|(run, exact)| {
+            exact.status != Status::Optimal { lowest: true } || run.stitching == exact.stitching
+        })
 }
 
 /// How far the bound is from the best stitching found in parts without a proof: in request nodes or, if these are
 /// equal, in welfare.
 fn gap(solved: &Solved) -> String {
     let gaps = solved.components.iter().filter_map(|part| {
-        let Status::Bounded(bound) = part.status else { return None };
-        Some((bound.stitched - part.stitching.stitched(), bound.welfare.micros() - part.welfare.micros()))
+        let Status::Bounded(bound) = part.status else {
+            return None;
+        };
+        Some((
+            bound.stitched - part.stitching.stitched(),
+            bound.welfare.micros() - part.welfare.micros(),
+        ))
     });
     gaps.max().map_or_else(String::new, |gap| match gap {
         (0, micros) => format!("at most {:.6} welfare from the bound", micros as f64 / 1e6),
@@ -177,13 +237,28 @@ fn gap(solved: &Solved) -> String {
 
 /// The size and the compositions of an instance.
 fn describe(instance: &Instance) -> String {
-    let conditions = instance.composition_conditions().map(|(_, condition)| condition);
+    let conditions = instance
+        .composition_conditions()
+        .map(|(_, condition)| condition);
     let compositions: Vec<String> = conditions
-        .map(|condition| format!("{} over {}", condition.composition.key(), condition.nodes.len()))
+        .map(|condition| {
+            format!(
+                "{} over {}",
+                condition.composition.key(),
+                condition.nodes.len()
+            )
+        })
         .collect();
     let (nodes, requests) = (instance.container.len(), instance.request.len());
-    let limited = if instance.has_room_limits() { ", limited room" } else { "" };
-    format!("{nodes} nodes, {requests} request nodes, {}{limited}", compositions.join(", "))
+    let limited = if instance.has_room_limits() {
+        ", limited room"
+    } else {
+        ""
+    };
+    format!(
+        "{nodes} nodes, {requests} request nodes, {}{limited}",
+        compositions.join(", ")
+    )
 }
 
 /// The limits that may have kept the run from the optimum, according to its outcome.
@@ -210,10 +285,23 @@ fn topology(kind: u64, nodes: u32) -> Topology {
         0 => Topology::Ring { nodes },
         1 => Topology::Path { nodes },
         2 => Topology::Star { nodes },
-        3 => Topology::Grid { rows: side, columns: side },
-        4 => Topology::ErdosRenyi { nodes, probability: 4.0 / f64::from(nodes) },
+        3 => Topology::Grid {
+            rows: side,
+            columns: side,
+        },
+        4 => Topology::ErdosRenyi {
+            nodes,
+            probability: 4.0 / f64::from(nodes),
+        },
         5 => Topology::BarabasiAlbert { nodes, m: 2 },
-        6 => Topology::WattsStrogatz { nodes, k: 4, rewire: 0.1 },
-        _ => Topology::RandomGeometric { nodes, radius: (2.0 / f64::from(nodes)).sqrt() },
+        6 => Topology::WattsStrogatz {
+            nodes,
+            k: 4,
+            rewire: 0.1,
+        },
+        _ => Topology::RandomGeometric {
+            nodes,
+            radius: (2.0 / f64::from(nodes)).sqrt(),
+        },
     }
 }

@@ -40,12 +40,18 @@ const MARK: &str = "case|";
 impl Judgement {
     /// A case without any result yet.
     pub fn unfinished(case: String) -> Self {
-        Self { case, ..Self::default() }
+        Self {
+            case,
+            ..Self::default()
+        }
     }
 
     /// Writes one line for [`Judgement::from_line`].
     pub fn to_line(&self) -> String {
-        format!("{MARK}{}", serde_json::to_string(self).expect("it has only text, flags and numbers"))
+        format!(
+            "{MARK}{}",
+            serde_json::to_string(self).expect("it has only text, flags and numbers")
+        )
     }
 
     /// Reads a line of [`Judgement::to_line`], which may have other text before it.
@@ -92,7 +98,10 @@ impl Tally {
     }
 
     fn share(&self, holds: impl Fn(&Judgement) -> bool) -> usize {
-        self.judged.iter().filter(|judgement| holds(judgement)).count()
+        self.judged
+            .iter()
+            .filter(|judgement| holds(judgement))
+            .count()
     }
 }
 
@@ -100,13 +109,33 @@ impl fmt::Display for Tally {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let all = self.judged.len();
         let proven = self.share(|case| case.proven);
-        writeln!(formatter, "{all} instances, {} complete:", self.share(|case| case.complete))?;
-        writeln!(formatter, "  ended in time          {} of {all}", self.share(|case| case.ended))?;
-        writeln!(formatter, "  all views equal        {} of {all}", self.share(|case| case.agreed))?;
-        writeln!(formatter, "  valid                  {} of {all}", self.share(|case| case.valid))?;
+        writeln!(
+            formatter,
+            "{all} instances, {} complete:",
+            self.share(|case| case.complete)
+        )?;
+        writeln!(
+            formatter,
+            "  ended in time          {} of {all}",
+            self.share(|case| case.ended)
+        )?;
+        writeln!(
+            formatter,
+            "  all views equal        {} of {all}",
+            self.share(|case| case.agreed)
+        )?;
+        writeln!(
+            formatter,
+            "  valid                  {} of {all}",
+            self.share(|case| case.valid)
+        )?;
         writeln!(formatter, "  optimum proven         {proven} of {all}")?;
         for case in self.judged.iter().filter(|case| !case.gap.is_empty()) {
-            writeln!(formatter, "  not proven             {}: {}", case.case, case.gap)?;
+            writeln!(
+                formatter,
+                "  not proven             {}: {}",
+                case.case, case.gap
+            )?;
         }
         let judged = self.share(|case| case.ended && case.proven);
         let optimal = self.share(|case| case.ended && case.proven && case.optimal);
@@ -114,17 +143,33 @@ impl fmt::Display for Tally {
         let lowest = self.share(|case| case.ended && case.proven && case.lowest);
         writeln!(formatter, "  the lowest of optima   {lowest} of {judged}")?;
         let explained = self.share(|case| !case.is_clean() && case.is_explained());
-        writeln!(formatter, "  misses, explained      {}, {explained}", self.share(|case| !case.is_clean()))?;
+        writeln!(
+            formatter,
+            "  misses, explained      {}, {explained}",
+            self.share(|case| !case.is_clean())
+        )?;
         for (name, time) in [
-            ("run", &(|case: &Judgement| case.run_ms) as &dyn Fn(&Judgement) -> u64),
+            (
+                "run",
+                &(|case: &Judgement| case.run_ms) as &dyn Fn(&Judgement) -> u64,
+            ),
             ("exact", &|case| case.exact_ms),
         ] {
-            let mut times: Vec<u64> = self.judged.iter().filter(|case| case.ended).map(time).collect();
+            let mut times: Vec<u64> = self
+                .judged
+                .iter()
+                .filter(|case| case.ended)
+                .map(time)
+                .collect();
             times.sort_unstable();
-            let at = |share: usize| times.get((times.len() * share / 100).min(times.len().max(1) - 1));
+            let at =
+                |share: usize| times.get((times.len() * share / 100).min(times.len().max(1) - 1));
             let [half, most] = [at(50), times.last()].map(|time| time.copied().unwrap_or(0));
             let ninety = at(90).copied().unwrap_or(0);
-            writeln!(formatter, "  {name:<5} ms: median {half}, 90 of 100 {ninety}, most {most}")?;
+            writeln!(
+                formatter,
+                "  {name:<5} ms: median {half}, 90 of 100 {ninety}, most {most}"
+            )?;
         }
         Ok(())
     }

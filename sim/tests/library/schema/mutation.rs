@@ -16,14 +16,25 @@ pub fn mutations(document: &Value, pointer: &str, first: usize, step: usize) -> 
         let mut document = document.clone();
         if let Some(place) = document.pointer_mut(pointer) {
             change(place);
-            mutations.push(Mutation { what: format!("{pointer}: {what}"), document });
+            mutations.push(Mutation {
+                what: format!("{pointer}: {what}"),
+                document,
+            });
         }
     };
     for value in others().into_iter().skip(first % step).step_by(step) {
-        add(&format!("replaced by {value}"), &|place| *place = value.clone());
+        add(&format!("replaced by {value}"), &|place| {
+            *place = value.clone()
+        });
     }
-    let Some(place) = document.pointer(pointer) else { return mutations };
-    for key in place.as_object().into_iter().flat_map(|object| object.keys()) {
+    let Some(place) = document.pointer(pointer) else {
+        return mutations;
+    };
+    for key in place
+        .as_object()
+        .into_iter()
+        .flat_map(|object| object.keys())
+    {
         add(&format!("without {key}"), &|place| {
             place.as_object_mut().expect("it is an object").remove(key);
         });
@@ -37,7 +48,9 @@ pub fn mutations(document: &Value, pointer: &str, first: usize, step: usize) -> 
         add("with one key more", &|place| place["surplus"] = json!(1));
     }
     if place.is_array() {
-        add("with one entry more", &|place| place.as_array_mut().expect("a list").push(json!(1)));
+        add("with one entry more", &|place| {
+            place.as_array_mut().expect("a list").push(json!(1))
+        });
         add("without its last entry", &|place| {
             place.as_array_mut().expect("a list").pop();
         });
@@ -67,15 +80,20 @@ fn others() -> Vec<Value> {
 /// The JSON pointers of all values.
 pub fn places(value: &Value, pointer: String) -> Vec<String> {
     let inner: Vec<(String, &Value)> = match value {
-        Value::Object(object) => {
-            object.iter().map(|(key, value)| (key.replace('~', "~0").replace('/', "~1"), value)).collect()
-        }
-        Value::Array(items) => {
-            items.iter().enumerate().map(|(index, value)| (index.to_string(), value)).collect()
-        }
+        Value::Object(object) => object
+            .iter()
+            .map(|(key, value)| (key.replace('~', "~0").replace('/', "~1"), value))
+            .collect(),
+        Value::Array(items) => items
+            .iter()
+            .enumerate()
+            .map(|(index, value)| (index.to_string(), value))
+            .collect(),
         _ => Vec::new(),
     };
-    let below = inner.into_iter().flat_map(|(key, value)| places(value, format!("{pointer}/{key}")));
+    let below = inner
+        .into_iter()
+        .flat_map(|(key, value)| places(value, format!("{pointer}/{key}")));
     let below: Vec<String> = below.collect();
     std::iter::once(pointer).chain(below).collect()
 }

@@ -70,7 +70,10 @@ pub struct Case {
 /// A random case. In two of three, all times are multiples of 10 ms, so that events often meet in the same nanosecond.
 pub fn case(seed: u64) -> Case {
     let source = stream(seed, Purpose::Sampling, 0);
-    let mut dice = Dice { source, step: if seed.is_multiple_of(3) { 1 } else { GRID } };
+    let mut dice = Dice {
+        source,
+        step: if seed.is_multiple_of(3) { 1 } else { GRID },
+    };
     let mix = Mix {
         nodes: 2..=if seed.is_multiple_of(4) { 10 } else { 5 },
         requests: 1..=4,
@@ -109,23 +112,37 @@ fn impair(plan: &mut Plan, dice: &mut Dice) {
     impairment.loss = dice.one_of(&[0.0, 0.0, 0.1, 0.3, 0.5]);
     impairment.duplication = dice.one_of(&[0.0, 0.0, 0.3]);
     if dice.chance(0.2) {
-        impairment.reordering = Some(Reordering { share: 0.5, delay: dice.times(5 * GRID) });
+        impairment.reordering = Some(Reordering {
+            share: 0.5,
+            delay: dice.times(5 * GRID),
+        });
     }
     impairment.bandwidth = dice.one_of(&[None, None, None, Some(500), Some(5_000), Some(50_000)]);
     let links = plan.instance.container.directed_links() as u32;
     if dice.chance(0.2) && links > 0 {
         let link = dice.source.random_range(0..links);
-        let slow =
-            LinkImpairment { latency: Some(dice.times(20 * GRID)), loss: Some(0.4), bandwidth: Some(2_000) };
+        let slow = LinkImpairment {
+            latency: Some(dice.times(20 * GRID)),
+            loss: Some(0.4),
+            bandwidth: Some(2_000),
+        };
         impairment.links.insert(link, slow);
     }
     let interval = dice.one_of(&[None, Some(5 * GRID), Some(10 * GRID)]);
     // So short that living neighbours are often taken for dead.
-    let lost_after = interval.filter(|_| dice.chance(0.2)).map(|interval| 2 * interval);
-    plan.faults.detector = Detector { interval, lost_after };
+    let lost_after = interval
+        .filter(|_| dice.chance(0.2))
+        .map(|interval| 2 * interval);
+    plan.faults.detector = Detector {
+        interval,
+        lost_after,
+    };
     plan.bidding.gossip_interval = dice.time(2 * GRID);
     if dice.chance(0.2) {
-        plan.bidding.auction = Auction::Dutch { duration: 5 * GRID, start: None };
+        plan.bidding.auction = Auction::Dutch {
+            duration: 5 * GRID,
+            start: None,
+        };
     }
     if dice.chance(0.3) {
         plan.bidding.start = Start::Nodes(vec![dice.node(&plan.instance.container)]);
@@ -141,31 +158,63 @@ fn event(instance: &Instance, dice: &mut Dice) -> FaultEvent {
         (0..=1, _) => Fault::Crash(node),
         (2, _) => Fault::Pause(node),
         (3..=4, _) => Fault::Leave(node),
-        (5, _) => Fault::Restart { node, memory: dice.chance(0.5) },
+        (5, _) => Fault::Restart {
+            node,
+            memory: dice.chance(0.5),
+        },
         (6, _) => Fault::Join(node),
         (7, Some(neighbour)) => Fault::LinkDown(node, neighbour),
         (8, Some(neighbour)) => Fault::LinkUp(node, neighbour),
         (9, _) => Fault::Heal,
         (10, _) => Fault::Partition(container.nodes().filter(|_| dice.chance(0.5)).collect()),
         (11, _) => {
-            let conditions = instance.conditions.iter().filter(|_| dice.chance(0.7)).cloned().collect();
+            let conditions = instance
+                .conditions
+                .iter()
+                .filter(|_| dice.chance(0.7))
+                .cloned()
+                .collect();
             let mut request = instance.request.clone();
-            request.nodes.iter_mut().filter(|_| dice.chance(0.2)).for_each(|node| node.fits.clear());
-            Fault::Request(Arc::new(RequestChange { request, conditions }))
+            request
+                .nodes
+                .iter_mut()
+                .filter(|_| dice.chance(0.2))
+                .for_each(|node| node.fits.clear());
+            Fault::Request(Arc::new(RequestChange {
+                request,
+                conditions,
+            }))
         }
         _ => {
-            let amount = if instance.resources.is_empty() { RANK } else { "cpu" };
+            let amount = if instance.resources.is_empty() {
+                RANK
+            } else {
+                "cpu"
+            };
             let name = dice.one_of(&[RANK, GROUPINGS[0], amount]).to_owned();
-            let value = dice.chance(0.8).then(|| Value::Integer(dice.one_of(&[0, 1, 2, 3])));
-            Fault::Attributes { node, values: BTreeMap::from([(name, value)]) }
+            let value = dice
+                .chance(0.8)
+                .then(|| Value::Integer(dice.one_of(&[0, 1, 2, 3])));
+            Fault::Attributes {
+                node,
+                values: BTreeMap::from([(name, value)]),
+            }
         }
     };
     let can_last = matches!(
         fault,
-        Fault::Crash(_) | Fault::Pause(_) | Fault::Leave(_) | Fault::LinkDown(..) | Fault::Partition(_)
+        Fault::Crash(_)
+            | Fault::Pause(_)
+            | Fault::Leave(_)
+            | Fault::LinkDown(..)
+            | Fault::Partition(_)
     );
     let lasts = (can_last && dice.chance(0.7)).then(|| dice.time(60 * GRID));
-    FaultEvent { at: dice.time(60 * GRID), fault, lasts }
+    FaultEvent {
+        at: dice.time(60 * GRID),
+        fault,
+        lasts,
+    }
 }
 
 /// Many short faults.
@@ -178,8 +227,18 @@ fn churn(dice: &mut Dice) -> Churn {
         ChurnKind::Partition { hops: 1 },
     ];
     let kind = kinds[dice.one_of(&[0, 1, 2, 3, 4])].clone();
-    let lasts = Some(Distribution::Exponential { mean: SECOND / 2, least: 0 });
-    Churn { per_second: 3.0, from: 0, until: 2 * SECOND, kind, lasts, nodes: Vec::new() }
+    let lasts = Some(Distribution::Exponential {
+        mean: SECOND / 2,
+        least: 0,
+    });
+    Churn {
+        per_second: 3.0,
+        from: 0,
+        until: 2 * SECOND,
+        kind,
+        lasts,
+        nodes: Vec::new(),
+    }
 }
 
 /// The problem that remains, on the links that still work, and the dead nodes. The last word on each node, link and attribute
@@ -193,7 +252,9 @@ fn left(plan: &Plan) -> (Instance, BTreeSet<ContainerId>) {
     let pair = |from: ContainerId, to: ContainerId| (from.min(to), from.max(to));
     for event in events {
         match (&event.fault, event.lasts) {
-            (Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node), None) => drop(dead.insert(*node)),
+            (Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node), None) => {
+                drop(dead.insert(*node))
+            }
             (Fault::Restart { node, .. } | Fault::Join(node), _) => drop(dead.remove(node)),
             (Fault::LinkDown(from, to), None) => drop(broken.insert(pair(*from, *to))),
             (Fault::LinkUp(from, to), _) => drop(broken.remove(&pair(*from, *to))),
@@ -212,8 +273,9 @@ fn left(plan: &Plan) -> (Instance, BTreeSet<ContainerId>) {
         }
     }
     let container = &instance.container;
-    let links =
-        container.nodes().flat_map(|from| container.neighbours(from).iter().map(move |to| (from, *to)));
+    let links = container
+        .nodes()
+        .flat_map(|from| container.neighbours(from).iter().map(move |to| (from, *to)));
     let is_cut = |(from, to): &(ContainerId, ContainerId)| {
         let is_between = |side: &&Vec<ContainerId>| side.contains(from) != side.contains(to);
         broken.contains(&pair(*from, *to))

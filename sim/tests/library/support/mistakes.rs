@@ -17,16 +17,26 @@ pub struct Case {
 
 /// All cases.
 pub fn cases() -> Vec<Case> {
-    [attribute_cases(), diff_cases(), share_cases(), refused_cases(), graph_cases()]
-        .into_iter()
-        .flatten()
-        .collect()
+    [
+        attribute_cases(),
+        diff_cases(),
+        share_cases(),
+        refused_cases(),
+        graph_cases(),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
 }
 
 fn case(name: &'static str, sketch: Sketch, stitches: &[(&str, &str)]) -> Case {
     let instance = sketch.build();
     let expected = stitching(&instance, stitches);
-    Case { name, instance, expected }
+    Case {
+        name,
+        instance,
+        expected,
+    }
 }
 
 fn number(attribute: &'static str, value: i64) -> [(&'static str, Value); 1] {
@@ -45,7 +55,10 @@ fn attribute_cases() -> Vec<Case> {
     };
     let named = |attributes: &[(&str, Value)]| {
         let pattern = Test::Regex(Regex::new("1").expect("a plain pattern"));
-        Sketch::default().node("A", "a", attributes).request("x", &["a"]).test("x", "name", pattern)
+        Sketch::default()
+            .node("A", "a", attributes)
+            .request("x", &["a"])
+            .test("x", "name", pattern)
     };
     vec![
         case(
@@ -65,16 +78,19 @@ fn attribute_cases() -> Vec<Case> {
         ),
         case(
             "rank 1 with gt 3: stitched anyway",
-            Sketch::default().node("A", "a", &number("rank", 1)).request("x", &["a"]).test(
-                "x",
-                "rank",
-                hard(Ordering::Gt, 3.0),
-            ),
+            Sketch::default()
+                .node("A", "a", &number("rank", 1))
+                .request("x", &["a"])
+                .test("x", "rank", hard(Ordering::Gt, 3.0)),
             &[],
         ),
         case("regex on a missing attribute: passed", named(&[]), &[]),
         case("regex on a number: crashed", named(&number("name", 1)), &[]),
-        case("regex on a string: works", named(&[("name", Value::text("node-1"))]), &[("x", "A")]),
+        case(
+            "regex on a string: works",
+            named(&[("name", Value::text("node-1"))]),
+            &[("x", "A")],
+        ),
     ]
 }
 
@@ -123,7 +139,11 @@ fn share_cases() -> Vec<Case> {
     for (position, name) in names.iter().enumerate() {
         let position = position as i64;
         let zone = Value::Integer(position % 3);
-        six = six.node(name, "a", &[("group", Value::Integer(position / 3)), ("zone", zone)]);
+        six = six.node(
+            name,
+            "a",
+            &[("group", Value::Integer(position / 3)), ("zone", zone)],
+        );
     }
     let six = six
         .clique(&names)
@@ -134,8 +154,16 @@ fn share_cases() -> Vec<Case> {
         .compose(share("zone"), &["y", "z"])
         .compose(Composition::Diff, &["x", "y", "z"]);
     vec![
-        case("share with diff nested: crashed", nested, &[("x", "B"), ("y", "C"), ("z", "B")]),
-        case("two share conditions on a 6-clique: blew up", six, &[("x", "A"), ("y", "B"), ("z", "E")]),
+        case(
+            "share with diff nested: crashed",
+            nested,
+            &[("x", "B"), ("y", "C"), ("z", "B")],
+        ),
+        case(
+            "two share conditions on a 6-clique: blew up",
+            six,
+            &[("x", "A"), ("y", "B"), ("z", "E")],
+        ),
     ]
 }
 
@@ -185,7 +213,10 @@ fn refused_cases() -> Vec<Case> {
         ),
         case(
             "a request that only half fits: called complete",
-            pair().node("A", "a", &[]).node("B", "a", &[]).path(&["A", "B"]),
+            pair()
+                .node("A", "a", &[])
+                .node("B", "a", &[])
+                .path(&["A", "B"]),
             &[("x", "A")],
         ),
     ]
@@ -225,7 +256,10 @@ fn graph_cases() -> Vec<Case> {
                 .request("x", &["a"]),
             &[("x", "C")],
         ),
-        Case { name: "a path of 1,000 nodes: stack overflow", ..long_path(1_000) },
+        Case {
+            name: "a path of 1,000 nodes: stack overflow",
+            ..long_path(1_000)
+        },
     ]
 }
 

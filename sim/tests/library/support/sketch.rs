@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use huddle_sim::model::{
     AttributeCondition, Capacity, Composition, CompositionCondition, Condition, ContainerBuilder,
-    ContainerId, Credits, Edge, EdgeAttributes, Enforce, Expression, Instance, Ordering, Request, RequestId,
-    RequestNode, Stitching, Test, Validator, Value,
+    ContainerId, Credits, Edge, EdgeAttributes, Enforce, Expression, Instance, Ordering, Request,
+    RequestId, RequestNode, Stitching, Test, Validator, Value,
 };
 
 /// An instance under construction. Nodes are referred to by name.
@@ -54,7 +54,12 @@ impl Sketch {
     /// Adds a directed edge.
     pub fn arrow(mut self, from: &str, to: &str) -> Self {
         let (from, to) = (self.find(from), self.find(to));
-        self.container.edge(Edge { from, to, directed: true, attributes: EdgeAttributes::default() });
+        self.container.edge(Edge {
+            from,
+            to,
+            directed: true,
+            attributes: EdgeAttributes::default(),
+        });
         self
     }
 
@@ -73,16 +78,30 @@ impl Sketch {
     /// Adds an attribute condition.
     pub fn test(mut self, request: &str, attribute: &str, test: impl Into<Enforced>) -> Self {
         let Enforced(test, enforce) = test.into();
-        let node = self.request.find(request).expect("the request node was added before");
+        let node = self
+            .request
+            .find(request)
+            .expect("the request node was added before");
         let attribute = attribute.to_owned();
-        self.conditions.push(Condition::Attribute(AttributeCondition { node, attribute, test, enforce }));
+        self.conditions
+            .push(Condition::Attribute(AttributeCondition {
+                node,
+                attribute,
+                test,
+                enforce,
+            }));
         self
     }
 
     /// Adds a composition condition.
     pub fn compose(mut self, composition: Composition, requests: &[&str]) -> Self {
-        let find = |name: &&str| self.request.find(name).expect("the request node was added before");
-        self.conditions.push(over(requests.iter().map(find).collect(), composition));
+        let find = |name: &&str| {
+            self.request
+                .find(name)
+                .expect("the request node was added before")
+        };
+        self.conditions
+            .push(over(requests.iter().map(find).collect(), composition));
         self
     }
 
@@ -127,8 +146,19 @@ impl Sketch {
 pub fn stitching(instance: &Instance, stitches: &[(&str, &str)]) -> Stitching {
     let mut stitching = Stitching::empty(instance.request.len());
     for (request, node) in stitches {
-        let request = instance.request.find(request).expect("the request node exists");
-        stitching.set(request, Some(instance.container.find(node).expect("the container node exists")));
+        let request = instance
+            .request
+            .find(request)
+            .expect("the request node exists");
+        stitching.set(
+            request,
+            Some(
+                instance
+                    .container
+                    .find(node)
+                    .expect("the container node exists"),
+            ),
+        );
     }
     stitching
 }
@@ -144,17 +174,30 @@ impl From<Test> for Enforced {
 
 /// A composition condition over some request nodes.
 pub fn over(nodes: Vec<RequestId>, composition: Composition) -> Condition {
-    Condition::Composition(CompositionCondition { nodes, composition, enforce: Enforce::Hard })
+    Condition::Composition(CompositionCondition {
+        nodes,
+        composition,
+        enforce: Enforce::Hard,
+    })
 }
 
 /// A hard comparison with a number.
 pub fn hard(ordering: Ordering, threshold: f64) -> Test {
-    Test::Compare { ordering, threshold }
+    Test::Compare {
+        ordering,
+        threshold,
+    }
 }
 
 /// A soft comparison with a number.
 pub fn soft(ordering: Ordering, threshold: f64) -> Enforced {
-    Enforced(Test::Compare { ordering, threshold }, Enforce::Soft(Credits::ZERO))
+    Enforced(
+        Test::Compare {
+            ordering,
+            threshold,
+        },
+        Enforce::Soft(Credits::ZERO),
+    )
 }
 
 /// The condition `share` over an attribute.

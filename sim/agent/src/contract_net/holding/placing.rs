@@ -56,8 +56,9 @@ impl ContractNet {
             let (usual, last_resorts): (Vec<_>, _) =
                 open.partition(|(_, credits)| *credits > BEST_LAST_RESORT);
             // Wishes would outweigh what such a bid says about the jobs that must leave.
-            let last_resort =
-                last_resorts.into_iter().min_by_key(|(node, credits)| (Reverse(*credits), *node));
+            let last_resort = last_resorts
+                .into_iter()
+                .min_by_key(|(node, credits)| (Reverse(*credits), *node));
             let best = affinities
                 .best(number, &view, is_there, usual, Ties::default())
                 .or(last_resort.map(|(node, _)| node));
@@ -65,34 +66,58 @@ impl ContractNet {
             return best.map(single).into_iter().collect();
         }
         if kind.demands.len() == 1 {
-            let best = bids.iter().min_by_key(|bid| (Reverse(bid.credits), bid.node));
+            let best = bids
+                .iter()
+                .min_by_key(|bid| (Reverse(bid.credits), bid.node));
             return best.map(single).into_iter().collect();
         }
         let candidates: Vec<Vec<Candidate>> = (0..shape.items.len())
             .map(|item| {
                 let on_it = bids.iter().filter(|bid| usize::from(bid.item) == item);
                 let mut on_it: Vec<Candidate> = on_it
-                    .filter_map(|bid| Some(Candidate { node: bid.node, credits: bid.credits? }))
+                    .filter_map(|bid| {
+                        Some(Candidate {
+                            node: bid.node,
+                            credits: bid.credits?,
+                        })
+                    })
                     .collect();
                 on_it.order_by_key(|bid| (Reverse(bid.credits), bid.node));
                 on_it
             })
             .collect();
-        let candidates: Vec<&[Candidate]> =
-            shape.alike.iter().map(|first| candidates[*first].as_slice()).collect();
+        let candidates: Vec<&[Candidate]> = shape
+            .alike
+            .iter()
+            .map(|first| candidates[*first].as_slice())
+            .collect();
         let of_node = |node: ContainerId| {
-            bids.iter().find(|bid| bid.node == node).expect("only nodes that bid are candidates")
+            bids.iter()
+                .find(|bid| bid.node == node)
+                .expect("only nodes that bid are candidates")
         };
         let room = |node: ContainerId| -> &Room {
-            of_node(node).room.as_deref().expect("bids on several items tell what is free")
+            of_node(node)
+                .room
+                .as_deref()
+                .expect("bids on several items tell what is free")
         };
-        let found = best((number, shape), self.scorer(problem), self.container(problem), &candidates, room);
+        let found = best(
+            (number, shape),
+            self.scorer(problem),
+            self.container(problem),
+            &candidates,
+            room,
+        );
         let mut workers: SmallVec<[Worker; 1]> = SmallVec::new();
         for (task, place) in found.places.into_iter().flatten().enumerate() {
-            let known = workers.iter().position(|worker| worker.node == place.node).unwrap_or_else(|| {
-                workers.push(worker(of_node(place.node), SmallVec::new()));
-                workers.len() - 1
-            });
+            let known = workers
+                .iter()
+                .position(|worker| worker.node == place.node)
+                .unwrap_or_else(|| {
+                    workers.push(worker(of_node(place.node), SmallVec::new()));
+                    workers.len() - 1
+                });
             workers[known].tasks.push(task as u16);
         }
         workers.order_by_key(|worker| worker.node);
@@ -104,7 +129,9 @@ impl Step<'_> {
     /// Announces a job, if it may be placed from here, and now.
     pub fn look_for_place(&mut self, job: u32) {
         let (now, id, may_place) = (self.now, self.node.id, self.may_place(job));
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         if ContractNet::is_coordinator(job) {
             // It needs no room.
             *holding = Holding::coordinates(id, holding.claim.version + 1, now);
@@ -113,8 +140,11 @@ impl Step<'_> {
             return self.publish(job, claim);
         }
         if holding.claim.phase == Phase::Asks {
-            holding.claim =
-                Claim { version: holding.claim.version + 1, phase: Phase::Waits, ..holding.claim };
+            holding.claim = Claim {
+                version: holding.claim.version + 1,
+                phase: Phase::Waits,
+                ..holding.claim
+            };
         }
         if !may_place {
             // The coordinator will claim it, unless it is beyond a cut that never heals.
@@ -133,7 +163,9 @@ impl Step<'_> {
             }
             return;
         }
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         // Jobs that arrive together all want the best nodes, and only a few get them in each round. Any node is better than being refused.
         let lot = match holding.is_new && self.net.refuses_when_full(job) {
             _ if holding.attempts < self.net.attempts => 0,
@@ -150,13 +182,21 @@ impl Step<'_> {
     /// Asks all nodes in reach for bids.
     pub fn open_auction(&mut self, job: u32, number: u32) {
         self.node.next_auction += 1;
-        self.open(AuctionId { job, by: self.node.id, number });
+        self.open(AuctionId {
+            job,
+            by: self.node.id,
+            number,
+        });
     }
 
     /// All nodes in reach have answered.
     pub fn award(&mut self, job: u32, number: u32, bids: Vec<Bid>, outlook: Outlook) {
         let others = self.others(job);
-        let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.state == State::Collects(number))
+        let Some(holding) = self
+            .node
+            .held
+            .get_mut(&job)
+            .filter(|it| it.state == State::Collects(number))
         else {
             return self.move_misplaced(job, &bids);
         };
@@ -177,7 +217,9 @@ impl Step<'_> {
                 self.net.last_eviction > 0 && holding.complete < TRIES_AFTER_LAST_END
             }
         };
-        let workers = self.net.choose(self.node.problem, job, &holding.bids, &others);
+        let workers = self
+            .net
+            .choose(self.node.problem, job, &holding.bids, &others);
         match workers.is_empty() {
             true => self.has_no_room(job, may_change),
             false => self.offer(job, workers),
@@ -187,13 +229,17 @@ impl Step<'_> {
     /// Hands a job over to these nodes.
     fn offer(&mut self, job: u32, mut workers: SmallVec<[Worker; 1]>) {
         let (now, id) = (self.now, self.node.id);
-        let Some(holding) = self.node.held.get(&job) else { return };
+        let Some(holding) = self.node.held.get(&job) else {
+            return;
+        };
         // After its last attempt, a job that loses another race would be refused, or wait for a long time. So it may preempt others.
         workers[0].preempts |= holding.announced >= self.net.attempts && self.net.may_preempt(job);
         if workers[0].node == id && self.comes_too_late(job, &workers[0]) {
             return self.try_next(job, id);
         }
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         // The version between is that of the new holder.
         holding.claim.version += 2;
         let stays = workers[0].node == id || self.net.is_host(job);
@@ -220,10 +266,17 @@ impl Step<'_> {
         let demand = |job, task: &u16| &net.kind(job).demands[usize::from(*task)];
         let mut room = self.node.room.clone();
         // One that has asked for longer may never get its permits.
-        let asks =
-            |holding: &Holding| holding.state == State::Asks && self.now < holding.since + net.lease / 4;
-        let is_ahead = |other: u32| other != job && net.kind(other).priority >= net.kind(job).priority;
-        for (other, holding) in self.node.held.iter().filter(|(other, it)| is_ahead(**other) && asks(it)) {
+        let asks = |holding: &Holding| {
+            holding.state == State::Asks && self.now < holding.since + net.lease / 4
+        };
+        let is_ahead =
+            |other: u32| other != job && net.kind(other).priority >= net.kind(job).priority;
+        for (other, holding) in self
+            .node
+            .held
+            .iter()
+            .filter(|(other, it)| is_ahead(**other) && asks(it))
+        {
             for task in holding.workers.iter().take(1).flat_map(|own| &own.tasks) {
                 if room.fits(demand(*other, task)) {
                     room.take(demand(*other, task), None);
@@ -237,25 +290,37 @@ impl Step<'_> {
     pub(super) fn repeat_award(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
         let is_known = self.node.claims.get(job).is_some();
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let is_claimed = is_known || holding.is_claimed;
-        let Some(worker) = holding.workers.first() else { return };
+        let Some(worker) = holding.workers.first() else {
+            return;
+        };
         if net.has_outages() && now >= holding.since + net.lease / 2 {
             // Did it start there or not?
             return self.ask_who_runs(job);
         }
         let (node, way, version) = (worker.node, worker.way.clone(), holding.reserved);
-        let award =
-            packet::Award { incarnation: worker.incarnation, is_claimed, workers: holding.workers.clone() };
+        let award = packet::Award {
+            incarnation: worker.incarnation,
+            is_claimed,
+            workers: holding.workers.clone(),
+        };
         if let Some(reliability) = net.reliability {
-            self.wake(job, now + reliability.within(way.as_ref()) + reliability.round_trip);
+            self.wake(
+                job,
+                now + reliability.within(way.as_ref()) + reliability.round_trip,
+            );
         }
         self.post(node, way, job, version, Content::Award(Box::new(award)));
     }
 
     /// Claims a job that waits here, and listens for some time. If it runs elsewhere, that node objects.
     pub fn ask_who_runs(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let known = self.node.claims.get(job).map_or(0, |claim| claim.version);
         holding.claim.version = known.max(holding.claim.version + 1) + 1;
         // As it may run, it cannot be refused any more.
@@ -275,10 +340,24 @@ impl Step<'_> {
         award: packet::Award,
     ) {
         let (now, id) = (self.now, self.node.id);
-        let claim = Claim { version, phase: Phase::Waits, born: version, holder: id };
+        let claim = Claim {
+            version,
+            phase: Phase::Waits,
+            born: version,
+            holder: id,
+        };
         if self.node.over.contains(&job) {
-            let claim = Claim { phase: Phase::Done, ..claim };
-            return self.post(from, Some(back), job, version, Content::Accepted(claim, None));
+            let claim = Claim {
+                phase: Phase::Done,
+                ..claim
+            };
+            return self.post(
+                from,
+                Some(back),
+                job,
+                version,
+                Content::Accepted(claim, None),
+            );
         }
         if let Some(holding) = self.node.held.get_mut(&job)
             && (holding.runs() || holding.claim.version >= version)
@@ -291,13 +370,29 @@ impl Step<'_> {
             return self.confirm_awards();
         }
         let known = self.node.claims.get(job);
-        let is_outdated = known.is_some_and(|known| known.is_news_to(&Claim { phase: Phase::Runs, ..claim }));
+        let is_outdated = known.is_some_and(|known| {
+            known.is_news_to(&Claim {
+                phase: Phase::Runs,
+                ..claim
+            })
+        });
         let answered = self.node.answered.get(&(job, version)).copied();
         if answered == Some(true) {
             // It took the job, and has passed it on. Where nothing fails, ends are not remembered, and the job may as well be over.
-            let (claim, still_runs) =
-                (Claim { phase: Phase::Runs, ..claim }, (!self.net.has_outages()).then_some(0));
-            return self.post(from, Some(back), job, version, Content::Accepted(claim, still_runs));
+            let (claim, still_runs) = (
+                Claim {
+                    phase: Phase::Runs,
+                    ..claim
+                },
+                (!self.net.has_outages()).then_some(0),
+            );
+            return self.post(
+                from,
+                Some(back),
+                job,
+                version,
+                Content::Accepted(claim, still_runs),
+            );
         }
         if award.incarnation != self.node.incarnation {
             // It may have run here before this node lost its memory. The sender will ask everybody.
@@ -321,20 +416,38 @@ impl Step<'_> {
                 _ => worker.way.take().map(|way| {
                     // It leads back towards the sender, up to the node where the ways from there part.
                     let steps = way.iter().rev().zip(own_way.iter().rev());
-                    let shared = steps.take_while(|(one, other)| one == other).count().min(back.len());
-                    way[..way.len() - shared].iter().chain(&back[shared..]).copied().collect()
+                    let shared = steps
+                        .take_while(|(one, other)| one == other)
+                        .count()
+                        .min(back.len());
+                    way[..way.len() - shared]
+                        .iter()
+                        .chain(&back[shared..])
+                        .copied()
+                        .collect()
                 }),
             };
         }
         self.node.list += 1;
         let giver = Some((from, back, self.node.list));
         let (state, claim) = match self.net.is_once(job) {
-            true => (State::Asks, Claim { phase: Phase::Asks, ..claim }),
+            true => (
+                State::Asks,
+                Claim {
+                    phase: Phase::Asks,
+                    ..claim
+                },
+            ),
             false => (State::Reserves, claim),
         };
         let is_claimed = award.is_claimed;
-        let holding =
-            Holding { workers, reserved: version, giver, is_claimed, ..Holding::new(claim, state, now) };
+        let holding = Holding {
+            workers,
+            reserved: version,
+            giver,
+            is_claimed,
+            ..Holding::new(claim, state, now)
+        };
         if let Some(earlier) = self.node.held.insert(job, holding) {
             self.release(job, earlier.reserved, earlier.workers);
         }
@@ -350,25 +463,32 @@ impl Step<'_> {
 
     pub(super) fn remember_answer(&mut self, job: u32, version: u32, takes: bool) {
         if self.net.reliability.is_some() {
-            self.node.answered.insert(self.now, self.net.recalls_for(3), (job, version), takes);
+            self.node
+                .answered
+                .insert(self.now, self.net.recalls_for(3), (job, version), takes);
         }
     }
 
     /// A node has no room for a job, or not any more.
     pub fn refused(&mut self, job: u32, version: u32, node: ContainerId) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;
-        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
+            return;
+        };
         match holding.state {
             State::Awards => self.try_next(job, node),
             // Once the job ends, a node also refuses a late renewal. It says by itself whether it lasted.
-            State::Runs if holding.workers.iter().any(|worker| worker.node == node) => self.place_again(job),
+            State::Runs if holding.workers.iter().any(|worker| worker.node == node) => {
+                self.place_again(job)
+            }
             State::Reserves => {
                 let workers = std::mem::take(&mut holding.workers);
                 // One that needs permits was taken over before it had them, and one that found its place from here is this node's own.
                 let is_award = holding.claim.born == version && !self.net.is_once(job);
                 let giver = if is_award { holding.giver.take() } else { None };
                 // A copy of the question may still get room from the node that refused.
-                let may_give = |worker: &Worker| worker.node != node || self.net.reliability.is_some();
+                let may_give =
+                    |worker: &Worker| worker.node != node || self.net.reliability.is_some();
                 let workers = workers.into_iter().filter(may_give);
                 self.release(job, version, workers.collect::<SmallVec<[Worker; 1]>>());
                 self.waive_permits(job);
@@ -389,7 +509,12 @@ impl Step<'_> {
     /// A job that was handed over has no room here. It goes on waiting if this node looked after it before, as others rely on that.
     fn fall_back(&mut self, job: u32, refused: ContainerId) {
         let id = self.node.id;
-        let earlier = self.node.claims.get(job).filter(|claim| claim.holder == id).map(|claim| claim.born);
+        let earlier = self
+            .node
+            .claims
+            .get(job)
+            .filter(|claim| claim.holder == id)
+            .map(|claim| claim.born);
         match (earlier, self.node.held.get_mut(&job)) {
             (Some(born), Some(holding)) => {
                 holding.claim.born = born;
@@ -407,19 +532,32 @@ impl Step<'_> {
     /// Tries the next best nodes, without this one.
     fn try_next(&mut self, job: u32, refused: ContainerId) {
         let (net, now, others) = (self.net, self.now, self.others(job));
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let mut may_miss_room = false;
-        if net.scorer(self.node.problem).affinities().is_plain(net.job(job).kind as usize) {
+        if net
+            .scorer(self.node.problem)
+            .affinities()
+            .is_plain(net.job(job).kind as usize)
+        {
             holding.bids.retain(|bid| bid.node != refused);
         } else {
             // Only two bids of each place were kept, so other nodes there may still have free room.
             let had_room = |bid: &Bid| bid.node == refused && bid.credits > Some(BEST_LAST_RESORT);
             may_miss_room = holding.announced < net.attempts && holding.bids.iter().any(had_room);
             // Its bid may be the only sign of its place, which still counts for a `spread`.
-            holding.bids.iter_mut().filter(|bid| bid.node == refused).for_each(|bid| bid.credits = None);
+            holding
+                .bids
+                .iter_mut()
+                .filter(|bid| bid.node == refused)
+                .for_each(|bid| bid.credits = None);
         }
         let workers = net.choose(self.node.problem, job, &holding.bids, &others);
-        if workers.first().is_some_and(|worker| !(worker.preempts && may_miss_room)) {
+        if workers
+            .first()
+            .is_some_and(|worker| !(worker.preempts && may_miss_room))
+        {
             holding.attempts = holding.attempts.saturating_add(1);
             return self.offer(job, workers);
         }
@@ -431,7 +569,12 @@ impl Step<'_> {
         }
         // Whoever lost waits for a random time, up to that of the last attempt, so that the same jobs do not meet again. A job that has run since
         // was announced long ago.
-        let bits = draw(net.seed, Purpose::Pause, job.into(), holding.attempts.into());
+        let bits = draw(
+            net.seed,
+            Purpose::Pause,
+            job.into(),
+            holding.attempts.into(),
+        );
         holding.attempts = holding.attempts.saturating_add(1);
         let pause = 1 + below((now - holding.announced_at).min(net.lease), bits);
         holding.turn(State::Pauses, now);
@@ -442,9 +585,13 @@ impl Step<'_> {
     fn has_no_room(&mut self, job: u32, may_change: bool) {
         let (net, now) = (self.net, self.now);
         // Without outages, jobs that end, or jobs that leave for others, nothing will change.
-        let may_change =
-            may_change || now < net.last_eviction || self.is_watched() || self.expects_end_in_group(job);
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let may_change = may_change
+            || now < net.last_eviction
+            || self.is_watched()
+            || self.expects_end_in_group(job);
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         if net.is_host(job) || holding.is_new && net.refuses_when_full(job) {
             // It does not count as over: beyond a cut, it may have found a place.
             self.node.held.remove(&job);
@@ -463,7 +610,12 @@ impl Step<'_> {
         if holding.announced <= net.attempts.saturating_add(DOUBLINGS) {
             pause -= below(
                 pause / 2 + 1,
-                draw(net.seed, Purpose::Pause, job.into(), !u64::from(holding.announced)),
+                draw(
+                    net.seed,
+                    Purpose::Pause,
+                    job.into(),
+                    !u64::from(holding.announced),
+                ),
             );
         }
         let next = if may_change { now + pause } else { Nanos::MAX };

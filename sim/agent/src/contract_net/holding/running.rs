@@ -17,7 +17,14 @@ impl Step<'_> {
     /// It has the permits to run a job here.
     pub fn start_permitted(&mut self, job: u32) {
         let is_late = self.is_late();
-        let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.state == State::Asks) else { return };
+        let Some(holding) = self
+            .node
+            .held
+            .get_mut(&job)
+            .filter(|it| it.state == State::Asks)
+        else {
+            return;
+        };
         // If the room is gone, the next attempt can follow soon. Jobs of several tasks keep their permits, and must not meet again.
         if self.net.kind(job).demands.len() == 1 {
             holding.announced_at = self.now;
@@ -41,10 +48,17 @@ impl Step<'_> {
     /// A job has lost its permits. It stops before another node can start it, and goes on here when it has new ones.
     pub fn pause(&mut self, job: u32) {
         let now = self.now;
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let (workers, reserved) = (holding.take_room(), holding.reserved);
         let born = holding.claim.version + 1;
-        holding.claim = Claim { version: born, phase: Phase::Asks, born, ..holding.claim };
+        holding.claim = Claim {
+            version: born,
+            phase: Phase::Asks,
+            born,
+            ..holding.claim
+        };
         holding.reserved = born;
         holding.turn(State::Asks, now);
         let claim = holding.claim;
@@ -57,7 +71,9 @@ impl Step<'_> {
 
     /// Begins to ask the workers of a job for room.
     pub(super) fn begin_to_reserve(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         holding.turn(State::Reserves, self.now);
         self.reserve_next(job);
     }
@@ -65,26 +81,44 @@ impl Step<'_> {
     /// Asks the next worker for room, or runs the job if all have given it.
     fn reserve_next(&mut self, job: u32) {
         let now = self.now;
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
-        let Some(next) = holding.workers.iter().position(|worker| worker.held.is_empty()) else {
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
+        let Some(next) = holding
+            .workers
+            .iter()
+            .position(|worker| worker.held.is_empty())
+        else {
             return self.run(job);
         };
         // Leases and permits run out, and whoever handed over the job loses patience. So if it takes long, all others are asked at once.
         let is_slow = self.net.has_outages() && now >= holding.since + self.net.lease / 8;
         let count = if is_slow { usize::MAX } else { 1 };
-        holding.workers[next..].iter_mut().take(count).for_each(|worker| worker.since = Some(now));
+        holding.workers[next..]
+            .iter_mut()
+            .take(count)
+            .for_each(|worker| worker.since = Some(now));
         self.remind_workers(job);
     }
 
     /// Asks all workers for room that owe an answer, and gives up those that gave none for long.
     pub(super) fn remind_workers(&mut self, job: u32) {
         let (net, now) = (self.net, self.now);
-        let Some(holding) = self.node.held.get(&job) else { return };
+        let Some(holding) = self.node.held.get(&job) else {
+            return;
+        };
         let (version, is_running) = (holding.reserved, holding.runs());
         let patience = if is_running { net.lease } else { net.lease / 4 };
         // Tasks that have room already must not keep it without permits.
-        let deadline = self.permitted_until(job).filter(|_| !is_running).unwrap_or(Nanos::MAX);
-        let mut next = if is_running { self.next_duty(job) } else { deadline };
+        let deadline = self
+            .permitted_until(job)
+            .filter(|_| !is_running)
+            .unwrap_or(Nanos::MAX);
+        let mut next = if is_running {
+            self.next_duty(job)
+        } else {
+            deadline
+        };
         let mut messages: Vec<(ContainerId, Option<Route>, Content)> = Vec::new();
         for worker in &holding.workers {
             let Some(since) = worker.since else { continue };
@@ -92,7 +126,10 @@ impl Step<'_> {
             if net.has_outages() && waited >= patience || now >= deadline {
                 return self.refused(job, version, worker.node);
             }
-            let way = worker.way.clone().filter(|_| !net.has_outages() || waited < net.lease / 8);
+            let way = worker
+                .way
+                .clone()
+                .filter(|_| !net.has_outages() || waited < net.lease / 8);
             if let Some(reliability) = net.reliability {
                 next = next.min(now + reliability.within(way.as_ref()));
             }
@@ -108,8 +145,10 @@ impl Step<'_> {
     fn ask_for_room(&self, job: u32, worker: &Worker, is_running: bool) -> Content {
         let (now, lease) = (self.now, self.net.lease);
         // From some time after the last fault, nobody needs to renew a lease any more.
-        let is_renewed =
-            self.net.reliability.is_some_and(|it| it.watches(now + if is_running { lease } else { 0 }));
+        let is_renewed = self
+            .net
+            .reliability
+            .is_some_and(|it| it.watches(now + if is_running { lease } else { 0 }));
         let (counts_from, lease) = match (self.permitted_until(job), worker.clock) {
             // What the holder runs itself needs no renewal.
             _ if worker.node == self.node.id => (None, Nanos::MAX),
@@ -120,15 +159,32 @@ impl Step<'_> {
             (None, _) if is_renewed => (None, lease + lease / 2),
             (None, _) => (None, Nanos::MAX),
         };
-        let (tasks, incarnation, preempts) = (worker.tasks.clone(), worker.incarnation, worker.preempts);
-        Content::Reserve(Reserve { tasks, incarnation, lease, counts_from, preempts, is_running })
+        let (tasks, incarnation, preempts) =
+            (worker.tasks.clone(), worker.incarnation, worker.preempts);
+        Content::Reserve(Reserve {
+            tasks,
+            incarnation,
+            lease,
+            counts_from,
+            preempts,
+            is_running,
+        })
     }
 
     /// A worker has told the time. If its turn has come, it is asked for room.
     pub fn told_time(&mut self, from: ContainerId, job: u32, version: u32, time: Nanos) {
-        let Some(holding) = self.node.held.get_mut(&job).filter(|it| it.reserved == version) else { return };
+        let Some(holding) = self
+            .node
+            .held
+            .get_mut(&job)
+            .filter(|it| it.reserved == version)
+        else {
+            return;
+        };
         let is_unknown = |worker: &&mut Worker| worker.node == from && worker.clock.is_none();
-        let Some(worker) = holding.workers.iter_mut().find(is_unknown) else { return };
+        let Some(worker) = holding.workers.iter_mut().find(is_unknown) else {
+            return;
+        };
         worker.clock = Some((time, self.now));
         if worker.since.is_some() {
             worker.since = Some(self.now);
@@ -146,8 +202,16 @@ impl Step<'_> {
         time: Option<Nanos>,
     ) {
         let is_its = |holding: &&mut Holding| holding.reserved == version;
-        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else { return };
-        let Some(worker) = holding.workers.iter_mut().find(|worker| worker.node == from) else { return };
+        let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
+            return;
+        };
+        let Some(worker) = holding
+            .workers
+            .iter_mut()
+            .find(|worker| worker.node == from)
+        else {
+            return;
+        };
         // A late copy must not put off the next renewal.
         if worker.since.take().is_none() {
             return;
@@ -170,7 +234,9 @@ impl Step<'_> {
     /// All tasks have room.
     fn run(&mut self, job: u32) {
         let now = self.now;
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         holding.turn(State::Runs, now);
         holding.claim = Claim {
             version: holding.claim.version.max(holding.reserved),
@@ -184,7 +250,15 @@ impl Step<'_> {
         let mut places: SmallVec<[(u16, Place); 1]> = SmallVec::new();
         for worker in &holding.workers {
             let tasks = worker.tasks.iter().zip(&worker.held);
-            places.extend(tasks.map(|(task, held)| (*task, Place { node: worker.node, held: held.clone() })));
+            places.extend(tasks.map(|(task, held)| {
+                (
+                    *task,
+                    Place {
+                        node: worker.node,
+                        held: held.clone(),
+                    },
+                )
+            }));
         }
         places.order_by_key(|(task, _)| *task);
         let (claim, ends) = (holding.claim, holding.ends);
@@ -192,7 +266,10 @@ impl Step<'_> {
         if let Some((_, _, list)) = &mut holding.giver {
             *list = self.node.list;
         }
-        self.world.tell(job, JobEvent::Started(places.into_iter().map(|(_, place)| place).collect()));
+        self.world.tell(
+            job,
+            JobEvent::Started(places.into_iter().map(|(_, place)| place).collect()),
+        );
         self.publish_if_known(job, claim);
         self.place_member(job, claim, ends);
         self.rest(job);
@@ -202,32 +279,46 @@ impl Step<'_> {
     /// Waits until the job ends, or its leases or permits must be renewed.
     pub fn rest(&mut self, job: u32) {
         let (net, now, id) = (self.net, self.now, self.node.id);
-        let Some(holding) = self.node.held.get(&job) else { return };
+        let Some(holding) = self.node.held.get(&job) else {
+            return;
+        };
         // Some may have been given shortly before the end of all leases.
         let may_have = net.reliability.is_some_and(|reliability| {
             reliability.has_outages && now < reliability.until.saturating_add(reliability.lease)
         });
         let has_leases = may_have && holding.workers.iter().any(|worker| worker.node != id);
-        let renewal = if has_leases { self.next_round(job, holding) } else { Nanos::MAX };
+        let renewal = if has_leases {
+            self.next_round(job, holding)
+        } else {
+            Nanos::MAX
+        };
         self.wake(job, renewal.min(self.next_duty(job)));
     }
 
     /// When the leases of a running job must be renewed. Those that end with permits are shorter, and leave less time to repeat what gets lost.
     fn next_round(&self, job: u32, holding: &Holding) -> Nanos {
-        let is_short = self.net.is_once(job) && self.net.reliability.is_some_and(|it| it.has_losses());
+        let is_short =
+            self.net.is_once(job) && self.net.reliability.is_some_and(|it| it.has_losses());
         holding.since + self.net.lease / if is_short { 8 } else { 4 }
     }
 
     /// When a running job ends, or must ask for permits.
     fn next_duty(&self, job: u32) -> Nanos {
-        let ends = self.node.held.get(&job).and_then(|holding| holding.ends).unwrap_or(Nanos::MAX);
+        let ends = self
+            .node
+            .held
+            .get(&job)
+            .and_then(|holding| holding.ends)
+            .unwrap_or(Nanos::MAX);
         ends.min(self.next_question(job))
     }
 
     /// Begins another round of renewals, unless the last one is young and lacks answers. If all workers were asked again for each lost
     /// message, a round of a large job would never end.
     pub(super) fn renew_if_due(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get(&job).filter(|holding| holding.runs()) else { return };
+        let Some(holding) = self.node.held.get(&job).filter(|holding| holding.runs()) else {
+            return;
+        };
         let is_open = holding.workers.iter().any(|worker| worker.since.is_some());
         match is_open && self.now < self.next_round(job, holding) {
             true => self.remind_workers(job),
@@ -238,8 +329,19 @@ impl Step<'_> {
     /// Asks all other workers to keep their room.
     pub fn renew_leases(&mut self, job: u32) {
         let (now, id) = (self.now, self.node.id);
-        let Some(holding) = self.node.held.get_mut(&job).filter(|holding| holding.runs()) else { return };
-        let mut others = holding.workers.iter_mut().filter(|worker| worker.node != id).peekable();
+        let Some(holding) = self
+            .node
+            .held
+            .get_mut(&job)
+            .filter(|holding| holding.runs())
+        else {
+            return;
+        };
+        let mut others = holding
+            .workers
+            .iter_mut()
+            .filter(|worker| worker.node != id)
+            .peekable();
         if others.peek().is_none() {
             return self.rest(job);
         }
@@ -253,7 +355,9 @@ impl Step<'_> {
     /// A job has run as long as it should. If nodes can fail, the others first confirm that they had its tasks until now.
     pub fn end_tasks(&mut self, job: u32) {
         let (now, id) = (self.now, self.node.id);
-        let Some(holding) = self.node.held.get_mut(&job) else { return };
+        let Some(holding) = self.node.held.get_mut(&job) else {
+            return;
+        };
         let is_sure = !self.net.has_outages() || !self.net.follows(Rule::Last);
         if is_sure || holding.workers.iter().all(|worker| worker.node == id) {
             return self.finish(job);
@@ -267,7 +371,9 @@ impl Step<'_> {
 
     /// Looks on all ways for the nodes that have not confirmed the end of a job. Without an answer for a lease, it must run again.
     pub(super) fn ask_if_lasted(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get(&job) else { return };
+        let Some(holding) = self.node.held.get(&job) else {
+            return;
+        };
         if self.now >= holding.since + self.net.lease {
             return self.place_again(job);
         }
@@ -280,8 +386,11 @@ impl Step<'_> {
 
     /// A node has ended its tasks of a job, or had lost them before.
     pub fn ended(&mut self, job: u32, version: u32, node: ContainerId, lasted: bool) {
-        let ends = |holding: &&mut Holding| holding.state == State::Ends && holding.reserved == version;
-        let Some(holding) = self.node.held.get_mut(&job).filter(ends) else { return };
+        let ends =
+            |holding: &&mut Holding| holding.state == State::Ends && holding.reserved == version;
+        let Some(holding) = self.node.held.get_mut(&job).filter(ends) else {
+            return;
+        };
         if !lasted && holding.workers.iter().any(|worker| worker.node == node) {
             return self.place_again(job);
         }
@@ -293,8 +402,13 @@ impl Step<'_> {
 
     /// A job is over.
     pub(super) fn finish(&mut self, job: u32) {
-        let Some(holding) = self.node.held.get(&job) else { return };
-        let claim = Claim { phase: Phase::Done, ..holding.claim };
+        let Some(holding) = self.node.held.get(&job) else {
+            return;
+        };
+        let claim = Claim {
+            phase: Phase::Done,
+            ..holding.claim
+        };
         self.world.tell(job, JobEvent::Finished);
         self.end(job);
         self.publish_if_known(job, claim);

@@ -169,7 +169,8 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
         _ => 50,
     });
     let has_once = dice.chance(if mode == Mode::Once { 100 } else { 30 });
-    let between = [Between::OtherNodes, Between::OtherZones, Between::Spread][dice.below(3) as usize];
+    let between =
+        [Between::OtherNodes, Between::OtherZones, Between::Spread][dice.below(3) as usize];
     let home = pick(dice);
     let mut jobs: Vec<Spec> = (0..count)
         .map(|_| {
@@ -182,7 +183,11 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
                 });
             Spec {
                 demand: 1 + dice.below(2),
-                tasks: if has_tasks { 2 + dice.below(2) as usize } else { 1 },
+                tasks: if has_tasks {
+                    2 + dice.below(2) as usize
+                } else {
+                    1
+                },
                 runs: dice
                     .chance(if mode == Mode::Gone { 10 } else { 30 })
                     .then(|| LEASE / 3 + dice.below(6 * LEASE)),
@@ -211,7 +216,10 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
             _ => dice.below(10),
         };
         let mut fault = match kind {
-            0..=3 => Fault::Crash { node, memory: mode != Mode::Early && dice.chance(50) },
+            0..=3 => Fault::Crash {
+                node,
+                memory: mode != Mode::Early && dice.chance(50),
+            },
             4..=6 => Fault::Cut { side },
             7 => Fault::Resize { node, cores: 0 },
             8 => Fault::Resize { node, cores: 1 },
@@ -222,7 +230,9 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
             Mode::Cuts => 5 * LEASE + dice.below(7 * LEASE),
             Mode::Gone => 3 * LEASE + dice.below(LEASE),
             Mode::Early => {
-                jobs[dice.below(count) as usize].arrives + ROUND_TRIP / 5 + dice.below(8 * ROUND_TRIP)
+                jobs[dice.below(count) as usize].arrives
+                    + ROUND_TRIP / 5
+                    + dice.below(8 * ROUND_TRIP)
             }
             _ => dice.below(7 * LEASE),
         };
@@ -237,7 +247,8 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
     }
     if mode == Mode::Zones {
         faults.clear();
-        jobs.iter_mut().for_each(|job| job.arrives += dice.below(2 * LEASE));
+        jobs.iter_mut()
+            .for_each(|job| job.arrives += dice.below(2 * LEASE));
         let mut from = 3 * LEASE + dice.below(LEASE);
         for _ in 0..1 + dice.below(3) {
             let (zone, memory) = (dice.below(zones as u64) as usize, dice.chance(10));
@@ -254,16 +265,46 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
     }
     faults.sort_by_key(|fault| fault.0);
     jobs.sort_by_key(|job| job.arrives);
-    let loss =
-        if matches!(mode, Mode::Blinks | Mode::Calm) { 0 } else { [0, 0, 5, 20][dice.below(4) as usize] };
-    let copies = if mode == Mode::Calm { 0 } else { [0, 5, 20][dice.below(3) as usize] };
-    let zones = if mode == Mode::Zones { zones } else { 2 + dice.below(2) as usize };
-    Case { seed, edges, cores, jobs, between, zones, faults, loss, copies }
+    let loss = if matches!(mode, Mode::Blinks | Mode::Calm) {
+        0
+    } else {
+        [0, 0, 5, 20][dice.below(4) as usize]
+    };
+    let copies = if mode == Mode::Calm {
+        0
+    } else {
+        [0, 5, 20][dice.below(3) as usize]
+    };
+    let zones = if mode == Mode::Zones {
+        zones
+    } else {
+        2 + dice.below(2) as usize
+    };
+    Case {
+        seed,
+        edges,
+        cores,
+        jobs,
+        between,
+        zones,
+        faults,
+        loss,
+        copies,
+    }
 }
 
 /// Replaces links between zones by few.
-fn connect_zones(edges: &mut BTreeSet<(usize, usize)>, nodes: usize, zones: usize, dice: &mut Dice) {
-    let of = |zone: usize| (0..nodes).filter(|node| node % zones == zone).collect::<Vec<_>>();
+fn connect_zones(
+    edges: &mut BTreeSet<(usize, usize)>,
+    nodes: usize,
+    zones: usize,
+    dice: &mut Dice,
+) {
+    let of = |zone: usize| {
+        (0..nodes)
+            .filter(|node| node % zones == zone)
+            .collect::<Vec<_>>()
+    };
     edges.retain(|(one, other)| one % zones == other % zones);
     for zone in 0..zones {
         let inside = of(zone);
@@ -307,8 +348,9 @@ impl Case {
     /// The protocol. Problem 1 has nodes without cores, and problem 2 those with one.
     pub fn net(&self, until: Nanos) -> ContractNet {
         let zone = || "zone".to_owned();
-        let group: Vec<u32> =
-            (0..self.jobs.len() as u32).filter(|it| self.jobs[*it as usize].is_grouped).collect();
+        let group: Vec<u32> = (0..self.jobs.len() as u32)
+            .filter(|it| self.jobs[*it as usize].is_grouped)
+            .collect();
         let composition = match self.between {
             Between::OtherNodes => Composition::Diff,
             Between::OtherZones => Composition::Nshare(zone()),
@@ -327,12 +369,19 @@ impl Case {
             kind.at_most_once = spec.is_once;
             if spec.is_grouped {
                 let (kinds, composition) = (group.clone(), composition.clone());
-                kind.relations.push(Relation { kinds, composition, enforce: Enforce::Hard });
+                kind.relations.push(Relation {
+                    kinds,
+                    composition,
+                    enforce: Enforce::Hard,
+                });
             }
             kind
         };
         let workload = Workload {
-            resources: vec![Resource { name: "cpu".into(), in_units: false }],
+            resources: vec![Resource {
+                name: "cpu".into(),
+                in_units: false,
+            }],
             kinds: self.jobs.iter().map(kind).collect(),
             when_full: WhenFull::Wait,
             ..Workload::default()
@@ -345,11 +394,20 @@ impl Case {
             estimate: None,
         };
         let jobs: Vec<Job> = self.jobs.iter().enumerate().map(job).collect();
-        let problem = |most| Arc::new(Instance { container: self.container(most), ..Instance::default() });
+        let problem = |most| {
+            Arc::new(Instance {
+                container: self.container(most),
+                ..Instance::default()
+            })
+        };
         let loss = self.loss as f64 / 100.0;
         let reliability = Reliability {
             round_trip: ROUND_TRIP,
-            attempts: if loss > 0.0 { 1 + (1e-4_f64.ln() / (2.0 * loss).ln()).ceil() as u32 } else { 2 },
+            attempts: if loss > 0.0 {
+                1 + (1e-4_f64.ln() / (2.0 * loss).ln()).ceil() as u32
+            } else {
+                2
+            },
             has_outages: true,
             has_queues: false,
             drops_any: loss > 0.0,

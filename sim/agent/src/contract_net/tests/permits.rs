@@ -15,9 +15,21 @@ struct Party(ContractNet, Node);
 
 impl Party {
     fn new(node: usize) -> Self {
-        let job =
-            Spec { demand: 1, tasks: 1, runs: None, entry: 0, arrives: 0, is_grouped: false, is_once: true };
-        let case = Case { edges: vec![(0, 1)], cores: vec![1, 1], jobs: vec![job], ..draw(0, Mode::Once) };
+        let job = Spec {
+            demand: 1,
+            tasks: 1,
+            runs: None,
+            entry: 0,
+            arrives: 0,
+            is_grouped: false,
+            is_once: true,
+        };
+        let case = Case {
+            edges: vec![(0, 1)],
+            cores: vec![1, 1],
+            jobs: vec![job],
+            ..draw(0, Mode::Once)
+        };
         let net = case.net(FOR_EVER);
         let node = net.node(ContainerId::at(node), 0);
         Self(net, node)
@@ -25,7 +37,8 @@ impl Party {
 
     fn step(&mut self, ms: Nanos, input: JobInput) -> Outbox {
         let mut outbox = Outbox::default();
-        self.0.step(&mut self.1, input, ms * MILLISECOND, &mut outbox);
+        self.0
+            .step(&mut self.1, input, ms * MILLISECOND, &mut outbox);
         outbox
     }
 
@@ -70,11 +83,18 @@ fn a_job_does_not_start_with_a_permit_that_its_node_has_given_back() {
             since: None,
             clock: None,
         };
-        Content::Award(Box::new(Award { incarnation: 0, is_claimed: false, workers: smallvec![worker] }))
+        Content::Award(Box::new(Award {
+            incarnation: 0,
+            is_claimed: false,
+            workers: smallvec![worker],
+        }))
     };
     let starts = |holder: &mut Party, ms, asked: Nanos| {
-        let told = holder.hear(ms, 0, 0, Content::Permit(asked * MILLISECOND)).told;
-        told.iter().any(|(_, event)| matches!(event, JobEvent::Started(_)))
+        let told = holder
+            .hear(ms, 0, 0, Content::Permit(asked * MILLISECOND))
+            .told;
+        told.iter()
+            .any(|(_, event)| matches!(event, JobEvent::Started(_)))
     };
     let holder = &mut Party::new(1);
     holder.hear(10, 0, 4, award());

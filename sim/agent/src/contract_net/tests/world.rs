@@ -35,7 +35,11 @@ pub struct Report {
 }
 
 enum Event {
-    Input { to: usize, epoch: u32, input: JobInput },
+    Input {
+        to: usize,
+        epoch: u32,
+        input: JobInput,
+    },
     Begins(usize),
     Ends(usize),
 }
@@ -117,8 +121,13 @@ pub struct World<'a> {
 
 impl<'a> World<'a> {
     pub fn new(case: &'a Case, mode: Mode, without: Option<Rule>) -> Self {
-        let lasting =
-            case.faults.iter().map(|fault| if fault.1 - fault.0 < FOR_EVER { fault.1 } else { fault.0 });
+        let lasting = case.faults.iter().map(|fault| {
+            if fault.1 - fault.0 < FOR_EVER {
+                fault.1
+            } else {
+                fault.0
+            }
+        });
         let faults_end = lasting.max().unwrap_or(0).max(2 * LEASE);
         let mut net = case.net(u64::MAX / 4);
         net.without = without;
@@ -136,7 +145,11 @@ impl<'a> World<'a> {
         let parties: Vec<Party> = (0..case.cores.len()).map(party).collect();
         // By position, as nodes know their neighbours.
         let around = parties.iter().map(|party| {
-            net.container(0).neighbours(party.node.id).iter().map(|node| node.index()).collect()
+            net.container(0)
+                .neighbours(party.node.id)
+                .iter()
+                .map(|node| node.index())
+                .collect()
         });
         Self {
             around: around.collect(),
@@ -182,7 +195,14 @@ impl<'a> World<'a> {
 
     pub fn run(mut self) -> Report {
         for node in 0..self.parties.len() {
-            self.at(0, Event::Input { to: node, epoch: 0, input: JobInput::Start });
+            self.at(
+                0,
+                Event::Input {
+                    to: node,
+                    epoch: 0,
+                    input: JobInput::Start,
+                },
+            );
         }
         for (number, (from, until, _)) in self.case.faults.iter().enumerate() {
             self.at(*from, Event::Begins(number));
@@ -233,7 +253,10 @@ impl<'a> World<'a> {
             let mut next = Vec::new();
             for node in edge {
                 for other in &self.around[node] {
-                    if self.parties[*other].down == 0 && self.works(node, *other) && reached.insert(*other) {
+                    if self.parties[*other].down == 0
+                        && self.works(node, *other)
+                        && reached.insert(*other)
+                    {
                         next.push(*other);
                     }
                 }
@@ -254,17 +277,32 @@ impl<'a> World<'a> {
             if matches!(packet.content, super::super::Content::Move));
         let party = &mut self.parties[actor];
         let (before, tenants) = (running(&party.node), tenants(&party.node));
-        if before.iter().any(|job| *job < FIRST && self.case.jobs[*job as usize].is_grouped) {
+        if before
+            .iter()
+            .any(|job| *job < FIRST && self.case.jobs[*job as usize].is_grouped)
+        {
             party.had_member = self.now;
         }
-        let mut outbox = Outbox { loss: self.case.loss as f64 / 100.0, ..Outbox::default() };
+        let mut outbox = Outbox {
+            loss: self.case.loss as f64 / 100.0,
+            ..Outbox::default()
+        };
         let clock = self.case.clock(actor, self.now);
         self.net.step(&mut party.node, input, clock, &mut outbox);
         let (epoch, drift) = (party.epoch, self.case.drift(actor));
         for (delay, timer) in outbox.timers {
             // Rounded up, so that it does not expire too early by the node's own clock.
-            let at = self.now.saturating_add(delay.saturating_add(1).saturating_mul(100) / drift + 1);
-            self.at(at, Event::Input { to: actor, epoch, input: JobInput::Timer(timer) });
+            let at = self
+                .now
+                .saturating_add(delay.saturating_add(1).saturating_mul(100) / drift + 1);
+            self.at(
+                at,
+                Event::Input {
+                    to: actor,
+                    epoch,
+                    input: JobInput::Timer(timer),
+                },
+            );
         }
         for (neighbour, message) in outbox.sent {
             self.send(actor, usize::from(neighbour), &message);
@@ -278,18 +316,24 @@ impl<'a> World<'a> {
         for (job, event) in outbox.told {
             match event {
                 JobEvent::Started(places) => {
-                    let ends = self.case.jobs[job as usize].runs.map_or(Nanos::MAX, |runs| clock + runs);
+                    let ends = self.case.jobs[job as usize]
+                        .runs
+                        .map_or(Nanos::MAX, |runs| clock + runs);
                     let nodes = places.iter().map(|place| place.node.index()).collect();
                     self.whole.insert((job, actor), (nodes, ends));
                     self.started(job, actor);
                 }
                 JobEvent::Reserved(_) if self.has_task_twice(job, actor) => {
-                    self.breaks(format!("a task of job {job} has room on two nodes although it must not"));
+                    self.breaks(format!(
+                        "a task of job {job} has room on two nodes although it must not"
+                    ));
                 }
                 JobEvent::Finished => {
                     self.trace(|| format!("{actor} FINISHES {job}"));
                     if !self.whole.contains_key(&(job, actor)) {
-                        self.breaks(format!("job {job} counts as finished, though a node of it was lost"));
+                        self.breaks(format!(
+                            "job {job} counts as finished, though a node of it was lost"
+                        ));
                     }
                     self.finished.insert(job);
                     done.push(job);
@@ -312,8 +356,10 @@ impl<'a> World<'a> {
         if !self.works(from, to) || self.parties[to].down > 0 {
             return;
         }
-        let back =
-            self.around[to].iter().position(|other| *other == from).expect("links lead both ways") as u16;
+        let back = self.around[to]
+            .iter()
+            .position(|other| *other == from)
+            .expect("links lead both ways") as u16;
         for _ in 0..1 + u64::from(self.dice.chance(self.case.copies)) {
             if self.dice.chance(self.case.loss) {
                 continue;
@@ -343,7 +389,9 @@ impl<'a> World<'a> {
     }
 
     fn copies(&self, job: u32) -> Vec<usize> {
-        (0..self.parties.len()).filter(|node| self.parties[*node].runs(job)).collect()
+        (0..self.parties.len())
+            .filter(|node| self.parties[*node].runs(job))
+            .collect()
     }
 
     fn started(&mut self, job: u32, actor: usize) {
@@ -374,10 +422,22 @@ impl<'a> World<'a> {
         }
         let spec = &self.case.jobs[job as usize];
         // A coordinator can move a job that it runs itself, whatever message it has just heard.
-        let moves =
-            moves || spec.is_grouped && running(&self.parties[actor].node).iter().any(|it| *it >= FIRST);
+        let moves = moves
+            || spec.is_grouped
+                && running(&self.parties[actor].node)
+                    .iter()
+                    .any(|it| *it >= FIRST);
         let yields = !self.parties[actor].node.held.contains_key(&job);
-        self.trace(|| format!("{actor} STOPS {job}{}", if yields { ", as another one has it" } else { "" }));
+        self.trace(|| {
+            format!(
+                "{actor} STOPS {job}{}",
+                if yields {
+                    ", as another one has it"
+                } else {
+                    ""
+                }
+            )
+        });
         let was_first = self.first.remove(&(job, actor));
         if spec.is_once || spec.tasks > 1 || self.finished.contains(&job) {
             return;
@@ -387,7 +447,9 @@ impl<'a> World<'a> {
             self.breaks(format!("job {job} stops although no other copy runs"));
         }
         if self.mode == Mode::Cuts && was_first && !moves {
-            self.breaks(format!("the first copy of job {job} stops, though no node failed"));
+            self.breaks(format!(
+                "the first copy of job {job} stops, though no node failed"
+            ));
         }
         if self.mode == Mode::Blinks {
             self.breaks(format!("job {job} stops after a short cut"));
@@ -401,7 +463,9 @@ impl<'a> World<'a> {
     fn used(&self, node: usize) -> usize {
         let tenancies = self.parties[node].node.tenancies.iter();
         let cores = |job: u32| self.case.jobs[job as usize].demand as usize;
-        tenancies.map(|(job, tenancy)| cores(*job) * tenancy.tasks.len()).sum()
+        tenancies
+            .map(|(job, tenancy)| cores(*job) * tenancy.tasks.len())
+            .sum()
     }
 
     /// Whether a node has had room for a demand since some time before the end.
@@ -428,7 +492,9 @@ impl<'a> World<'a> {
             self.breaks(format!("node {actor} gives {used} of {cores} cores"));
         }
         if excluded {
-            self.breaks(format!("node {actor} runs two jobs that exclude each other"));
+            self.breaks(format!(
+                "node {actor} runs two jobs that exclude each other"
+            ));
         }
     }
 
@@ -437,22 +503,39 @@ impl<'a> World<'a> {
         let tasks = |node: usize| {
             let party = &self.parties[node];
             let tenancy = party.node.tenancies.get(&job).filter(|_| party.down == 0);
-            tenancy.into_iter().flat_map(|tenancy| &tenancy.tasks).map(|(task, _)| *task)
+            tenancy
+                .into_iter()
+                .flat_map(|tenancy| &tenancy.tasks)
+                .map(|(task, _)| *task)
         };
-        let mut elsewhere = (0..self.parties.len()).filter(|other| *other != node).flat_map(tasks);
-        self.case.jobs[job as usize].is_once && elsewhere.any(|task| tasks(node).any(|own| own == task))
+        let mut elsewhere = (0..self.parties.len())
+            .filter(|other| *other != node)
+            .flat_map(tasks);
+        self.case.jobs[job as usize].is_once
+            && elsewhere.any(|task| tasks(node).any(|own| own == task))
     }
 
     /// A job is accepted when its holder would let others forget it.
     fn accept(&mut self, actor: usize) {
         let party = &mut self.parties[actor];
-        let jobs: Vec<u32> = party.node.held.keys().copied().filter(|job| *job < FIRST).collect();
+        let jobs: Vec<u32> = party
+            .node
+            .held
+            .keys()
+            .copied()
+            .filter(|job| *job < FIRST)
+            .collect();
         if jobs.iter().all(|job| self.accepted.contains(job)) {
             return;
         }
         let (clock, list) = (self.case.clock(actor, self.now), party.node.list);
         let mut outbox = Outbox::default();
-        let step = Step { net: &self.net, node: &mut party.node, now: clock, world: &mut outbox };
+        let step = Step {
+            net: &self.net,
+            node: &mut party.node,
+            now: clock,
+            world: &mut outbox,
+        };
         if self.mode == Mode::Calm || step.has_neighbours() && step.is_guarded(list, GUARDS, None) {
             self.accepted.extend(jobs);
         }
@@ -463,7 +546,9 @@ impl<'a> World<'a> {
         self.trace(|| format!("BEGINS {kind:?}"));
         match kind {
             Fault::Crash { node, memory } => {
-                tenants(&self.parties[node].node).into_iter().for_each(|job| self.has_lost_task(job, node));
+                tenants(&self.parties[node].node)
+                    .into_iter()
+                    .for_each(|job| self.has_lost_task(job, node));
                 self.parties[node].down += 1;
                 self.parties[node].epoch += 1;
                 if !memory && !std::mem::replace(&mut self.parties[node].has_forgotten, true) {
@@ -483,7 +568,11 @@ impl<'a> World<'a> {
 
     /// What a node has of cores now.
     fn problem(&self, node: usize) -> u32 {
-        let lasting = self.case.faults.iter().filter(|fault| (fault.0..fault.1).contains(&self.now));
+        let lasting = self
+            .case
+            .faults
+            .iter()
+            .filter(|fault| (fault.0..fault.1).contains(&self.now));
         let cores = lasting.filter_map(|fault| match fault.2 {
             Fault::Resize { node: other, cores } if other == node => Some(1 + cores as u32),
             _ => None,
@@ -502,7 +591,8 @@ impl<'a> World<'a> {
                 if party.down > 0 {
                     return;
                 }
-                party.cores = [self.case.cores[node], 0, self.case.cores[node].min(1)][problem as usize];
+                party.cores =
+                    [self.case.cores[node], 0, self.case.cores[node].min(1)][problem as usize];
                 let input = if std::mem::take(&mut party.has_forgotten) {
                     party.incarnation += 1;
                     party.node = self.net.node(ContainerId::at(node), party.incarnation);
@@ -527,24 +617,35 @@ impl<'a> World<'a> {
 
     /// Whether a node knows that there is a job, and not only where it was.
     fn knows(&self, node: usize, job: u32) -> bool {
-        let forgotten =
-            |other: usize| self.forgot.iter().any(|(_, node, jobs)| *node == other && jobs.contains(&job));
+        let forgotten = |other: usize| {
+            self.forgot
+                .iter()
+                .any(|(_, node, jobs)| *node == other && jobs.contains(&job))
+        };
         let is_current = |other: usize| {
             self.parties[other].down > 0
                 || self.parties[other].node.held.contains_key(&job)
                 || forgotten(other)
         };
         let party = &self.parties[node].node;
-        let in_lists = party.neighbours.iter().enumerate().any(|(position, neighbour)| {
-            let other = self.around[node][position];
-            neighbour.lists(job).any(|(claim, is_orphan)| {
-                let holder = claim.holder.index();
-                is_orphan || is_current(other) || holder != other && is_current(holder)
-            })
-        });
+        let in_lists = party
+            .neighbours
+            .iter()
+            .enumerate()
+            .any(|(position, neighbour)| {
+                let other = self.around[node][position];
+                neighbour.lists(job).any(|(claim, is_orphan)| {
+                    let holder = claim.holder.index();
+                    is_orphan || is_current(other) || holder != other && is_current(holder)
+                })
+            });
         // A coordinator asks only for jobs that cannot have ended, and only after many leases.
-        let asks =
-            self.mode == Mode::Gone && self.case.jobs.get(job as usize).is_some_and(|it| it.runs.is_none());
+        let asks = self.mode == Mode::Gone
+            && self
+                .case
+                .jobs
+                .get(job as usize)
+                .is_some_and(|it| it.runs.is_none());
         let in_groups = asks && party.groups.values().any(|group| group.has_member(job));
         party.held.contains_key(&job) || party.claims.get(job).is_some() || in_groups || in_lists
     }
@@ -552,23 +653,28 @@ impl<'a> World<'a> {
     /// A node loses its memory. If nobody else knows a job, that may be only if too many nodes forgot it, or no neighbour could know it.
     fn forget(&mut self, node: usize) {
         let now = self.now;
-        let jobs: BTreeSet<u32> =
-            (0..self.case.jobs.len() as u32).filter(|job| self.knows(node, *job)).collect();
+        let jobs: BTreeSet<u32> = (0..self.case.jobs.len() as u32)
+            .filter(|job| self.knows(node, *job))
+            .collect();
         self.forgot.push((now, node, jobs.clone()));
         for job in jobs {
             let keeps = |other: usize| !self.parties[other].has_forgotten && self.knows(other, job);
             if (0..self.parties.len()).any(keeps) || self.mode == Mode::Zones {
                 continue;
             }
-            let recent =
-                self.forgot.iter().filter(|(at, _, jobs)| at + 2 * LEASE > now && jobs.contains(&job));
+            let recent = self
+                .forgot
+                .iter()
+                .filter(|(at, _, jobs)| at + 2 * LEASE > now && jobs.contains(&job));
             let recent: BTreeSet<usize> = recent.map(|it| it.1).collect();
             let is_steady = |other: &usize| {
                 !self.case.faults.iter().any(|(begins, ends, fault)| {
                     *begins <= now
                         && ends + LEASE + LEASE / 4 > now
                         && match fault {
-                            Fault::Crash { node: it, .. } => it == other || *it == node && *begins < now,
+                            Fault::Crash { node: it, .. } => {
+                                it == other || *it == node && *begins < now
+                            }
                             Fault::Cut { side } => (side >> other & 1) != (side >> node & 1),
                             Fault::Link { one, other: end } => {
                                 (*one, *end) == (node.min(*other), node.max(*other))
@@ -589,16 +695,26 @@ impl<'a> World<'a> {
     }
 
     fn is_settled(&self) -> bool {
-        self.open_jobs().filter(|job| !self.excused.contains(job)).all(|job| match self.copies(job).len() {
-            0 => self.parties.iter().any(|party| party.node.held.contains_key(&job)),
-            copies => copies == 1,
-        })
+        self.open_jobs()
+            .filter(|job| !self.excused.contains(job))
+            .all(|job| match self.copies(job).len() {
+                0 => self
+                    .parties
+                    .iter()
+                    .any(|party| party.node.held.contains_key(&job)),
+                copies => copies == 1,
+            })
     }
 
     /// Some time after the last fault, every job runs once, or waits where there is no room.
     fn judge(&mut self, end: Nanos) {
-        let up: Vec<usize> = (0..self.parties.len()).filter(|node| self.parties[*node].down == 0).collect();
-        if up.first().is_none_or(|first| self.reached(*first, usize::MAX).len() < up.len()) {
+        let up: Vec<usize> = (0..self.parties.len())
+            .filter(|node| self.parties[*node].down == 0)
+            .collect();
+        if up
+            .first()
+            .is_none_or(|first| self.reached(*first, usize::MAX).len() < up.len())
+        {
             // Nodes that are gone have split the network for ever.
             self.last_unsettled = self.faults_end;
             return;
@@ -608,8 +724,11 @@ impl<'a> World<'a> {
             self.report.jobs += 1;
             let spec = &self.case.jobs[job as usize];
             let copies = self.copies(job);
-            let waits: Vec<usize> =
-                up.iter().copied().filter(|it| self.parties[*it].node.held.contains_key(&job)).collect();
+            let waits: Vec<usize> = up
+                .iter()
+                .copied()
+                .filter(|it| self.parties[*it].node.held.contains_key(&job))
+                .collect();
             if copies.len() > 1 {
                 broken.push(format!("job {job} runs on {copies:?}"));
             }
@@ -625,7 +744,10 @@ impl<'a> World<'a> {
             };
             let has_voters = || {
                 let voters = self.net.voters(job);
-                let up = voters.iter().filter(|voter| self.parties[voter.index()].down == 0).count();
+                let up = voters
+                    .iter()
+                    .filter(|voter| self.parties[voter.index()].down == 0)
+                    .count();
                 up * 2 > voters.len() && self.case.loss < 20
             };
             if spec.is_grouped || spec.is_once && !has_voters() {
@@ -633,9 +755,15 @@ impl<'a> World<'a> {
             }
             let patience = if self.case.loss < 20 { 5 } else { 9 } * LEASE;
             let has_room = |node: &usize| self.has_room(*node, spec.demand as usize, patience, end);
-            let free: Vec<usize> = self.reached(*holder, REACH).into_iter().filter(has_room).collect();
+            let free: Vec<usize> = self
+                .reached(*holder, REACH)
+                .into_iter()
+                .filter(has_room)
+                .collect();
             if free.len() >= spec.tasks {
-                broken.push(format!("job {job} waits on {holder} although {free:?} have room"));
+                broken.push(format!(
+                    "job {job} waits on {holder} although {free:?} have room"
+                ));
             }
         }
         broken.extend(self.crowded_zone(end));
@@ -644,16 +772,24 @@ impl<'a> World<'a> {
 
     /// Two jobs of the group share a zone, though the coordinator can reach another one with room.
     fn crowded_zone(&self, end: Nanos) -> Option<String> {
-        let grouped = self.open_jobs().filter(|job| self.case.jobs[*job as usize].is_grouped);
-        let zones: Vec<usize> =
-            grouped.flat_map(|job| self.copies(job)).map(|it| it % self.case.zones).collect();
+        let grouped = self
+            .open_jobs()
+            .filter(|job| self.case.jobs[*job as usize].is_grouped);
+        let zones: Vec<usize> = grouped
+            .flat_map(|job| self.copies(job))
+            .map(|it| it % self.case.zones)
+            .collect();
         let is_crowded = self.case.between == Between::OtherZones
-            && zones.iter().any(|zone| zones.iter().filter(|other| *other == zone).count() > 1);
+            && zones
+                .iter()
+                .any(|zone| zones.iter().filter(|other| *other == zone).count() > 1);
         let nodes = self.parties.iter().enumerate();
         let left = nodes.filter(|(_, party)| party.had_member + 5 * LEASE > end);
         let taken: BTreeSet<usize> = left.map(|(node, _)| node % self.case.zones).collect();
         let coordinator = (0..self.parties.len()).find(|node| {
-            running(&self.parties[*node].node).iter().any(|job| *job >= FIRST)
+            running(&self.parties[*node].node)
+                .iter()
+                .any(|job| *job >= FIRST)
                 && self.parties[*node].down == 0
         });
         let has_room = |node: &&usize| {
@@ -661,18 +797,25 @@ impl<'a> World<'a> {
         };
         let reached = self.reached(coordinator.filter(|_| is_crowded)?, REACH);
         let free = reached.iter().find(has_room)?;
-        Some(format!("two jobs share a zone, though node {free} in another one has room"))
+        Some(format!(
+            "two jobs share a zone, though node {free} in another one has room"
+        ))
     }
 }
 
 /// Whether a node holds and runs a job, and has room for it.
 fn is_running(node: &Node, job: u32) -> bool {
-    node.held.get(&job).is_some_and(|it| it.runs()) && (job >= FIRST || node.tenancies.contains_key(&job))
+    node.held.get(&job).is_some_and(|it| it.runs())
+        && (job >= FIRST || node.tenancies.contains_key(&job))
 }
 
 /// The jobs that a node holds and runs.
 fn running(node: &Node) -> Vec<u32> {
-    node.held.keys().copied().filter(|job| is_running(node, *job)).collect()
+    node.held
+        .keys()
+        .copied()
+        .filter(|job| is_running(node, *job))
+        .collect()
 }
 
 /// The jobs that have room on a node.

@@ -24,11 +24,21 @@ impl Cache {
     fn new(net: &ControlPlane, views: &[View]) -> Self {
         let problem = views.iter().map(|view| view.problem).max().unwrap_or(0);
         let scorer = &net.problems[problem as usize].1;
-        let bids = Bids::new(scorer, net.workload.kinds.len(), views.iter().map(|view| &view.room));
-        let mut cache =
-            Self { problem, bids, tallies: scorer.affinities().tallies(), without_room: BTreeSet::new() };
+        let bids = Bids::new(
+            scorer,
+            net.workload.kinds.len(),
+            views.iter().map(|view| &view.room),
+        );
+        let mut cache = Self {
+            problem,
+            bids,
+            tallies: scorer.affinities().tallies(),
+            without_room: BTreeSet::new(),
+        };
         for (node, view) in views.iter().enumerate() {
-            view.jobs.keys().for_each(|job| cache.count(net, *job, ContainerId::at(node), true));
+            view.jobs
+                .keys()
+                .for_each(|job| cache.count(net, *job, ContainerId::at(node), true));
         }
         cache
     }
@@ -48,17 +58,29 @@ impl Server {
         if cache.without_room.contains(&kind) {
             return None;
         }
-        let (scorer, tally) = (&net.problems[cache.problem as usize].1, &cache.tallies[kind]);
+        let (scorer, tally) = (
+            &net.problems[cache.problem as usize].1,
+            &cache.tallies[kind],
+        );
         let mut best = |must_have_reported: bool| {
             let is_there = |node: ContainerId| {
                 let view = &views[node.index()];
                 view.is_ready() && (view.reported > 0 || !must_have_reported)
             };
-            cache.bids.best(scorer, (job as usize, kind), tally, is_there, views.len(), Ties::default())
+            cache.bids.best(
+                scorer,
+                (job as usize, kind),
+                tally,
+                is_there,
+                views.len(),
+                Ties::default(),
+            )
         };
         // A node of which a new leader has not heard may be down, or may never have joined.
         let Some(node) = best(true).or_else(|| best(false)) else {
-            cache.without_room.extend(scorer.affinities().is_plain(kind).then_some(kind));
+            cache
+                .without_room
+                .extend(scorer.affinities().is_plain(kind).then_some(kind));
             return None;
         };
         cache.count(net, job, node, true);
@@ -81,7 +103,10 @@ impl Server {
     pub(super) fn count_room(&mut self, net: &ControlPlane, node: ContainerId) {
         let view = &mut self.views[node.index()];
         view.room = net.workload.room(net.container(view.problem), node);
-        let jobs = view.jobs.keys().filter_map(|job| Some((*job, &self.records[job].place.as_ref()?.1)));
+        let jobs = view
+            .jobs
+            .keys()
+            .filter_map(|job| Some((*job, &self.records[job].place.as_ref()?.1)));
         net.refill(&mut view.room, jobs);
         self.update_cache(net, node);
     }
@@ -92,7 +117,9 @@ impl Server {
         self.cache.take_if(|cache| cache.problem < *problem);
         if let Some(cache) = &mut self.cache {
             cache.bids.changed(node, room);
-            cache.without_room.retain(|kind| !room.fits(&net.workload.kinds[*kind].demands[0]));
+            cache
+                .without_room
+                .retain(|kind| !room.fits(&net.workload.kinds[*kind].demands[0]));
         }
     }
 }

@@ -34,7 +34,9 @@ pub struct Beliefs {
 impl Beliefs {
     /// The beliefs of a node that knows of no bid.
     pub fn none(requests: usize) -> Self {
-        Self { wins: vec![None; requests].into() }
+        Self {
+            wins: vec![None; requests].into(),
+        }
     }
 
     /// All beliefs, by request node.
@@ -62,6 +64,10 @@ impl Beliefs {
     /// Equal for equal winners with equal bids.
     pub fn fingerprint(&self) -> u64 {
         let bid = |win: &Option<Win>| win.map_or(i64::MIN, |win| win.credits.micros()) as u64;
-        self.wins.iter().fold(view_fingerprint(self.winners()), |sum, win| mix(sum ^ bid(win)))
+        self.wins
+            .iter()
+            .fold(view_fingerprint(self.winners()), |sum, win| {
+                mix(sum ^ bid(win))
+            })
     }
 }

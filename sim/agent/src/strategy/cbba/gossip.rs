@@ -134,9 +134,13 @@ impl Strategy for Cbba {
             agent.bid(self, agent.beliefs.clone(), now, world);
         }
         match input {
-            Input::Message { neighbour, message } if agent.links[neighbour].is_news(message.stamp) => {
-                let (before, sender) =
-                    (agent.beliefs.clone(), self.instance.container.neighbours(agent.node)[neighbour]);
+            Input::Message { neighbour, message }
+                if agent.links[neighbour].is_news(message.stamp) =>
+            {
+                let (before, sender) = (
+                    agent.beliefs.clone(),
+                    self.instance.container.neighbours(agent.node)[neighbour],
+                );
                 if agent.receive(self, sender, &message) {
                     agent.bid(self, before, now, world);
                 }
@@ -171,17 +175,29 @@ impl Strategy for Cbba {
 
     /// 16 bytes for a header of fingerprint, number and acknowledgement; 1 per request node, and 12 more if it has a winner
     /// (winner, bid); 8 per known time stamp (bidder, stamp).
-    fn wire_bytes(&self, CbbaMessage { beliefs, stamps, .. }: &CbbaMessage) -> u32 {
+    fn wire_bytes(
+        &self,
+        CbbaMessage {
+            beliefs, stamps, ..
+        }: &CbbaMessage,
+    ) -> u32 {
         let heard_of: u32 = stamps.iter().map(|stamp| u32::from(*stamp > 0)).sum();
         (16 + beliefs.all().len() + 12 * beliefs.winners().flatten().count()) as u32 + 8 * heard_of
     }
 
     fn footprint(&self, agent: &CbbaAgent) -> Footprint {
-        let own = size_of_val(&*agent.scores) + size_of_val(&*agent.bundle) + size_of_val(&*agent.versions);
-        let heard =
-            size_of_val(agent.beliefs.all()) + size_of_val(&*agent.stamps) + size_of_val(&*agent.links);
+        let own = size_of_val(&*agent.scores)
+            + size_of_val(&*agent.bundle)
+            + size_of_val(&*agent.versions);
+        let heard = size_of_val(agent.beliefs.all())
+            + size_of_val(&*agent.stamps)
+            + size_of_val(&*agent.links);
         let bids = agent.beliefs.winners().flatten().count();
-        Footprint { bids, bytes: size_of_val(agent) + own + heard, ..Footprint::default() }
+        Footprint {
+            bids,
+            bytes: size_of_val(agent) + own + heard,
+            ..Footprint::default()
+        }
     }
 }
 
@@ -199,7 +215,9 @@ impl CbbaAgent {
     /// The neighbours that may have other beliefs.
     fn restless_links(&self) -> impl Iterator<Item = usize> {
         let fingerprint = self.beliefs.fingerprint();
-        self.links.iter().positions(move |link| link.is_restless(fingerprint))
+        self.links
+            .iter()
+            .positions(move |link| link.is_restless(fingerprint))
     }
 
     /// Applies the table to every request node of a message, and releases what is lost. Returns `false` instead if later news of
@@ -207,15 +225,20 @@ impl CbbaAgent {
     /// outdated.
     fn receive(&mut self, strategy: &Cbba, sender: ContainerId, message: &CbbaMessage) -> bool {
         let freshness = |node: ContainerId| {
-            strategy.stamp_of[node.index()]
-                .map_or(Ordering::Equal, |at| message.stamps[at].cmp(&self.stamps[at]))
+            strategy.stamp_of[node.index()].map_or(Ordering::Equal, |at| {
+                message.stamps[at].cmp(&self.stamps[at])
+            })
         };
         if freshness(sender) == Ordering::Less {
             return false;
         }
         for request in strategy.instance.request.ids() {
             let said = message.beliefs.of(request);
-            match resolve((sender, said), (self.node, self.beliefs.of(request)), freshness) {
+            match resolve(
+                (sender, said),
+                (self.node, self.beliefs.of(request)),
+                freshness,
+            ) {
                 Action::Update => self.beliefs.set(request, said),
                 Action::Reset => self.beliefs.set(request, None),
                 Action::Leave => {}
@@ -228,9 +251,16 @@ impl CbbaAgent {
         // With a request node that another node has won go all that were taken after it, because their scores were computed
         // with it in the bundle (equation 7).
         let is_own = |win: Option<Win>| win.is_some_and(|win| win.node == self.node);
-        let kept = self.bundle.iter().take_while(|request| is_own(self.beliefs.of(**request))).count();
+        let kept = self
+            .bundle
+            .iter()
+            .take_while(|request| is_own(self.beliefs.of(**request)))
+            .count();
         for request in self.bundle.drain(kept..) {
-            self.beliefs.set(request, self.beliefs.of(request).filter(|win| win.node != self.node));
+            self.beliefs.set(
+                request,
+                self.beliefs.of(request).filter(|win| win.node != self.node),
+            );
         }
         true
     }
@@ -239,19 +269,32 @@ impl CbbaAgent {
     /// Under a Dutch clock it returns when the clock reaches the next such bid.
     fn build_bundle(&mut self, strategy: &Cbba, now: Nanos) -> Option<Nanos> {
         for &(request, credits) in &self.scores {
-            let bid = Win { node: self.node, credits };
+            let bid = Win {
+                node: self.node,
+                credits,
+            };
             if self.bundle.contains(&request)
-                || self.beliefs.of(request).is_some_and(|held| !bid.beats(&held))
+                || self
+                    .beliefs
+                    .of(request)
+                    .is_some_and(|held| !bid.beats(&held))
             {
                 continue;
             }
-            let together =
-                self.bundle.iter().chain([&request]).map(|request| &strategy.demands[request.index()]);
+            let together = self
+                .bundle
+                .iter()
+                .chain([&request])
+                .map(|request| &strategy.demands[request.index()]);
             if !self.room.holds(together) {
                 break;
             }
             // Bids are in falling order, so the clock reaches this one before all that follow.
-            if let Some(at) = strategy.clock.map(|clock| clock.reaches(credits)).filter(|at| *at > now) {
+            if let Some(at) = strategy
+                .clock
+                .map(|clock| clock.reaches(credits))
+                .filter(|at| *at > now)
+            {
                 return Some(at);
             }
             self.bundle.push(request);
@@ -261,29 +304,56 @@ impl CbbaAgent {
     }
 
     /// Builds the bundle, and records how the beliefs differ from those `before`.
-    fn bid(&mut self, strategy: &Cbba, before: Beliefs, now: Nanos, world: &mut impl World<CbbaMessage>) {
+    fn bid(
+        &mut self,
+        strategy: &Cbba,
+        before: Beliefs,
+        now: Nanos,
+        world: &mut impl World<CbbaMessage>,
+    ) {
         if let Some(next) = self.build_bundle(strategy, self.clock.time(now)) {
             self.clock.set(next, now, world);
         }
-        let changes = strategy.instance.request.ids().zip(before.winners().zip(self.beliefs.winners()));
-        for (request, (earlier, holder)) in changes.filter(|(_, (earlier, holder))| earlier != holder) {
-            let credits = self.beliefs.of(request).map(|win| win.credits).unwrap_or_default();
+        let changes = strategy
+            .instance
+            .request
+            .ids()
+            .zip(before.winners().zip(self.beliefs.winners()));
+        for (request, (earlier, holder)) in
+            changes.filter(|(_, (earlier, holder))| earlier != holder)
+        {
+            let credits = self
+                .beliefs
+                .of(request)
+                .map(|win| win.credits)
+                .unwrap_or_default();
             if [earlier, holder].contains(&Some(self.node)) {
                 self.versions[request.index()] += 1;
                 let version = self.versions[request.index()];
                 world.note(match holder == Some(self.node) {
-                    true => EventKind::Bid { request, credits, version },
+                    true => EventKind::Bid {
+                        request,
+                        credits,
+                        version,
+                    },
                     false => EventKind::BidWithdrawn { request, version },
                 });
             }
-            world.note(EventKind::Assigned { request, holder, credits });
+            world.note(EventKind::Assigned {
+                request,
+                holder,
+                credits,
+            });
         }
     }
 
     /// Sends the node's beliefs, under a new time stamp, to all neighbours that may have others.
     fn flush(&mut self, strategy: &Cbba, world: &mut impl World<CbbaMessage>) {
         self.flush_pending = false;
-        let (restless, fingerprint) = (self.restless_links().collect_vec(), self.beliefs.fingerprint());
+        let (restless, fingerprint) = (
+            self.restless_links().collect_vec(),
+            self.beliefs.fingerprint(),
+        );
         if let Some(own) = strategy.stamp_of[self.node.index()].filter(|_| !restless.is_empty()) {
             Arc::make_mut(&mut self.stamps)[own] += 1;
         }
@@ -291,7 +361,11 @@ impl CbbaAgent {
             let (beliefs, stamps) = (self.beliefs.clone(), Arc::clone(&self.stamps));
             world.send(
                 neighbour,
-                CbbaMessage { beliefs, stamps, stamp: self.links[neighbour].tell(fingerprint) },
+                CbbaMessage {
+                    beliefs,
+                    stamps,
+                    stamp: self.links[neighbour].tell(fingerprint),
+                },
             );
         }
     }
@@ -300,7 +374,10 @@ impl CbbaAgent {
 impl Insight for Cbba {
     /// A message has all winning bids, on whatever request node.
     fn topic(&self, _message: &CbbaMessage) -> Topic {
-        Topic { kind: MessageKind::Bids, about: None }
+        Topic {
+            kind: MessageKind::Bids,
+            about: None,
+        }
     }
 
     fn notes_assignments(&self) -> bool {
@@ -309,6 +386,9 @@ impl Insight for Cbba {
 
     fn notices(&self) -> Vec<String> {
         let compositions = ignored("cbba", &self.instance, |_| false);
-        compositions.into_iter().chain(self.clock.iter().map(DutchClock::notice)).collect()
+        compositions
+            .into_iter()
+            .chain(self.clock.iter().map(DutchClock::notice))
+            .collect()
     }
 }

@@ -30,7 +30,13 @@ pub fn resolve(
     freshness: impl Fn(ContainerId) -> Ordering,
 ) -> Action {
     let knows_later = |win: Win| freshness(win.node) == Ordering::Greater;
-    let update_if = |condition| if condition { Action::Update } else { Action::Leave };
+    let update_if = |condition| {
+        if condition {
+            Action::Update
+        } else {
+            Action::Leave
+        }
+    };
     let named = |belief: Option<Win>| match belief {
         None => Nobody,
         Some(win) if win.node == sender => Sender(win),
@@ -51,7 +57,9 @@ pub fn resolve(
         (Third(said), Sender(_)) if knows_later(said) => Action::Update,
         (Third(_), Sender(_)) => Action::Reset,
         (Third(said), Third(held)) if said.node == held.node => update_if(knows_later(said)),
-        (Third(said), Third(held)) if knows_later(held) && freshness(said.node).is_lt() => Action::Reset,
+        (Third(said), Third(held)) if knows_later(held) && freshness(said.node).is_lt() => {
+            Action::Reset
+        }
         (Third(said), Third(held)) => {
             update_if(knows_later(held) || (knows_later(said) && said.beats(&held)))
         }

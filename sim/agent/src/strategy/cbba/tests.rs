@@ -46,7 +46,10 @@ fn path() -> Instance {
     };
     Instance {
         container: container.build(),
-        request: Request { nodes: vec![request("x", &["a", "b"]), request("y", &["b", "c"])], edges: vec![] },
+        request: Request {
+            nodes: vec![request("x", &["a", "b"]), request("y", &["b", "c"])],
+            edges: vec![],
+        },
         credits: Some(Expression::parse("bid").expect("well formed")),
         capacity: Some(Capacity::Uniform(2)),
         ..Instance::default()
@@ -60,7 +63,10 @@ struct Table {
 
 impl Table {
     fn new(instance: Instance) -> Self {
-        let bidding = Bidding { gossip_interval: 0, ..Bidding::default() };
+        let bidding = Bidding {
+            gossip_interval: 0,
+            ..Bidding::default()
+        };
         let strategy = Cbba::new(&Arc::new(instance), &bidding);
         let nodes = strategy.instance.container.nodes();
         let agents = nodes.map(|node| strategy.agent(node, 0)).collect();
@@ -69,7 +75,8 @@ impl Table {
 
     fn step(&mut self, node: usize, input: Input<CbbaMessage>) -> Vec<(usize, CbbaMessage)> {
         let mut mailbox = Mailbox::default();
-        self.strategy.step(&mut self.agents[node], input, 0, &mut mailbox);
+        self.strategy
+            .step(&mut self.agents[node], input, 0, &mut mailbox);
         mailbox.sent
     }
 
@@ -77,8 +84,19 @@ impl Table {
         self.step(node, Input::Start)
     }
 
-    fn deliver(&mut self, node: usize, neighbour: usize, message: &CbbaMessage) -> Vec<(usize, CbbaMessage)> {
-        self.step(node, Input::Message { neighbour, message: message.clone() })
+    fn deliver(
+        &mut self,
+        node: usize,
+        neighbour: usize,
+        message: &CbbaMessage,
+    ) -> Vec<(usize, CbbaMessage)> {
+        self.step(
+            node,
+            Input::Message {
+                neighbour,
+                message: message.clone(),
+            },
+        )
     }
 
     /// A node's beliefs about x and y, as winner and bid, then its bundle.
@@ -90,12 +108,18 @@ impl Table {
             Some(win) => format!("{}{}", instance.container.name(win.node), win.credits),
         };
         let beliefs: Vec<String> = agent.beliefs().all().iter().map(win).collect();
-        let bundle: String = agent.bundle().iter().map(|request| instance.request.name(*request)).collect();
+        let bundle: String = agent
+            .bundle()
+            .iter()
+            .map(|request| instance.request.name(*request))
+            .collect();
         format!("{} [{bundle}]", beliefs.join(" "))
     }
 
     fn states(&self) -> Vec<String> {
-        (0..self.agents.len()).map(|node| self.state(node)).collect()
+        (0..self.agents.len())
+            .map(|node| self.state(node))
+            .collect()
     }
 }
 
@@ -149,7 +173,11 @@ fn a_message_is_ignored_if_later_news_of_its_sender_came_another_way() {
     for node in instance.container.nodes() {
         let copy = container.node(instance.container.name(node));
         for attribute in ["type", "bid"] {
-            let value = instance.container.attribute(node, attribute).expect("all have it").clone();
+            let value = instance
+                .container
+                .attribute(node, attribute)
+                .expect("all have it")
+                .clone();
             container.attribute(copy, attribute, value);
         }
     }

@@ -25,9 +25,17 @@ pub(super) struct Bidder {
 impl Bidder {
     /// A node that knows only its own base credits.
     pub fn new(rules: &BiddingRules, node: ContainerId) -> Self {
-        let (knowledge, base) =
-            (Knowledge::new(rules.instance.request.len()), base_bids(&rules.instance, node));
-        Self { node, started: false, knowledge, base, clock: ClockTimer::default() }
+        let (knowledge, base) = (
+            Knowledge::new(rules.instance.request.len()),
+            base_bids(&rules.instance, node),
+        );
+        Self {
+            node,
+            started: false,
+            knowledge,
+            base,
+            clock: ClockTimer::default(),
+        }
     }
 
     /// Makes the first bids, unless the node has started.
@@ -51,14 +59,30 @@ impl Bidder {
         if let Some((neighbour, message)) = heard {
             let of_others = message.bids.iter().filter(|bid| bid.node != self.node);
             of_others.for_each(|bid| self.knowledge.learn(*bid, Some(neighbour)));
-            message.claims.iter().flatten().for_each(|claim| self.knowledge.consider(*claim));
+            message
+                .claims
+                .iter()
+                .flatten()
+                .for_each(|claim| self.knowledge.consider(*claim));
         }
         self.bid_and_claim(rules, now, world);
-        for ((request, before), claim) in rules.instance.request.ids().zip(before).zip(&self.knowledge.claims)
+        for ((request, before), claim) in rules
+            .instance
+            .request
+            .ids()
+            .zip(before)
+            .zip(&self.knowledge.claims)
         {
-            let (holder, credits) = (claim.map(|claim| claim.node), claim.and_then(|claim| claim.credits));
+            let (holder, credits) = (
+                claim.map(|claim| claim.node),
+                claim.and_then(|claim| claim.credits),
+            );
             if holder != before {
-                world.note(EventKind::Assigned { request, holder, credits: credits.unwrap_or_default() });
+                world.note(EventKind::Assigned {
+                    request,
+                    holder,
+                    credits: credits.unwrap_or_default(),
+                });
             }
         }
     }
@@ -67,8 +91,11 @@ impl Bidder {
         let mut wanted = bids(rules, self.node, &self.base, &self.knowledge);
         if let Some(clock) = &rules.clock {
             let time = self.clock.time(now);
-            if let Some(next) =
-                wanted.values().map(|credits| clock.reaches(*credits)).filter(|at| *at > time).min()
+            if let Some(next) = wanted
+                .values()
+                .map(|credits| clock.reaches(*credits))
+                .filter(|at| *at > time)
+                .min()
             {
                 self.clock.set(next, now, world);
             }
@@ -76,14 +103,28 @@ impl Bidder {
         }
         for request in rules.instance.request.ids() {
             let (node, credits) = (self.node, wanted.get(&request).copied());
-            let withdrawn = ClassicBid { node, request, version: 0, credits: None };
+            let withdrawn = ClassicBid {
+                node,
+                request,
+                version: 0,
+                credits: None,
+            };
             let mut bid = self.knowledge.newest((node, request)).unwrap_or(withdrawn);
             if bid.credits != credits {
                 let version = bid.version + 1;
-                bid = ClassicBid { node, request, version, credits };
+                bid = ClassicBid {
+                    node,
+                    request,
+                    version,
+                    credits,
+                };
                 self.knowledge.learn(bid, None);
                 world.note(match credits {
-                    Some(credits) => EventKind::Bid { request, credits, version },
+                    Some(credits) => EventKind::Bid {
+                        request,
+                        credits,
+                        version,
+                    },
                     None => EventKind::BidWithdrawn { request, version },
                 });
             }

@@ -52,7 +52,10 @@ impl Classic {
 
     /// The strategy for a problem, with the parameters of `bidding` or their defaults.
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
-        Self { rules: BiddingRules::new(instance, bidding), gossip: GossipSettings::new(bidding) }
+        Self {
+            rules: BiddingRules::new(instance, bidding),
+            gossip: GossipSettings::new(bidding),
+        }
     }
 }
 
@@ -61,21 +64,39 @@ impl ClassicAgent {
     pub(super) fn restless_links(&self) -> impl Iterator<Item = usize> {
         let knowledge = &self.bidder.knowledge;
         let fingerprint = fingerprint_of(&knowledge.claims);
-        self.exchanges.iter().enumerate().positions(move |(neighbour, Exchange { link, told_bids, .. })| {
-            link.is_restless(fingerprint) || knowledge.news_for(neighbour, *told_bids).next().is_some()
-        })
+        self.exchanges.iter().enumerate().positions(
+            move |(
+                neighbour,
+                Exchange {
+                    link, told_bids, ..
+                },
+            )| {
+                link.is_restless(fingerprint)
+                    || knowledge.news_for(neighbour, *told_bids).next().is_some()
+            },
+        )
     }
 
     fn flush(&mut self, world: &mut impl World<ClassicMessage>) {
         self.flush_pending = false;
         let knowledge = &self.bidder.knowledge;
-        let (claims, fingerprint) = (Arc::from(&*knowledge.claims), fingerprint_of(&knowledge.claims));
+        let (claims, fingerprint) = (
+            Arc::from(&*knowledge.claims),
+            fingerprint_of(&knowledge.claims),
+        );
         for neighbour in self.restless_links().collect_vec() {
             let exchange = &mut self.exchanges[neighbour];
             let bids = knowledge.news_for(neighbour, exchange.told_bids).collect();
             (exchange.told_bids, exchange.told_claims) = (knowledge.learned, Arc::clone(&claims));
             let stamp = exchange.link.tell(fingerprint);
-            world.send(neighbour, ClassicMessage { bids, claims: Arc::clone(&claims), stamp });
+            world.send(
+                neighbour,
+                ClassicMessage {
+                    bids,
+                    claims: Arc::clone(&claims),
+                    stamp,
+                },
+            );
         }
     }
 }
@@ -89,9 +110,18 @@ impl Strategy for Classic {
         let bidder = Bidder::new(&self.rules, node);
         let none: Arc<Claims> = Arc::from(&*bidder.knowledge.claims);
         let link = self.gossip.link(fingerprint_of(&none));
-        let exchange = Exchange { link, told_bids: 0, told_claims: Arc::clone(&none), heard_claims: none };
+        let exchange = Exchange {
+            link,
+            told_bids: 0,
+            told_claims: Arc::clone(&none),
+            heard_claims: none,
+        };
         let exchanges = vec![exchange; self.rules.instance.container.neighbours(node).len()];
-        ClassicAgent { bidder, exchanges, flush_pending: false }
+        ClassicAgent {
+            bidder,
+            exchanges,
+            flush_pending: false,
+        }
     }
 
     fn step<W: World<ClassicMessage>>(
@@ -107,12 +137,17 @@ impl Strategy for Classic {
         match input {
             Input::Start | Input::Disturbed(_) => {}
             Input::Message { neighbour, message } => {
-                agent.bidder.act(&self.rules, Some((neighbour, &message)), now, world);
+                agent
+                    .bidder
+                    .act(&self.rules, Some((neighbour, &message)), now, world);
                 let exchange = &mut agent.exchanges[neighbour];
                 if exchange.link.is_news(message.stamp) {
                     exchange.heard_claims = message.claims;
                 }
-                exchange.link.hear(message.stamp, fingerprint_of(&agent.bidder.knowledge.claims));
+                exchange.link.hear(
+                    message.stamp,
+                    fingerprint_of(&agent.bidder.knowledge.claims),
+                );
             }
             Input::Timer(CLOCK) => {
                 agent.bidder.clock.run_out(now);

@@ -28,11 +28,15 @@ impl Insight for Classic {
         agents: &[&ClassicAgent],
         messages: &[(ContainerId, usize, &ClassicMessage)],
     ) -> Option<u64> {
-        let nodes = agents
+        let nodes = agents.iter().map(|it| {
+            (
+                &it.bidder.knowledge,
+                (it.flush_pending, it.restless_links().collect_vec()),
+            )
+        });
+        let messages = messages
             .iter()
-            .map(|it| (&it.bidder.knowledge, (it.flush_pending, it.restless_links().collect_vec())));
-        let messages =
-            messages.iter().map(|(receiver, neighbour, message)| (*message, (receiver, neighbour)));
+            .map(|(receiver, neighbour, message)| (*message, (receiver, neighbour)));
         Some(recurrence(&nodes.collect_vec(), &messages.collect_vec()))
     }
 
@@ -42,15 +46,30 @@ impl Insight for Classic {
         state.words([agent.bidder.started, agent.flush_pending]);
         describe_bids(knowledge.bids(), state);
         describe_bids(knowledge.claims.iter().flatten().copied(), state);
-        for (position, neighbour) in self.rules.instance.container.neighbours(node).iter().enumerate() {
-            let Exchange { link, told_bids, told_claims, heard_claims } = &agent.exchanges[position];
-            knowledge.news_for(position, *told_bids).for_each(|bid| state.words([bid.node.0, bid.request.0]));
+        for (position, neighbour) in self
+            .rules
+            .instance
+            .container
+            .neighbours(node)
+            .iter()
+            .enumerate()
+        {
+            let Exchange {
+                link,
+                told_bids,
+                told_claims,
+                heard_claims,
+            } = &agent.exchanges[position];
+            knowledge
+                .news_for(position, *told_bids)
+                .for_each(|bid| state.words([bid.node.0, bid.request.0]));
             state.word(u64::MAX);
             // The claims behind the fingerprints that the link remembers, if this node can still come to hold them.
-            for (fingerprint, claims) in [(link.heard(), heard_claims), (link.told(), told_claims)] {
+            for (fingerprint, claims) in [(link.heard(), heard_claims), (link.told(), told_claims)]
+            {
                 let held = claims.iter().flatten().copied();
-                let may_return =
-                    fingerprint_of(claims) == fingerprint && held.clone().all(|it| is_open(knowledge, &it));
+                let may_return = fingerprint_of(claims) == fingerprint
+                    && held.clone().all(|it| is_open(knowledge, &it));
                 state.word(u64::from(may_return));
                 describe_bids(held.filter(|_| may_return), state);
             }
@@ -67,14 +86,23 @@ impl Insight for Classic {
         state: &mut Description,
     ) {
         let knowledge = &receiver.bidder.knowledge;
-        let news = message.bids.iter().copied().filter(|bid| bid.node != node && knowledge.is_news(bid));
+        let news = message
+            .bids
+            .iter()
+            .copied()
+            .filter(|bid| bid.node != node && knowledge.is_news(bid));
         describe_bids(news.ordered_by_key(ClassicBid::key), state);
         let mut claims = message.claims.iter().flatten().copied();
-        describe_bids(claims.clone().filter(|claim| is_open(knowledge, claim)), state);
+        describe_bids(
+            claims.clone().filter(|claim| is_open(knowledge, claim)),
+            state,
+        );
         // If some claims are outdated, this node will never hold the same ones, whichever they are.
         state.word(u64::from(claims.all(|claim| is_open(knowledge, &claim))));
         let sender = self.rules.instance.container.neighbours(node)[neighbour];
-        receiver.exchanges[neighbour].link.describe_stamp(node, sender, message.stamp, state);
+        receiver.exchanges[neighbour]
+            .link
+            .describe_stamp(node, sender, message.stamp, state);
     }
 
     fn describe_content(
@@ -83,7 +111,10 @@ impl Insight for Classic {
         message: &ClassicMessage,
         state: &mut Description,
     ) {
-        describe_bids(message.bids.iter().copied().ordered_by_key(ClassicBid::key), state);
+        describe_bids(
+            message.bids.iter().copied().ordered_by_key(ClassicBid::key),
+            state,
+        );
         describe_bids(message.claims.iter().flatten().copied(), state);
         message.stamp.describe(way, state);
     }
@@ -96,15 +127,25 @@ impl Insight for Classic {
     fn summarise(&self, message: &ClassicMessage) -> String {
         let who = |bid: &ClassicBid| self.rules.instance.container.name(bid.node);
         let what = |bid: &ClassicBid| self.rules.instance.request.name(bid.request);
-        let credits =
-            |bid: &ClassicBid| bid.credits.map_or("withdrawn".to_owned(), |credits| credits.to_string());
-        let bids =
-            message.bids.iter().map(|bid| format!("{} {} {}", who(bid), what(bid), credits(bid))).join(", ");
+        let credits = |bid: &ClassicBid| {
+            bid.credits
+                .map_or("withdrawn".to_owned(), |credits| credits.to_string())
+        };
+        let bids = message
+            .bids
+            .iter()
+            .map(|bid| format!("{} {} {}", who(bid), what(bid), credits(bid)))
+            .join(", ");
         let claims = message.claims.iter().flatten();
-        let claims =
-            claims.map(|claim| format!("{}: {} {}", what(claim), who(claim), credits(claim))).join(", ");
+        let claims = claims
+            .map(|claim| format!("{}: {} {}", what(claim), who(claim), credits(claim)))
+            .join(", ");
         let list = |kind, said: String| {
-            if said.is_empty() { format!("no {kind}") } else { format!("{kind} {said}") }
+            if said.is_empty() {
+                format!("no {kind}")
+            } else {
+                format!("{kind} {said}")
+            }
         };
         format!("{}; {}", list("bids", bids), list("claims", claims))
     }
@@ -116,32 +157,64 @@ impl Insight for Classic {
 
 /// A hash of a run's whole state: what nodes know and what messages say, each with whatever else matters about them. Of the
 /// versions of bids only the order counts.
-pub fn recurrence(nodes: &[(&Knowledge, impl Hash)], messages: &[(&ClassicMessage, impl Hash)]) -> u64 {
+pub fn recurrence(
+    nodes: &[(&Knowledge, impl Hash)],
+    messages: &[(&ClassicMessage, impl Hash)],
+) -> u64 {
     let known = nodes.iter().flat_map(|(knowledge, _)| knowledge.bids());
-    let sent = messages.iter().flat_map(|(message, _)| message.bids.iter().copied());
+    let sent = messages
+        .iter()
+        .flat_map(|(message, _)| message.bids.iter().copied());
     let ranks = Ranks::new(known.chain(sent).map(|bid| (bid.key(), bid.version)));
     let ranked = |bid: ClassicBid| (bid.key(), bid.credits, ranks.of(bid.key(), bid.version));
     let mut hasher = FxHasher::default();
     for (knowledge, rest) in nodes {
-        knowledge.bids().for_each(|bid| ranked(bid).hash(&mut hasher));
-        (knowledge.claims.iter().map(|claim| claim.map(ranked)).collect_vec(), rest).hash(&mut hasher);
+        knowledge
+            .bids()
+            .for_each(|bid| ranked(bid).hash(&mut hasher));
+        (
+            knowledge
+                .claims
+                .iter()
+                .map(|claim| claim.map(ranked))
+                .collect_vec(),
+            rest,
+        )
+            .hash(&mut hasher);
     }
     for (message, rest) in messages {
-        message.bids.iter().for_each(|bid| ranked(*bid).hash(&mut hasher));
-        (message.claims.iter().map(|claim| claim.map(ranked)).collect_vec(), rest).hash(&mut hasher);
+        message
+            .bids
+            .iter()
+            .for_each(|bid| ranked(*bid).hash(&mut hasher));
+        (
+            message
+                .claims
+                .iter()
+                .map(|claim| claim.map(ranked))
+                .collect_vec(),
+            rest,
+        )
+            .hash(&mut hasher);
     }
     mix(hasher.finish())
 }
 
 /// Whether a claim may be valid at a node, now or once it learns of the bid.
 fn is_open(knowledge: &Knowledge, claim: &ClassicBid) -> bool {
-    knowledge.newest(claim.key()).is_none_or(|bid| bid.version <= claim.version)
+    knowledge
+        .newest(claim.key())
+        .is_none_or(|bid| bid.version <= claim.version)
 }
 
 fn describe_bids(bids: impl Iterator<Item = ClassicBid>, state: &mut Description) {
     for bid in bids {
         let (node, request) = (u64::from(bid.node.0), u64::from(bid.request.0));
-        state.words([node << 32 | request, bid.credits.map_or(u64::MAX, |credits| credits.micros() as u64)]);
+        state.words([
+            node << 32 | request,
+            bid.credits
+                .map_or(u64::MAX, |credits| credits.micros() as u64),
+        ]);
         state.reading(counter(2, node, request), u64::from(bid.version));
     }
     state.word(u64::MAX);
@@ -165,8 +238,8 @@ impl Ranks {
 
     /// How many higher versions of the bid are held.
     fn of(&self, bid: BidKey, version: u32) -> usize {
-        self.0
-            .get(&bid)
-            .map_or(0, |versions| versions.len() - versions.partition_point(|held| *held <= version))
+        self.0.get(&bid).map_or(0, |versions| {
+            versions.len() - versions.partition_point(|held| *held <= version)
+        })
     }
 }

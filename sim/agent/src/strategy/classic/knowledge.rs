@@ -55,7 +55,9 @@ pub type Claims = [Option<ClassicBid>];
 
 /// The fingerprint of claims, including the versions of their bids.
 pub fn fingerprint_of(claims: &Claims) -> u64 {
-    claims.iter().fold(0, |sum, claim| mix(sum ^ claim.as_ref().map_or(0, ClassicBid::fingerprint)))
+    claims.iter().fold(0, |sum, claim| {
+        mix(sum ^ claim.as_ref().map_or(0, ClassicBid::fingerprint))
+    })
 }
 
 /// A message to a neighbour: the bids that it may not know, and all claims.
@@ -77,10 +79,19 @@ impl ClassicMessage {
     pub(super) fn topic(&self) -> Topic {
         let request = |bid: &ClassicBid| bid.request.0;
         let (kind, about) = match self.bids.is_empty() {
-            true => (MessageKind::Claims, self.claims.iter().flatten().map(request).all_equal_value()),
-            false => (MessageKind::Bids, self.bids.iter().map(request).all_equal_value()),
+            true => (
+                MessageKind::Claims,
+                self.claims.iter().flatten().map(request).all_equal_value(),
+            ),
+            false => (
+                MessageKind::Bids,
+                self.bids.iter().map(request).all_equal_value(),
+            ),
         };
-        Topic { kind, about: about.ok() }
+        Topic {
+            kind,
+            about: about.ok(),
+        }
     }
 }
 
@@ -108,7 +119,10 @@ pub struct Knowledge {
 impl Knowledge {
     /// Empty knowledge about some request nodes.
     pub fn new(requests: usize) -> Self {
-        Self { claims: vec![None; requests], ..Self::default() }
+        Self {
+            claims: vec![None; requests],
+            ..Self::default()
+        }
     }
 
     /// Stores a bid if it is newer than the known one. A claim with the older bid is deleted.
@@ -119,7 +133,14 @@ impl Knowledge {
         self.learned += 1;
         self.by_learning.insert(self.learned, bid.key());
         self.bids_fingerprint = self.bids_fingerprint.wrapping_add(bid.fingerprint());
-        if let Some(older) = self.bids.insert(bid.key(), KnownBid { bid, learned: self.learned, from }) {
+        if let Some(older) = self.bids.insert(
+            bid.key(),
+            KnownBid {
+                bid,
+                learned: self.learned,
+                from,
+            },
+        ) {
             self.by_learning.remove(&older.learned);
             self.bids_fingerprint = self.bids_fingerprint.wrapping_sub(older.bid.fingerprint());
             self.claims[bid.request.index()].take_if(|claim| claim.node == bid.node);
@@ -133,7 +154,8 @@ impl Knowledge {
 
     /// Whether a bid is newer than the known one.
     pub fn is_news(&self, bid: &ClassicBid) -> bool {
-        self.newest(bid.key()).is_none_or(|known| known.version < bid.version)
+        self.newest(bid.key())
+            .is_none_or(|known| known.version < bid.version)
     }
 
     /// All bids in their newest known version, including withdrawn ones.
@@ -145,19 +167,28 @@ impl Knowledge {
     pub fn footprint(&self) -> Footprint {
         let entry = size_of::<(BidKey, KnownBid)>() + size_of::<(u64, BidKey)>();
         let bytes = size_of::<Self>() + self.bids.len() * entry + size_of_val(&*self.claims);
-        Footprint { bids: self.bids.len(), bytes, ..Footprint::default() }
+        Footprint {
+            bids: self.bids.len(),
+            bytes,
+            ..Footprint::default()
+        }
     }
 
     /// The bids learned after `since` from others than this neighbour.
     pub fn news_for(&self, neighbour: usize, since: u64) -> impl Iterator<Item = ClassicBid> {
-        let learned = self.by_learning.range(since + 1..).map(|(_, key)| &self.bids[key]);
-        learned.filter(move |known| known.from != Some(neighbour)).map(|known| known.bid)
+        let learned = self
+            .by_learning
+            .range(since + 1..)
+            .map(|(_, key)| &self.bids[key]);
+        learned
+            .filter(move |known| known.from != Some(neighbour))
+            .map(|known| known.bid)
     }
 
     /// Replaces the known claim if this one is valid and stronger.
     pub fn consider(&mut self, claim: ClassicBid) {
-        let is_stronger =
-            self.claims[claim.request.index()].is_none_or(|known| claim.strength() > known.strength());
+        let is_stronger = self.claims[claim.request.index()]
+            .is_none_or(|known| claim.strength() > known.strength());
         if is_stronger && self.newest(claim.key()) == Some(claim) {
             self.claims[claim.request.index()] = Some(claim);
         }
@@ -165,7 +196,9 @@ impl Knowledge {
 
     /// The node's view: who claims each request node.
     pub fn holders(&self) -> impl Iterator<Item = Option<ContainerId>> {
-        self.claims.iter().map(|claim| claim.map(|claim| claim.node))
+        self.claims
+            .iter()
+            .map(|claim| claim.map(|claim| claim.node))
     }
 
     /// The fingerprint of all bids and claims.

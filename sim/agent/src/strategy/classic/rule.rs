@@ -51,25 +51,46 @@ pub(super) fn bids(
     base: &OwnBids,
     knowledge: &Knowledge,
 ) -> OwnBids {
-    let (instance, mut draft) = (&rules.instance, DraftBids { rules, node, knowledge, bids: base.clone() });
-    let conditions = || instance.composition_conditions().map(|(_, it)| it).filter(|it| is_basic(it));
+    let (instance, mut draft) = (
+        &rules.instance,
+        DraftBids {
+            rules,
+            node,
+            knowledge,
+            bids: base.clone(),
+        },
+    );
+    let conditions = || {
+        instance
+            .composition_conditions()
+            .map(|(_, it)| it)
+            .filter(|it| is_basic(it))
+    };
     for condition in conditions() {
         let (composition, members) = (&condition.composition, &condition.nodes);
-        let value = composition.attribute().and_then(|name| instance.container.attribute(node, name));
+        let value = composition
+            .attribute()
+            .and_then(|name| instance.container.attribute(node, name));
         match (composition, value) {
             (Composition::Same, _) if has_all(&draft.bids, members) => {
                 draft.boost(members, rules.assigned_boost)
             }
             (Composition::Diff, _) => draft.diff(members),
             (Composition::Share(attribute), Some(value)) => draft.share(members, attribute, value),
-            (Composition::Nshare(attribute), Some(value)) => draft.nshare(members, attribute, value),
+            (Composition::Nshare(attribute), Some(value)) => {
+                draft.nshare(members, attribute, value)
+            }
             _ => draft.drop(members),
         }
     }
     if !instance.resources.is_empty() || instance.slots(node).is_some() {
         draft.limit_to_room();
         // A `same` that lost one bid loses all.
-        let same = || conditions().filter(|it| it.composition == Composition::Same).map(|it| &it.nodes);
+        let same = || {
+            conditions()
+                .filter(|it| it.composition == Composition::Same)
+                .map(|it| &it.nodes)
+        };
         while let Some(members) =
             same().find(|all| !all.iter().map(|it| draft.bids.contains_key(it)).all_equal())
         {
@@ -97,33 +118,53 @@ impl DraftBids<'_> {
             let others = || members.iter().filter(|other| *other != member);
             if others().all(|other| self.other_holder(*other).is_some()) {
                 self.boost(&[*member], self.rules.assigned_boost);
-            } else if others().all(|other| self.bids_of_others().any(|(_, request, _)| request == *other)) {
+            } else if others().all(|other| {
+                self.bids_of_others()
+                    .any(|(_, request, _)| request == *other)
+            }) {
                 self.boost(&[*member], self.rules.bid_boost);
             }
         }
         // Of equal bids, the one on the member listed first stays.
-        let highest = members.iter().min_by_key(|member| Reverse(self.bids.get(member)));
-        self.bids.retain(|request, _| Some(request) == highest || !members.contains(request));
+        let highest = members
+            .iter()
+            .min_by_key(|member| Reverse(self.bids.get(member)));
+        self.bids
+            .retain(|request, _| Some(request) == highest || !members.contains(request));
     }
 
     /// A *group* is the best known bid on each member, the node's own included, by nodes with one value of the attribute.
     fn share(&mut self, members: &[RequestId], attribute: &str, value: &Value) {
         let raise = |group: &mut OwnBids, request, credits: Credits| {
-            group.entry(request).and_modify(|best| *best = credits.max(*best)).or_insert(credits);
+            group
+                .entry(request)
+                .and_modify(|best| *best = credits.max(*best))
+                .or_insert(credits);
         };
         let mut groups: FxHashMap<&Value, OwnBids> = FxHashMap::default();
-        let own = self.bids.iter().map(|(request, credits)| (self.node, *request, *credits));
-        for (bidder, request, credits) in
-            self.bids_of_others().chain(own).filter(|bid| members.contains(&bid.1))
+        let own = self
+            .bids
+            .iter()
+            .map(|(request, credits)| (self.node, *request, *credits));
+        for (bidder, request, credits) in self
+            .bids_of_others()
+            .chain(own)
+            .filter(|bid| members.contains(&bid.1))
         {
             if let Some(value) = self.rules.instance.container.attribute(bidder, attribute) {
                 raise(groups.entry(value).or_default(), request, credits);
             }
         }
         groups.retain(|_, group| has_all(group, members));
-        let Some(mut own) = groups.remove(value) else { return };
+        let Some(mut own) = groups.remove(value) else {
+            return;
+        };
         self.boost(members, self.rules.assigned_boost);
-        for (member, credits) in self.bids.iter().filter(|(request, _)| members.contains(request)) {
+        for (member, credits) in self
+            .bids
+            .iter()
+            .filter(|(request, _)| members.contains(request))
+        {
             raise(&mut own, *member, *credits);
         }
         let worth = |group: &OwnBids| group.values().copied().sum::<Credits>();
@@ -133,12 +174,20 @@ impl DraftBids<'_> {
     }
 
     fn nshare(&mut self, members: &[RequestId], attribute: &str, value: &Value) {
-        let value_of =
-            |member| self.rules.instance.container.attribute(self.other_holder(member)?, attribute);
-        let elsewhere =
-            members.iter().filter(|member| value_of(**member).is_some_and(|other| other != value));
+        let value_of = |member| {
+            self.rules
+                .instance
+                .container
+                .attribute(self.other_holder(member)?, attribute)
+        };
+        let elsewhere = members
+            .iter()
+            .filter(|member| value_of(**member).is_some_and(|other| other != value));
         let elsewhere = elsewhere.collect_vec();
-        for member in members.iter().filter(|member| elsewhere.iter().any(|other| other != member)) {
+        for member in members
+            .iter()
+            .filter(|member| elsewhere.iter().any(|other| other != member))
+        {
             self.boost(&[*member], self.rules.assigned_boost);
         }
     }
@@ -149,15 +198,21 @@ impl DraftBids<'_> {
     fn limit_to_room(&mut self) {
         let (instance, node) = (&self.rules.instance, self.node);
         let (room, mut held) = (instance.room(node), Vec::new());
-        for (request, credits) in
-            self.bids.clone().into_iter().ordered_by_key(|(_, credits)| Reverse(*credits))
+        for (request, credits) in self
+            .bids
+            .clone()
+            .into_iter()
+            .ordered_by_key(|(_, credits)| Reverse(*credits))
         {
-            let (demand, claim) = (instance.demand(request), self.knowledge.claims[request.index()]);
+            let (demand, claim) = (
+                instance.demand(request),
+                self.knowledge.claims[request.index()],
+            );
             if !room.holds(held.iter().chain([&demand])) {
                 self.bids.remove(&request);
-            } else if claim
-                .is_none_or(|claim| claim.node == node || (Some(credits), Reverse(node)) > claim.strength())
-            {
+            } else if claim.is_none_or(|claim| {
+                claim.node == node || (Some(credits), Reverse(node)) > claim.strength()
+            }) {
                 held.push(demand);
             }
         }
@@ -165,7 +220,9 @@ impl DraftBids<'_> {
 
     /// The node that holds a request node, as far as known, if it is another one.
     fn other_holder(&self, request: RequestId) -> Option<ContainerId> {
-        self.knowledge.claims[request.index()].map(|claim| claim.node).filter(|holder| *holder != self.node)
+        self.knowledge.claims[request.index()]
+            .map(|claim| claim.node)
+            .filter(|holder| *holder != self.node)
     }
 
     /// The bids of other nodes that are not withdrawn.
@@ -176,7 +233,9 @@ impl DraftBids<'_> {
 
     fn boost(&mut self, members: &[RequestId], boost: Boost) {
         for member in members {
-            self.bids.entry(*member).and_modify(|credits| *credits = boost.of(*credits));
+            self.bids
+                .entry(*member)
+                .and_modify(|credits| *credits = boost.of(*credits));
         }
     }
 

@@ -51,17 +51,25 @@ pub struct Walker {
 impl ClassicSync {
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
-        let mut spec =
-            super::spec("classic_sync", "the published bidding rule as one synchronous depth-first walk");
+        let mut spec = super::spec(
+            "classic_sync",
+            "the published bidding rule as one synchronous depth-first walk",
+        );
         let summary = "the start node of the walk; by default, and in other components, the first node of the component";
-        spec.parameters.push(ParameterSpec::new("start", ParameterKind::ContainerNode, summary));
+        spec.parameters.push(ParameterSpec::new(
+            "start",
+            ParameterKind::ContainerNode,
+            summary,
+        ));
         spec
     }
 
     /// The strategy for a problem, with the parameters of `bidding` or their defaults.
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
-        let named =
-            bidding.parameters.get("start").and_then(|name| instance.container.find(&name.to_string()));
+        let named = bidding
+            .parameters
+            .get("start")
+            .and_then(|name| instance.container.find(&name.to_string()));
         // The walk can only begin at a node that starts by itself.
         let can_begin = |node: &&ContainerId| match &bidding.start {
             Start::All(_) => true,
@@ -69,9 +77,16 @@ impl ClassicSync {
         };
         let starts = instance.container.components().iter().map(|nodes| {
             let named = named.iter().filter(|node| nodes.contains(node));
-            named.chain(nodes).find(can_begin).copied().unwrap_or(nodes[0])
+            named
+                .chain(nodes)
+                .find(can_begin)
+                .copied()
+                .unwrap_or(nodes[0])
         });
-        Self { rules: BiddingRules::new(instance, bidding), starts: starts.ordered().collect() }
+        Self {
+            rules: BiddingRules::new(instance, bidding),
+            starts: starts.ordered().collect(),
+        }
     }
 }
 
@@ -79,19 +94,36 @@ impl Walker {
     /// The neighbours that may know less.
     fn restless_links(&self) -> impl Iterator<Item = usize> {
         let fingerprint = self.bidder.knowledge.fingerprint();
-        self.links.iter().positions(move |link| link.is_restless(fingerprint))
+        self.links
+            .iter()
+            .positions(move |link| link.is_restless(fingerprint))
     }
 
     /// Continues the latest visit: on to the next neighbour that may know less, or back.
     fn continue_walk(&mut self, world: &mut impl World<WalkMessage>) {
-        let Some(came_from) = self.visits.last().copied() else { return };
-        let next = self.restless_links().find(|neighbour| Some(*neighbour) != came_from);
-        let Some(neighbour) = next.or_else(|| self.visits.pop().flatten()) else { return };
+        let Some(came_from) = self.visits.last().copied() else {
+            return;
+        };
+        let next = self
+            .restless_links()
+            .find(|neighbour| Some(*neighbour) != came_from);
+        let Some(neighbour) = next.or_else(|| self.visits.pop().flatten()) else {
+            return;
+        };
         let knowledge = &self.bidder.knowledge;
         let stamp = self.links[neighbour].tell(knowledge.fingerprint());
-        let content =
-            ClassicMessage { bids: knowledge.bids().collect(), claims: Arc::from(&*knowledge.claims), stamp };
-        world.send(neighbour, WalkMessage { content, returns: next.is_none() });
+        let content = ClassicMessage {
+            bids: knowledge.bids().collect(),
+            claims: Arc::from(&*knowledge.claims),
+            stamp,
+        };
+        world.send(
+            neighbour,
+            WalkMessage {
+                content,
+                returns: next.is_none(),
+            },
+        );
     }
 }
 
@@ -104,7 +136,11 @@ impl Strategy for ClassicSync {
         let bidder = Bidder::new(&self.rules, node);
         let neighbours = self.rules.instance.container.neighbours(node).len();
         let links = vec![Link::new(None, bidder.knowledge.fingerprint()); neighbours];
-        Walker { bidder, links, visits: Vec::new() }
+        Walker {
+            bidder,
+            links,
+            visits: Vec::new(),
+        }
     }
 
     fn step<W: World<WalkMessage>>(
@@ -119,9 +155,14 @@ impl Strategy for ClassicSync {
                 agent.bidder.start(&self.rules, now, world);
                 agent.visits.push(None);
             }
-            Input::Message { neighbour, message: WalkMessage { content, returns } } => {
+            Input::Message {
+                neighbour,
+                message: WalkMessage { content, returns },
+            } => {
                 agent.bidder.start(&self.rules, now, world);
-                agent.bidder.act(&self.rules, Some((neighbour, &content)), now, world);
+                agent
+                    .bidder
+                    .act(&self.rules, Some((neighbour, &content)), now, world);
                 agent.links[neighbour].hear(content.stamp, agent.bidder.knowledge.fingerprint());
                 agent.visits.extend((!returns).then_some(Some(neighbour)));
             }
@@ -170,11 +211,20 @@ impl Insight for ClassicSync {
         true
     }
 
-    fn recurrence(&self, agents: &[&Walker], messages: &[(ContainerId, usize, &WalkMessage)]) -> Option<u64> {
-        let nodes =
-            agents.iter().map(|agent| (&agent.bidder.knowledge, agent.restless_links().collect_vec()));
-        let messages =
-            messages.iter().map(|(to, from, message)| (&message.content, (to, from, message.returns)));
+    fn recurrence(
+        &self,
+        agents: &[&Walker],
+        messages: &[(ContainerId, usize, &WalkMessage)],
+    ) -> Option<u64> {
+        let nodes = agents.iter().map(|agent| {
+            (
+                &agent.bidder.knowledge,
+                agent.restless_links().collect_vec(),
+            )
+        });
+        let messages = messages
+            .iter()
+            .map(|(to, from, message)| (&message.content, (to, from, message.returns)));
         Some(recurrence(&nodes.collect_vec(), &messages.collect_vec()))
     }
 

@@ -61,7 +61,10 @@ pub enum CeilingRule {
 impl CeilingRule {
     /// The rule for a bundle with several items.
     pub fn of(problem: &Problem, bundle: &Bundle) -> Self {
-        let mut constraints = bundle.items.iter().flat_map(|item| &problem.items[*item].constraints);
+        let mut constraints = bundle
+            .items
+            .iter()
+            .flat_map(|item| &problem.items[*item].constraints);
         if bundle.classes.len() == 1
             && !problem.rooms.are_limited()
             && !constraints.any(|(it, _)| it.is_tie())
@@ -71,7 +74,9 @@ impl CeilingRule {
         // Each tie may hit any of its items.
         let sets = bundle.outside.iter().map(|(tie, count)| {
             let hit = (tie.items.len() + tie.crowded.len()) as f64;
-            (0..=*count as i32).map(|taken| hit.powi(taken)).sum::<f64>()
+            (0..=*count as i32)
+                .map(|taken| hit.powi(taken))
+                .sum::<f64>()
         });
         if sets.product::<f64>() <= MOST_SETS {
             return Self::Searched;
@@ -92,7 +97,13 @@ pub fn ceiling(
     if bundle.items.iter().any(|item| by_item[*item].is_empty()) {
         return None;
     }
-    let look_up = || bundle.items.iter().map(|item| problem.look_up(by_item[*item])).collect_vec();
+    let look_up = || {
+        bundle
+            .items
+            .iter()
+            .map(|item| problem.look_up(by_item[*item]))
+            .collect_vec()
+    };
     let total = match &bundle.rule {
         CeilingRule::BestKey => best_key(problem, bundle, by_item),
         CeilingRule::Searched => {
@@ -104,12 +115,17 @@ pub fn ceiling(
                 steps,
             );
         }
-        CeilingRule::Counted(counting) => {
-            counting.ceiling(problem, bundle, &look_up().iter().map(Vec::as_slice).collect::<Lists>())
-        }
+        CeilingRule::Counted(counting) => counting.ceiling(
+            problem,
+            bundle,
+            &look_up().iter().map(Vec::as_slice).collect::<Lists>(),
+        ),
         CeilingRule::None => None,
     };
-    Some(Ceiling { total: total?, blocked: Box::default() })
+    Some(Ceiling {
+        total: total?,
+        blocked: Box::default(),
+    })
 }
 
 /// The total of the best key that has a bid for every item. No item may have two bids with one key.
@@ -127,5 +143,7 @@ fn best_key(problem: &Problem, bundle: &Bundle, by_item: &[&[BidId]]) -> Option<
         // Different keys have different nodes, so the first node decides between equal credits.
         complete.max_by_key(|bid| (sums[bid.key as usize].credits, Reverse(bid.node)))
     })?;
-    Some(Total::of(bundle.items.iter().filter_map(|item| bids_for(item).find(|bid| bid.key == best.key))))
+    Some(Total::of(bundle.items.iter().filter_map(|item| {
+        bids_for(item).find(|bid| bid.key == best.key)
+    })))
 }

@@ -56,7 +56,10 @@ impl Add for Worth {
     type Output = Self;
 
     fn add(self, other: Self) -> Self {
-        Self { merit: self.merit + other.merit, tie_break: self.tie_break + other.tie_break }
+        Self {
+            merit: self.merit + other.merit,
+            tie_break: self.tie_break + other.tie_break,
+        }
     }
 }
 
@@ -64,7 +67,10 @@ impl Sub for Worth {
     type Output = Self;
 
     fn sub(self, other: Self) -> Self {
-        Self { merit: self.merit - other.merit, tie_break: self.tie_break - other.tie_break }
+        Self {
+            merit: self.merit - other.merit,
+            tie_break: self.tie_break - other.tie_break,
+        }
     }
 }
 
@@ -94,7 +100,11 @@ pub struct Steps {
 impl Steps {
     /// A budget without a reserve.
     pub fn new(budget: u64) -> Self {
-        Self { left: budget, reserve: 0, ran_out: false }
+        Self {
+            left: budget,
+            reserve: 0,
+            ran_out: false,
+        }
     }
 
     pub fn take(&mut self, steps: usize) {
@@ -178,20 +188,45 @@ impl<'a> Contest<'a> {
             .enumerate()
             .flat_map(|(group, bundle)| bundle.items.iter().map(move |item| (*item, group)));
         for (slot, (item, group)) in items.ordered().enumerate() {
-            let (first, nodes) =
-                (candidates.len(), bids_for(item).iter().map(|bid| bid.node).ordered().collect_vec());
+            let (first, nodes) = (
+                candidates.len(),
+                bids_for(item)
+                    .iter()
+                    .map(|bid| bid.node)
+                    .ordered()
+                    .collect_vec(),
+            );
             candidates.extend(bids_for(item).iter().map(|bid| {
                 let above = nodes.len() - nodes.partition_point(|node| *node < bid.node);
-                CandidateBid { bid: *bid, slot, merit: merit(problem, bid), above, target: (0, 1) }
+                CandidateBid {
+                    bid: *bid,
+                    slot,
+                    merit: merit(problem, bid),
+                    above,
+                    target: (0, 1),
+                }
             }));
-            slots.push(ItemSlot { item, group, candidates: first..candidates.len() });
+            slots.push(ItemSlot {
+                item,
+                group,
+                candidates: first..candidates.len(),
+            });
         }
-        let mut contest =
-            Self { problem, slots, candidates, groups: Vec::new(), cliques: Vec::new(), clashes: Vec::new() };
+        let mut contest = Self {
+            problem,
+            slots,
+            candidates,
+            groups: Vec::new(),
+            cliques: Vec::new(),
+            clashes: Vec::new(),
+        };
         for bundle in bundles {
             let classes = bundle.classes.iter().filter(|class| class.items.len() > 1);
             let classes = classes.map(|class| contest.class(class)).collect();
-            contest.groups.push(SlotGroup { slots: contest.slots_of(&bundle.items), classes });
+            contest.groups.push(SlotGroup {
+                slots: contest.slots_of(&bundle.items),
+                classes,
+            });
         }
         contest.form_cliques();
         contest
@@ -202,22 +237,43 @@ impl<'a> Contest<'a> {
         let symbol = |candidate: usize| self.problem.symbol(self.bid(candidate), class.attribute);
         let members = slots.iter().enumerate();
         let members = members.flat_map(|(nth, slot)| {
-            self.slots[*slot].candidates.clone().map(move |candidate| (candidate, nth))
+            self.slots[*slot]
+                .candidates
+                .clone()
+                .map(move |candidate| (candidate, nth))
         });
-        let values = members.clone().map(|(candidate, _)| symbol(candidate)).ordered().dedup().collect_vec();
+        let values = members
+            .clone()
+            .map(|(candidate, _)| symbol(candidate))
+            .ordered()
+            .dedup()
+            .collect_vec();
         let value_of = |candidate| values.partition_point(|value| *value < symbol(candidate));
         let candidates = members
-            .map(|(candidate, nth)| ClassMember { candidate, nth, value: value_of(candidate) })
+            .map(|(candidate, nth)| ClassMember {
+                candidate,
+                nth,
+                value: value_of(candidate),
+            })
             .collect();
-        SlotClass { slots, values: values.len(), candidates }
+        SlotClass {
+            slots,
+            values: values.len(),
+            candidates,
+        }
     }
 
     fn slot_of(&self, item: ItemId) -> Option<usize> {
-        self.slots.binary_search_by_key(&item, |slot| slot.item).ok()
+        self.slots
+            .binary_search_by_key(&item, |slot| slot.item)
+            .ok()
     }
 
     fn slots_of(&self, items: &[ItemId]) -> Vec<usize> {
-        items.iter().filter_map(|item| self.slot_of(*item)).collect()
+        items
+            .iter()
+            .filter_map(|item| self.slot_of(*item))
+            .collect()
     }
 
     fn bid(&self, candidate: usize) -> &Bid {
@@ -235,14 +291,21 @@ impl<'a> Contest<'a> {
         let mut options = Options::new(self, GroupStatus::Filled);
         (0..self.slots.len()).for_each(|slot| options.keep(slot, &is_free));
         let find = |(slot, bid): (&ItemSlot, &Bid)| {
-            slot.candidates.clone().find(|candidate| self.bid(*candidate) == bid)
+            slot.candidates
+                .clone()
+                .find(|candidate| self.bid(*candidate) == bid)
         };
-        self.best(options, known.and_then(|known| self.slots.iter().zip(known).map(find).collect()), steps)
+        self.best(
+            options,
+            known.and_then(|known| self.slots.iter().zip(known).map(find).collect()),
+            steps,
+        )
     }
 
     /// The best choice in which groups may stay out. When the steps run out, it is the best one found.
     pub fn best_stitching(&self, steps: &mut Steps) -> Vec<Bid> {
-        self.best(Options::new(self, GroupStatus::Open), None, steps).unwrap_or_default()
+        self.best(Options::new(self, GroupStatus::Open), None, steps)
+            .unwrap_or_default()
     }
 
     /// Searches for the most merit and the lowest nodes of the first slots, fixes these slots, and repeats for the next
@@ -258,7 +321,10 @@ impl<'a> Contest<'a> {
             let (worths, end) = self.worths(first);
             let found = BranchAndBound::find(self, worths, options.clone(), best, steps)?;
             for slot in first..end {
-                match found.iter().find(|candidate| self.candidates[**candidate].slot == slot) {
+                match found
+                    .iter()
+                    .find(|candidate| self.candidates[**candidate].slot == slot)
+                {
                     Some(chosen) => options.fix(*chosen),
                     None => options.status[self.slots[slot].group] = GroupStatus::LeftOut,
                 }
@@ -268,7 +334,12 @@ impl<'a> Contest<'a> {
                 break;
             }
         }
-        Some(best.into_iter().flatten().map(|candidate| *self.bid(candidate)).collect())
+        Some(
+            best.into_iter()
+                .flatten()
+                .map(|candidate| *self.bid(candidate))
+                .collect(),
+        )
     }
 
     /// The worth of each candidate, with a tie-break for as many slots from `first` on as fit; and where these end.
@@ -284,8 +355,10 @@ impl<'a> Contest<'a> {
             range /= positions(slot);
             *weight = range;
         }
-        let worth =
-            |it: &CandidateBid| Worth { merit: it.merit, tie_break: weights[it.slot] * it.above as i128 };
+        let worth = |it: &CandidateBid| Worth {
+            merit: it.merit,
+            tie_break: weights[it.slot] * it.above as i128,
+        };
         (self.candidates.iter().map(worth).collect(), end)
     }
 }

@@ -19,18 +19,26 @@ const MOST_COVERS: f64 = 100_000.0;
 
 /// Sorts the attribute with the most choices of values to the end.
 pub fn sort_by_choices(ties: &mut [ValueTies], value_counts: &[usize]) {
-    ties.order_by(|left, right| choices(left, value_counts).total_cmp(&choices(right, value_counts)));
+    ties.order_by(|left, right| {
+        choices(left, value_counts).total_cmp(&choices(right, value_counts))
+    });
 }
 
 /// Whether all attributes but the last have few enough choices of values.
 pub fn can_be_searched(ties: &[ValueTies], value_counts: &[usize]) -> bool {
-    ties.iter().dropping_back(1).map(|ties| choices(ties, value_counts)).product::<f64>() <= MOST_COVERS
+    ties.iter()
+        .dropping_back(1)
+        .map(|ties| choices(ties, value_counts))
+        .product::<f64>()
+        <= MOST_COVERS
 }
 
 /// The number of ways in which ties can choose values; 1 if they take all.
 fn choices((attribute, ties): &ValueTies, value_counts: &[usize]) -> f64 {
     let values = value_counts[*attribute];
-    (0..values.min(*ties)).map(|nth| (values - nth) as f64 / (nth + 1) as f64).product()
+    (0..values.min(*ties))
+        .map(|nth| (values - nth) as f64 / (nth + 1) as f64)
+        .product()
 }
 
 /// Bids of one item that compete with each other, and the ties that can take them away.
@@ -46,18 +54,28 @@ pub struct Rivals<'a> {
 impl<'a> Rivals<'a> {
     /// No bids yet.
     pub fn new(problem: &'a Problem, node_ties: usize, value_ties: &'a [ValueTies]) -> Self {
-        Self { problem, node_ties, value_ties, bids: SmallVec::new(), counts: SmallVec::new() }
+        Self {
+            problem,
+            node_ties,
+            value_ties,
+            bids: SmallVec::new(),
+            counts: SmallVec::new(),
+        }
     }
 
     pub fn add(&mut self, bid: &'a Bid) {
         self.bids.push(bid);
-        let [(attribute, _)] = self.value_ties else { return };
+        let [(attribute, _)] = self.value_ties else {
+            return;
+        };
         let value = self.problem.symbol(bid, *attribute);
         let Some(position) = self.counts.iter().position(|(_, known)| *known == value) else {
             return self.counts.push((1, value));
         };
         // The first of the values that were equally frequent so far can become more frequent without breaking the order.
-        let first = self.counts.partition_point(|(count, _)| *count > self.counts[position].0);
+        let first = self
+            .counts
+            .partition_point(|(count, _)| *count > self.counts[position].0);
         self.counts.swap(first, position);
         self.counts[first].0 += 1;
     }
@@ -70,7 +88,10 @@ impl<'a> Rivals<'a> {
         let spared_value = |attribute| spared.map(|spared| self.problem.symbol(spared, attribute));
         if let [(attribute, most)] = *self.value_ties {
             let spared = spared_value(attribute);
-            let others = self.counts.iter().filter(|(_, value)| Some(*value) != spared);
+            let others = self
+                .counts
+                .iter()
+                .filter(|(_, value)| Some(*value) != spared);
             return self.bids.len()
                 <= self.node_ties + others.take(most).map(|(count, _)| count).sum::<usize>();
         }
@@ -78,7 +99,9 @@ impl<'a> Rivals<'a> {
         let mut left = self.bids.to_vec();
         for (attribute, most) in self.value_ties {
             if self.problem.value_counts[*attribute] <= most + usize::from(spared.is_some()) {
-                left.retain(|bid| Some(self.problem.symbol(bid, *attribute)) == spared_value(*attribute));
+                left.retain(|bid| {
+                    Some(self.problem.symbol(bid, *attribute)) == spared_value(*attribute)
+                });
             }
         }
         self.cover(&left, self.value_ties, 0, spared, &mut Vec::new())
@@ -94,27 +117,46 @@ impl<'a> Rivals<'a> {
         spared: Option<&Bid>,
         kept: &mut Vec<Symbol>,
     ) -> bool {
-        let (Some((&(attribute, most), later)), true) = (ties.split_first(), bids.len() > self.node_ties)
+        let (Some((&(attribute, most), later)), true) =
+            (ties.split_first(), bids.len() > self.node_ties)
         else {
             return bids.len() <= self.node_ties;
         };
         let taken = |values: &[(usize, Symbol)], most| {
-            values.iter().take(most).map(|(count, _)| count).sum::<usize>()
+            values
+                .iter()
+                .take(most)
+                .map(|(count, _)| count)
+                .sum::<usize>()
         };
-        let (here, most) = (self.frequencies(bids, attribute, spared, kept), most - spent);
-        let taken_later =
-            later.iter().map(|(other, most)| taken(&self.frequencies(bids, *other, spared, &[]), *most));
-        let is_within_reach = bids.len() <= taken(&here, most) + taken_later.sum::<usize>() + self.node_ties;
+        let (here, most) = (
+            self.frequencies(bids, attribute, spared, kept),
+            most - spent,
+        );
+        let taken_later = later
+            .iter()
+            .map(|(other, most)| taken(&self.frequencies(bids, *other, spared, &[]), *most));
+        let is_within_reach =
+            bids.len() <= taken(&here, most) + taken_later.sum::<usize>() + self.node_ties;
         if later.is_empty() || !is_within_reach {
             return is_within_reach;
         }
         let without = |values: &[(usize, Symbol)]| {
-            let is_left =
-                |bid: &&Bid| values.iter().all(|(_, value)| *value != self.problem.symbol(bid, attribute));
+            let is_left = |bid: &&Bid| {
+                values
+                    .iter()
+                    .all(|(_, value)| *value != self.problem.symbol(bid, attribute))
+            };
             bids.iter().copied().filter(is_left).collect_vec()
         };
         if most == 0 || here.len() <= most {
-            return self.cover(&without(&here[..most.min(here.len())]), later, 0, spared, &mut Vec::new());
+            return self.cover(
+                &without(&here[..most.min(here.len())]),
+                later,
+                0,
+                spared,
+                &mut Vec::new(),
+            );
         }
         if self.cover(&without(&here[..1]), ties, spent + 1, spared, kept) {
             return true;
@@ -136,9 +178,14 @@ impl<'a> Rivals<'a> {
         let value = |bid: &Bid| self.problem.symbol(bid, attribute);
         let mut values: SmallVec<[Symbol; 64]> = bids.iter().map(|bid| value(bid)).collect();
         values.sort_unstable();
-        let may_be_taken =
-            |(_, other): &(usize, Symbol)| spared.map(value) != Some(*other) && !kept.contains(other);
-        let mut counts: SmallVec<_> = values.into_iter().dedup_with_count().filter(may_be_taken).collect();
+        let may_be_taken = |(_, other): &(usize, Symbol)| {
+            spared.map(value) != Some(*other) && !kept.contains(other)
+        };
+        let mut counts: SmallVec<_> = values
+            .into_iter()
+            .dedup_with_count()
+            .filter(may_be_taken)
+            .collect();
         counts.order_by_key(|count| Reverse(*count));
         counts
     }

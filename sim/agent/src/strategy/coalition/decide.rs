@@ -26,11 +26,22 @@ const FURTHER: u64 = 10;
 
 /// The best stitching of a retained set within `budget` search steps. If the steps run out, it is the best one found, or a greedy one.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
-    let budget = if problem.has_further_conditions { budget.div_ceil(FURTHER) } else { budget };
+    let budget = if problem.has_further_conditions {
+        budget.div_ceil(FURTHER)
+    } else {
+        budget
+    };
     let instance = problem.instance();
-    let by_item = problem.by_item(retained.ids()).iter().map(|ids| problem.look_up(ids)).collect_vec();
+    let by_item = problem
+        .by_item(retained.ids())
+        .iter()
+        .map(|ids| problem.look_up(ids))
+        .collect_vec();
     let search = |choose: &dyn Fn(&mut Steps) -> Vec<Bid>| {
-        let mut steps = Steps { reserve: budget.saturating_mul(RESERVE), ..Steps::new(budget) };
+        let mut steps = Steps {
+            reserve: budget.saturating_mul(RESERVE),
+            ..Steps::new(budget)
+        };
         let mut stitching = Stitching::empty(instance.request.len());
         for bid in choose(&mut steps) {
             problem.items[bid.item]
@@ -38,15 +49,19 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
                 .iter()
                 .for_each(|request| stitching.set(*request, Some(bid.node)));
         }
-        Decision { stitching, budget_exhausted: steps.ran_out, steps: budget - steps.left }
+        Decision {
+            stitching,
+            budget_exhausted: steps.ran_out,
+            steps: budget - steps.left,
+        }
     };
     let by_ties = |steps: &mut Steps| {
         let decide = |component: &Vec<usize>| {
             let found = decide_component(problem, retained, &by_item, component, steps);
             match steps.ran_out {
-                true => {
-                    max_by_key(greedy(problem, &by_item, component), found, |bids| total_merit(problem, bids))
-                }
+                true => max_by_key(greedy(problem, &by_item, component), found, |bids| {
+                    total_merit(problem, bids)
+                }),
                 false => found,
             }
         };
@@ -55,17 +70,24 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     if !problem.has_further_conditions {
         return search(&by_ties);
     }
-    let in_order = |order: &[ItemId]| search(&|steps| further::decide(problem, &by_item, order, steps));
+    let in_order =
+        |order: &[ItemId]| search(&|steps| further::decide(problem, &by_item, order, steps));
     let listed = (0..by_item.len()).collect_vec();
     let mut found = in_order(&listed);
     if found.budget_exhausted {
         let linked = Some(further::linked(problem)).filter(|linked| *linked != listed);
         // The search by ties is much stronger, and much of what it finds may meet the further conditions anyway.
-        for Decision { stitching: mut other, steps, .. } in
-            chain([search(&by_ties)], linked.as_deref().map(in_order))
+        for Decision {
+            stitching: mut other,
+            steps,
+            ..
+        } in chain([search(&by_ties)], linked.as_deref().map(in_order))
         {
             while let Some(violation) = instance.violations(&other).pop() {
-                violation.nodes.into_iter().for_each(|request| other.set(request, None));
+                violation
+                    .nodes
+                    .into_iter()
+                    .for_each(|request| other.set(request, None));
             }
             found.steps += steps;
             let rank = |stitching: &Stitching| stitching.rank(instance.welfare(stitching));
@@ -109,7 +131,10 @@ fn decide_component(
 /// before it. A bundle whose items share a value tries each value.
 fn greedy(problem: &Problem, by_item: &[Vec<Bid>], component: &[usize]) -> Vec<Bid> {
     let mut chosen = Vec::new();
-    for bundle in component.iter().map(|bundle| &problem.bundles[*bundle]).filter(|bundle| !bundle.impossible)
+    for bundle in component
+        .iter()
+        .map(|bundle| &problem.bundles[*bundle])
+        .filter(|bundle| !bundle.impossible)
     {
         let fill = |lists: Lists<'_>| {
             lists.iter().try_fold(chosen.clone(), |mut with, bids| {
@@ -121,7 +146,10 @@ fn greedy(problem: &Problem, by_item: &[Vec<Bid>], component: &[usize]) -> Vec<B
         let filled = match bundle.classes.first() {
             Some(class) => {
                 let cells = Cells::new(problem, bundle, class, &bids);
-                cells.iter().filter_map(fill).max_by_key(|with| total_merit(problem, with))
+                cells
+                    .iter()
+                    .filter_map(fill)
+                    .max_by_key(|with| total_merit(problem, with))
             }
             None => fill(bids),
         };

@@ -24,7 +24,12 @@ use super::choice::{Steps, merit};
 use super::problem::{Bid, ItemId, Problem};
 
 /// The best choice of the bids of each item, or the best one found when the steps run out. Items are decided in this `order`.
-pub fn decide(problem: &Problem, by_item: &[Vec<Bid>], order: &[ItemId], steps: &mut Steps) -> Vec<Bid> {
+pub fn decide(
+    problem: &Problem,
+    by_item: &[Vec<Bid>],
+    order: &[ItemId],
+    steps: &mut Steps,
+) -> Vec<Bid> {
     let mut search = ItemSearch::new(problem, by_item, order);
     if (by_item.len() * by_item.iter().map(Vec::len).sum::<usize>()) as u64 <= steps.left {
         search.ceiling = search.most_worth();
@@ -64,21 +69,37 @@ struct ItemSearch<'a> {
 
 impl<'a> ItemSearch<'a> {
     fn new(problem: &'a Problem, bids: &'a [Vec<Bid>], order: &'a [ItemId]) -> Self {
-        let conditions = problem.instance().composition_conditions().map(|(_, condition)| condition);
+        let conditions = problem
+            .instance()
+            .composition_conditions()
+            .map(|(_, condition)| condition);
         // What `same` asks for is met by items.
-        let conditions =
-            conditions.filter(|it| it.composition != Composition::Same || it.enforce != Enforce::Hard);
+        let conditions = conditions
+            .filter(|it| it.composition != Composition::Same || it.enforce != Enforce::Hard);
         let mut listings = vec![Vec::new(); bids.len()];
-        let tallies =
-            conditions.enumerate().map(|(number, it)| Tally::new(problem, number, it, bids, &mut listings));
+        let tallies = conditions
+            .enumerate()
+            .map(|(number, it)| Tally::new(problem, number, it, bids, &mut listings));
         let tallies = tallies.collect();
         let traits = order.iter().map(|&position| {
             let item = &problem.items[position];
-            let demands =
-                item.requests.iter().map(|request| problem.instance().demand(*request)).collect_vec();
-            let listed =
-                listings[position].iter().map(|listing| (listing.tally, listing.count)).collect_vec();
-            (listed, demands, bids[position].iter().map(|bid| (bid.node, bid.credits)).collect_vec())
+            let demands = item
+                .requests
+                .iter()
+                .map(|request| problem.instance().demand(*request))
+                .collect_vec();
+            let listed = listings[position]
+                .iter()
+                .map(|listing| (listing.tally, listing.count))
+                .collect_vec();
+            (
+                listed,
+                demands,
+                bids[position]
+                    .iter()
+                    .map(|bid| (bid.node, bid.credits))
+                    .collect_vec(),
+            )
         });
         let traits = traits.collect_vec();
         let (mut rest, mut least) = (vec![0; bids.len() + 1], Vec::new());
@@ -108,10 +129,14 @@ impl<'a> ItemSearch<'a> {
 
     fn run(&mut self, steps: &mut Steps) {
         // By depth, the branches that are left.
-        let mut open = Vec::from_iter((!self.bids.is_empty()).then(|| self.branches(self.bound(), steps)));
+        let mut open =
+            Vec::from_iter((!self.bids.is_empty()).then(|| self.branches(self.bound(), steps)));
         // The first way down is a greedy choice. It is followed as far as it leads, whatever the budget.
         let mut is_first = true;
-        while let Some(branches) = open.last_mut().filter(|_| is_first || !steps.end(self.best.is_some())) {
+        while let Some(branches) = open
+            .last_mut()
+            .filter(|_| is_first || !steps.end(self.best.is_some()))
+        {
             let next = branches.next();
             if self.picks.len() == open.len() {
                 is_first = false;
@@ -121,8 +146,14 @@ impl<'a> ItemSearch<'a> {
                 open.pop();
                 continue;
             };
-            let exact = if self.beats(bound) { self.bound_with(pick) } else { None };
-            let Some(bound) = exact.filter(|bound| self.beats(*bound)) else { continue };
+            let exact = if self.beats(bound) {
+                self.bound_with(pick)
+            } else {
+                None
+            };
+            let Some(bound) = exact.filter(|bound| self.beats(*bound)) else {
+                continue;
+            };
             self.pick(pick);
             if self.picks.len() == self.bids.len() {
                 self.best = Some((bound, self.chosen.clone()));
@@ -137,8 +168,10 @@ impl<'a> ItemSearch<'a> {
     fn branches(&mut self, most: i128, steps: &mut Steps) -> std::vec::IntoIter<(i128, Pick)> {
         let (depth, item) = (self.picks.len(), self.next());
         let first = self.alike[depth].map_or(0, |alike| self.picks[alike].unwrap_or(usize::MAX));
-        let places: usize =
-            self.listings[item].iter().map(|listing| self.tallies[listing.tally].places()).sum();
+        let places: usize = self.listings[item]
+            .iter()
+            .map(|listing| self.tallies[listing.tally].places())
+            .sum();
         let mut branches: Vec<(i128, Pick)> = Vec::new();
         for (position, bid) in self.bids[item].iter().enumerate().skip(first) {
             // Further bids have less merit.
@@ -150,11 +183,16 @@ impl<'a> ItemSearch<'a> {
                 continue;
             }
             steps.take(1 + self.tallies.len() + self.chosen.len() + 2 * places);
-            branches.extend(self.bound_with(Some(position)).map(|bound| (bound, Some(position))));
+            branches.extend(
+                self.bound_with(Some(position))
+                    .map(|bound| (bound, Some(position))),
+            );
         }
         branches.extend(self.bound_with(None).map(|bound| (bound, None)));
         // The sort is stable: of equal branches, the one with the better bid comes first.
-        branches.into_iter().ordered_by_key(|(bound, _)| Reverse(*bound))
+        branches
+            .into_iter()
+            .ordered_by_key(|(bound, _)| Reverse(*bound))
     }
 
     /// The item to decide next.
@@ -169,11 +207,17 @@ impl<'a> ItemSearch<'a> {
     /// The bound with this pick for the next item; `None` if there is no room, or if it breaks a hard condition.
     fn bound_with(&mut self, pick: Pick) -> Option<i128> {
         let item = self.next();
-        if pick.is_some_and(|position| !self.problem.has_room(&self.chosen, &self.bids[item][position])) {
+        if pick.is_some_and(|position| {
+            !self
+                .problem
+                .has_room(&self.chosen, &self.bids[item][position])
+        }) {
             return None;
         }
         self.pick(pick);
-        let is_broken = self.listings[item].iter().any(|listing| self.tallies[listing.tally].is_broken());
+        let is_broken = self.listings[item]
+            .iter()
+            .any(|listing| self.tallies[listing.tally].is_broken());
         let bound = (!is_broken).then(|| self.bound());
         self.undo();
         bound
@@ -183,7 +227,8 @@ impl<'a> ItemSearch<'a> {
     fn bound(&self) -> i128 {
         let excluded = self.tallies.iter().map(Tally::excluded).max().unwrap_or(0);
         let costs: i128 = self.tallies.iter().map(|tally| tally.cost(excluded)).sum();
-        let most = self.merit + self.rest[self.picks.len()] - costs - i128::from(excluded) * self.least;
+        let most =
+            self.merit + self.rest[self.picks.len()] - costs - i128::from(excluded) * self.least;
         most.min(self.ceiling)
     }
 
@@ -207,7 +252,8 @@ impl<'a> ItemSearch<'a> {
         let pick = self.picks.pop().flatten();
         let (bids, listings) = (&self.bids[self.next()], &self.listings[self.next()]);
         for listing in listings.iter().filter(|_| !bids.is_empty()) {
-            self.tallies[listing.tally].undo(listing.count, pick.map(|position| listing.spots[position]));
+            self.tallies[listing.tally]
+                .undo(listing.count, pick.map(|position| listing.spots[position]));
         }
         if let Some(position) = pick {
             self.merit -= merit(self.problem, &bids[position]);
@@ -221,9 +267,18 @@ pub fn linked(problem: &Problem) -> Vec<ItemId> {
     let instance = problem.instance();
     let mut item_of = vec![0; instance.request.len()];
     for (position, item) in problem.items.iter().enumerate() {
-        item.requests.iter().for_each(|request| item_of[request.index()] = position);
+        item.requests
+            .iter()
+            .for_each(|request| item_of[request.index()] = position);
     }
-    let conditions = instance.composition_conditions().map(|(_, condition)| condition);
+    let conditions = instance
+        .composition_conditions()
+        .map(|(_, condition)| condition);
     let size = |item: ItemId| instance.demand(problem.items[item].requests[0]);
-    linked_order(problem.items.len(), |request| item_of[request.index()], conditions, size)
+    linked_order(
+        problem.items.len(),
+        |request| item_of[request.index()],
+        conditions,
+        size,
+    )
 }

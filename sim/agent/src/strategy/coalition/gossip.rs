@@ -149,7 +149,10 @@ impl CoalitionAgent {
             }
             Coming::Timer(FLUSH) => {
                 prefetch(&self.links[..]);
-                self.unread.iter().take(PREFETCHED).for_each(|(_, message)| message.retained.prefetch());
+                self.unread
+                    .iter()
+                    .take(PREFETCHED)
+                    .for_each(|(_, message)| message.retained.prefetch());
             }
             Coming::Start | Coming::Timer(_) => {}
         }
@@ -162,7 +165,12 @@ impl CoalitionAgent {
     }
 
     /// Makes all of the node's own bids at once or, under a Dutch clock, waits for the first.
-    fn start(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
+    fn start(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
         self.started = true;
         world.note(EventKind::Started);
         if strategy.clock.is_none() {
@@ -177,11 +185,19 @@ impl CoalitionAgent {
 
     /// Sets a timer for the next own bid that the set admits. Must be called again whenever the set changes, because
     /// then other bids may be admitted.
-    fn await_clock(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
+    fn await_clock(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
         let Some(clock) = &strategy.clock else { return };
-        let (own, admits) = (strategy.problem.ids_of(self.node), self.retained.admission(&strategy.problem));
-        if let Some(next) =
-            (self.announced..self.awaited.min(own.len() as u32)).find(|bid| admits(&own[*bid as usize]))
+        let (own, admits) = (
+            strategy.problem.ids_of(self.node),
+            self.retained.admission(&strategy.problem),
+        );
+        if let Some(next) = (self.announced..self.awaited.min(own.len() as u32))
+            .find(|bid| admits(&own[*bid as usize]))
         {
             self.awaited = next;
             let reached = clock.reaches(strategy.problem.bid(own[next as usize]).credits);
@@ -214,7 +230,11 @@ impl CoalitionAgent {
     fn offer_own(&mut self, problem: &Problem) {
         let own = self.announced_bids(problem);
         if own.iter().any(self.retained.admission(problem)) {
-            self.set_retained(Retained::merge(problem, &[&self.retained], own.iter().copied()));
+            self.set_retained(Retained::merge(
+                problem,
+                &[&self.retained],
+                own.iter().copied(),
+            ));
         }
     }
 
@@ -234,7 +254,8 @@ impl CoalitionAgent {
         } else {
             self.links[neighbour].hear(message.stamp, self.fingerprint);
         }
-        !self.flush_pending && (may_bring_news || self.links[neighbour].is_restless(self.fingerprint))
+        !self.flush_pending
+            && (may_bring_news || self.links[neighbour].is_restless(self.fingerprint))
     }
 
     /// Merges the unread messages into the set and updates their links.
@@ -262,18 +283,33 @@ impl CoalitionAgent {
         }
     }
 
-    fn request_flush(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
+    fn request_flush(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
         let is_restless = |link: &Link| link.is_restless(self.fingerprint);
         if strategy.gossip.interval == 0 {
             self.flush(strategy, now, world);
-        } else if !self.flush_pending && (!self.unread.is_empty() || self.links.iter().any(is_restless)) {
+        } else if !self.flush_pending
+            && (!self.unread.is_empty() || self.links.iter().any(is_restless))
+        {
             self.flush_pending = true;
-            world.wake_after(strategy.gossip_delay(self.links.len(), self.has_gossiped), FLUSH);
+            world.wake_after(
+                strategy.gossip_delay(self.links.len(), self.has_gossiped),
+                FLUSH,
+            );
         }
     }
 
     /// Ends a gossip interval: merges the unread messages, then sends the set to all neighbours that may not hold it.
-    fn flush(&mut self, strategy: &Coalition, now: Nanos, world: &mut impl World<CoalitionMessage>) {
+    fn flush(
+        &mut self,
+        strategy: &Coalition,
+        now: Nanos,
+        world: &mut impl World<CoalitionMessage>,
+    ) {
         let before = self.fingerprint;
         self.merge_unread(&strategy.problem);
         (self.has_gossiped, self.flush_pending) = (true, false);
@@ -283,7 +319,13 @@ impl CoalitionAgent {
         for (neighbour, link) in self.links.iter_mut().enumerate() {
             if link.is_restless(self.fingerprint) {
                 let stamp = link.tell(self.fingerprint);
-                world.send(neighbour, CoalitionMessage { retained: self.retained.clone(), stamp });
+                world.send(
+                    neighbour,
+                    CoalitionMessage {
+                        retained: self.retained.clone(),
+                        stamp,
+                    },
+                );
             }
         }
     }

@@ -27,7 +27,11 @@ impl Insight for Coalition {
         state.words([agent.announced, agent.awaited]);
         describe_set(agent.retained(), state);
         let present = agent.retained().fingerprint();
-        for (link, neighbour) in agent.links.iter().zip(self.problem.instance().container.neighbours(node)) {
+        for (link, neighbour) in agent
+            .links
+            .iter()
+            .zip(self.problem.instance().container.neighbours(node))
+        {
             link.set_aside(state);
             if self.is_join() {
                 state.word(u64::from(link.is_restless(present)));
@@ -37,8 +41,10 @@ impl Insight for Coalition {
             }
         }
         // Unread messages are merged at once, so their order does not matter.
-        for (neighbour, message) in
-            agent.unread.iter().ordered_by_key(|(from, message)| (*from, message.stamp.number))
+        for (neighbour, message) in agent
+            .unread
+            .iter()
+            .ordered_by_key(|(from, message)| (*from, message.stamp.number))
         {
             state.word(u64::from(*neighbour));
             self.describe_message((node, agent), *neighbour as usize, message, state);
@@ -55,8 +61,11 @@ impl Insight for Coalition {
     ) {
         message.stamp.set_aside(state);
         if self.is_join() {
-            let all =
-                [message.retained.ids(), receiver.retained().ids(), receiver.announced_bids(&self.problem)];
+            let all = [
+                message.retained.ids(),
+                receiver.retained().ids(),
+                receiver.announced_bids(&self.problem),
+            ];
             let merged = Retained::select(&self.problem, all.concat()).fingerprint();
             state.words([merged, u64::from(merged == message.retained.fingerprint())]);
         } else {
@@ -80,7 +89,12 @@ impl Insight for Coalition {
         }
     }
 
-    fn is_spent(&self, receiver: &CoalitionAgent, neighbour: usize, message: &CoalitionMessage) -> bool {
+    fn is_spent(
+        &self,
+        receiver: &CoalitionAgent,
+        neighbour: usize,
+        message: &CoalitionMessage,
+    ) -> bool {
         let (held, said) = (receiver.retained(), &message.retained);
         let may_calm = said.fingerprint() == held.fingerprint()
             && receiver.links[neighbour].is_restless(held.fingerprint());
@@ -89,10 +103,22 @@ impl Insight for Coalition {
 
     fn topic(&self, message: &CoalitionMessage) -> Topic {
         // The bids are in the order of their items.
-        let ends = [message.retained.ids().first(), message.retained.ids().last()];
-        let only = ends.into_iter().flatten().map(|id| self.problem.bid(*id).item).all_equal_value().ok();
-        let about = only.and_then(|item| self.problem.items[item].requests.iter().exactly_one().ok());
-        Topic { kind: MessageKind::Bids, about: about.map(|request| request.0) }
+        let ends = [
+            message.retained.ids().first(),
+            message.retained.ids().last(),
+        ];
+        let only = ends
+            .into_iter()
+            .flatten()
+            .map(|id| self.problem.bid(*id).item)
+            .all_equal_value()
+            .ok();
+        let about =
+            only.and_then(|item| self.problem.items[item].requests.iter().exactly_one().ok());
+        Topic {
+            kind: MessageKind::Bids,
+            about: about.map(|request| request.0),
+        }
     }
 
     fn summarise(&self, message: &CoalitionMessage) -> String {
@@ -100,18 +126,32 @@ impl Insight for Coalition {
     }
 
     fn notices(&self) -> Vec<String> {
-        let impossible = self.problem.bundles.iter().filter(|bundle| bundle.impossible).map(|bundle| {
-            let names = bundle.items.iter().flat_map(|item| self.problem.names(*item)).join(", ");
-            format!("{names} can never be stitched: their conditions contradict each other.")
-        });
-        impossible.chain(self.clock.iter().map(DutchClock::notice)).collect()
+        let impossible = self
+            .problem
+            .bundles
+            .iter()
+            .filter(|bundle| bundle.impossible)
+            .map(|bundle| {
+                let names = bundle
+                    .items
+                    .iter()
+                    .flat_map(|item| self.problem.names(*item))
+                    .join(", ");
+                format!("{names} can never be stitched: their conditions contradict each other.")
+            });
+        impossible
+            .chain(self.clock.iter().map(DutchClock::notice))
+            .collect()
     }
 }
 
 impl Coalition {
     /// Whether selection is a join, that is, no bundle has a ceiling.
     fn is_join(&self) -> bool {
-        self.problem.bundles.iter().all(|bundle| matches!(bundle.rule, CeilingRule::None))
+        self.problem
+            .bundles
+            .iter()
+            .all(|bundle| matches!(bundle.rule, CeilingRule::None))
     }
 }
 

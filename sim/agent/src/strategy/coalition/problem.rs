@@ -192,7 +192,8 @@ impl Problem {
 
     /// The numbers of all bids of a node, in the order in which it makes them.
     pub fn ids_of(&self, node: ContainerId) -> &[BidId] {
-        &self.by_node[self.node_starts[node.index()] as usize..self.node_starts[node.index() + 1] as usize]
+        &self.by_node
+            [self.node_starts[node.index()] as usize..self.node_starts[node.index() + 1] as usize]
     }
 
     /// Loads what [`ids_of`](Self::ids_of) needs to find the bids of a node.
@@ -261,7 +262,8 @@ impl Problem {
     /// Whether a bid is lost when an outside item takes its target by this tie. Where only room is limited, a node with
     /// room for the whole request is never lost.
     pub(super) fn is_exposed(&self, bid: &Bid, tie: &OutsideTie) -> bool {
-        tie.items.contains(&bid.item) || (tie.crowded.contains(&bid.item) && !self.rooms.hold_all(bid.node))
+        tie.items.contains(&bid.item)
+            || (tie.crowded.contains(&bid.item) && !self.rooms.hold_all(bid.node))
     }
 
     /// Whether a bid meets all constraints with the chosen ones, and its node has room for it.
@@ -270,24 +272,37 @@ impl Problem {
         // The list has each constraint once for every other item, which may be hundreds. With 200 items that must differ, looking at
         // each constraint only once saves about a third of the run.
         let after = |(last, _): &&(Constraint, ItemId)| {
-            item.constraints.get(item.constraints.partition_point(|(constraint, _)| constraint <= last))
+            item.constraints.get(
+                item.constraints
+                    .partition_point(|(constraint, _)| constraint <= last),
+            )
         };
         let is_met = |&(constraint, _): &(Constraint, ItemId)| {
-            chosen
-                .iter()
-                .all(|other| self.satisfies(bid, other, constraint) || !item.is_tied(constraint, other.item))
+            chosen.iter().all(|other| {
+                self.satisfies(bid, other, constraint) || !item.is_tied(constraint, other.item)
+            })
         };
-        std::iter::successors(item.constraints.first(), after).all(is_met) && self.has_room(chosen, bid)
+        std::iter::successors(item.constraints.first(), after).all(is_met)
+            && self.has_room(chosen, bid)
     }
 
     /// Whether the bid's node has room for it beside the chosen bids.
     pub(super) fn has_room(&self, chosen: &[Bid], bid: &Bid) -> bool {
-        let on_node = chosen.iter().filter(|other| other.node == bid.node).chain([bid]);
-        self.rooms.hold(bid.node, on_node.flat_map(|bid| &self.items[bid.item].requests))
+        let on_node = chosen
+            .iter()
+            .filter(|other| other.node == bid.node)
+            .chain([bid]);
+        self.rooms.hold(
+            bid.node,
+            on_node.flat_map(|bid| &self.items[bid.item].requests),
+        )
     }
 
     /// The names of an item's request nodes.
     pub(super) fn names(&self, item: ItemId) -> impl Iterator<Item = &str> {
-        self.items[item].requests.iter().map(|request| self.instance.request.name(*request))
+        self.items[item]
+            .requests
+            .iter()
+            .map(|request| self.instance.request.name(*request))
     }
 }

@@ -66,13 +66,22 @@ struct Head {
 
 impl Head {
     fn ceiling(&self, bundle: usize) -> Option<&Ceiling> {
-        self.ceilings.iter().find(|(position, _)| *position == bundle).map(|(_, ceiling)| ceiling)
+        self.ceilings
+            .iter()
+            .find(|(position, _)| *position == bundle)
+            .map(|(_, ceiling)| ceiling)
     }
 }
 
 impl Default for Retained {
     fn default() -> Self {
-        Self(ThinArc::from_header_and_slice(Head { fingerprint: EMPTY_FINGERPRINT, ..Head::default() }, &[]))
+        Self(ThinArc::from_header_and_slice(
+            Head {
+                fingerprint: EMPTY_FINGERPRINT,
+                ..Head::default()
+            },
+            &[],
+        ))
     }
 }
 
@@ -86,13 +95,17 @@ impl Retained {
     /// that set's memory.
     pub fn merge(problem: &Problem, sets: &[&Self], news: impl IntoIterator<Item = BidId>) -> Self {
         let news = ascending(news);
-        let lists: SmallVec<[&[BidId]; 8]> = sets.iter().map(|set| set.ids()).chain([&*news]).collect();
+        let lists: SmallVec<[&[BidId]; 8]> =
+            sets.iter().map(|set| set.ids()).chain([&*news]).collect();
         let ids = union(&lists);
         let mut open = BTreeSet::new();
         sets.iter().for_each(|set| open.extend(&set.head().open));
         // The cap can drop bids that a ceiling depends on.
-        let ceilings_rise =
-            ids.len() <= problem.cap || problem.by_item(&ids).iter().all(|ids| ids.len() <= problem.cap);
+        let ceilings_rise = ids.len() <= problem.cap
+            || problem
+                .by_item(&ids)
+                .iter()
+                .all(|ids| ids.len() <= problem.cap);
         loop {
             let open_before = open.len();
             let merged = Self::select_with(problem, &ids, sets, open, ceilings_rise);
@@ -113,7 +126,10 @@ impl Retained {
         open: BTreeSet<usize>,
         ceilings_rise: bool,
     ) -> Self {
-        let mut head = Head { open, ..Head::default() };
+        let mut head = Head {
+            open,
+            ..Head::default()
+        };
         let mut by_item = problem.by_item(ids);
         let mut floors: SmallVec<[(usize, Option<&Ceiling>); 4]> = SmallVec::new();
         for (position, bundle) in problem.bundles.iter().enumerate() {
@@ -121,8 +137,10 @@ impl Retained {
                 && !matches!(bundle.rule, CeilingRule::None)
                 && !head.open.contains(&position)
             {
-                let known =
-                    sets.iter().filter_map(|set| set.head().ceiling(position)).filter(|_| ceilings_rise);
+                let known = sets
+                    .iter()
+                    .filter_map(|set| set.head().ceiling(position))
+                    .filter(|_| ceilings_rise);
                 // The first of equal ones.
                 let floor = known.rev().max_by_key(|ceiling| &ceiling.total);
                 // The bids that the new ceiling depends on all remain.
@@ -131,7 +149,11 @@ impl Retained {
             }
         }
 
-        let selected = sets.iter().map(|set| set.ids()).max_by_key(|ids| ids.len()).unwrap_or_default();
+        let selected = sets
+            .iter()
+            .map(|set| set.ids())
+            .max_by_key(|ids| ids.len())
+            .unwrap_or_default();
         let mut kept = Ids::new();
         for (item, ids) in problem.items.iter().zip(&by_item) {
             let end = kept.len() + problem.cap;
@@ -144,7 +166,10 @@ impl Retained {
             let bundle = &problem.bundles[position];
             let has_same_bids = |set: &&&Self| {
                 let theirs = problem.by_item(set.ids());
-                bundle.items.iter().all(|item| theirs[*item] == by_item[*item])
+                bundle
+                    .items
+                    .iter()
+                    .all(|item| theirs[*item] == by_item[*item])
             };
             let is_costly = !matches!(bundle.rule, CeilingRule::BestKey);
             let mut steps = Steps::new(problem.ceiling_budget);
@@ -156,7 +181,8 @@ impl Retained {
                 head.open.insert(position);
             } else {
                 cut_below(problem, position, found.as_ref(), &mut by_item);
-                head.ceilings.extend(found.map(|ceiling| (position, ceiling)));
+                head.ceilings
+                    .extend(found.map(|ceiling| (position, ceiling)));
             }
         }
         Self::from_parts(problem, head, &by_item, sets)
@@ -165,17 +191,28 @@ impl Retained {
     /// The set of these bids, with the ceilings and open bundles of `head`; one of `sets` if that is equal.
     fn from_parts(problem: &Problem, mut head: Head, by_item: &[&[BidId]], sets: &[&Self]) -> Self {
         let mut ids = Ids::new();
-        by_item.iter().for_each(|of_item| ids.extend_from_slice(of_item));
+        by_item
+            .iter()
+            .for_each(|of_item| ids.extend_from_slice(of_item));
         head.fingerprint = EMPTY_FINGERPRINT;
         let mut add = |word| head.fingerprint = head.fingerprint.wrapping_add(mix(word));
         ids.iter().for_each(|id| add(u64::from(id.0) ^ BID_SALT));
-        head.open.iter().for_each(|bundle| add(*bundle as u64 ^ OPEN_SALT));
-        if let Some(same) = sets.iter().find(|set| set.fingerprint() == head.fingerprint) {
+        head.open
+            .iter()
+            .for_each(|bundle| add(*bundle as u64 ^ OPEN_SALT));
+        if let Some(same) = sets
+            .iter()
+            .find(|set| set.fingerprint() == head.fingerprint)
+        {
             return (*same).clone();
         }
         // Bids may have been dropped in an earlier selection. That shows only in an item that is full.
         head.capped = by_item.iter().any(|ids| ids.len() >= problem.cap);
-        let bytes = problem.items.iter().zip(by_item).map(|(item, ids)| ids.len() * item.bid_bytes());
+        let bytes = problem
+            .items
+            .iter()
+            .zip(by_item)
+            .map(|(item, ids)| ids.len() * item.bid_bytes());
         head.wire_bytes = (bytes.sum::<usize>() + 4 * head.open.len()) as u32;
         Self(ThinArc::from_header_and_slice(head, &ids))
     }
@@ -197,17 +234,34 @@ impl Retained {
 
     /// The bids in words, such as `x: A 3, B 2; y: none`.
     pub(crate) fn tell(&self, problem: &Problem) -> String {
-        let tell = |bid: &Bid| format!("{} {}", problem.instance().container.name(bid.node), bid.credits);
-        let mut items = problem.by_item(self.ids()).into_iter().enumerate().map(|(item, ids)| {
-            let bids = ids.iter().map(|id| tell(problem.bid(*id))).join(", ");
-            format!("{}: {}", problem.names(item).join("+"), if ids.is_empty() { "none" } else { &bids })
-        });
+        let tell = |bid: &Bid| {
+            format!(
+                "{} {}",
+                problem.instance().container.name(bid.node),
+                bid.credits
+            )
+        };
+        let mut items = problem
+            .by_item(self.ids())
+            .into_iter()
+            .enumerate()
+            .map(|(item, ids)| {
+                let bids = ids.iter().map(|id| tell(problem.bid(*id))).join(", ");
+                format!(
+                    "{}: {}",
+                    problem.names(item).join("+"),
+                    if ids.is_empty() { "none" } else { &bids }
+                )
+            });
         items.join("; ")
     }
 
     /// The ceilings with the positions of their bundles, ascending. Single items never have one.
     pub fn ceilings(&self) -> impl Iterator<Item = (usize, &Total)> {
-        self.head().ceilings.iter().map(|(bundle, ceiling)| (*bundle, &ceiling.total))
+        self.head()
+            .ceilings
+            .iter()
+            .map(|(bundle, ceiling)| (*bundle, &ceiling.total))
     }
 
     /// Equal for equal sets.
@@ -234,9 +288,16 @@ impl Retained {
     pub fn bytes(&self) -> usize {
         let Head { ceilings, .. } = self.head();
         let spilled = usize::from(ceilings.spilled()) * size_of_val(&**ceilings);
-        let blocked = ceilings.iter().map(|(_, ceiling)| size_of_val(&*ceiling.blocked)).sum::<usize>();
+        let blocked = ceilings
+            .iter()
+            .map(|(_, ceiling)| size_of_val(&*ceiling.blocked))
+            .sum::<usize>();
         // The allocation also holds the reference count and the number of bids.
-        let all = size_of::<Head>() + 2 * size_of::<usize>() + size_of_val(self.ids()) + spilled + blocked;
+        let all = size_of::<Head>()
+            + 2 * size_of::<usize>()
+            + size_of_val(self.ids())
+            + spilled
+            + blocked;
         all / self.0.with_arc(triomphe::Arc::count).max(1)
     }
 
@@ -290,29 +351,53 @@ impl<'a> Threshold<'a> {
         ceiling: Option<&'a Ceiling>,
         by_item: &[&[BidId]],
     ) -> Option<Self> {
-        let mut threshold = Self { total: &ceiling?.total, highest: SmallVec::new() };
+        let mut threshold = Self {
+            total: &ceiling?.total,
+            highest: SmallVec::new(),
+        };
         for item in &problem.bundles[bundle].items {
-            threshold.highest.push(problem.bid(*by_item[*item].first()?));
+            threshold
+                .highest
+                .push(problem.bid(*by_item[*item].first()?));
         }
         Some(threshold)
     }
 
     #[inline]
     fn is_reached_by(&self, bid: &Bid) -> bool {
-        let bids = self.highest.iter().map(|highest| if highest.item == bid.item { bid } else { highest });
-        let credits = bids.clone().fold(0, |sum, bid| bid.credits.micros().saturating_add(sum));
+        let bids = self.highest.iter().map(|highest| {
+            if highest.item == bid.item {
+                bid
+            } else {
+                highest
+            }
+        });
+        let credits = bids
+            .clone()
+            .fold(0, |sum, bid| bid.credits.micros().saturating_add(sum));
         let by_nodes = || self.total.nodes.0.iter().cmp(bids.map(|bid| &bid.node));
-        credits.cmp(&self.total.credits.micros()).then_with(by_nodes).is_ge()
+        credits
+            .cmp(&self.total.credits.micros())
+            .then_with(by_nodes)
+            .is_ge()
     }
 }
 
 /// Step 3: drops the bids of a bundle that cannot reach a ceiling.
-fn cut_below(problem: &Problem, bundle: usize, ceiling: Option<&Ceiling>, by_item: &mut [&[BidId]]) {
-    let Some(threshold) = Threshold::new(problem, bundle, ceiling, by_item) else { return };
+fn cut_below(
+    problem: &Problem,
+    bundle: usize,
+    ceiling: Option<&Ceiling>,
+    by_item: &mut [&[BidId]],
+) {
+    let Some(threshold) = Threshold::new(problem, bundle, ceiling, by_item) else {
+        return;
+    };
     for item in &problem.bundles[bundle].items {
         // The better of two bids reaches every total that the worse one reaches.
         let ids = by_item[*item];
-        by_item[*item] = &ids[..ids.partition_point(|id| threshold.is_reached_by(problem.bid(*id)))];
+        by_item[*item] =
+            &ids[..ids.partition_point(|id| threshold.is_reached_by(problem.bid(*id)))];
     }
 }
 
@@ -327,7 +412,8 @@ fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
 fn union(lists: &[&[BidId]]) -> Ids {
     let [left, right] = *lists else {
         // The many short lists that meet at a hub are faster to sort. Long ones mostly overlap, and are faster to merge.
-        if lists.len() > 4 && lists.iter().map(|list| list.len()).sum::<usize>() < 16 * lists.len() {
+        if lists.len() > 4 && lists.iter().map(|list| list.len()).sum::<usize>() < 16 * lists.len()
+        {
             return ascending(lists.concat());
         }
         let (left, right) = lists.split_at(lists.len() / 2);
@@ -347,6 +433,10 @@ fn union(lists: &[&[BidId]]) -> Ids {
         next_right += usize::from(other.0 <= one.0);
     }
     merged.truncate(length);
-    merged.extend_from_slice(if next_left < left.len() { &left[next_left..] } else { &right[next_right..] });
+    merged.extend_from_slice(if next_left < left.len() {
+        &left[next_left..]
+    } else {
+        &right[next_right..]
+    });
     merged
 }

@@ -35,14 +35,23 @@ impl Total {
     /// The total of these bids, one per item, in item order.
     pub fn of<'a>(bids: impl IntoIterator<Item = &'a Bid>) -> Self {
         let mut nodes = SmallVec::new();
-        let credits = bids.into_iter().inspect(|bid| nodes.push(bid.node)).map(|bid| bid.credits).sum();
-        Self { credits, nodes: Reverse(nodes) }
+        let credits = bids
+            .into_iter()
+            .inspect(|bid| nodes.push(bid.node))
+            .map(|bid| bid.credits)
+            .sum();
+        Self {
+            credits,
+            nodes: Reverse(nodes),
+        }
     }
 
     /// Its bids, if all of them are in the lists.
     pub fn choice(&self, bids: &[&[Bid]]) -> Option<Choice> {
         let items = bids.iter().zip(&self.nodes.0);
-        items.map(|(bids, node)| bids.iter().find(|bid| bid.node == *node).copied()).collect()
+        items
+            .map(|(bids, node)| bids.iter().find(|bid| bid.node == *node).copied())
+            .collect()
     }
 }
 
@@ -67,22 +76,36 @@ pub struct Cells {
 impl Cells {
     pub fn new(problem: &Problem, bundle: &Bundle, class: &ShareClass, bids: &[&[Bid]]) -> Self {
         let value_of = |bid: &Bid| problem.symbol(bid, class.attribute);
-        let is_bound: SmallVec<[bool; 16]> =
-            bundle.items.iter().map(|item| class.items.contains(item)).collect();
+        let is_bound: SmallVec<[bool; 16]> = bundle
+            .items
+            .iter()
+            .map(|item| class.items.contains(item))
+            .collect();
         let mut bids: SmallVec<[Vec<Bid>; 4]> = bids.iter().map(|bids| bids.to_vec()).collect();
-        for (bids, _) in bids.iter_mut().zip(&is_bound).filter(|(_, is_bound)| **is_bound) {
+        for (bids, _) in bids
+            .iter_mut()
+            .zip(&is_bound)
+            .filter(|(_, is_bound)| **is_bound)
+        {
             bids.sort_by_key(value_of);
         }
-        let (mut ranges, first) = (Vec::new(), bundle.items.partition_point(|item| *item < class.items[0]));
+        let (mut ranges, first) = (
+            Vec::new(),
+            bundle.items.partition_point(|item| *item < class.items[0]),
+        );
         for value in bids[first].iter().map(value_of).dedup() {
             let before = ranges.len();
-            ranges.extend(bids.iter().zip(&is_bound).map(|(bids, is_bound)| match is_bound {
-                true => {
-                    bids.partition_point(|bid| value_of(bid) < value)
-                        ..bids.partition_point(|bid| value_of(bid) <= value)
-                }
-                false => 0..bids.len(),
-            }));
+            ranges.extend(
+                bids.iter()
+                    .zip(&is_bound)
+                    .map(|(bids, is_bound)| match is_bound {
+                        true => {
+                            bids.partition_point(|bid| value_of(bid) < value)
+                                ..bids.partition_point(|bid| value_of(bid) <= value)
+                        }
+                        false => 0..bids.len(),
+                    }),
+            );
             if ranges[before..].iter().any(Range::is_empty) {
                 ranges.truncate(before);
             }
@@ -93,7 +116,13 @@ impl Cells {
     /// The cells by ascending value.
     pub fn iter(&self) -> impl Iterator<Item = Lists<'_>> {
         let cells = self.ranges.chunks(self.bids.len());
-        cells.map(|ranges| self.bids.iter().zip(ranges).map(|(bids, range)| &bids[range.clone()]).collect())
+        cells.map(|ranges| {
+            self.bids
+                .iter()
+                .zip(ranges)
+                .map(|(bids, range)| &bids[range.clone()])
+                .collect()
+        })
     }
 }
 
@@ -109,7 +138,13 @@ pub struct Totals<'a> {
 impl<'a> Totals<'a> {
     pub fn new(problem: &'a Problem, bundle: &'a Bundle, bids: Lists<'a>) -> Self {
         let cells = Cells::new(problem, bundle, &bundle.classes[0], &bids);
-        Self { problem, bundle, bids, cells, contest: OnceCell::new() }
+        Self {
+            problem,
+            bundle,
+            bids,
+            cells,
+            contest: OnceCell::new(),
+        }
     }
 
     /// The bids of the best total that uses nothing of `blocked`, in item order. When the steps run out, it is the best
@@ -117,20 +152,37 @@ impl<'a> Totals<'a> {
     ///
     /// A depth-first search is fastest for small bundles. If it takes too long, the exact search of `choice` finds the
     /// same total.
-    pub fn best(&self, blocked: &[Blocked], known: Option<&Total>, steps: &mut Steps) -> Option<Choice> {
-        let Self { problem, bundle, .. } = *self;
+    pub fn best(
+        &self,
+        blocked: &[Blocked],
+        known: Option<&Total>,
+        steps: &mut Steps,
+    ) -> Option<Choice> {
+        let Self {
+            problem, bundle, ..
+        } = *self;
         let known = known.and_then(|known| known.choice(&self.bids));
         let is_free = |bid: &Bid| {
             blocked.iter().all(|blocked| {
                 let (tie, _) = &bundle.outside[blocked.tie];
-                problem.target(bid, tie.constraint) != blocked.target || !problem.is_exposed(bid, tie)
+                problem.target(bid, tie.constraint) != blocked.target
+                    || !problem.is_exposed(bid, tie)
             })
         };
         if self.contest.get().is_none() {
             let few = FEW_STEPS.min(steps.left);
             let best = known.clone().map(|known| (Total::of(&known), known));
-            let mut search = DepthFirst { problem, is_free, chosen: Choice::new(), best, steps: few };
-            let finished = self.cells.iter().try_for_each(|cell| search.descend(&cell, Credits::ZERO));
+            let mut search = DepthFirst {
+                problem,
+                is_free,
+                chosen: Choice::new(),
+                best,
+                steps: few,
+            };
+            let finished = self
+                .cells
+                .iter()
+                .try_for_each(|cell| search.descend(&cell, Credits::ZERO));
             steps.take((few - search.steps) as usize);
             if finished.is_some() {
                 return search.best.map(|(_, choice)| choice);
@@ -141,7 +193,9 @@ impl<'a> Totals<'a> {
                 self.bids[bundle.items.partition_point(|own| *own < item)]
             })
         });
-        contest.best_total(is_free, known.as_deref(), steps).map(Choice::from_vec)
+        contest
+            .best_total(is_free, known.as_deref(), steps)
+            .map(Choice::from_vec)
     }
 }
 
@@ -169,8 +223,10 @@ impl<F: Fn(&Bid) -> bool> DepthFirst<'_, F> {
         for bid in *bids {
             self.steps = self.steps.checked_sub(1)?;
             if let Some((best, _)) = &self.best {
-                let (most, nodes) =
-                    (credits + bid.credits + rest, self.chosen.iter().chain([bid]).map(|bid| &bid.node));
+                let (most, nodes) = (
+                    credits + bid.credits + rest,
+                    self.chosen.iter().chain([bid]).map(|bid| &bid.node),
+                );
                 if most < best.credits {
                     break;
                 }

@@ -68,7 +68,13 @@ impl Operation {
         match self {
             One(apply) => first.map(|a| if a.is_finite() { apply(a) } else { f64::NAN }),
             Two(apply) | Many(apply) => operands[1..].iter().try_fold(first?, |a, b| {
-                b.map(|b| if a.is_finite() && b.is_finite() { apply(a, b) } else { f64::NAN })
+                b.map(|b| {
+                    if a.is_finite() && b.is_finite() {
+                        apply(a, b)
+                    } else {
+                        f64::NAN
+                    }
+                })
             }),
             Or => operands.iter().find_map(|operand| *operand),
             If => Some(match (first?, operands[1]?, operands[2]?) {

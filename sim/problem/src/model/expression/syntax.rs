@@ -24,10 +24,21 @@ pub(super) fn parse(source: &str) -> Parsed<Expression> {
         );
     }
     if source.trim().is_empty() {
-        return mistake(length, "the expression is empty; without one, nodes bid `base`");
+        return mistake(
+            length,
+            "the expression is empty; without one, nodes bid `base`",
+        );
     }
-    let parsed = Expression { source: source.to_owned(), attributes: Vec::new(), instructions: Vec::new() };
-    let mut parser = Parser { rest: source.trim_start(), depth: 0, parsed };
+    let parsed = Expression {
+        source: source.to_owned(),
+        attributes: Vec::new(),
+        instructions: Vec::new(),
+    };
+    let mut parser = Parser {
+        rest: source.trim_start(),
+        depth: 0,
+        parsed,
+    };
     parser.operations(COMPARISON)?;
     match parser.token()? {
         "" => Ok(parser.parsed),
@@ -39,7 +50,10 @@ pub(super) fn parse(source: &str) -> Parsed<Expression> {
 const STRAY_COMMA: &str = "`,` is outside a function call; decimals are written with a point";
 
 fn mistake<T>(offset: usize, message: impl Into<String>) -> Parsed<T> {
-    Err(ExpressionError { message: message.into(), offset: Some(offset) })
+    Err(ExpressionError {
+        message: message.into(),
+        offset: Some(offset),
+    })
 }
 
 struct Parser<'s> {
@@ -58,12 +72,17 @@ impl<'s> Parser<'s> {
     /// The next token; empty at the end.
     fn token(&self) -> Parsed<&'s str> {
         let rest = self.rest;
-        token_length(rest).map(|length| &rest[..length]).or_else(|message| mistake(self.offset(), message))
+        token_length(rest)
+            .map(|length| &rest[..length])
+            .or_else(|message| mistake(self.offset(), message))
     }
 
     /// Skips a token if it is next.
     fn skip(&mut self, token: &str) -> bool {
-        self.rest.strip_prefix(token).inspect(|rest| self.rest = rest.trim_start()).is_some()
+        self.rest
+            .strip_prefix(token)
+            .inspect(|rest| self.rest = rest.trim_start())
+            .is_some()
     }
 
     /// Operands with operators of at least this priority between them. A weaker operator, `,`, `)` or the end follows.
@@ -74,13 +93,18 @@ impl<'s> Parser<'s> {
             let (token, offset) = (self.token()?, self.offset());
             match OPERATORS.iter().find(|(symbol, ..)| *symbol == token) {
                 Some((_, COMPARISON, _)) if has_compared => {
-                    return mistake(offset, "comparisons do not chain; put parentheses around the first");
+                    return mistake(
+                        offset,
+                        "comparisons do not chain; put parentheses around the first",
+                    );
                 }
                 Some(&(_, priority, operation)) if priority >= least => {
                     has_compared = priority == COMPARISON;
                     self.skip(token);
                     self.operations(priority + 1)?;
-                    self.parsed.instructions.push(Instruction::Apply(operation, 2));
+                    self.parsed
+                        .instructions
+                        .push(Instruction::Apply(operation, 2));
                 }
                 None if !["", ",", ")"].contains(&token) => {
                     let hint = if is_name(token) {
@@ -88,7 +112,10 @@ impl<'s> Parser<'s> {
                     } else {
                         ""
                     };
-                    return mistake(offset, format!("an operator is missing before `{token}`{hint}"));
+                    return mistake(
+                        offset,
+                        format!("an operator is missing before `{token}`{hint}"),
+                    );
                 }
                 _ => return Ok(()),
             }
@@ -121,13 +148,22 @@ impl<'s> Parser<'s> {
             },
         }
         let negation = Instruction::Apply(Operation::One(|number| -number), 1);
-        self.parsed.instructions.extend(std::iter::repeat_n(negation, signs));
+        self.parsed
+            .instructions
+            .extend(std::iter::repeat_n(negation, signs));
         Ok(())
     }
 
     fn attribute(&mut self, name: &str) {
-        let Expression { attributes, instructions, .. } = &mut self.parsed;
-        let position = attributes.iter().position(|known| known == name).unwrap_or(attributes.len());
+        let Expression {
+            attributes,
+            instructions,
+            ..
+        } = &mut self.parsed;
+        let position = attributes
+            .iter()
+            .position(|known| known == name)
+            .unwrap_or(attributes.len());
         if position == attributes.len() {
             attributes.push(name.to_owned());
         }
@@ -137,7 +173,10 @@ impl<'s> Parser<'s> {
     /// What follows the parenthesis at `opening`: one expression, or the arguments of a function.
     fn enclosed(&mut self, opening: usize, function: Option<(&str, Operation)>) -> Parsed<()> {
         if self.depth == DEPTH_MAX {
-            return mistake(opening, format!("parentheses are nested deeper than {DEPTH_MAX}"));
+            return mistake(
+                opening,
+                format!("parentheses are nested deeper than {DEPTH_MAX}"),
+            );
         }
         self.depth += 1;
         self.operations(COMPARISON)?;
@@ -152,10 +191,16 @@ impl<'s> Parser<'s> {
             count += 1;
         }
         self.depth -= 1;
-        let Some((name, operation)) = function else { return Ok(()) };
-        self.parsed.instructions.push(Instruction::Apply(operation, count));
+        let Some((name, operation)) = function else {
+            return Ok(());
+        };
+        self.parsed
+            .instructions
+            .push(Instruction::Apply(operation, count));
         let wanted = operation.takes_other_than(count);
-        wanted.map_or(Ok(()), |wanted| mistake(opening, format!("`{name}` takes {wanted}, found {count}")))
+        wanted.map_or(Ok(()), |wanted| {
+            mistake(opening, format!("`{name}` takes {wanted}, found {count}"))
+        })
     }
 }
 
@@ -165,7 +210,9 @@ fn is_name(token: &str) -> bool {
 
 /// The length in bytes of the token at the start of a text, or why there is none.
 fn token_length(text: &str) -> Result<usize, String> {
-    let Some(first) = text.chars().next() else { return Ok(0) };
+    let Some(first) = text.chars().next() else {
+        return Ok(0);
+    };
     match first {
         '(' | ')' | ',' => Ok(1),
         '{' => match text.find('}') {
@@ -177,8 +224,12 @@ fn token_length(text: &str) -> Result<usize, String> {
         _ if is_name(text) => Ok(name_length(text)),
         _ if text.starts_with("**") => Err(unexpected("**")),
         _ => {
-            let operator = OPERATORS.iter().find(|(symbol, ..)| text.starts_with(symbol));
-            operator.map(|(symbol, ..)| symbol.len()).ok_or_else(|| unexpected(&first.to_string()))
+            let operator = OPERATORS
+                .iter()
+                .find(|(symbol, ..)| text.starts_with(symbol));
+            operator
+                .map(|(symbol, ..)| symbol.len())
+                .ok_or_else(|| unexpected(&first.to_string()))
         }
     }
 }
@@ -189,7 +240,9 @@ fn name_length(text: &str) -> usize {
         '.' => !text[at + 1..].starts_with(char::is_alphabetic),
         _ => !letter.is_alphanumeric() && *letter != '_',
     };
-    text.char_indices().find(ends).map_or(text.len(), |(at, _)| at)
+    text.char_indices()
+        .find(ends)
+        .map_or(text.len(), |(at, _)| at)
 }
 
 fn number_length(text: &str) -> Result<usize, String> {
@@ -198,8 +251,12 @@ fn number_length(text: &str) -> Result<usize, String> {
     }
     let rest = after_digits(text);
     let rest = rest.strip_prefix('.').map_or(rest, after_digits);
-    let exponent = rest.strip_prefix(['e', 'E']).map(|rest| rest.strip_prefix(['+', '-']).unwrap_or(rest));
-    let rest = exponent.filter(|digits| after_digits(digits) != *digits).map_or(rest, after_digits);
+    let exponent = rest
+        .strip_prefix(['e', 'E'])
+        .map(|rest| rest.strip_prefix(['+', '-']).unwrap_or(rest));
+    let rest = exponent
+        .filter(|digits| after_digits(digits) != *digits)
+        .map_or(rest, after_digits);
     let number = &text[..text.len() - rest.len()];
     match number.parse().map(f64::is_finite) {
         Ok(true) => Ok(number.len()),
@@ -213,7 +270,9 @@ fn unexpected(found: &str) -> String {
         "^" | "**" => "powers are written `pow(x, y)`",
         "=" => "equality is written `==`",
         "&" | "|" | "!" => "combine conditions with `min`, `max` and `if(condition, x, y)`",
-        "\"" | "'" | "`" | "[" | "$" => "attributes are written without quotes, or as `{name with spaces}`",
+        "\"" | "'" | "`" | "[" | "$" => {
+            "attributes are written without quotes, or as `{name with spaces}`"
+        }
         _ => "operators are + - * / % < <= > >= == !=",
     };
     format!("`{found}` has no meaning here; {hint}")
@@ -224,8 +283,23 @@ fn function(name: &str, offset: usize) -> Parsed<Operation> {
         return Ok(*operation);
     }
     let names: Vec<&str> = FUNCTIONS.iter().map(|(known, _)| *known).collect();
-    let edits = names.iter().map(|known| (strsim::damerau_levenshtein(&name.to_lowercase(), known), known));
-    let nearest = edits.min().filter(|(edits, known)| *edits <= 2 && *edits < known.len());
-    let hint = nearest.map_or(String::new(), |(_, known)| format!("did you mean `{known}`? "));
-    mistake(offset, format!("there is no function `{name}`; {hint}functions are {}", names.join(", ")))
+    let edits = names.iter().map(|known| {
+        (
+            strsim::damerau_levenshtein(&name.to_lowercase(), known),
+            known,
+        )
+    });
+    let nearest = edits
+        .min()
+        .filter(|(edits, known)| *edits <= 2 && *edits < known.len());
+    let hint = nearest.map_or(String::new(), |(_, known)| {
+        format!("did you mean `{known}`? ")
+    });
+    mistake(
+        offset,
+        format!(
+            "there is no function `{name}`; {hint}functions are {}",
+            names.join(", ")
+        ),
+    )
 }

@@ -22,7 +22,11 @@ fn evaluate(source: &str) -> Option<f64> {
 
 fn refusal(source: &str) -> String {
     let error = Expression::parse(source).expect_err(source);
-    format!("{}: {}", error.offset.expect("every refusal has a place"), error.message)
+    format!(
+        "{}: {}",
+        error.offset.expect("every refusal has a place"),
+        error.message
+    )
 }
 
 #[test]
@@ -41,7 +45,10 @@ fn operators_have_the_usual_priorities() {
 fn functions_can_be_nested() {
     assert_eq!(evaluate("max(min(1, 2), min(cpu, 3), 2)"), Some(3.0));
     assert_eq!(evaluate("pow(2, pow(cpu, 0.5)) + sqrt(9)"), Some(7.0));
-    assert_eq!(evaluate("-abs(-(cpu)) + round(2.5) + floor(-0.5) + ceil(0.2)"), Some(-1.0));
+    assert_eq!(
+        evaluate("-abs(-(cpu)) + round(2.5) + floor(-0.5) + ceil(0.2)"),
+        Some(-1.0)
+    );
     assert_eq!(evaluate("ln(exp(0)) + log2(8) + log10(100)"), Some(5.0));
     assert_eq!(evaluate("if(cpu >= 4, 10 - 1, -1) * 2"), Some(18.0));
     assert_eq!(evaluate("if(cpu != 4, 10, if(load == 0, 5, 6))"), Some(5.0));
@@ -77,7 +84,10 @@ fn a_missing_attribute_makes_the_result_missing_unless_there_is_a_default() {
     ] {
         assert_eq!(evaluate(source), None, "{source}");
     }
-    assert_eq!(evaluate("or(none, 3) + coalesce(name, none, cpu) + or(cpu, none)"), Some(11.0));
+    assert_eq!(
+        evaluate("or(none, 3) + coalesce(name, none, cpu) + or(cpu, none)"),
+        Some(11.0)
+    );
     assert_eq!(evaluate("gpu + 1"), Some(2.0), "true is not missing");
 }
 
@@ -99,7 +109,11 @@ fn a_result_that_is_not_finite_is_not_missing() {
         "5 % 0",
         "-(1 / 0)",
     ] {
-        assert!(evaluate(source).is_some_and(|value| !value.is_finite()), "{source}: {:?}", evaluate(source));
+        assert!(
+            evaluate(source).is_some_and(|value| !value.is_finite()),
+            "{source}: {:?}",
+            evaluate(source)
+        );
     }
     assert_eq!(evaluate("if(load > 0, 1 / load, 9)"), Some(9.0));
 }
@@ -139,8 +153,10 @@ fn mistakes_are_reported_with_their_place_and_what_would_fit() {
         "()",
         "ü + é ☃",
     ];
-    let listed: Vec<String> =
-        sources.iter().map(|source| format!("{source:?}\n    {}", refusal(source))).collect();
+    let listed: Vec<String> = sources
+        .iter()
+        .map(|source| format!("{source:?}\n    {}", refusal(source)))
+        .collect();
     insta::assert_snapshot!(listed.join("\n"));
 }
 
@@ -150,11 +166,21 @@ fn very_long_and_deeply_nested_expressions_are_refused_and_the_longest_allowed_o
     assert!(refusal(&"1+".repeat(LENGTH_MAX)).contains("bytes long"));
     let nested = format!("{}cpu{}", "sqrt(".repeat(DEPTH_MAX), ")".repeat(DEPTH_MAX));
     assert!(evaluate(&nested).is_some());
-    let nested = format!("{}cpu{}", "max(1, ".repeat(DEPTH_MAX), ")".repeat(DEPTH_MAX));
+    let nested = format!(
+        "{}cpu{}",
+        "max(1, ".repeat(DEPTH_MAX),
+        ")".repeat(DEPTH_MAX)
+    );
     assert_eq!(evaluate(&nested), Some(4.0));
-    assert_eq!(evaluate(&format!("{}cpu", "-".repeat(LENGTH_MAX - 4))), Some(4.0));
+    assert_eq!(
+        evaluate(&format!("{}cpu", "-".repeat(LENGTH_MAX - 4))),
+        Some(4.0)
+    );
     assert_eq!(evaluate(&format!("1{}", "+1".repeat(2000))), Some(2001.0));
-    assert_eq!(evaluate(&format!("cpu{}", "-cpu".repeat(1000))), Some(-3996.0));
+    assert_eq!(
+        evaluate(&format!("cpu{}", "-cpu".repeat(1000))),
+        Some(-3996.0)
+    );
 }
 
 #[test]
@@ -195,7 +221,11 @@ impl Tree {
             Self::Missing => "none".to_owned(),
             Self::Negated(operand) => format!("-{}", within(operand, 3)),
             Self::Infix(symbol, left, right) => {
-                format!("{} {symbol} {}", within(left, self.priority()), within(right, self.priority() + 1))
+                format!(
+                    "{} {symbol} {}",
+                    within(left, self.priority()),
+                    within(right, self.priority() + 1)
+                )
             }
             Self::Call(name, arguments) => {
                 let arguments: Vec<String> = arguments.iter().map(Tree::print).collect();

@@ -19,12 +19,22 @@ const MOST_SEARCHED: usize = 64;
 
 /// Whether units with these rests can take all demands, which are above 0.
 pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
-    let whole = wanted.clone().filter(|wanted| *wanted >= WHOLE).fold(0, u64::saturating_add) / WHOLE;
-    let free = units.iter().filter(|rest| u64::from(**rest) == WHOLE).count() as u64;
+    let whole = wanted
+        .clone()
+        .filter(|wanted| *wanted >= WHOLE)
+        .fold(0, u64::saturating_add)
+        / WHOLE;
+    let free = units
+        .iter()
+        .filter(|rest| u64::from(**rest) == WHOLE)
+        .count() as u64;
     if whole > free {
         return false;
     }
-    let mut parts: Sizes = wanted.filter(|wanted| *wanted < WHOLE).map(|wanted| wanted as u32).collect();
+    let mut parts: Sizes = wanted
+        .filter(|wanted| *wanted < WHOLE)
+        .map(|wanted| wanted as u32)
+        .collect();
     parts.order_by(|left, right| right.cmp(left));
     let mut rests = Sizes::from_slice(units);
     rests.order_by(|left, right| right.cmp(left));
@@ -44,7 +54,11 @@ pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
     place_all(true)
         || place_all(false)
         || parts.len() <= MOST_SEARCHED
-            && PackingSearch { parts, failed: FxHashSet::default() }.place(0, rests)
+            && PackingSearch {
+                parts,
+                failed: FxHashSet::default(),
+            }
+            .place(0, rests)
 }
 
 /// Units for demands that these units [hold](holds) together: for each demand, the positions of those that it takes.
@@ -63,7 +77,9 @@ pub fn assigned(units: &[u32], wanted: &[u64]) -> Vec<SmallVec<[usize; 1]>> {
                 next[*unit] -= part;
                 part == WHOLE as u32 || holds(&next, others.clone())
             };
-            let unit = (0..rests.len()).filter(|unit| rests[*unit] >= part).find(leaves_room);
+            let unit = (0..rests.len())
+                .filter(|unit| rests[*unit] >= part)
+                .find(leaves_room);
             let unit = unit.expect("the units hold all demands");
             rests[unit] -= part;
             assigned[*one].push(unit);
@@ -88,7 +104,9 @@ struct PackingSearch {
 impl PackingSearch {
     /// Whether the parts from `first` on fit into these rests, given in descending order.
     fn place(&mut self, first: usize, mut rests: Sizes) -> bool {
-        let Some(least) = self.parts[first..].last() else { return true };
+        let Some(least) = self.parts[first..].last() else {
+            return true;
+        };
         // What is too small for every part is lost.
         rests.truncate(rests.partition_point(|rest| rest >= least));
         let part = self.parts[first];
@@ -127,8 +145,17 @@ impl PackingSearch {
 /// than the units can take.
 fn exceeds(parts: &[u32], rests: &[u32]) -> bool {
     let sum = |sizes: &[u32]| sizes.iter().map(|size| u64::from(*size)).sum::<u64>();
-    let most_of = |size: u32| rests.iter().map(|rest| (rest / size) as usize).sum::<usize>();
-    sum(parts) > sum(rests) || parts.iter().enumerate().any(|(larger, part)| larger >= most_of(*part))
+    let most_of = |size: u32| {
+        rests
+            .iter()
+            .map(|rest| (rest / size) as usize)
+            .sum::<usize>()
+    };
+    sum(parts) > sum(rests)
+        || parts
+            .iter()
+            .enumerate()
+            .any(|(larger, part)| larger >= most_of(*part))
 }
 
 #[cfg(test)]
@@ -139,7 +166,9 @@ mod tests {
 
     /// Tries every unit for every demand, in the order given.
     fn tried(units: &mut [u32], wanted: &[u64]) -> bool {
-        let Some((first, others)) = wanted.split_first() else { return true };
+        let Some((first, others)) = wanted.split_first() else {
+            return true;
+        };
         if *first > WHOLE {
             let mut all = vec![WHOLE; (*first / WHOLE) as usize];
             all.extend(others);
@@ -193,14 +222,20 @@ mod tests {
     fn the_search_ends_even_if_sixty_parts_would_fill_their_units_almost_completely() {
         let parts = || (0..60_u64).map(|part| 207_994 + 137 * part * part % 99_991);
         assert_eq!(parts().sum::<u64>(), 14_999_049);
-        assert!(!holds(&[1_000_000; 15], parts()), "after hours, the answer might be another");
+        assert!(
+            !holds(&[1_000_000; 15], parts()),
+            "after hours, the answer might be another"
+        );
         assert!(holds(&[1_000_000; 16], parts()));
     }
 
     #[test]
     fn forty_different_parts_are_decided_quickly() {
         let parts = || (0..40_u64).map(|part| 250_001 + 137 * part * part % 9_973);
-        assert!(!holds(&[1_000_000; 13], parts()), "four of these do not fit into one unit");
+        assert!(
+            !holds(&[1_000_000; 13], parts()),
+            "four of these do not fit into one unit"
+        );
         assert!(holds(&[1_000_000; 14], parts()));
     }
 }

@@ -48,7 +48,9 @@ pub(super) fn wishes(kind: &Kind, container: &Container) -> Option<Arc<[Wish]>> 
     let wish = |node| {
         let mut wish = Wish::default();
         for (condition, weight) in &soft {
-            let is_met = condition.test.passes(container.attribute(node, &condition.attribute));
+            let is_met = condition
+                .test
+                .passes(container.attribute(node, &condition.attribute));
             match condition.test {
                 Test::NotExists | Test::NotIn(_) => wish.avoided += u32::from(!is_met),
                 _ if is_met => wish.met += weight,
@@ -72,7 +74,11 @@ pub(super) fn mirrored(kinds: &[Kind]) -> Vec<Vec<Relation>> {
             };
             for other in &relation.kinds {
                 let composition = relation.composition.clone();
-                mirrored[*other as usize].push(Relation { kinds: vec![number as u32], composition, enforce });
+                mirrored[*other as usize].push(Relation {
+                    kinds: vec![number as u32],
+                    composition,
+                    enforce,
+                });
             }
         }
     }
@@ -83,29 +89,51 @@ pub(super) fn mirrored(kinds: &[Kind]) -> Vec<Vec<Relation>> {
 pub(super) fn most_compared(nodes: usize) -> usize {
     const LEAST: usize = 100;
     let percent = 50_usize.saturating_sub(nodes / 125).max(5);
-    if nodes < LEAST { nodes } else { (nodes * percent / 100).max(LEAST) }
+    if nodes < LEAST {
+        nodes
+    } else {
+        (nodes * percent / 100).max(LEAST)
+    }
 }
 
 /// The points of nodes that may run a job, in the same order.
 #[inline]
-pub(super) fn points(view: &View, wishes: Option<&[Wish]>, open: &[(ContainerId, Credits)]) -> Vec<i64> {
-    let mut points: Vec<i64> =
-        open.iter().map(|(_, credits)| credits.micros() / Credits::ONE.micros()).collect();
+pub(super) fn points(
+    view: &View,
+    wishes: Option<&[Wish]>,
+    open: &[(ContainerId, Credits)],
+) -> Vec<i64> {
+    let mut points: Vec<i64> = open
+        .iter()
+        .map(|(_, credits)| credits.micros() / Credits::ONE.micros())
+        .collect();
     if let Some(wishes) = wishes {
         let wishes = open.iter().map(|(node, _)| wishes[node.index()]);
-        let (avoided, met) =
-            wishes.clone().fold((0, 0), |(avoided, met), it| (it.avoided.max(avoided), it.met.max(met)));
-        let share = |own: u32, most: u32| if own == 0 { 0 } else { MOST * i64::from(own) / i64::from(most) };
+        let (avoided, met) = wishes.clone().fold((0, 0), |(avoided, met), it| {
+            (it.avoided.max(avoided), it.met.max(met))
+        });
+        let share = |own: u32, most: u32| {
+            if own == 0 {
+                0
+            } else {
+                MOST * i64::from(own) / i64::from(most)
+            }
+        };
         for (points, wish) in points.iter_mut().zip(wishes) {
-            *points += TAINTS * (MOST - share(wish.avoided, avoided)) + NODES * share(wish.met, met);
+            *points +=
+                TAINTS * (MOST - share(wish.avoided, avoided)) + NODES * share(wish.met, met);
         }
     }
     let mut add = |factor: i64, more: Vec<i64>| {
-        points.iter_mut().zip(more).for_each(|(points, more)| *points += factor * more);
+        points
+            .iter_mut()
+            .zip(more)
+            .for_each(|(points, more)| *points += factor * more);
     };
     let soft = |is: fn(Sort) -> bool| -> Vec<usize> {
         let all = view.affinities.iter().enumerate();
-        let soft = all.filter(|(_, affinity)| affinity.enforce != Enforce::Hard && is(affinity.sort));
+        let soft =
+            all.filter(|(_, affinity)| affinity.enforce != Enforce::Hard && is(affinity.sort));
         soft.map(|(position, _)| position).collect()
     };
     let spread = soft(|sort| matches!(sort, Sort::Spread(_)));
@@ -123,7 +151,9 @@ pub(super) fn points(view: &View, wishes: Option<&[Wish]>, open: &[(ContainerId,
 ///
 /// It goes through all nodes for one condition after the other, which saves a tenth of `huddle ask shrink`.
 fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> Vec<i64> {
-    let spread = spread.iter().map(|position| (&view.affinities[*position], &view.counts[*position][..]));
+    let spread = spread
+        .iter()
+        .map(|position| (&view.affinities[*position], &view.counts[*position][..]));
     // A node that lacks a place gets no points, and does not count for the others.
     let mut crowds = vec![Some(0.0); open.len()];
     for (affinity, _) in spread.clone().filter(|(affinity, _)| affinity.needs_place) {
@@ -132,7 +162,9 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
         }
     }
     for (affinity, counts) in spread {
-        let Sort::Spread(skew) = affinity.sort else { continue };
+        let Sort::Spread(skew) = affinity.sort else {
+            continue;
+        };
         let of_nodes = &affinity.places.of_nodes[..];
         let places = open.iter().map(|(node, _)| of_nodes[node.index()] as usize);
         // All nodes without the attribute count as one place, the last.
@@ -140,7 +172,9 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
         for (place, crowd) in places.clone().zip(&crowds) {
             is_open[place.min(counts.len())] |= crowd.is_some();
         }
-        let weight = libm::log(f64::from(is_open.into_iter().map(u32::from).sum::<u32>() + 2));
+        let weight = libm::log(f64::from(
+            is_open.into_iter().map(u32::from).sum::<u32>() + 2,
+        ));
         for (place, crowd) in places.zip(&mut crowds) {
             if let (Some(crowd), Some(count)) = (crowd, counts.get(place)) {
                 *crowd += f64::from(*count) * weight + f64::from(skew - 1);
@@ -149,8 +183,12 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
     }
     // No crowd is negative, so this rounds as `f64::round` does.
     let crowds = Vec::from_iter(crowds.into_iter().map(|crowd| Some((crowd? + 0.5) as i64)));
-    let (least, most) =
-        crowds.iter().flatten().fold((i64::MAX, 0), |(least, most), it| (least.min(*it), most.max(*it)));
+    let (least, most) = crowds
+        .iter()
+        .flatten()
+        .fold((i64::MAX, 0), |(least, most), it| {
+            (least.min(*it), most.max(*it))
+        });
     let points = |crowd: Option<i64>| match crowd {
         None => 0,
         Some(_) if most == 0 => MOST,
@@ -164,9 +202,15 @@ fn companions(view: &View, company: &[usize], open: &[(ContainerId, Credits)]) -
     let sum = |node: ContainerId| -> i64 {
         let worth = |position: &usize| {
             let affinity = &view.affinities[*position];
-            let Enforce::Soft(weight) = affinity.enforce else { return 0 };
+            let Enforce::Soft(weight) = affinity.enforce else {
+                return 0;
+            };
             let weight = weight.to_f64().round() as i64 * i64::from(view.count(*position, node));
-            if affinity.sort == Sort::Near { weight } else { -weight }
+            if affinity.sort == Sort::Near {
+                weight
+            } else {
+                -weight
+            }
         };
         company.iter().map(worth).sum()
     };

@@ -22,10 +22,19 @@ impl Allocated {
             Rule::MostAllocated => true,
             _ => return None,
         };
-        let position = |name: &str| workload.resources.iter().position(|resource| *resource.name == *name);
+        let position = |name: &str| {
+            workload
+                .resources
+                .iter()
+                .position(|resource| *resource.name == *name)
+        };
         let scored = Workload::SCORED.iter();
-        let resources = scored.filter_map(|[name, counted]| Some((position(name)?, position(counted))));
-        Some(Self { prefers_full, resources: resources.collect() })
+        let resources =
+            scored.filter_map(|[name, counted]| Some((position(name)?, position(counted))));
+        Some(Self {
+            prefers_full,
+            resources: resources.collect(),
+        })
     }
 
     /// The points of a node with these amounts for tasks that need this, once it has taken them.
@@ -47,8 +56,13 @@ impl Allocated {
             let used = amount.saturating_sub(after.amount(*resource));
             shares[count] = (used as f64 / amount as f64).min(1.0);
             count += 1;
-            let scored = counted.map_or(used, |counted| Workload::UNLIMITED - after.amount(counted));
-            let part = if self.prefers_full { scored.min(amount) } else { amount.saturating_sub(scored) };
+            let scored =
+                counted.map_or(used, |counted| Workload::UNLIMITED - after.amount(counted));
+            let part = if self.prefers_full {
+                scored.min(amount)
+            } else {
+                amount.saturating_sub(scored)
+            };
             sum += (u128::from(part) * u128::from(MOST) / u128::from(amount)) as u64;
         }
         let free = sum / count.max(1) as u64;

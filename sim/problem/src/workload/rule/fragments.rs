@@ -50,24 +50,39 @@ impl Fragments {
         may_run: &[Vec<Option<Arc<[bool]>>>],
         amounts: &[Demand],
     ) -> Option<Self> {
-        let resource = workload.resources.iter().position(|resource| resource.in_units)?;
+        let resource = workload
+            .resources
+            .iter()
+            .position(|resource| resource.in_units)?;
         let popular = popular_tasks(workload, &workload.shares());
         let runs = |node: usize| -> Vec<bool> {
-            let runs =
-                |(kind, task): (usize, usize)| may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node]);
+            let runs = |(kind, task): (usize, usize)| {
+                may_run[kind][task].as_ref().is_none_or(|nodes| nodes[node])
+            };
             popular.iter().map(|(task, _)| runs(*task)).collect()
         };
         let mut different = IndexSet::new();
-        let class_of = (0..amounts.len()).map(|node| different.insert_full(runs(node)).0 as u32).collect();
-        let classes = different.iter().map(|runs| Class::new(workload, resource, &popular, runs)).collect();
+        let class_of = (0..amounts.len())
+            .map(|node| different.insert_full(runs(node)).0 as u32)
+            .collect();
+        let classes = different
+            .iter()
+            .map(|runs| Class::new(workload, resource, &popular, runs))
+            .collect();
         let per_unit = (0..workload.resources.len()).map(|other| {
             let with_units = amounts.iter().filter(|amount| amount[resource] > 0);
-            let mut ratios: Vec<f64> =
-                with_units.map(|amount| amount[other] as f64 / amount[resource] as f64).collect();
+            let mut ratios: Vec<f64> = with_units
+                .map(|amount| amount[other] as f64 / amount[resource] as f64)
+                .collect();
             ratios.order_by(f64::total_cmp);
             ratios.get(ratios.len() / 2).copied().unwrap_or(0.0)
         });
-        Some(Self { resource, class_of, classes, per_unit: per_unit.collect() })
+        Some(Self {
+            resource,
+            class_of,
+            classes,
+            per_unit: per_unit.collect(),
+        })
     }
 
     /// The credits of a node for what turns a room into one with so many fragments.
@@ -81,8 +96,15 @@ impl Fragments {
     }
 
     /// The fewest fragments that a task can leave, and the unit from which it then takes a part of one. There must be room.
-    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<(usize, u16)>) {
-        let divided = (1..WHOLE).contains(&demand[self.resource]).then_some(self.resource);
+    pub fn after(
+        &self,
+        node: ContainerId,
+        room: &Room,
+        demand: &Demand,
+    ) -> (f64, Option<(usize, u16)>) {
+        let divided = (1..WHOLE)
+            .contains(&demand[self.resource])
+            .then_some(self.resource);
         let (worth, unit) = best_unit(room, demand, divided, |after| -self.of(node, after));
         (-worth, unit)
     }
@@ -102,14 +124,24 @@ impl Fragments {
             }
         }
         // The most that one task can get: free units, or else the largest rest.
-        let most = if whole > 0 { whole } else { rests.iter().copied().max().unwrap_or(0) };
-        let mut free: Demand = (0..self.per_unit.len()).map(|resource| room.amount(resource)).collect();
+        let most = if whole > 0 {
+            whole
+        } else {
+            rests.iter().copied().max().unwrap_or(0)
+        };
+        let mut free: Demand = (0..self.per_unit.len())
+            .map(|resource| room.amount(resource))
+            .collect();
         free[self.resource] = most;
         let (mut fragments, rests, free) = (class.useless * idle as f64, &rests[..], &free[..]);
         for (demand, share) in &class.popular {
             let wanted = demand[self.resource];
             let is_full = demand.iter().zip(free).any(|(wanted, free)| wanted > free);
-            let lost = if is_full { idle } else { rests.iter().filter(|rest| **rest < wanted).sum() };
+            let lost = if is_full {
+                idle
+            } else {
+                rests.iter().filter(|rest| **rest < wanted).sum()
+            };
             fragments += share * lost as f64;
         }
         fragments
@@ -117,7 +149,12 @@ impl Fragments {
 }
 
 impl Class {
-    fn new(workload: &Workload, resource: usize, popular: &[((usize, usize), f64)], runs: &[bool]) -> Self {
+    fn new(
+        workload: &Workload,
+        resource: usize,
+        popular: &[((usize, usize), f64)],
+        runs: &[bool],
+    ) -> Self {
         let mut class = Self::default();
         for (((kind, task), share), runs) in popular.iter().zip(runs) {
             let demand = &workload.kinds[*kind].demands[*task];
@@ -125,7 +162,11 @@ impl Class {
                 class.useless += share;
                 continue;
             }
-            match class.popular.iter_mut().find(|(known, _)| known[..] == demand[..]) {
+            match class
+                .popular
+                .iter_mut()
+                .find(|(known, _)| known[..] == demand[..])
+            {
                 Some((_, sum)) => *sum += share,
                 None => class.popular.push((demand.to_vec(), *share)),
             }
@@ -167,10 +208,14 @@ mod tests {
         builder.attribute(node, "cpu", 10);
         builder.attribute(node, "gpu", 2);
         let container = builder.build();
-        let resource = |name: &str, in_units| Resource { name: name.into(), in_units };
-        let kinds = kinds
-            .iter()
-            .map(|(weight, cpu, gpu)| Kind { weight: *weight, ..Kind::single("k", [*cpu, *gpu]) });
+        let resource = |name: &str, in_units| Resource {
+            name: name.into(),
+            in_units,
+        };
+        let kinds = kinds.iter().map(|(weight, cpu, gpu)| Kind {
+            weight: *weight,
+            ..Kind::single("k", [*cpu, *gpu])
+        });
         let workload = Workload {
             resources: vec![resource("cpu", false), resource("gpu", true)],
             kinds: kinds.collect(),
@@ -192,7 +237,10 @@ mod tests {
         assert_eq!(fragments.of(node, &room), 0.5 * 2e6);
         room.take(&[2 * WHOLE, half].into_iter().collect(), None);
         // 1.5 units are idle: useless for half of all jobs; the rest of 0.5 is too small for a quarter; another quarter lacks cores.
-        assert_eq!(fragments.of(node, &room), 0.5 * 1.5e6 + 0.25 * 0.5e6 + 0.25 * 1.5e6);
+        assert_eq!(
+            fragments.of(node, &room),
+            0.5 * 1.5e6 + 0.25 * 0.5e6 + 0.25 * 1.5e6
+        );
     }
 
     #[test]
@@ -200,7 +248,15 @@ mod tests {
         let (fragments, mut room) = fragments(&[(1.0, 0, WHOLE), (1.0, 0, WHOLE / 2)]);
         let quarter: Demand = [0, WHOLE / 4].into_iter().collect();
         room.take(&quarter, None);
-        assert_eq!(fragments.after(ContainerId(0), &room, &quarter).1, Some((1, 0)));
-        assert_eq!(fragments.after(ContainerId(0), &room, &[0, WHOLE].into_iter().collect()).1, None);
+        assert_eq!(
+            fragments.after(ContainerId(0), &room, &quarter).1,
+            Some((1, 0))
+        );
+        assert_eq!(
+            fragments
+                .after(ContainerId(0), &room, &[0, WHOLE].into_iter().collect())
+                .1,
+            None
+        );
     }
 }

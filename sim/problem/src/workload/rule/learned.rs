@@ -52,11 +52,17 @@ impl Learned {
     /// A table from which learning starts: room is worth as much as the kinds that fit are popular.
     pub fn untrained(workload: &Workload) -> Self {
         let tasks = popular_tasks(workload, &workload.importance());
-        let row = |((kind, task), share)| Row { kind: kind as u32, task: task as u16, worth: share };
+        let row = |((kind, task), share)| Row {
+            kind: kind as u32,
+            task: task as u16,
+            worth: share,
+        };
         Self {
             rows: tasks.into_iter().map(row).collect(),
             exponent: 0.5,
-            together: (0..workload.resources.len()).map(|resource| vec![0.2; resource + 1]).collect(),
+            together: (0..workload.resources.len())
+                .map(|resource| vec![0.2; resource + 1])
+                .collect(),
             price: workload.has_worth().then_some(1.0),
         }
     }
@@ -64,9 +70,16 @@ impl Learned {
     /// The table with what only `other` has: rows for kinds that are new to it, and a price if it was learned without `worth`.
     #[must_use]
     pub fn completed_by(mut self, mut other: Self) -> Self {
-        other.rows.retain(|new| self.rows.iter().all(|row| (row.kind, row.task) != (new.kind, new.task)));
+        other.rows.retain(|new| {
+            self.rows
+                .iter()
+                .all(|row| (row.kind, row.task) != (new.kind, new.task))
+        });
         self.rows.append(&mut other.rows);
-        Self { price: self.price.or(other.price), ..self }
+        Self {
+            price: self.price.or(other.price),
+            ..self
+        }
     }
 }
 
@@ -130,10 +143,13 @@ impl Valuer {
         let mut needs_of = |row: &Row| -> SmallVec<[u16; 4]> {
             let demand = &workload.kinds[row.kind as usize].demands[usize::from(row.task)];
             let position = |(known, amount): (&mut Vec<Need>, &u64)| {
-                known.iter().position(|need| need.amount == *amount).unwrap_or_else(|| {
-                    known.push(Need::new(*amount));
-                    known.len() - 1
-                }) as u16
+                known
+                    .iter()
+                    .position(|need| need.amount == *amount)
+                    .unwrap_or_else(|| {
+                        known.push(Need::new(*amount));
+                        known.len() - 1
+                    }) as u16
             };
             needs.iter_mut().zip(demand).map(position).collect()
         };
@@ -141,24 +157,42 @@ impl Valuer {
             table.rows.iter().map(|row| (needs_of(row), row)).collect();
         let runs = |node: usize| -> Vec<bool> {
             let runs = |row: &Row| {
-                may_run[row.kind as usize][usize::from(row.task)].as_ref().is_none_or(|nodes| nodes[node])
+                may_run[row.kind as usize][usize::from(row.task)]
+                    .as_ref()
+                    .is_none_or(|nodes| nodes[node])
             };
             table.rows.iter().map(runs).collect()
         };
         let mut different = IndexSet::new();
-        let class_of = (0..nodes).map(|node| different.insert_full(runs(node)).0 as u32).collect();
+        let class_of = (0..nodes)
+            .map(|node| different.insert_full(runs(node)).0 as u32)
+            .collect();
         let class = |runs: &Vec<bool>| {
-            Class::new(resources, rows.iter().zip(runs).filter(|(_, runs)| **runs).map(|(row, _)| row))
+            Class::new(
+                resources,
+                rows.iter()
+                    .zip(runs)
+                    .filter(|(_, runs)| **runs)
+                    .map(|(row, _)| row),
+            )
         };
         // A job that waits would block those behind it for ever if no node bid for it.
-        let price = table.price.filter(|_| workload.when_full == WhenFull::Refuse);
+        let price = table
+            .price
+            .filter(|_| workload.when_full == WhenFull::Refuse);
         let limit = |worth: f64| price.map_or(f64::INFINITY, |price| worth / price);
         Self {
             needs,
             class_of,
             classes: different.iter().map(class).collect(),
             powers: (0..=JOBS_MAX)
-                .map(|jobs| if jobs == 0 { 0.0 } else { libm::pow(jobs as f64, table.exponent) })
+                .map(|jobs| {
+                    if jobs == 0 {
+                        0.0
+                    } else {
+                        libm::pow(jobs as f64, table.exponent)
+                    }
+                })
                 .collect(),
             together: table.together.clone(),
             largest: largest.to_vec(),
@@ -170,12 +204,21 @@ impl Valuer {
     pub fn worth(&self, node: ContainerId, room: &Room) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
         let jobs = self.jobs(class, room);
-        let of_kinds: f64 =
-            class.worth.iter().zip(&jobs).map(|(worth, jobs)| worth * self.powers[*jobs as usize]).sum();
+        let of_kinds: f64 = class
+            .worth
+            .iter()
+            .zip(&jobs)
+            .map(|(worth, jobs)| worth * self.powers[*jobs as usize])
+            .sum();
         let share = |resource: usize| room.amount(resource) as f64 / self.largest[resource];
         let free: SmallVec<[f64; 4]> = (0..self.largest.len()).map(share).collect();
         let together = self.together.iter().zip(&free).map(|(others, share)| {
-            share * others.iter().zip(&free).map(|(worth, other)| worth * other).sum::<f64>()
+            share
+                * others
+                    .iter()
+                    .zip(&free)
+                    .map(|(worth, other)| worth * other)
+                    .sum::<f64>()
         });
         of_kinds + together.sum::<f64>()
     }
@@ -202,7 +245,10 @@ impl Valuer {
             worth: class.worth[position]
                 * (self.powers[before[position] as usize] - self.powers[after[position] as usize]),
         };
-        let mut losses: Vec<Loss> = (0..before.len()).map(loss).filter(|loss| loss.jobs > 0).collect();
+        let mut losses: Vec<Loss> = (0..before.len())
+            .map(loss)
+            .filter(|loss| loss.jobs > 0)
+            .collect();
         losses.order_by(|one, other| other.worth.total_cmp(&one.worth));
         losses
     }
@@ -213,25 +259,44 @@ impl Valuer {
     }
 
     /// What a node is worth after it has taken a task, and the unit that a part of one is best taken from. There must be room.
-    pub fn after(&self, node: ContainerId, room: &Room, demand: &Demand) -> (f64, Option<(usize, u16)>) {
+    pub fn after(
+        &self,
+        node: ContainerId,
+        room: &Room,
+        demand: &Demand,
+    ) -> (f64, Option<(usize, u16)>) {
         let mut parts_of_units = demand.iter().enumerate().filter(|(resource, wanted)| {
             (1..WHOLE).contains(*wanted) && matches!(room.free(*resource), Free::Units(_))
         });
-        let only = parts_of_units.next().filter(|_| parts_of_units.next().is_none());
-        best_unit(room, demand, only.map(|(resource, _)| resource), |after| self.worth(node, after))
+        let only = parts_of_units
+            .next()
+            .filter(|_| parts_of_units.next().is_none());
+        best_unit(room, demand, only.map(|(resource, _)| resource), |after| {
+            self.worth(node, after)
+        })
     }
 }
 
 impl Class {
-    fn new<'a>(resources: usize, rows: impl Iterator<Item = &'a (SmallVec<[u16; 4]>, &'a Row)>) -> Self {
-        let mut class = Self { needs: vec![Vec::new(); resources], ..Self::default() };
+    fn new<'a>(
+        resources: usize,
+        rows: impl Iterator<Item = &'a (SmallVec<[u16; 4]>, &'a Row)>,
+    ) -> Self {
+        let mut class = Self {
+            needs: vec![Vec::new(); resources],
+            ..Self::default()
+        };
         let mut positions = HashMap::new();
         for (needs, row) in rows {
             let position = *positions.entry(needs).or_insert(class.worth.len());
             if position == class.worth.len() {
                 class.worth.push(0.0);
                 class.kinds.push(row.kind);
-                class.needs.iter_mut().zip(needs).for_each(|(of_kinds, need)| of_kinds.push(*need));
+                class
+                    .needs
+                    .iter_mut()
+                    .zip(needs)
+                    .for_each(|(of_kinds, need)| of_kinds.push(*need));
             }
             class.worth[position] += row.worth;
         }
@@ -242,19 +307,26 @@ impl Class {
 impl Need {
     fn new(amount: u64) -> Self {
         let is_part = (1..WHOLE).contains(&amount);
-        Self { amount, per_unit: if is_part { (WHOLE / amount) as u32 } else { 0 } }
+        Self {
+            amount,
+            per_unit: if is_part { (WHOLE / amount) as u32 } else { 0 },
+        }
     }
 }
 
 /// How often each need fits into what is free, at most [`JOBS_MAX`] times.
 fn fits(needs: &[Need], free: &Free) -> Counts {
     let most = JOBS_MAX as u64;
-    let times = |amount: u64, need: &Need| amount.checked_div(need.amount).unwrap_or(most).min(most) as u32;
+    let times =
+        |amount: u64, need: &Need| amount.checked_div(need.amount).unwrap_or(most).min(most) as u32;
     let units = match free {
         Free::Amount(amount) => return needs.iter().map(|need| times(*amount, need)).collect(),
         Free::Units(units) => units,
     };
-    let whole = units.iter().filter(|rest| u64::from(**rest) == WHOLE).count() as u32;
+    let whole = units
+        .iter()
+        .filter(|rest| u64::from(**rest) == WHOLE)
+        .count() as u32;
     let mut fits: Counts = needs
         .iter()
         .map(|need| match need.per_unit {
@@ -262,11 +334,19 @@ fn fits(needs: &[Need], free: &Free) -> Counts {
             per_unit => whole.saturating_mul(per_unit),
         })
         .collect();
-    for rest in units.iter().filter(|rest| (1..WHOLE).contains(&u64::from(**rest))) {
-        for (fits, need) in fits.iter_mut().zip(needs).filter(|(_, need)| need.per_unit > 0) {
+    for rest in units
+        .iter()
+        .filter(|rest| (1..WHOLE).contains(&u64::from(**rest)))
+    {
+        for (fits, need) in fits
+            .iter_mut()
+            .zip(needs)
+            .filter(|(_, need)| need.per_unit > 0)
+        {
             *fits = fits.saturating_add(rest / need.amount as u32);
         }
     }
-    fits.iter_mut().for_each(|fits| *fits = (*fits).min(JOBS_MAX as u32));
+    fits.iter_mut()
+        .for_each(|fits| *fits = (*fits).min(JOBS_MAX as u32));
     fits
 }

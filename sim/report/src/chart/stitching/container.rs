@@ -82,7 +82,12 @@ pub struct Drawing<'a> {
 
 impl<'a> Drawing<'a> {
     /// Chooses nodes and lays them out, left and right of x = 0 and below y = 0. `holders` are never left out.
-    pub fn new(graph: &'a GraphRecord, holders: &BTreeSet<usize>, format: &Format, seed: u64) -> Self {
+    pub fn new(
+        graph: &'a GraphRecord,
+        holders: &BTreeSet<usize>,
+        format: &Format,
+        seed: u64,
+    ) -> Self {
         let chosen = excerpt::choose(graph, holders, format, seed);
         let records: Vec<&GraphNode> = chosen.iter().map(|node| &graph.container[*node]).collect();
         let number = |node: u32| Some(chosen.binary_search(&(node as usize)).ok()? as u32);
@@ -90,11 +95,21 @@ impl<'a> Drawing<'a> {
         let mut cut = renumbered(&graph.links_down(), number);
         let edges: Vec<Edge> = thinned(&all_edges, MOST_EDGES).copied().collect();
         cut.retain(|link| edges.binary_search(link).is_ok());
-        let loops: BTreeSet<_> = graph.container_edges.iter().filter(|(from, to)| from == to).collect();
+        let loops: BTreeSet<_> = graph
+            .container_edges
+            .iter()
+            .filter(|(from, to)| from == to)
+            .collect();
         let layout = layout::of(&records, &edges, format.size.x / format.size.y, seed);
         let fit = |room: f64, need: f64| (room / need.max(1e-9)).min(format.longest_edge);
-        let (across, down) = (fit(format.size.x, layout.width), fit(format.size.y, layout.height));
-        let (across, down) = (across.min(down * format.stretch), down.min(across * format.stretch));
+        let (across, down) = (
+            fit(format.size.x, layout.width),
+            fit(format.size.y, layout.height),
+        );
+        let (across, down) = (
+            across.min(down * format.stretch),
+            down.min(across * format.stretch),
+        );
         let radius = match chosen.len() {
             0..=12 => 10.0,
             13..=60 => 7.0,
@@ -102,15 +117,18 @@ impl<'a> Drawing<'a> {
             201..=500 => 3.5,
             _ => 2.5,
         };
-        let nodes = chosen.into_iter().zip(&layout.places).map(|(position, place)| Node {
-            record: &graph.container[position],
-            position,
-            at: point((place.x - layout.width / 2.0) * across, place.y * down),
-            radius: radius * format.node_scale,
-            held: None,
-            is_stopped: false,
-            has_loop: loops.contains(&(position as u32, position as u32)),
-        });
+        let nodes = chosen
+            .into_iter()
+            .zip(&layout.places)
+            .map(|(position, place)| Node {
+                record: &graph.container[position],
+                position,
+                at: point((place.x - layout.width / 2.0) * across, place.y * down),
+                radius: radius * format.node_scale,
+                held: None,
+                is_stopped: false,
+                has_loop: loops.contains(&(position as u32, position as u32)),
+            });
         let attribute = coloring_attribute(&records);
         Self {
             graph,
@@ -128,11 +146,18 @@ impl<'a> Drawing<'a> {
     /// A copy with the holders of a stitching, in the middle of an area and so far below its top.
     pub fn stitched(&self, stitches: &Stitches, area: Area, below_top: f64) -> Self {
         let mut drawing = self.clone();
-        let held = stitches.0.iter().zip(&self.graph.request).into_group_map_by(|(holder, _)| **holder);
+        let held = stitches
+            .0
+            .iter()
+            .zip(&self.graph.request)
+            .into_group_map_by(|(holder, _)| **holder);
         for node in &mut drawing.nodes {
             node.at = node.at + point(area.centre().x, area.top + below_top);
             if let Some(held) = held.get(&Some(node.position)) {
-                node.held = Some(in_use(node.record, held.iter().map(|(_, request)| *request)));
+                node.held = Some(in_use(
+                    node.record,
+                    held.iter().map(|(_, request)| *request),
+                ));
                 node.radius = (node.radius * 1.4).max(6.0);
             }
         }
@@ -141,7 +166,12 @@ impl<'a> Drawing<'a> {
 
     /// The node at a position in the whole graph; `None` if it is not in the excerpt.
     pub fn node(&self, position: usize) -> Option<&Node<'a>> {
-        Some(&self.nodes[self.nodes.binary_search_by_key(&position, |node| node.position).ok()?])
+        Some(
+            &self.nodes[self
+                .nodes
+                .binary_search_by_key(&position, |node| node.position)
+                .ok()?],
+        )
     }
 
     /// Whether there is room for the names of all nodes.
@@ -150,7 +180,9 @@ impl<'a> Drawing<'a> {
     }
 
     fn lines(&self) -> impl Iterator<Item = [Point; 2]> {
-        self.edges.iter().map(|(from, to)| [from, to].map(|end| self.nodes[*end as usize].at))
+        self.edges
+            .iter()
+            .map(|(from, to)| [from, to].map(|end| self.nodes[*end as usize].at))
     }
 
     /// Draws edges as lines and self-loops as small rings.
@@ -177,12 +209,18 @@ impl<'a> Drawing<'a> {
     pub fn draw_nodes(&self, scene: &mut Scene) {
         for node in self.nodes.iter().sorted_by_key(|node| node.held.is_some()) {
             let amount = amount_of(node.record, self.attribute).zip(self.amounts);
-            let color = amount.map_or(WITHOUT_AMOUNT, |(amount, range)| style::sequential(amount, range));
+            let color = amount.map_or(WITHOUT_AMOUNT, |(amount, range)| {
+                style::sequential(amount, range)
+            });
             let shape = self.types.shape(&node.record.kind);
             if node.held.is_some() {
                 draw_ring(scene, shape, node.at, node.radius);
             }
-            let (outline, ink) = if node.radius >= 4.0 { (0.75, style::INK) } else { (0.5, style::PAPER) };
+            let (outline, ink) = if node.radius >= 4.0 {
+                (0.75, style::INK)
+            } else {
+                (0.5, style::PAPER)
+            };
             shape::draw(scene, shape, node.at, node.radius + outline, ink);
             match node.is_stopped {
                 true => draw_stopped(scene, shape, node.at, node.radius),
@@ -194,12 +232,20 @@ impl<'a> Drawing<'a> {
     /// The obstacles for labels within an area.
     pub fn labels(&self, bounds: Area) -> Labels {
         // Labels avoid all nodes of a small graph, but only the holders in a large one.
-        let (kept, free): (Vec<_>, Vec<_>) =
-            self.nodes.iter().partition(|node| self.is_small() || node.held.is_some());
+        let (kept, free): (Vec<_>, Vec<_>) = self
+            .nodes
+            .iter()
+            .partition(|node| self.is_small() || node.held.is_some());
         Labels {
             bounds,
-            nodes: free.iter().map(|node| Area::around(node.at, node.radius + 1.0)).collect(),
-            taken: kept.iter().map(|node| Area::around(node.at, node.radius + 4.0)).collect(),
+            nodes: free
+                .iter()
+                .map(|node| Area::around(node.at, node.radius + 1.0))
+                .collect(),
+            taken: kept
+                .iter()
+                .map(|node| Area::around(node.at, node.radius + 4.0))
+                .collect(),
             stitches: Vec::new(),
             edges: self.lines().collect(),
             is_crowded: !self.is_small(),
@@ -208,8 +254,16 @@ impl<'a> Drawing<'a> {
 
     /// Labels the holders, and then other nodes if there is room, those with the most edges first.
     pub fn write_names(&self, scene: &mut Scene, labels: &mut Labels) {
-        let names: Vec<&str> = self.nodes.iter().map(|node| node.record.name.as_str()).collect();
-        let edges = self.edges.iter().flat_map(|(from, to)| [*from as usize, *to as usize]).counts();
+        let names: Vec<&str> = self
+            .nodes
+            .iter()
+            .map(|node| node.record.name.as_str())
+            .collect();
+        let edges = self
+            .edges
+            .iter()
+            .flat_map(|(from, to)| [*from as usize, *to as usize])
+            .counts();
         let (holders, mut others): (Vec<_>, Vec<_>) = (0..names.len())
             .sorted_by_key(|node| Reverse(edges.get(node)))
             .map(|node| &self.nodes[node])
@@ -224,14 +278,26 @@ impl<'a> Drawing<'a> {
             let height = face.size + if in_use.is_empty() { 3.0 } else { 15.0 };
             let tries = widths.iter().filter_map(|width| {
                 let name = face.shorten_among(&node.record.name, &names, *width);
-                let size = point(face.width(&name).max(SMALL_NOTE.width(in_use)) + 4.0, height);
-                Some((name, labels.find(node.at, node.radius + 2.0, size, node.held.is_some())?))
+                let size = point(
+                    face.width(&name).max(SMALL_NOTE.width(in_use)) + 4.0,
+                    height,
+                );
+                Some((
+                    name,
+                    labels.find(node.at, node.radius + 2.0, size, node.held.is_some())?,
+                ))
             });
-            let Some((name, label)) = tries.find_or_last(|(_, label)| label.is_clear) else { continue };
+            let Some((name, label)) = tries.find_or_last(|(_, label)| label.is_clear) else {
+                continue;
+            };
             labels.take(node.at, &label);
             if label.is_far {
                 let end = label.area.nearest(node.at);
-                scene.line([node.at.towards(end, node.radius + 4.0), end], 1.0, style::INK);
+                scene.line(
+                    [node.at.towards(end, node.radius + 4.0), end],
+                    1.0,
+                    style::INK,
+                );
             }
             if node.held.is_some() {
                 scene.fill(label.area, style::PAPER.mix(0.8));
@@ -247,14 +313,20 @@ impl<'a> Drawing<'a> {
         let above = scene.row(4.0);
         let mut legend = Legend::below(scene, above);
         for (meaning, is_stitched) in [("stitched request node", true), ("not stitched", false)] {
-            legend.add(meaning, 14.0, |scene, key| request::draw_node(scene, key.centre(), is_stitched));
+            legend.add(meaning, 14.0, |scene, key| {
+                request::draw_node(scene, key.centre(), is_stitched)
+            });
         }
         legend.add("its container node", 14.0, |scene, key| {
             draw_ring(scene, 0, key.centre(), 3.0);
             scene.disc(key.centre(), 3.0, style::MUTED);
         });
         legend.add("stitch", 30.0, |scene, key| {
-            request::draw_dots(scene, &[key.left, key.right].map(|x| point(x, key.centre().y)), 0.0);
+            request::draw_dots(
+                scene,
+                &[key.left, key.right].map(|x| point(x, key.centre().y)),
+                0.0,
+            );
         });
         if self.nodes.iter().any(|node| node.is_stopped) {
             legend.add("stopped", 14.0, |scene, key| {
@@ -264,18 +336,27 @@ impl<'a> Drawing<'a> {
         }
         if !self.cut.is_empty() {
             legend.add("link is down", 30.0, |scene, key| {
-                draw_cut(scene, [key.left, key.right].map(|x| point(x, key.centre().y)), 1.5);
+                draw_cut(
+                    scene,
+                    [key.left, key.right].map(|x| point(x, key.centre().y)),
+                    1.5,
+                );
             });
         }
         if let Some((low, high)) = self.amounts {
             let name = LABEL.shorten(self.attribute, 150.0);
             let ends = [format!("{name} {}", amount(low)), amount(high)];
             match low < high {
-                true => legend
-                    .add("", legend::scale_width(&ends), |scene, key| legend::draw_scale(scene, key, &ends)),
+                true => legend.add("", legend::scale_width(&ends), |scene, key| {
+                    legend::draw_scale(scene, key, &ends)
+                }),
                 false => legend.add_color(&ends[0], style::sequential(low, (low, high))),
             }
-            if self.nodes.iter().any(|node| amount_of(node.record, self.attribute).is_none()) {
+            if self
+                .nodes
+                .iter()
+                .any(|node| amount_of(node.record, self.attribute).is_none())
+            {
                 legend.add_color(&format!("no {name}"), WITHOUT_AMOUNT);
             }
         }
@@ -284,10 +365,12 @@ impl<'a> Drawing<'a> {
             "" => format!("no type ({})", count(*nodes)),
             name => format!("{} ({})", LABEL.shorten(name, 150.0), count(*nodes)),
         });
-        let others = (self.types.others > 0).then(|| format!("{} other types", count(self.types.others)));
+        let others =
+            (self.types.others > 0).then(|| format!("{} other types", count(self.types.others)));
         for (meaning, shape) in own.chain(others).zip(0..SHAPES.len()) {
-            legend
-                .add(&meaning, 12.0, |scene, key| shape::draw(scene, shape, key.centre(), 5.0, style::MUTED));
+            legend.add(&meaning, 12.0, |scene, key| {
+                shape::draw(scene, shape, key.centre(), 5.0, style::MUTED)
+            });
         }
     }
 }
@@ -312,14 +395,28 @@ fn draw_stopped(scene: &mut Scene, shape: usize, at: Point, radius: f64) {
 }
 
 fn coloring_attribute<'a>(nodes: &[&'a GraphNode]) -> &'a str {
-    let coordinates = map::coordinates(nodes).map(|(names, _)| names.to_vec()).unwrap_or_default();
-    let numeric = nodes.iter().flat_map(|node| &node.attributes).filter(|(_, value)| value.is_number());
-    let first = numeric.map(|(name, _)| name.as_str()).filter(|name| !coordinates.contains(name)).min();
-    first.filter(|_| nodes.iter().all(|node| node.rank.is_none())).unwrap_or("rank")
+    let coordinates = map::coordinates(nodes)
+        .map(|(names, _)| names.to_vec())
+        .unwrap_or_default();
+    let numeric = nodes
+        .iter()
+        .flat_map(|node| &node.attributes)
+        .filter(|(_, value)| value.is_number());
+    let first = numeric
+        .map(|(name, _)| name.as_str())
+        .filter(|name| !coordinates.contains(name))
+        .min();
+    first
+        .filter(|_| nodes.iter().all(|node| node.rank.is_none()))
+        .unwrap_or("rank")
 }
 
 fn amount_of(node: &GraphNode, attribute: &str) -> Option<f64> {
-    let amount = if attribute == "rank" { node.rank } else { node.attributes.get(attribute)?.as_f64() };
+    let amount = if attribute == "rank" {
+        node.rank
+    } else {
+        node.attributes.get(attribute)?.as_f64()
+    };
     amount.filter(|amount| amount.is_finite())
 }
 

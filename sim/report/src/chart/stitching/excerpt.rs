@@ -11,22 +11,35 @@ use super::container::Format;
 use crate::adjacency::Adjacency;
 
 /// The positions of the nodes to draw, in rising order.
-pub fn choose(graph: &GraphRecord, holders: &BTreeSet<usize>, format: &Format, seed: u64) -> Vec<usize> {
+pub fn choose(
+    graph: &GraphRecord,
+    holders: &BTreeSet<usize>,
+    format: &Format,
+    seed: u64,
+) -> Vec<usize> {
     let count = graph.container.len();
     if count <= format.whole {
         return (0..count).collect();
     }
-    let (adjacency, mut reached) = (Adjacency::of(count, &graph.container_edges), vec![false; count]);
+    let (adjacency, mut reached) = (
+        Adjacency::of(count, &graph.container_edges),
+        vec![false; count],
+    );
     // The next node on the way from each node to a holder, or, in components without a holder, to the lowest node.
     let mut towards = vec![None; count];
-    for (node, from) in
-        holders.iter().copied().chain(0..count).flat_map(|start| adjacency.search(&[start], &mut reached))
+    for (node, from) in holders
+        .iter()
+        .copied()
+        .chain(0..count)
+        .flat_map(|start| adjacency.search(&[start], &mut reached))
     {
         towards[node] = Some(from).filter(|from| *from != node);
     }
     // Adds a node and the path to it, unless there would be more than `most` nodes.
     let add_with_path = |chosen: &mut BTreeSet<usize>, node: usize, most: usize| {
-        let path = successors(Some(node), |node| towards[*node].filter(|next| !chosen.contains(next)));
+        let path = successors(Some(node), |node| {
+            towards[*node].filter(|next| !chosen.contains(next))
+        });
         let path: Vec<usize> = path.take(most + 1).collect();
         if path.len() + chosen.len() <= most {
             chosen.extend(path);
@@ -34,9 +47,15 @@ pub fn choose(graph: &GraphRecord, holders: &BTreeSet<usize>, format: &Format, s
     };
     // Holders come first, so that they are kept even if the paths between them are too long.
     let mut chosen: BTreeSet<usize> = holders.iter().copied().take(format.whole).collect();
-    holders.iter().for_each(|holder| add_with_path(&mut chosen, *holder, format.whole));
+    holders
+        .iter()
+        .for_each(|holder| add_with_path(&mut chosen, *holder, format.whole));
     for holder in holders {
-        chosen.extend(adjacency.0[*holder].iter().take(format.neighbours.min(format.whole - chosen.len())));
+        chosen.extend(
+            adjacency.0[*holder]
+                .iter()
+                .take(format.neighbours.min(format.whole - chosen.len())),
+        );
     }
     for attempt in 0..2 * format.excerpt as u64 {
         let node = draw(seed, Purpose::Layout, u64::MAX, attempt) % count as u64;

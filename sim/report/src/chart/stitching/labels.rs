@@ -38,50 +38,91 @@ impl Labels {
     /// Finds the best place beside a node for a label of this width and height. One that is not needed only gets a place where it
     /// covers nothing and crosses few edges.
     pub fn find(&self, node: Point, radius: f64, size: Point, is_needed: bool) -> Option<Label> {
-        let reaches = REACHES.iter().enumerate().take(if is_needed { REACHES.len() } else { 1 });
+        let reaches = REACHES
+            .iter()
+            .enumerate()
+            .take(if is_needed { REACHES.len() } else { 1 });
         let places = reaches.flat_map(|(order, reach)| {
-            around(node, radius + reach, size).enumerate().filter_map(move |(turn, area)| {
-                let lead = if order > 0 { self.cost_of_lead(node, &area) } else { 0.0 };
-                let cost = self.cost(&area, node, is_needed)? + lead + order as f64 * 5.0 + turn as f64 * 0.1;
-                Some((cost, Label { area, is_far: order > 0, is_clear: cost < COVERING_FREE }))
-            })
+            around(node, radius + reach, size)
+                .enumerate()
+                .filter_map(move |(turn, area)| {
+                    let lead = if order > 0 {
+                        self.cost_of_lead(node, &area)
+                    } else {
+                        0.0
+                    };
+                    let cost = self.cost(&area, node, is_needed)?
+                        + lead
+                        + order as f64 * 5.0
+                        + turn as f64 * 0.1;
+                    Some((
+                        cost,
+                        Label {
+                            area,
+                            is_far: order > 0,
+                            is_clear: cost < COVERING_FREE,
+                        },
+                    ))
+                })
         });
-        places.min_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, label)| label)
+        places
+            .min_by(|one, other| one.0.total_cmp(&other.0))
+            .map(|(_, label)| label)
     }
 
     /// The cost of a place; `None` if it is not acceptable.
     fn cost(&self, area: &Area, node: Point, is_needed: bool) -> Option<f64> {
-        let covered = |areas| others(areas, node).filter(|taken| taken.overlaps(area)).count() as f64;
-        let met = |lines: &[[Point; 2]]| {
-            lines.iter().filter(|[from, to]| area.meets_line(*from, *to)).count() as f64
+        let covered = |areas| {
+            others(areas, node)
+                .filter(|taken| taken.overlaps(area))
+                .count() as f64
         };
-        let outside = if self.bounds.contains(area) { 0.0 } else { 20.0 * COVERING };
+        let met = |lines: &[[Point; 2]]| {
+            lines
+                .iter()
+                .filter(|[from, to]| area.meets_line(*from, *to))
+                .count() as f64
+        };
+        let outside = if self.bounds.contains(area) {
+            0.0
+        } else {
+            20.0 * COVERING
+        };
         let cost = outside
             + covered(&self.taken) * COVERING
             + covered(&self.nodes) * COVERING_FREE
             + met(&self.stitches) * 25.0;
         let edges = (is_needed || cost == 0.0).then(|| met(&self.edges))?;
-        let (most_edges, edge_cost) = if self.is_crowded { (1.0, 0.1) } else { (3.0, 2.0) };
+        let (most_edges, edge_cost) = if self.is_crowded {
+            (1.0, 0.1)
+        } else {
+            (3.0, 2.0)
+        };
         (is_needed || edges <= most_edges).then_some(cost + edges * edge_cost)
     }
 
     /// The cost of the line from a node to its label. If it crosses another node or label, it seems to name that one.
     fn cost_of_lead(&self, node: Point, label: &Area) -> f64 {
-        let (end, areas) = (label.nearest(node), others(&self.taken, node).chain(others(&self.nodes, node)));
+        let (end, areas) = (
+            label.nearest(node),
+            others(&self.taken, node).chain(others(&self.nodes, node)),
+        );
         areas.filter(|area| area.meets_line(node, end)).count() as f64 * COVERING_FREE
     }
 
     /// Marks a label and its connecting line as taken.
     pub fn take(&mut self, node: Point, label: &Label) {
         self.taken.push(label.area);
-        self.stitches.extend(label.is_far.then(|| [node, label.area.nearest(node)]));
+        self.stitches
+            .extend(label.is_far.then(|| [node, label.area.nearest(node)]));
     }
 }
 
 /// The areas without the node's own.
 fn others(areas: &[Area], node: Point) -> impl Iterator<Item = &Area> {
     areas.iter().filter(move |area| {
-        (area.left + area.right - 2.0 * node.x).abs() > 0.02 || (area.centre() - node).length() > 0.01
+        (area.left + area.right - 2.0 * node.x).abs() > 0.02
+            || (area.centre() - node).length() > 0.01
     })
 }
 
@@ -95,8 +136,9 @@ fn around(node: Point, reach: f64, size: Point) -> impl Iterator<Item = Area> {
         point(reach * 0.9 + across, reach * 0.4),
     ];
     let mirrored = |Point { x, y }| [point(x, y), point(-x, y), point(x, -y), point(-x, -y)];
-    let ways =
-        [side, side * -1.0, below, below * -1.0].into_iter().chain(slanted.into_iter().flat_map(mirrored));
+    let ways = [side, side * -1.0, below, below * -1.0]
+        .into_iter()
+        .chain(slanted.into_iter().flat_map(mirrored));
     ways.map(move |way| Area::of(&[node + way - size * 0.5, node + way + size * 0.5]))
 }
 
@@ -128,11 +170,22 @@ mod tests {
             (50.0, 30.0),
             (50.0, -30.0),
         ];
-        let nodes: Vec<Point> = around.iter().map(|(x, y)| point(node.x + x, node.y + y)).collect();
+        let nodes: Vec<Point> = around
+            .iter()
+            .map(|(x, y)| point(node.x + x, node.y + y))
+            .collect();
         let stitch = |x: f64| [point(node.x + x, 0.0), point(node.x + x, 400.0)];
-        let labels = labels(&nodes, (0..5).map(|line| stitch(20.0 + 10.0 * f64::from(line))).collect());
+        let labels = labels(
+            &nodes,
+            (0..5)
+                .map(|line| stitch(20.0 + 10.0 * f64::from(line)))
+                .collect(),
+        );
         let place = labels.find(node, 7.0, point(70.0, 14.0), true).unwrap();
-        assert!(!labels.nodes.iter().any(|other| other.overlaps(&place.area)), "{place:?}");
+        assert!(
+            !labels.nodes.iter().any(|other| other.overlaps(&place.area)),
+            "{place:?}"
+        );
         assert!(place.is_clear);
     }
 
@@ -148,18 +201,26 @@ mod tests {
         ];
         let place = labels.find(node, 7.0, point(40.0, 13.0), true).unwrap();
         let end = place.area.nearest(node);
-        assert!(!place.is_far || !labels.nodes[0].meets_line(node, end), "{place:?}");
+        assert!(
+            !place.is_far || !labels.nodes[0].meets_line(node, end),
+            "{place:?}"
+        );
     }
 
     #[test]
     fn labels_cover_neither_each_other_nor_a_node() {
-        let nodes: Vec<Point> = (0..6).map(|node| point(200.0 + 25.0 * f64::from(node), 200.0)).collect();
+        let nodes: Vec<Point> = (0..6)
+            .map(|node| point(200.0 + 25.0 * f64::from(node), 200.0))
+            .collect();
         let mut labels = labels(&nodes, Vec::new());
         let mut written: Vec<Area> = Vec::new();
         for node in &nodes {
             let place = labels.find(*node, 7.0, point(90.0, 14.0), true).unwrap();
             assert!(
-                !written.iter().chain(&labels.nodes).any(|other| other.overlaps(&place.area)),
+                !written
+                    .iter()
+                    .chain(&labels.nodes)
+                    .any(|other| other.overlaps(&place.area)),
                 "{place:?}"
             );
             written.push(place.area);

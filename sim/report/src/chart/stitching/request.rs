@@ -26,7 +26,9 @@ const RADIUS: f64 = 7.0;
 /// Up to this number of container nodes, stitches avoid them; in larger graphs they cannot.
 const CROWD: usize = 200;
 /// Distances of a stitch's middle from the straight line, in the order in which they are tried.
-const BENDS: [f64; 11] = [0.0, 12.0, -12.0, 24.0, -24.0, 40.0, -40.0, 60.0, -60.0, 85.0, -85.0];
+const BENDS: [f64; 11] = [
+    0.0, 12.0, -12.0, 24.0, -24.0, 40.0, -40.0, 60.0, -60.0, 85.0, -85.0,
+];
 /// Number of straight pieces of a bent line.
 const PIECES: u32 = 16;
 
@@ -50,47 +52,99 @@ impl<'a> Rows<'a> {
         stitches: &Stitches,
         withdrawn: &BTreeSet<usize>,
     ) -> Self {
-        let requested =
-            stitches.0.iter().copied().enumerate().filter(|(request, _)| !withdrawn.contains(request));
-        let (stitched, others): (Vec<_>, Vec<_>) = requested.partition(|(_, holder)| holder.is_some());
-        let others_drawn = (others.len() * MOST).div_ceil((stitched.len() + others.len()).max(MOST));
-        let order: Vec<_> = stitched.into_iter().take(MOST - others_drawn).chain(others).take(MOST).collect();
+        let requested = stitches
+            .0
+            .iter()
+            .copied()
+            .enumerate()
+            .filter(|(request, _)| !withdrawn.contains(request));
+        let (stitched, others): (Vec<_>, Vec<_>) =
+            requested.partition(|(_, holder)| holder.is_some());
+        let others_drawn =
+            (others.len() * MOST).div_ceil((stitched.len() + others.len()).max(MOST));
+        let order: Vec<_> = stitched
+            .into_iter()
+            .take(MOST - others_drawn)
+            .chain(others)
+            .take(MOST)
+            .collect();
         let rows = order.len().div_ceil(PER_ROW);
-        let arcs = if order.len() > 2 && !graph.request_edges.is_empty() { ARCS } else { 0.0 };
-        let area = scene.row(if rows == 0 { 0.0 } else { arcs + rows as f64 * ROW + 40.0 });
+        let arcs = if order.len() > 2 && !graph.request_edges.is_empty() {
+            ARCS
+        } else {
+            0.0
+        };
+        let area = scene.row(if rows == 0 {
+            0.0
+        } else {
+            arcs + rows as f64 * ROW + 40.0
+        });
         let slots = order.len().div_ceil(rows.max(1)) as f64 + if rows > 1 { 0.5 } else { 0.0 };
-        Self { graph, order, rows, slot: area.width() / slots, y: area.top + arcs + 34.0 }
+        Self {
+            graph,
+            order,
+            rows,
+            slot: area.width() / slots,
+            y: area.top + arcs + 34.0,
+        }
     }
 
     /// Puts the request nodes into the order of their holders, so that few stitches cross. Those without one are on the right.
     pub fn arrange(&mut self, drawing: &Drawing<'_>) {
-        let across =
-            |holder: Option<usize>| holder.and_then(|it| drawing.node(it)).map_or(f64::MAX, |node| node.at.x);
-        self.order.sort_by(|one, other| across(one.1).total_cmp(&across(other.1)));
+        let across = |holder: Option<usize>| {
+            holder
+                .and_then(|it| drawing.node(it))
+                .map_or(f64::MAX, |node| node.at.x)
+        };
+        self.order
+            .sort_by(|one, other| across(one.1).total_cmp(&across(other.1)));
     }
 
     /// Neighbours are in different rows, so that each row spans the whole width.
     fn place(&self, position: usize) -> Point {
         let (row, column) = ((position % self.rows) as f64, (position / self.rows) as f64);
-        let shift = if self.rows > 1 { (row + 0.5) / self.rows as f64 / 2.0 } else { 0.0 };
-        point(style::MARGIN + self.slot * (column + 0.5 + shift), self.y + row * ROW)
+        let shift = if self.rows > 1 {
+            (row + 0.5) / self.rows as f64 / 2.0
+        } else {
+            0.0
+        };
+        point(
+            style::MARGIN + self.slot * (column + 0.5 + shift),
+            self.y + row * ROW,
+        )
     }
 
     /// Draws request edges: as arcs above the names of the nodes in between if both ends are in one row, and else around other nodes.
     pub fn draw_edges(&self, scene: &mut Scene) {
-        let position = |request: u32| self.order.iter().position(|(drawn, _)| *drawn == request as usize);
-        for (from, to) in
-            self.graph.request_edges.iter().filter_map(|(from, to)| position(*from).zip(position(*to)))
+        let position = |request: u32| {
+            self.order
+                .iter()
+                .position(|(drawn, _)| *drawn == request as usize)
+        };
+        for (from, to) in self
+            .graph
+            .request_edges
+            .iter()
+            .filter_map(|(from, to)| position(*from).zip(position(*to)))
         {
             let [left, right] = [from.min(to), from.max(to)].map(|end| self.place(end));
             let (apart, up) = (from.abs_diff(to), point(0.0, RADIUS + 20.0));
             // Arcs of a lower row must stay below the nodes of the row above.
-            let highest = if from % self.rows == 0 { ARCS } else { ROW - 2.0 * RADIUS - 24.0 };
+            let highest = if from % self.rows == 0 {
+                ARCS
+            } else {
+                ROW - 2.0 * RADIUS - 24.0
+            };
             let line = match apart % self.rows == 0 && apart > self.rows {
-                true => bent(left - up, right - up, -highest.min(12.0 + 6.0 * (apart / self.rows) as f64)),
+                true => bent(
+                    left - up,
+                    right - up,
+                    -highest.min(12.0 + 6.0 * (apart / self.rows) as f64),
+                ),
                 false => {
                     let others = (0..self.order.len()).filter(|other| ![from, to].contains(other));
-                    let obstacles = others.map(|other| Area::around(self.place(other), RADIUS + 2.0));
+                    let obstacles =
+                        others.map(|other| Area::around(self.place(other), RADIUS + 2.0));
                     avoiding(left, right, &obstacles.collect_vec())
                 }
             };
@@ -101,26 +155,35 @@ impl<'a> Rows<'a> {
     /// Draws the stitches, which labels must then avoid.
     pub fn draw_stitches(&self, scene: &mut Scene, drawing: &Drawing<'_>, labels: &mut Labels) {
         for (position, (_, holder)) in self.order.iter().enumerate() {
-            let Some(holder) = holder.and_then(|holder| drawing.node(holder)) else { continue };
-            let others =
-                drawing.nodes.iter().filter(|node| drawing.nodes.len() <= CROWD && node.at != holder.at);
+            let Some(holder) = holder.and_then(|holder| drawing.node(holder)) else {
+                continue;
+            };
+            let others = drawing
+                .nodes
+                .iter()
+                .filter(|node| drawing.nodes.len() <= CROWD && node.at != holder.at);
             // Passing close to a node counts once, and crossing it twice.
-            let obstacles =
-                others.flat_map(|node| [6.0, 0.0].map(|by| Area::around(node.at, node.radius + by)));
+            let obstacles = others
+                .flat_map(|node| [6.0, 0.0].map(|by| Area::around(node.at, node.radius + by)));
             let path = avoiding(
                 self.place(position) + point(0.0, RADIUS + 2.0),
                 holder.at,
                 &obstacles.collect_vec(),
             );
             draw_dots(scene, &path, holder.radius + 3.0);
-            labels.stitches.extend(path.windows(2).map(|piece| [piece[0], piece[1]]));
+            labels
+                .stitches
+                .extend(path.windows(2).map(|piece| [piece[0], piece[1]]));
         }
     }
 
     /// Draws the request nodes and their names.
     pub fn draw_nodes(&self, scene: &mut Scene) {
-        let names: Vec<&String> =
-            self.order.iter().map(|(request, _)| &self.graph.request[*request].name).collect();
+        let names: Vec<&String> = self
+            .order
+            .iter()
+            .map(|(request, _)| &self.graph.request[*request].name)
+            .collect();
         for (position, (_, holder)) in self.order.iter().enumerate() {
             draw_node(scene, self.place(position), holder.is_some());
             let face = if holder.is_some() { LABEL.bold() } else { NOTE }.centred();
@@ -134,7 +197,14 @@ impl<'a> Rows<'a> {
 
 /// Draws a request node: a square, filled if it is stitched.
 pub fn draw_node(scene: &mut Scene, place: Point, is_stitched: bool) {
-    scene.fill(Area::around(place, RADIUS), if is_stitched { style::VERMILLION } else { style::FRAME });
+    scene.fill(
+        Area::around(place, RADIUS),
+        if is_stitched {
+            style::VERMILLION
+        } else {
+            style::FRAME
+        },
+    );
     if !is_stitched {
         scene.fill(Area::around(place, RADIUS - 1.5), style::PAPER);
     }
@@ -161,12 +231,21 @@ fn avoiding(from: Point, to: Point, obstacles: &[Area]) -> Vec<Point> {
     let crossed = |path: &Vec<Point>| {
         obstacles
             .iter()
-            .filter(|area| path.windows(2).any(|piece| area.meets_line(piece[0], piece[1])))
+            .filter(|area| {
+                path.windows(2)
+                    .any(|piece| area.meets_line(piece[0], piece[1]))
+            })
             .count()
     };
-    let paths = BENDS.into_iter().map(|bend| bent(from, to, bend)).map(|path| (crossed(&path), path));
+    let paths = BENDS
+        .into_iter()
+        .map(|bend| bent(from, to, bend))
+        .map(|path| (crossed(&path), path));
     let tried = paths.take_while_inclusive(|(crossed, _)| *crossed > 0);
-    tried.min_by_key(|(crossed, _)| *crossed).map(|(_, path)| path).unwrap_or_default()
+    tried
+        .min_by_key(|(crossed, _)| *crossed)
+        .map(|(_, path)| path)
+        .unwrap_or_default()
 }
 
 /// A parabola between two places; `bend` is the distance of its middle from the straight line.
@@ -174,7 +253,9 @@ fn bent(from: Point, to: Point, bend: f64) -> Vec<Point> {
     let (way, pieces) = (to - from, if bend == 0.0 { 1 } else { PIECES });
     let aside = point(-way.y, way.x) * (4.0 * bend / way.length().max(1e-9));
     let shares = (0..=pieces).map(|piece| f64::from(piece) / f64::from(pieces));
-    shares.map(|share| from + way * share + aside * (share * (1.0 - share))).collect()
+    shares
+        .map(|share| from + way * share + aside * (share * (1.0 - share)))
+        .collect()
 }
 
 #[cfg(test)]

@@ -12,15 +12,32 @@ use crate::scene::Scene;
 fn listed(seed: u64, shown: usize) -> (StudySummary, GraphRecord) {
     let instance = instances::feasible(seed, &Mix::small());
     let candidates = Some(CandidatesSummary::of(&instance, shown));
-    let about = About { nodes: instance.container.len(), ..About::default() };
-    let problem = ProblemSummary { optimum: None, conflict: None, candidates };
-    let summary = StudySummary { about, problem: Some(problem), ..StudySummary::default() };
+    let about = About {
+        nodes: instance.container.len(),
+        ..About::default()
+    };
+    let problem = ProblemSummary {
+        optimum: None,
+        conflict: None,
+        candidates,
+    };
+    let summary = StudySummary {
+        about,
+        problem: Some(problem),
+        ..StudySummary::default()
+    };
     (summary, GraphRecord::of(&instance).expect("it is small"))
 }
 
 /// The candidates of a summary.
 fn of(summary: &mut StudySummary) -> &mut CandidatesSummary {
-    summary.problem.as_mut().unwrap().candidates.as_mut().unwrap()
+    summary
+        .problem
+        .as_mut()
+        .unwrap()
+        .candidates
+        .as_mut()
+        .unwrap()
 }
 
 fn texts(scene: &Scene) -> Vec<&str> {
@@ -35,11 +52,23 @@ fn every_candidate_has_its_verdict_and_a_note_counts_the_rest() {
         let scene = candidates::compose(&summary, &graph).unwrap();
         let texts = texts(&scene);
         let with = |start: &str| texts.iter().filter(|text| text.starts_with(start)).count();
-        let valid = told.shown.iter().filter(|candidate| candidate.is_valid()).count();
-        assert_eq!((with("valid, "), with("invalid, ")), (valid, told.shown.len() - valid), "seed {seed}");
+        let valid = told
+            .shown
+            .iter()
+            .filter(|candidate| candidate.is_valid())
+            .count();
+        assert_eq!(
+            (with("valid, "), with("invalid, ")),
+            (valid, told.shown.len() - valid),
+            "seed {seed}"
+        );
         let left_out = told.judged - told.shown.len() as u64;
         let note = format!("; {} left out.", crate::wording::count(left_out));
-        assert_eq!(texts.iter().any(|text| text.ends_with(&note)), left_out > 0, "seed {seed}: {texts:?}");
+        assert_eq!(
+            texts.iter().any(|text| text.ends_with(&note)),
+            left_out > 0,
+            "seed {seed}: {texts:?}"
+        );
     }
 }
 
@@ -50,14 +79,29 @@ fn the_title_of_candidates_counts_the_valid_ones() {
     let title = |summary: &StudySummary| candidates::compose(summary, &graph).unwrap().title;
     assert!(told.valid > 1 && told.valid < told.all, "{told:?}");
     let all = crate::wording::count(told.all);
-    let counted = format!("{} of {all} candidates are valid", crate::wording::count(told.valid));
+    let counted = format!(
+        "{} of {all} candidates are valid",
+        crate::wording::count(told.valid)
+    );
     assert!(title(&summary).starts_with(&counted), "{}", title(&summary));
     let worth = told.shown[0].welfare;
-    assert!(title(&summary).ends_with(&format!("the best is worth {worth} credits")), "{}", title(&summary));
+    assert!(
+        title(&summary).ends_with(&format!("the best is worth {worth} credits")),
+        "{}",
+        title(&summary)
+    );
     let candidates = of(&mut summary);
-    let broken = candidates.shown.iter().find(|one| !one.is_valid()).unwrap().clone();
+    let broken = candidates
+        .shown
+        .iter()
+        .find(|one| !one.is_valid())
+        .unwrap()
+        .clone();
     (candidates.valid, candidates.passing, candidates.shown) = (0, 0, vec![broken.clone()]);
-    assert_eq!(title(&summary), format!("None of {all} candidates is valid"));
+    assert_eq!(
+        title(&summary),
+        format!("None of {all} candidates is valid")
+    );
     let layers = candidates::layers(&summary, &graph).unwrap().title;
     assert!(
         layers.starts_with("No candidate is valid; the one with the highest welfare violates "),
@@ -65,7 +109,8 @@ fn the_title_of_candidates_counts_the_valid_ones() {
     );
     of(&mut summary).shown.clear();
     assert!(
-        candidates::compose(&summary, &graph).is_none() && candidates::layers(&summary, &graph).is_none()
+        candidates::compose(&summary, &graph).is_none()
+            && candidates::layers(&summary, &graph).is_none()
     );
 }
 
@@ -75,7 +120,11 @@ fn no_text_of_candidates_overlaps_another_on_small_graphs() {
         let (summary, graph) = listed(seed, 12);
         let scene = candidates::compose(&summary, &graph).unwrap();
         assert_eq!(clash(&scene), None, "seed {seed}");
-        assert_eq!(clash(&candidates::layers(&summary, &graph).unwrap()), None, "seed {seed}");
+        assert_eq!(
+            clash(&candidates::layers(&summary, &graph).unwrap()),
+            None,
+            "seed {seed}"
+        );
     }
 }
 

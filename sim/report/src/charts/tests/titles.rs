@@ -24,13 +24,27 @@ fn the_title_on_stability_counts_reassignments() {
     let title = |flips: &[u64]| title(Chart::Stability, &changed(flips));
     let last = crate::wording::time(*changed(&[1]).course.unwrap().time_ms.last().unwrap());
     assert_eq!(title(&[0]), "The request node was never reassigned");
-    assert_eq!(title(&[0, 0]), "No request node was reassigned after the first full placement");
-    assert_eq!(title(&[1]), format!("The request node was reassigned once, at {last}"));
-    assert_eq!(title(&[2]), format!("The request node was reassigned 2 times, the last at {last}"));
+    assert_eq!(
+        title(&[0, 0]),
+        "No request node was reassigned after the first full placement"
+    );
+    assert_eq!(
+        title(&[1]),
+        format!("The request node was reassigned once, at {last}")
+    );
+    assert_eq!(
+        title(&[2]),
+        format!("The request node was reassigned 2 times, the last at {last}")
+    );
     for flips in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
-        let (title, last) =
-            (title(flips), crate::wording::time(*changed(flips).course.unwrap().time_ms.last().unwrap()));
-        let (who, times) = (flips.iter().filter(|flips| **flips > 0).count(), flips.iter().sum::<u64>());
+        let (title, last) = (
+            title(flips),
+            crate::wording::time(*changed(flips).course.unwrap().time_ms.last().unwrap()),
+        );
+        let (who, times) = (
+            flips.iter().filter(|flips| **flips > 0).count(),
+            flips.iter().sum::<u64>(),
+        );
         let who = match who {
             2 if flips.len() == 2 => "Both request nodes".to_owned(),
             all if all == flips.len() => format!("All {all} request nodes"),
@@ -48,13 +62,17 @@ fn an_axis_of_welfare_that_does_not_start_at_0_says_so() {
     let mut recording = example::recording(6, example::path(6), 3);
     let cut = |recording: &Recording| {
         let scene = Chart::Convergence.compose(recording).unwrap();
-        scene
-            .texts()
-            .find_map(|text| text.text.split_once("credits (axis from ").map(|(_, from)| from.to_owned()))
+        scene.texts().find_map(|text| {
+            text.text
+                .split_once("credits (axis from ")
+                .map(|(_, from)| from.to_owned())
+        })
     };
     let course = recording.course.as_mut().unwrap();
     let samples = course.welfare.len();
-    course.welfare = (0..samples).map(|sample| if sample == 0 { 12.5 } else { 13.5 }).collect();
+    course.welfare = (0..samples)
+        .map(|sample| if sample == 0 { 12.5 } else { 13.5 })
+        .collect();
     assert_eq!(cut(&recording).as_deref(), Some("12.5)"));
     recording.course.as_mut().unwrap().welfare[0] = 1.0;
     assert_eq!(cut(&recording), None);
@@ -71,5 +89,8 @@ fn without_a_full_placement_the_title_claims_no_reassignment() {
     for request in &mut recording.course.as_mut().unwrap().requests {
         request.holder.fill(None);
     }
-    assert_eq!(title(Chart::Stability, &recording), "No request node ever had a holder");
+    assert_eq!(
+        title(Chart::Stability, &recording),
+        "No request node ever had a holder"
+    );
 }

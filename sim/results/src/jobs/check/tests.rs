@@ -18,14 +18,26 @@ fn plan() -> Plan {
         container.undirected(node, nodes[(position + 1) % 3]);
     }
     let workload = Workload {
-        resources: vec![Resource { name: "gpu".into(), in_units: true }],
+        resources: vec![Resource {
+            name: "gpu".into(),
+            in_units: true,
+        }],
         kinds: vec![Kind::single("job", [600_000])],
         arrivals: Some(Distribution::Constant(SECOND)),
         lifetime: Some(Distribution::Constant(10 * SECOND)),
-        until: Until { jobs: Some(20), ..Until::default() },
+        until: Until {
+            jobs: Some(20),
+            ..Until::default()
+        },
         ..Workload::default()
     };
-    let mut plan = Plan::new("gpus", Instance { container: container.build(), ..Instance::default() });
+    let mut plan = Plan::new(
+        "gpus",
+        Instance {
+            container: container.build(),
+            ..Instance::default()
+        },
+    );
     plan.work = workload.into();
     plan.run.until.time = Nanos::MAX;
     plan
@@ -33,10 +45,13 @@ fn plan() -> Plan {
 
 /// The properties that a changed outcome does not keep.
 fn broken(plan: &Plan, change: impl Fn(&mut JobsOutcome)) -> Vec<String> {
-    let mut outcome =
-        central::run(plan, 1, &Control::default()).expect("the faults are possible").into_jobs();
+    let mut outcome = central::run(plan, 1, &Control::default())
+        .expect("the faults are possible")
+        .into_jobs();
     change(&mut outcome);
-    let found = properties(plan, 1, &outcome, Nanos::MAX).into_iter().filter(|property| !property.ok);
+    let found = properties(plan, 1, &outcome, Nanos::MAX)
+        .into_iter()
+        .filter(|property| !property.ok);
     found.map(|property| property.name).collect()
 }
 
@@ -49,7 +64,11 @@ fn a_correct_run_keeps_all_properties() {
 fn two_jobs_on_one_unit_are_noticed_even_if_the_node_has_enough_in_all() {
     let crowd = |outcome: &mut JobsOutcome| {
         let first = outcome.jobs[0].places.clone();
-        let second = outcome.jobs.iter_mut().skip(1).find(|job| job.state == JobState::Finished);
+        let second = outcome
+            .jobs
+            .iter_mut()
+            .skip(1)
+            .find(|job| job.state == JobState::Finished);
         second.expect("a second job runs").places = first;
     };
     assert_eq!(broken(&plan(), crowd), ["not_oversubscribed"]);
@@ -73,21 +92,39 @@ fn room_that_is_not_given_back_is_noticed() {
 
 #[test]
 fn a_job_may_leave_its_nodes_only_if_one_of_them_fails() {
-    let first =
-        central::run(&plan(), 1, &Control::default()).expect("nothing fails").into_jobs().jobs.remove(0);
+    let first = central::run(&plan(), 1, &Control::default())
+        .expect("nothing fails")
+        .into_jobs()
+        .jobs
+        .remove(0);
     let moved = |outcome: &mut JobsOutcome| {
         let places = first.places.clone();
-        let stay = Stay { job: 0, started: 0, ended: 5 * SECOND, turns: 0..1, places, ..Stay::default() };
+        let stay = Stay {
+            job: 0,
+            started: 0,
+            ended: 5 * SECOND,
+            turns: 0..1,
+            places,
+            ..Stay::default()
+        };
         outcome.interrupted.push(stay);
     };
     assert!(broken(&plan(), moved).contains(&"stays_put".to_owned()));
     let with_crash = |node| {
         let mut plan = plan();
-        plan.faults.events.push(FaultEvent { at: 4 * SECOND, fault: Fault::Crash(node), lasts: None });
+        plan.faults.events.push(FaultEvent {
+            at: 4 * SECOND,
+            fault: Fault::Crash(node),
+            lasts: None,
+        });
         plan
     };
     let place = first.places[0].node;
-    let other = plan().instance.container.nodes().find(|node| ![place, first.job.entry].contains(node));
+    let other = plan()
+        .instance
+        .container
+        .nodes()
+        .find(|node| ![place, first.job.entry].contains(node));
     let is_noticed = |node| broken(&with_crash(node), moved).contains(&"stays_put".to_owned());
     assert!(is_noticed(other.expect("there are three")) && !is_noticed(place));
 }

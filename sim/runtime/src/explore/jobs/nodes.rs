@@ -57,7 +57,13 @@ impl Nodes {
 
     /// A node before it starts.
     pub fn fresh(&mut self, id: ContainerId, incarnation: u16) -> NodeRef {
-        let new = || share(&mut self.nodes, Box::new(self.net.node(id, incarnation)), self.remembers);
+        let new = || {
+            share(
+                &mut self.nodes,
+                Box::new(self.net.node(id, incarnation)),
+                self.remembers,
+            )
+        };
         Rc::clone(self.fresh.entry((id, incarnation)).or_insert_with(new))
     }
 
@@ -79,24 +85,48 @@ impl Nodes {
             _ => (node.id, now, None, None),
         };
         self.steps.entry(cause).or_insert_with(|| {
-            let input = input.with(|message| Some(message.value.clone())).expect("every message is kept");
+            let input = input
+                .with(|message| Some(message.value.clone()))
+                .expect("every message is kept");
             let mut node = node.value.clone();
-            let mut outbox = Outbox { sent: SmallVec::new(), timers: SmallVec::new(), events: Vec::new() };
+            let mut outbox = Outbox {
+                sent: SmallVec::new(),
+                timers: SmallVec::new(),
+                events: Vec::new(),
+            };
             self.net.step(&mut node, input, now, &mut outbox);
             node.renumber();
-            let Outbox { sent, timers, events } = outbox;
+            let Outbox {
+                sent,
+                timers,
+                events,
+            } = outbox;
             let stored = |(to, message)| {
                 let hash = self.remembers.then(|| hash_of(&message));
-                (to, self.messages.share(hash, message, |_| hash.unwrap_or(0)))
+                (
+                    to,
+                    self.messages.share(hash, message, |_| hash.unwrap_or(0)),
+                )
             };
             let sent = sent.into_iter().map(stored).collect();
-            (share(&mut self.nodes, node, self.remembers), Outbox { sent, timers, events })
+            (
+                share(&mut self.nodes, node, self.remembers),
+                Outbox {
+                    sent,
+                    timers,
+                    events,
+                },
+            )
         })
     }
 }
 
 /// The hash of a node leaves out the numbers of hellos. But neighbours must agree on them, so nodes are shared only if these are equal, too.
-fn share(nodes: &mut Store<(u64, u64), Box<Node>, u64>, node: Box<Node>, remembers: bool) -> NodeRef {
+fn share(
+    nodes: &mut Store<(u64, u64), Box<Node>, u64>,
+    node: Box<Node>,
+    remembers: bool,
+) -> NodeRef {
     let key = remembers.then(|| (hash_of(&node), node.hello_numbers()));
     nodes.share(key, node, |_| key.map_or(0, |(hash, _)| hash))
 }

@@ -65,14 +65,30 @@ pub struct Promises<'a> {
 /// Leaves out what follows from the states of the nodes.
 impl Hash for Promises<'_> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.fates, &self.stages, &self.preempted, self.settles_until).hash(state);
-        self.nodes.iter().for_each(|(_, is_down)| is_down.hash(state));
+        (
+            &self.fates,
+            &self.stages,
+            &self.preempted,
+            self.settles_until,
+        )
+            .hash(state);
+        self.nodes
+            .iter()
+            .for_each(|(_, is_down)| is_down.hash(state));
     }
 }
 
 impl<'a> Promises<'a> {
-    pub fn new(workload: &'a Workload, container: &'a Container, jobs: &'a [Job], lease: Nanos) -> Self {
-        let (fates, nodes) = (smallvec![Fate::Waits; jobs.len()], smallvec![(0, false); container.len()]);
+    pub fn new(
+        workload: &'a Workload,
+        container: &'a Container,
+        jobs: &'a [Job],
+        lease: Nanos,
+    ) -> Self {
+        let (fates, nodes) = (
+            smallvec![Fate::Waits; jobs.len()],
+            smallvec![(0, false); container.len()],
+        );
         let (stages, (held, preempted, keepers, settles_until)) =
             (smallvec![Stage::New; jobs.len()], Default::default());
         Self {
@@ -92,10 +108,17 @@ impl<'a> Promises<'a> {
 
     /// Enters a job that runs from the start. The neighbours of its node know it, so it must not be lost.
     pub fn begin_with(&mut self, job: u32, place: &Place) {
-        self.held.insert((job, place.node), std::iter::once((0, place.held.clone())).collect());
+        self.held.insert(
+            (job, place.node),
+            std::iter::once((0, place.held.clone())).collect(),
+        );
         self.fates[job as usize] = Fate::Runs;
         let is_alone = self.container.neighbours(place.node).is_empty();
-        self.stages[job as usize] = if is_alone { Stage::MayBeLost } else { Stage::HandedOver };
+        self.stages[job as usize] = if is_alone {
+            Stage::MayBeLost
+        } else {
+            Stage::HandedOver
+        };
     }
 
     pub fn is_down(&self, id: ContainerId) -> bool {
@@ -104,7 +127,11 @@ impl<'a> Promises<'a> {
 
     /// Enters a crash. Returns the incarnation that ends.
     pub fn crash(&mut self, id: ContainerId, now: Nanos) -> u16 {
-        if self.held.keys().any(|(job, node)| *node == id && self.kind(*job).demands.len() > 1) {
+        if self
+            .held
+            .keys()
+            .any(|(job, node)| *node == id && self.kind(*job).demands.len() > 1)
+        {
             self.settles_until = self.settles_until.max(Some(now + 2 * self.lease));
         }
         self.held.retain(|(_, node), _| *node != id);
@@ -132,7 +159,10 @@ impl<'a> Promises<'a> {
     /// Allows no second copies from now on. Says so if one is left.
     pub fn end_settling(&mut self) -> Option<String> {
         self.settles_until = None;
-        let twice = self.held.keys().find_map(|(job, node)| self.twice(*node, *job))?;
+        let twice = self
+            .held
+            .keys()
+            .find_map(|(job, node)| self.twice(*node, *job))?;
         Some(format!("{twice}, long after the last fault"))
     }
 
@@ -152,16 +182,17 @@ impl<'a> Promises<'a> {
             JobEvent::Started(places) => {
                 self.fates[job as usize] = Fate::Runs;
                 // The holder may not know yet that a node has crashed.
-                if !places
-                    .iter()
-                    .zip(0..)
-                    .all(|(place, task)| self.has_crashed(place.node) || self.holds(place.node, job, task))
-                {
-                    return Some(format!("job {job} starts although not all of its tasks have room"));
+                if !places.iter().zip(0..).all(|(place, task)| {
+                    self.has_crashed(place.node) || self.holds(place.node, job, task)
+                }) {
+                    return Some(format!(
+                        "job {job} starts although not all of its tasks have room"
+                    ));
                 }
             }
             JobEvent::Finished | JobEvent::Refused => {
-                (self.fates[job as usize], self.stages[job as usize]) = (Fate::IsOver, Stage::MayBeLost)
+                (self.fates[job as usize], self.stages[job as usize]) =
+                    (Fate::IsOver, Stage::MayBeLost)
             }
             // An entry does not look after a job that runs from the start.
             JobEvent::Arrived if self.stages[job as usize] != Stage::New => {}
@@ -201,7 +232,9 @@ impl<'a> Promises<'a> {
                 }
                 Fate::Runs if held == 0 => format!("job {job} counts as running, but has no room"),
                 Fate::Waits if crashes == 1 && self.is_lost(job) => format!("job {job} is lost"),
-                Fate::Waits if crashes == 0 && !self.may_wait(job) => format!("job {job} waits for ever"),
+                Fate::Waits if crashes == 0 && !self.may_wait(job) => {
+                    format!("job {job} waits for ever")
+                }
                 _ => return None,
             })
         })
@@ -224,8 +257,15 @@ impl<'a> Promises<'a> {
     /// Whether a job may wait for ever: the workload lets jobs wait or it was preempted, and it is not plain that the node where it
     /// waits or a neighbour of that would take it.
     fn may_wait(&self, job: u32) -> bool {
-        let keeper = self.keepers.iter().find(|(other, _)| *other == job).map(|(_, node)| *node);
-        let (kind, keeper) = (self.kind(job), keeper.unwrap_or(self.jobs[job as usize].entry));
+        let keeper = self
+            .keepers
+            .iter()
+            .find(|(other, _)| *other == job)
+            .map(|(_, node)| *node);
+        let (kind, keeper) = (
+            self.kind(job),
+            keeper.unwrap_or(self.jobs[job as usize].entry),
+        );
         let needs_units =
             |(number, resource): (usize, &Resource)| resource.in_units && kind.total(number) > 0;
         let is_plain = kind.conditions.is_empty()
@@ -236,9 +276,14 @@ impl<'a> Promises<'a> {
         let tasks = || 0..kind.demands.len() as u16;
         let has_room = |node: &ContainerId| {
             let mut with_job = self.clone();
-            with_job.held.insert((job, *node), tasks().map(|task| (task, Held::new())).collect());
-            tasks().all(|task| kind.request.fits_task(self.container, *node, RequestId(task.into())))
-                && with_job.too_much(*node).is_none()
+            with_job.held.insert(
+                (job, *node),
+                tasks().map(|task| (task, Held::new())).collect(),
+            );
+            tasks().all(|task| {
+                kind.request
+                    .fits_task(self.container, *node, RequestId(task.into()))
+            }) && with_job.too_much(*node).is_none()
         };
         let mut near = self.container.neighbours(keeper).iter().chain([&keeper]);
         (self.workload.when_full != WhenFull::Refuse || self.preempted.contains(&job))
@@ -251,16 +296,24 @@ impl<'a> Promises<'a> {
 
     /// The nodes that gave room to a job, and to which of its tasks.
     fn hosts(&self, job: u32) -> impl Iterator<Item = (ContainerId, &Tasks)> {
-        self.held.iter().filter(move |((other, _), _)| *other == job).map(|((_, node), tasks)| (*node, tasks))
+        self.held
+            .iter()
+            .filter(move |((other, _), _)| *other == job)
+            .map(|((_, node), tasks)| (*node, tasks))
     }
 
     fn holds(&self, node: ContainerId, job: u32, task: u16) -> bool {
-        self.held.get(&(job, node)).is_some_and(|tasks| tasks.iter().any(|(held, _)| *held == task))
+        self.held
+            .get(&(job, node))
+            .is_some_and(|tasks| tasks.iter().any(|(held, _)| *held == task))
     }
 
     /// How many tasks of a job have room on the nodes that count.
     fn tasks_held(&self, job: u32, counts: impl Fn(ContainerId) -> bool) -> usize {
-        self.hosts(job).filter(|(node, _)| counts(*node)).map(|(_, tasks)| tasks.len()).sum()
+        self.hosts(job)
+            .filter(|(node, _)| counts(*node))
+            .map(|(_, tasks)| tasks.len())
+            .sum()
     }
 
     /// Which nodes can reach each other. A crash may split the network for ever, and then each side runs the job.
@@ -281,22 +334,34 @@ impl<'a> Promises<'a> {
 
     /// Says so if a node gives more than it has.
     fn too_much(&self, id: ContainerId) -> Option<String> {
-        self.workload.resources.iter().enumerate().find_map(|(number, resource)| {
-            let (mut taken, mut units) = (0, BTreeMap::<u16, u64>::new());
-            for ((job, _), tasks) in self.held.iter().filter(|((_, node), _)| *node == id) {
-                for (task, held) in tasks {
-                    let amount = self.kind(*job).demands[usize::from(*task)][number];
-                    taken += amount;
-                    for (_, unit) in held.iter().filter(|(resource, _)| usize::from(*resource) == number) {
-                        *units.entry(*unit).or_default() += amount.min(WHOLE);
+        self.workload
+            .resources
+            .iter()
+            .enumerate()
+            .find_map(|(number, resource)| {
+                let (mut taken, mut units) = (0, BTreeMap::<u16, u64>::new());
+                for ((job, _), tasks) in self.held.iter().filter(|((_, node), _)| *node == id) {
+                    for (task, held) in tasks {
+                        let amount = self.kind(*job).demands[usize::from(*task)][number];
+                        taken += amount;
+                        for (_, unit) in held
+                            .iter()
+                            .filter(|(resource, _)| usize::from(*resource) == number)
+                        {
+                            *units.entry(*unit).or_default() += amount.min(WHOLE);
+                        }
                     }
                 }
-            }
-            let has = self.workload.amount(number, self.container, id);
-            let is_too_much = taken > has || units.values().any(|taken| *taken > WHOLE);
-            is_too_much
-                .then(|| format!("{} gives more {} than it has", self.container.name(id), resource.name))
-        })
+                let has = self.workload.amount(number, self.container, id);
+                let is_too_much = taken > has || units.values().any(|taken| *taken > WHOLE);
+                is_too_much.then(|| {
+                    format!(
+                        "{} gives more {} than it has",
+                        self.container.name(id),
+                        resource.name
+                    )
+                })
+            })
     }
 
     /// Says so if a task has room on this node and on another one, unless that is allowed now.
@@ -308,6 +373,8 @@ impl<'a> Promises<'a> {
             is_twice && (self.kind(job).at_most_once || self.settles_until.is_none() && can_reach())
         })?;
         let [name, other] = [id, other].map(|node| self.container.name(node));
-        Some(format!("job {job} has room for the same task on {name} and on {other}"))
+        Some(format!(
+            "job {job} has room for the same task on {name} and on {other}"
+        ))
     }
 }

@@ -104,7 +104,9 @@ impl Pool<'_> {
     #[inline(always)]
     pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Bursts {
         let spent = match &self.bursts[id as usize] {
-            Some(known) if known.spent.losses <= faults.losses && known.spent.crashes <= faults.crashes => {
+            Some(known)
+                if known.spent.losses <= faults.losses && known.spent.crashes <= faults.crashes =>
+            {
                 return known.clone();
             }
             Some(known) => known.spent.least(faults),
@@ -121,29 +123,52 @@ impl Pool<'_> {
 
     fn find_bursts(&mut self, from: LocalId, spent: FaultCount, keeps_all: bool) -> Bursts {
         if self.failure(from).is_some() {
-            return Bursts { bursts: Rc::default(), rests: 0..0, spent };
+            return Bursts {
+                bursts: Rc::default(),
+                rests: 0..0,
+                spent,
+            };
         }
         let (budget, first_rest) = (self.agents.rules.budget(), self.rests.len() as u32);
         let mut walk = self.walk.take().unwrap_or_default();
         walk.keeps_all = keeps_all;
         self.walk_from(from, &mut walk);
         // Timers can keep a node busy for ever without a message. As bursts, they make a cycle in the graph.
-        for ((from, to), action) in
-            on_cycles(std::mem::take(&mut walk.ticks), |tick| tick.0).into_iter().flatten()
+        for ((from, to), action) in on_cycles(std::mem::take(&mut walk.ticks), |tick| tick.0)
+            .into_iter()
+            .flatten()
         {
-            walk.ends.push((walk.states[from as usize].0, action, walk.states[to as usize].1.clone()));
+            walk.ends.push((
+                walk.states[from as usize].0,
+                action,
+                walk.states[to as usize].1.clone(),
+            ));
         }
         for (silent, action, after) in walk.ends.drain(..) {
-            let last = Move { action, after: self.store(after) };
-            self.add_with_losses(&mut walk.bursts, (silent, last), budget.losses - spent.losses);
+            let last = Move {
+                action,
+                after: self.store(after),
+            };
+            self.add_with_losses(
+                &mut walk.bursts,
+                (silent, last),
+                budget.losses - spent.losses,
+            );
         }
         // A node crashes before any event that would send nothing, because the crash would erase its effect.
         if budget.crashes > spent.crashes {
-            walk.bursts.extend(self.step(from, StepKind::Crash).map(|crash| (Silent::default(), crash)));
+            walk.bursts.extend(
+                self.step(from, StepKind::Crash)
+                    .map(|crash| (Silent::default(), crash)),
+            );
         }
         let bursts = walk.bursts.drain(..).collect();
         self.walk = Some(walk).filter(|walk| walk.states.len() <= REUSED_MAX);
-        Bursts { bursts, rests: first_rest..self.rests.len() as u32, spent }
+        Bursts {
+            bursts,
+            rests: first_rest..self.rests.len() as u32,
+            spent,
+        }
     }
 
     /// Goes through all states that a node can reach silently. It goes breadth first, so that the shortest way to each end comes first.
@@ -153,10 +178,12 @@ impl Pool<'_> {
         walk.states.clear();
         walk.positions.clear();
         walk.end_keys.clear();
-        walk.states.push((Silent::default(), self.draft_of(from, None)));
+        walk.states
+            .push((Silent::default(), self.draft_of(from, None)));
         for position in 0.. {
             self.is_too_large |= walk.positions.len() > MOST_SILENT;
-            let Some((silent, state)) = walk.states.get(position).filter(|_| !self.is_too_large) else {
+            let Some((silent, state)) = walk.states.get(position).filter(|_| !self.is_too_large)
+            else {
                 break;
             };
             let node @ Bare { local, .. } = &self.bare[state.bare as usize];
@@ -177,11 +204,13 @@ impl Pool<'_> {
         let (first, count) = (self.inboxes.len(), walk.arrivals.len());
         // If the inbox is written twice, then each message is followed by all the others.
         for _ in 0..2 {
-            self.inboxes.extend(walk.arrivals.iter().map(|(_, message)| *message));
+            self.inboxes
+                .extend(walk.arrivals.iter().map(|(_, message)| *message));
         }
         // Start to load the nodes that the events lead to.
         let node = &self.bare[bare];
-        let events = (0..node.arrivals.start).chain(walk.arrivals.iter().map(|(event, _)| *event as usize));
+        let events =
+            (0..node.arrivals.start).chain(walk.arrivals.iter().map(|(event, _)| *event as usize));
         for known in events.filter_map(|event| node.moves[event].as_ref()) {
             prefetch_bytes(&self.bare[known.after as usize], 1);
         }
@@ -192,7 +221,12 @@ impl Pool<'_> {
             let (event, message) = walk.arrivals[taken];
             let inbox = self.bare[bare].awaited(&walk.arrivals);
             if self.agents.in_flight[message].may_arrive(inbox, self.agents.rules.order) {
-                self.try_event(from, event as usize, first + taken + 1..first + taken + count, walk);
+                self.try_event(
+                    from,
+                    event as usize,
+                    first + taken + 1..first + taken + count,
+                    walk,
+                );
             }
         }
         for suspicion in self.bare[bare].arrivals.end..self.bare[bare].moves.len() {
@@ -205,7 +239,11 @@ impl Pool<'_> {
     fn try_event(&mut self, from: usize, event: usize, inbox: Range<usize>, walk: &mut Walk) {
         let (silent, Draft { bare, .. }) = walk.states[from];
         let known = self.bare[bare as usize].moves[event];
-        let BareMove { action, after, kind } = known.unwrap_or_else(|| self.react(bare, event));
+        let BareMove {
+            action,
+            after,
+            kind,
+        } = known.unwrap_or_else(|| self.react(bare, event));
         let after = self.draft(after, inbox);
         if let MoveKind::Sent(output) = kind {
             // More than half of all bursts end like a shorter one.
@@ -217,7 +255,13 @@ impl Pool<'_> {
         }
         let to = *walk.positions.entry(after.key).or_insert_with(|| {
             self.bare[after.bare as usize].prefetch();
-            walk.states.push((Silent { length: silent.length + 1, last: self.trails.len() as u32 }, after));
+            walk.states.push((
+                Silent {
+                    length: silent.length + 1,
+                    last: self.trails.len() as u32,
+                },
+                after,
+            ));
             self.trails.push((action, silent.last));
             walk.states.len() as u32 - 1
         });
@@ -231,12 +275,19 @@ impl Pool<'_> {
     fn react(&mut self, bare: BareId, event: usize) -> BareMove {
         let node = &self.bare[bare as usize];
         let Event { kind, awaited, .. } = &node.events[event];
-        let mut local = Local { inbox: Vec::from_iter(awaited.clone()), ..node.local.clone() };
-        let (action, after) = (self.act(&mut local, *kind).expect("the event is pending"), self.bare(local));
+        let mut local = Local {
+            inbox: Vec::from_iter(awaited.clone()),
+            ..node.local.clone()
+        };
+        let (action, after) = (
+            self.act(&mut local, *kind).expect("the event is pending"),
+            self.bare(local),
+        );
         let done = &self.actions[action as usize];
         // A failure ends a burst, so that the search comes to the nearest one first.
-        let ends_burst =
-            !self.agents.pruned || !done.sent.is_empty() || self.bare[after as usize].failure.is_some();
+        let ends_burst = !self.agents.pruned
+            || !done.sent.is_empty()
+            || self.bare[after as usize].failure.is_some();
         let kind = match done.steps[0].kind {
             _ if ends_burst => {
                 MoveKind::Sent(self.outputs.insert_full((done.faults, done.sent.clone())).0 as u32)
@@ -244,7 +295,11 @@ impl Pool<'_> {
             StepKind::Timer(_) => MoveKind::Tick,
             _ => MoveKind::Silent,
         };
-        *self.bare[bare as usize].moves[event].insert(BareMove { action, after, kind })
+        *self.bare[bare as usize].moves[event].insert(BareMove {
+            action,
+            after,
+            kind,
+        })
     }
 
     /// Adds a burst, and the same with every choice of losses that a run can still afford. A message that will be lost is lost when it is
@@ -280,8 +335,12 @@ impl Pool<'_> {
                 action
             });
             // The action may send an equal message, too.
-            lost.sent.remove(lost.sent.iter().position(|(_, other)| *other == message)?);
-            Some((timeout, [lost, unacknowledged].map(|action| self.actions.insert_full(action).0 as u32)))
+            lost.sent
+                .remove(lost.sent.iter().position(|(_, other)| *other == message)?);
+            Some((
+                timeout,
+                [lost, unacknowledged].map(|action| self.actions.insert_full(action).0 as u32),
+            ))
         })
     }
 }

@@ -11,8 +11,14 @@ const KEYWORDS: [&str; 6] = ["strict", "graph", "digraph", "subgraph", "node", "
 
 /// What is written in quotes, and what it stands for. A backslash at the end of a line joins it to the next. Other backslashes stay, as
 /// their meaning depends on the attribute.
-const ESCAPES: [(&str, &str); 6] =
-    [("\\\"", "\""), ("\\\r\n", ""), ("\\\r", ""), ("\\\n", ""), ("\\\\", "\\\\"), ("\\", "\\")];
+const ESCAPES: [(&str, &str); 6] = [
+    ("\\\"", "\""),
+    ("\\\r\n", ""),
+    ("\\\r", ""),
+    ("\\\n", ""),
+    ("\\\\", "\\\\"),
+    ("\\", "\\"),
+];
 
 /// One word or sign.
 #[derive(PartialEq)]
@@ -35,7 +41,11 @@ pub(super) struct Tokens<'t> {
 
 impl<'t> Tokens<'t> {
     pub fn new(text: &'t str) -> Result<Self, Mistake> {
-        let mut tokens = Self { scanner: Scanner { text, at: 0 }, next: Token::End, at: 0 };
+        let mut tokens = Self {
+            scanner: Scanner { text, at: 0 },
+            next: Token::End,
+            at: 0,
+        };
         tokens.advance().map(|()| tokens)
     }
 
@@ -46,22 +56,29 @@ impl<'t> Tokens<'t> {
 
     /// Takes the next token if it is this symbol.
     pub fn take(&mut self, symbol: &str) -> Result<bool, Mistake> {
-        if self.is(&[symbol]) { self.advance().map(|()| true) } else { Ok(false) }
+        if self.is(&[symbol]) {
+            self.advance().map(|()| true)
+        } else {
+            Ok(false)
+        }
     }
 
     /// Takes the next token if it is a name or a value.
     pub fn take_id(&mut self) -> Result<Option<Cow<'t, str>>, Mistake> {
-        let Token::Id(text) = &mut self.next else { return Ok(None) };
+        let Token::Id(text) = &mut self.next else {
+            return Ok(None);
+        };
         let text = std::mem::take(text);
         self.advance().map(|()| Some(text))
     }
 
     /// Takes the next token, which has to be a name or a value.
     pub fn id(&mut self, expected: &str) -> Result<Cow<'t, str>, Mistake> {
-        self.take_id()?.ok_or_else(|| match self.unexpected(expected) {
-            mistake if self.is(&KEYWORDS) => mistake.with_hint("in quotes it is a name"),
-            mistake => mistake,
-        })
+        self.take_id()?
+            .ok_or_else(|| match self.unexpected(expected) {
+                mistake if self.is(&KEYWORDS) => mistake.with_hint("in quotes it is a name"),
+                mistake => mistake,
+            })
     }
 
     /// The next token, for a message.
@@ -85,14 +102,20 @@ impl<'t> Tokens<'t> {
         let rest = self.scanner.rest();
         self.next = match rest.chars().next() {
             None => Token::End,
-            Some('{' | '}' | '[' | ']' | '=' | ';' | ',' | ':') => Token::Symbol(self.scanner.advance(1)),
-            Some('-') if rest[1..].starts_with(['>', '-']) => Token::Symbol(self.scanner.advance(2)),
+            Some('{' | '}' | '[' | ']' | '=' | ';' | ',' | ':') => {
+                Token::Symbol(self.scanner.advance(1))
+            }
+            Some('-') if rest[1..].starts_with(['>', '-']) => {
+                Token::Symbol(self.scanner.advance(2))
+            }
             Some('-' | '.' | '0'..='9') => Token::Id(self.numeral()?.into()),
             Some('"') => Token::Id(self.strings()?),
             Some('<') => Token::Id(self.html()?.into()),
             Some(first) if is_of_word(first) => {
                 let word = self.scanner.take_while(is_of_word);
-                let keyword = KEYWORDS.into_iter().find(|keyword| keyword.eq_ignore_ascii_case(word));
+                let keyword = KEYWORDS
+                    .into_iter()
+                    .find(|keyword| keyword.eq_ignore_ascii_case(word));
                 keyword.map_or(Token::Id(word.into()), Token::Symbol)
             }
             Some(other) => {
@@ -107,14 +130,18 @@ impl<'t> Tokens<'t> {
     /// `-`, digits and at most one point.
     fn numeral(&mut self) -> Result<&'t str, Mistake> {
         self.scanner.take("-");
-        let digits = self.scanner.take_while(|character| matches!(character, '0'..='9' | '.'));
+        let digits = self
+            .scanner
+            .take_while(|character| matches!(character, '0'..='9' | '.'));
         let is_numeral = !matches!(digits, "" | ".") && digits.matches('.').count() <= 1;
         if is_numeral && !self.scanner.rest().starts_with(is_of_word) {
             return Ok(&self.scanner.text[self.at..self.scanner.at]);
         }
         self.scanner.at = self.at;
-        let found =
-            quoted(self.scanner.peek_while(|character| is_of_word(character) || "-.".contains(character)));
+        let found = quoted(
+            self.scanner
+                .peek_while(|character| is_of_word(character) || "-.".contains(character)),
+        );
         let message = format!("found {found}, which is not a number");
         Err(Mistake::new(self.at, message).with_hint("write such a name in double quotes"))
     }
@@ -125,15 +152,23 @@ impl<'t> Tokens<'t> {
         loop {
             let open = self.scanner.at;
             if !self.scanner.take("\"") {
-                return Err(Mistake::new(open, "another text in quotes is expected after `+`"));
+                return Err(Mistake::new(
+                    open,
+                    "another text in quotes is expected after `+`",
+                ));
             }
             while !self.scanner.take("\"") {
-                text += match ESCAPES.into_iter().find(|(written, _)| self.scanner.take(written)) {
+                text += match ESCAPES
+                    .into_iter()
+                    .find(|(written, _)| self.scanner.take(written))
+                {
                     Some((_, meant)) => meant,
                     None if self.scanner.rest().is_empty() => {
                         return Err(Mistake::new(open, NO_CLOSING_QUOTE));
                     }
-                    None => self.scanner.take_while(|character| !matches!(character, '"' | '\\')),
+                    None => self
+                        .scanner
+                        .take_while(|character| !matches!(character, '"' | '\\')),
                 };
             }
             self.skip_space()?;
@@ -151,8 +186,9 @@ impl<'t> Tokens<'t> {
             depth += i32::from(character == '<') - i32::from(character == '>');
             depth == 0
         });
-        let end =
-            end.ok_or_else(|| Mistake::new(self.at, "the HTML that starts here is not closed by `>`"))?;
+        let end = end.ok_or_else(|| {
+            Mistake::new(self.at, "the HTML that starts here is not closed by `>`")
+        })?;
         Ok(self.scanner.advance(end + 1))
     }
 
@@ -162,10 +198,13 @@ impl<'t> Tokens<'t> {
         loop {
             scanner.take_while(char::is_whitespace);
             let at = scanner.at;
-            if scanner.take("//") || ((at == 0 || scanner.text[..at].ends_with('\n')) && scanner.take("#")) {
+            if scanner.take("//")
+                || ((at == 0 || scanner.text[..at].ends_with('\n')) && scanner.take("#"))
+            {
                 scanner.take_while(|character| character != '\n');
             } else if scanner.take("/*") {
-                let unclosed = || Mistake::new(at, "the comment that starts here is not closed by `*/`");
+                let unclosed =
+                    || Mistake::new(at, "the comment that starts here is not closed by `*/`");
                 scanner.advance(scanner.rest().find("*/").ok_or_else(unclosed)? + 2);
             } else {
                 return Ok(());
@@ -175,5 +214,6 @@ impl<'t> Tokens<'t> {
 }
 
 fn is_of_word(character: char) -> bool {
-    matches!(character, '0'..='9' | 'a'..='z' | 'A'..='Z' | '_' | '\u{80}'..) && !character.is_whitespace()
+    matches!(character, '0'..='9' | 'a'..='z' | 'A'..='Z' | '_' | '\u{80}'..)
+        && !character.is_whitespace()
 }

@@ -18,7 +18,9 @@ pub(super) fn decoded(text: &str) -> Cow<'_, str> {
     let mut pieces = text.split('&');
     let mut decoded = Cow::Borrowed(pieces.next().unwrap_or_default());
     for piece in pieces {
-        let entity = piece.split_once(';').and_then(|(name, rest)| Some((character(name)?, rest)));
+        let entity = piece
+            .split_once(';')
+            .and_then(|(name, rest)| Some((character(name)?, rest)));
         let (character, rest) = entity.unwrap_or(('&', piece));
         decoded.to_mut().push(character);
         decoded += rest;
@@ -34,7 +36,9 @@ fn character(name: &str) -> Option<char> {
         "gt" => '>'.into(),
         "apos" => '\''.into(),
         _ if name.len() > LENGTH_MAX => return None,
-        _ if name.starts_with("#x") || name.starts_with("#X") => u32::from_str_radix(&name[2..], 16).ok()?,
+        _ if name.starts_with("#x") || name.starts_with("#X") => {
+            u32::from_str_radix(&name[2..], 16).ok()?
+        }
         _ if let Some(digits) = name.strip_prefix('#') => digits.parse().ok()?,
         _ => 0xa0 + LATIN_1.split_whitespace().position(|known| known == name)? as u32,
     };
@@ -50,7 +54,10 @@ mod tests {
         for (text, expected) in [
             ("plain", "plain"),
             ("&quot;a&quot; &amp; &lt;b&gt;", "\"a\" & <b>"),
-            ("K&#248;benhavn, K&oslash;benhavn, K&#xF8;benhavn", "København, København, København"),
+            (
+                "K&#248;benhavn, K&oslash;benhavn, K&#xF8;benhavn",
+                "København, København, København",
+            ),
             ("&amp;quot;", "&quot;"),
             ("&nbsp;&yuml;&szlig;&times;", "\u{a0}ÿß×"),
             ("&#128512;", "😀"),

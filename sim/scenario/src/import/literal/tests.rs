@@ -3,7 +3,10 @@
 use super::*;
 
 fn parsed(text: &str) -> Result<Node, Mistake> {
-    parse(Scanner { text, at: 0 }, &|at| Mark { byte: at as u32, ..Mark::default() })
+    parse(Scanner { text, at: 0 }, &|at| Mark {
+        byte: at as u32,
+        ..Mark::default()
+    })
 }
 
 fn read(text: &str) -> Node {
@@ -18,18 +21,33 @@ fn text(content: &str) -> Content {
 fn values_of_python_and_json_are_read_and_tuples_are_lists() {
     let found = read("{'a': [1, -2.5, True], \"b\": ('x',), # why\n 3: (None), 'é': (), }");
     let items = |key| match &found.get(key).unwrap().content {
-        Content::List(items) => items.iter().map(|it| (it.mark.byte, it.content.clone())).collect::<Vec<_>>(),
+        Content::List(items) => items
+            .iter()
+            .map(|it| (it.mark.byte, it.content.clone()))
+            .collect::<Vec<_>>(),
         other => panic!("{other:?} is no list"),
     };
     assert_eq!(
         items("a"),
-        [(7, Content::Integer(1)), (10, Content::Float(-2.5)), (16, Content::Boolean(true))]
+        [
+            (7, Content::Integer(1)),
+            (10, Content::Float(-2.5)),
+            (16, Content::Boolean(true))
+        ]
     );
     assert_eq!(items("b"), [(29, text("x"))]);
     assert_eq!(items("é"), []);
-    let Content::Map(entries) = &found.content else { panic!("a dictionary") };
-    assert_eq!((&entries[2].0.scalar, &entries[2].1.content), (&Some(Content::Integer(3)), &Content::Null));
-    assert_eq!(read("[null, true, 1e3, 1_000, .5]").to_string(), "[null, true, 1000, 1000, 0.5]");
+    let Content::Map(entries) = &found.content else {
+        panic!("a dictionary")
+    };
+    assert_eq!(
+        (&entries[2].0.scalar, &entries[2].1.content),
+        (&Some(Content::Integer(3)), &Content::Null)
+    );
+    assert_eq!(
+        read("[null, true, 1e3, 1_000, .5]").to_string(),
+        "[null, true, 1000, 1000, 0.5]"
+    );
 }
 
 #[test]
@@ -77,7 +95,11 @@ fn expressions_are_refused_at_their_place() {
 
 #[test]
 fn deep_nesting_is_refused_without_overflow() {
-    for text in ["[".repeat(1_000_000), "{1:".repeat(500_000), "(".repeat(1_000_000)] {
+    for text in [
+        "[".repeat(1_000_000),
+        "{1:".repeat(500_000),
+        "(".repeat(1_000_000),
+    ] {
         assert!(parsed(&text).unwrap_err().message.contains("nested"));
     }
 }

@@ -5,19 +5,32 @@ use super::*;
 #[test]
 fn tables_are_read_whatever_separates_their_columns() {
     let comma = "source,target,delay,label\nA,B,5,\"x, \"\"y\"\"\"\nB, 3 ,0.5,\n";
-    let semicolon = "Delay;From;label;To\r\n5;A;\"x, \"\"y\"\"\";B\r\n0.5;B;;3\r\n".replace("Delay", "delay");
+    let semicolon =
+        "Delay;From;label;To\r\n5;A;\"x, \"\"y\"\"\";B\r\n0.5;B;;3\r\n".replace("Delay", "delay");
     let tab = "target\tsource\tdelay\tlabel\nB\tA\t5\t\"x, \"\"y\"\"\"\n\n3\tB\t0.5\t\n";
     for text in [comma, &semicolon, tab] {
         let container = imported(text, Format::Csv);
         let mut known = names(&container);
         known.sort_unstable();
         assert_eq!(known, ["3", "A", "B"]);
-        let [first, second] = container.edges() else { panic!("two edges") };
-        assert_eq!((container.name(first.from), container.name(first.to)), ("A", "B"));
-        assert_eq!((container.name(second.from), container.name(second.to)), ("B", "3"));
+        let [first, second] = container.edges() else {
+            panic!("two edges")
+        };
+        assert_eq!(
+            (container.name(first.from), container.name(first.to)),
+            ("A", "B")
+        );
+        assert_eq!(
+            (container.name(second.from), container.name(second.to)),
+            ("B", "3")
+        );
         assert_eq!(
             first.attributes,
-            [("delay".into(), 5.into()), ("label".into(), "x, \"y\"".into())].into()
+            [
+                ("delay".into(), 5.into()),
+                ("label".into(), "x, \"y\"".into())
+            ]
+            .into()
         );
         assert_eq!(second.attributes, [("delay".into(), 0.5.into())].into());
         assert!(!first.directed);
@@ -28,34 +41,67 @@ fn tables_are_read_whatever_separates_their_columns() {
 fn a_column_says_which_edges_are_directed_and_source_goes_before_from() {
     let text = "source,target,from,directed\na,b,x,true\nb,a,y,False\na,a,z,\n";
     let container = imported(text, Format::Csv);
-    assert_eq!(container.edges().iter().map(|edge| edge.directed).collect::<Vec<_>>(), [true, false, false]);
+    assert_eq!(
+        container
+            .edges()
+            .iter()
+            .map(|edge| edge.directed)
+            .collect::<Vec<_>>(),
+        [true, false, false]
+    );
     assert_eq!(names(&container), ["a", "b"]);
-    assert_eq!(container.edges()[0].attributes, [("from".into(), "x".into())].into());
+    assert_eq!(
+        container.edges()[0].attributes,
+        [("from".into(), "x".into())].into()
+    );
 }
 
 #[test]
 fn tables_of_gephi_say_in_their_type_which_edges_are_directed() {
     let text = "Source,Target,Type,Id,Label,Weight\nhub,a,Directed,0,,1.0\nhub,b,Undirected,1,,nan\nhub,c,fibre,2,,2\n";
     let container = imported(text, Format::Csv);
-    let [first, second, third] = container.edges() else { panic!("three edges") };
-    assert_eq!([first.directed, second.directed, third.directed], [true, false, false]);
+    let [first, second, third] = container.edges() else {
+        panic!("three edges")
+    };
+    assert_eq!(
+        [first.directed, second.directed, third.directed],
+        [true, false, false]
+    );
     assert_eq!(second.attributes, [("Id".into(), 1.into())].into());
     assert_eq!(third.attributes.get("Type"), Some(&"fibre".into()));
-    let told = parse(Path::new("graph"), "from,to,directed\na,b,\na,b,FALSE\n", Format::Csv, true).unwrap();
+    let told = parse(
+        Path::new("graph"),
+        "from,to,directed\na,b,\na,b,FALSE\n",
+        Format::Csv,
+        true,
+    )
+    .unwrap();
     let told = told.builder.build();
-    assert_eq!(told.edges().iter().map(|edge| edge.directed).collect::<Vec<_>>(), [true, false]);
+    assert_eq!(
+        told.edges()
+            .iter()
+            .map(|edge| edge.directed)
+            .collect::<Vec<_>>(),
+        [true, false]
+    );
 }
 
 #[test]
 fn comments_are_no_nodes_and_signs_inside_names_are_no_comments() {
     let text = "%64 64 704\n  # x y\na http://o/x#one\nb\thttp://o/x#two # a b\n100% c\n";
     let container = imported(text, Format::EdgeList);
-    assert_eq!(names(&container), ["a", "http://o/x#one", "b", "http://o/x#two", "100%", "c"]);
+    assert_eq!(
+        names(&container),
+        ["a", "http://o/x#one", "b", "http://o/x#two", "100%", "c"]
+    );
 }
 
 #[test]
 fn the_sides_of_a_bipartite_graph_of_konect_have_their_own_numbers() {
-    let container = imported("% bip unweighted\n% 4 3 2\n1 1\n2 1\n2 2\n3 2\n", Format::EdgeList);
+    let container = imported(
+        "% bip unweighted\n% 4 3 2\n1 1\n2 1\n2 2\n3 2\n",
+        Format::EdgeList,
+    );
     let names: Vec<&str> = container.nodes().map(|node| container.name(node)).collect();
     assert_eq!(names, ["left-1", "right-1", "left-2", "right-2", "left-3"]);
 }
@@ -65,12 +111,21 @@ fn edges_of_konect_and_snap_have_a_weight_a_time_and_a_direction() {
     for (text, directed) in [
         ("% asym positive\n% 2 3 3\n1 2 0.5 1217567877\n", true),
         ("% sym weighted\n1 2 0.5 1217567877\n", false),
-        ("# Directed graph: wiki.txt\n# Nodes: 2\n1\t2\t0.5\t1217567877\n", true),
-        ("1 2 {'weight': 0.5, 'time': 1217567877, 'load': nan, 'directed': True}\n", true),
+        (
+            "# Directed graph: wiki.txt\n# Nodes: 2\n1\t2\t0.5\t1217567877\n",
+            true,
+        ),
+        (
+            "1 2 {'weight': 0.5, 'time': 1217567877, 'load': nan, 'directed': True}\n",
+            true,
+        ),
     ] {
         let container = imported(text, Format::EdgeList);
         assert_eq!(container.edges()[0].directed, directed, "{text}");
-        let attributes = [("weight".into(), 0.5.into()), ("time".into(), 1_217_567_877.into())];
+        let attributes = [
+            ("weight".into(), 0.5.into()),
+            ("time".into(), 1_217_567_877.into()),
+        ];
         assert_eq!(container.edges()[0].attributes, attributes.into(), "{text}");
     }
 }
@@ -80,9 +135,15 @@ fn everything_wrong_with_a_table_is_reported_at_once() {
     let text = "source,target,weight,weight,,directed\nA,B,1,2,3,yes\n\n,B,1,2,3,\nA\nA,\"two\nlines\",1,2,3,4,5\nC,\"\",é,\"open\n1,2";
     insta::assert_snapshot!(reported(text, Format::Csv));
     insta::assert_snapshot!(
-        ["a,b\nc,d\n", "a b\nc d\n", "id;source\n", "source\n", "source,target\n"]
-            .map(|text| reported(text, Format::Csv))
-            .join("\n--\n")
+        [
+            "a,b\nc,d\n",
+            "a b\nc d\n",
+            "id;source\n",
+            "source\n",
+            "source,target\n"
+        ]
+        .map(|text| reported(text, Format::Csv))
+        .join("\n--\n")
     );
 }
 
@@ -91,16 +152,27 @@ fn lines_of_networkx_are_read_with_attributes_or_a_weight() {
     let text = "# networkx 3.4\n#\nA B {'delay': 5, 'label': 'a # b', 'fibre': True, 'note': None, 'pos': (1, 2)}\n\n\
                 B 3 2.5 # weighted\r\n  3\tA   {}\nA A\n";
     let read = parsed(text, Format::EdgeList).unwrap();
-    assert_eq!(read.notices, ["the edge attribute `pos`, which is a list, was left out once"]);
+    assert_eq!(
+        read.notices,
+        ["the edge attribute `pos`, which is a list, was left out once"]
+    );
     let container = read.builder.build();
     assert_eq!(names(&container), ["A", "B", "3"]);
     let edges = container.edges();
     assert_eq!(
         edges[0].attributes,
-        [("delay".into(), 5.into()), ("label".into(), "a # b".into()), ("fibre".into(), true.into())].into()
+        [
+            ("delay".into(), 5.into()),
+            ("label".into(), "a # b".into()),
+            ("fibre".into(), true.into())
+        ]
+        .into()
     );
     assert_eq!(edges[1].attributes, [("weight".into(), 2.5.into())].into());
-    assert_eq!((edges.len(), edges[2].attributes.len(), edges[3].from), (4, 0, ContainerId(0)));
+    assert_eq!(
+        (edges.len(), edges[2].attributes.len(), edges[3].from),
+        (4, 0, ContainerId(0))
+    );
 }
 
 #[test]
@@ -110,7 +182,8 @@ fn everything_wrong_with_lines_is_reported_at_once() {
     insta::assert_snapshot!(reported(text, Format::EdgeList));
     let heading = "# people\nSource Target weight\nA B 1\n";
     assert!(
-        reported(heading, Format::EdgeList).starts_with("graph:2:1: found a heading, `Source Target weight`")
+        reported(heading, Format::EdgeList)
+            .starts_with("graph:2:1: found a heading, `Source Target weight`")
     );
 }
 
@@ -121,23 +194,32 @@ fn names_between_tabs_may_have_blanks_and_a_comma_separates_nothing() {
         read("New York\tSt Louis\t{'delay': 5, 'p': {'x': 1}}\nnode 1\t2\t# a comment\n"),
         "New York|St Louis|node 1|2"
     );
-    assert_eq!(read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\na b\t2\nc\td 2\n"), "1|2|a|b|c|d");
+    assert_eq!(
+        read("1 2\t5\na\tb {'delay': 5}\nc d\t# a comment\na b\t2\nc\td 2\n"),
+        "1|2|a|b|c|d"
+    );
     assert!(reported("1\t2 NA\n", Format::EdgeList).contains("found `NA`"));
     for line in ["1, 2", "1 ,2", "1 , 2", "1,2,{'delay': 2.5}"] {
-        assert!(reported(line, Format::EdgeList).contains("only blanks or a tab"), "{line}");
+        assert!(
+            reported(line, Format::EdgeList).contains("only blanks or a tab"),
+            "{line}"
+        );
     }
 }
 
 #[test]
 fn a_number_that_names_two_nodes_gets_a_notice() {
     let notices = |text| parsed(text, Format::Csv).unwrap().notices.concat();
-    assert!(notices("source,target\n1.0,2\n2.0,3\n").starts_with("`2` and `2.0` are different nodes"));
+    assert!(
+        notices("source,target\n1.0,2\n2.0,3\n").starts_with("`2` and `2.0` are different nodes")
+    );
     assert_eq!(notices("source,target\n1.0,2.0\n"), "");
 }
 
 #[test]
 fn a_compressed_file_has_the_format_of_what_is_in_it() {
-    let formats = ["a.b.Edges.GZ", "a.gz", "gml"].map(|name| Format::from_extension(Path::new(name)));
+    let formats =
+        ["a.b.Edges.GZ", "a.gz", "gml"].map(|name| Format::from_extension(Path::new(name)));
     assert_eq!(formats, [Some(Format::EdgeList), None, None]);
 }
 
@@ -145,11 +227,17 @@ fn a_compressed_file_has_the_format_of_what_is_in_it() {
 fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
     let notices = |text| parsed(text, Format::EdgeList).unwrap().notices.concat();
     assert!(
-        notices("# two racks\ncore\tRack 1\ncore\tRack 2\n").contains("`Rack 1` is read as several words")
+        notices("# two racks\ncore\tRack 1\ncore\tRack 2\n")
+            .contains("`Rack 1` is read as several words")
     );
     assert!(notices("core\tRack #1\n").contains("`Rack #1`"));
-    for plain in ["a\tb {'delay': 5}\n", "a\tb #uplink\n", "1\t2 5\n", "a\tb 5\nb c 5\n", "# a\tb c\na\tb\n"]
-    {
+    for plain in [
+        "a\tb {'delay': 5}\n",
+        "a\tb #uplink\n",
+        "1\t2 5\n",
+        "a\tb 5\nb c 5\n",
+        "# a\tb c\na\tb\n",
+    ] {
         assert_eq!(notices(plain), "", "{plain}");
     }
 }
@@ -157,7 +245,10 @@ fn a_list_with_tabs_gets_a_notice_if_a_blank_may_be_part_of_a_name() {
 #[test]
 fn empty_rows_and_columns_of_a_spreadsheet_are_skipped() {
     assert_eq!(
-        names(&imported("source;target;;\r\na;b;;\r\n;;;\r\n \r\nb;c;;\r\n", Format::Csv)),
+        names(&imported(
+            "source;target;;\r\na;b;;\r\n;;;\r\n \r\nb;c;;\r\n",
+            Format::Csv
+        )),
         ["a", "b", "c"]
     );
     assert!(reported("source;target;\na;b;7\n", Format::Csv).contains("the row has 3 values"));
@@ -165,9 +256,15 @@ fn empty_rows_and_columns_of_a_spreadsheet_are_skipped() {
 
 #[test]
 fn what_only_looks_like_a_list_of_edges_is_not_read_without_a_word() {
-    let notices = parsed("from,to,source,target\nA,B,osm,x\n", Format::Csv).unwrap().notices.concat();
+    let notices = parsed("from,to,source,target\nA,B,osm,x\n", Format::Csv)
+        .unwrap()
+        .notices
+        .concat();
     assert!(notices.contains("not `from` and `to`"), "{notices}");
-    for text in ["src dst\na b\n", "%%MatrixMarket matrix coordinate pattern general\n5 5 2\n1 2\n"] {
+    for text in [
+        "src dst\na b\n",
+        "%%MatrixMarket matrix coordinate pattern general\n5 5 2\n1 2\n",
+    ] {
         assert!(parsed(text, Format::EdgeList).is_err(), "{text}");
     }
 }

@@ -26,18 +26,30 @@ fn gml_of_networkx_keeps_ids_types_entities_and_directions() {
         + "rank -4\n    load 1e+16\n  ]\n  edge [\n    source 0\n    target 1\n    key 0\n    weight 2.0\n  ]\n  \
            edge [\n    source 0\n    target 1\n    key 1\n  ]\n  edge [ source 1 target 1 key 0 ]\n]\n";
     let read = parsed(&text, Format::Gml).unwrap();
-    assert_eq!(read.notices, ["the node attribute `pos`, which is a list, was left out once"]);
+    assert_eq!(
+        read.notices,
+        ["the node attribute `pos`, which is a list, was left out once"]
+    );
     let container = read.builder.build();
     assert_eq!(names(&container), ["0", "1"]);
     assert_eq!(attribute(&container, "0", "type"), Some(&"town".into()));
-    assert!(matches!(attribute(&container, "0", "rank"), Some(Value::Integer(3))));
-    assert!(matches!(attribute(&container, "0", "load"), Some(Value::Float(_))));
+    assert!(matches!(
+        attribute(&container, "0", "rank"),
+        Some(Value::Integer(3))
+    ));
+    assert!(matches!(
+        attribute(&container, "0", "load"),
+        Some(Value::Float(_))
+    ));
     assert_eq!(attribute(&container, "1", "label"), Some(&"Ø\"".into()));
     assert_eq!(attribute(&container, "1", "rank"), Some(&(-4).into()));
     assert_eq!(attribute(&container, "1", "load"), Some(&1e16.into()));
     assert_eq!((container.edges().len(), container.link_pairs()), (3, 1));
     assert!(container.edges().iter().all(|edge| edge.directed));
-    assert_eq!(container.edges()[0].attributes.get("weight"), Some(&2.0.into()));
+    assert_eq!(
+        container.edges()[0].attributes.get("weight"),
+        Some(&2.0.into())
+    );
     assert_eq!(container.edges()[1].attributes.get("key"), Some(&1.into()));
 }
 
@@ -48,17 +60,29 @@ fn gml_of_the_zoo_and_of_igraph_and_yed_is_read() {
                Latitude 40.71427\n  ]\n  node [ id 1 label \"Chicago\" Internal 1 ]\n  edge [\n    source 0\n    target 1\n    \
                LinkLabel \"OC-192c\"\n  ]\n]\n";
     let container = imported(zoo, Format::Gml);
-    assert_eq!(attribute(&container, "0", "Longitude"), Some(&(-74.00597).into()));
+    assert_eq!(
+        attribute(&container, "0", "Longitude"),
+        Some(&(-74.00597).into())
+    );
     assert!(container.edges().iter().all(|edge| !edge.directed));
     let igraph = "Creator \"igraph version 0.10\"\nVersion 1\n# a comment\ngraph\n[\n  directed 0\n  edge\n  [\n    source \
                   1\n    target 0\n  ]\n  node\n  [\n    id 0\n    name \"x\"\n  ]\n  node\n  [\n    id 1\n  ]\n]\n";
     let container = imported(igraph, Format::Gml);
-    assert_eq!((container.edges()[0].from, container.edges()[0].to), (ContainerId(1), ContainerId(0)));
+    assert_eq!(
+        (container.edges()[0].from, container.edges()[0].to),
+        (ContainerId(1), ContainerId(0))
+    );
     assert_eq!(attribute(&container, "0", "name"), Some(&"x".into()));
     let yed = "graph [ hierarchic 1 directed 1 node [ id 0 graphics [ x 1.5 Line [ point [ x 0 ] ] ] label \"[\" ] ]";
     let read = parsed(yed, Format::Gml).unwrap();
-    assert_eq!(read.notices, ["the node attribute `graphics`, which is a list, was left out once"]);
-    assert_eq!(attribute(&read.builder.build(), "0", "label"), Some(&"[".into()));
+    assert_eq!(
+        read.notices,
+        ["the node attribute `graphics`, which is a list, was left out once"]
+    );
+    assert_eq!(
+        attribute(&read.builder.build(), "0", "label"),
+        Some(&"[".into())
+    );
 }
 
 #[test]
@@ -67,7 +91,8 @@ fn a_group_of_yed_is_an_attribute_of_its_members_and_a_node_only_if_an_edge_ends
         edge [ source 1 target 3 ] ]";
     let container = imported(text, Format::Gml);
     assert_eq!(names(&container), ["0", "1", "3"]);
-    let found = ["group", "group_label", "gid"].map(|name| attribute(&container, "0", name).cloned());
+    let found =
+        ["group", "group_label", "gid"].map(|name| attribute(&container, "0", name).cloned());
     assert_eq!(found, [Some("2".into()), Some("rack".into()), None]);
     let empty = "<graphml><graph><node id='a'/><node id='box'><graph/></node></graph></graphml>";
     assert_eq!(names(&imported(empty, Format::GraphMl)), ["a"]);
@@ -81,11 +106,24 @@ fn gml_may_leave_out_quotes_and_numbers_and_give_edges_a_direction_of_their_own(
     let container = imported(text, Format::Gml);
     assert_eq!(names(&container), ["n-1", "10.0.0.1"]);
     assert_eq!(
-        (attribute(&container, "n-1", "load"), attribute(&container, "n-1", "kind")),
+        (
+            attribute(&container, "n-1", "load"),
+            attribute(&container, "n-1", "kind")
+        ),
         (None, Some(&"core".into()))
     );
-    assert_eq!(attribute(&container, "10.0.0.1", "label"), Some(&"nan".into()));
-    assert_eq!(container.edges().iter().map(|edge| edge.directed).collect::<Vec<_>>(), [false, true]);
+    assert_eq!(
+        attribute(&container, "10.0.0.1", "label"),
+        Some(&"nan".into())
+    );
+    assert_eq!(
+        container
+            .edges()
+            .iter()
+            .map(|edge| edge.directed)
+            .collect::<Vec<_>>(),
+        [false, true]
+    );
     assert!(container.edges()[0].attributes.is_empty());
 }
 
@@ -132,9 +170,15 @@ fn invalid_gml_is_refused_with_a_reason() {
 
 #[test]
 fn only_integers_beyond_32_bits_are_numbers_in_quotes() {
-    let text =
-        r#"graph [ node [ id 0 memory "8589934592" rack "12" serial "08589934592" label "8589934592" ] ]"#;
+    let text = r#"graph [ node [ id 0 memory "8589934592" rack "12" serial "08589934592" label "8589934592" ] ]"#;
     let container = parsed(text, Format::Gml).unwrap().builder.build();
-    let is_number = |name| container.values(name).all(|(_, value)| value.number().is_some());
-    assert_eq!(["memory", "rack", "serial", "label"].map(is_number), [true, false, false, false]);
+    let is_number = |name| {
+        container
+            .values(name)
+            .all(|(_, value)| value.number().is_some())
+    };
+    assert_eq!(
+        ["memory", "rack", "serial", "label"].map(is_number),
+        [true, false, false, false]
+    );
 }

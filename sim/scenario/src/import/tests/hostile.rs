@@ -19,7 +19,8 @@ const DOT: &str = "strict digraph g { node [t=a]; /* é */ a [x=-1.5, y=\"q\\\"\
 
 const CSV: &str = "source,target,x;y,\"é\",directed\nA,B,\"1, \"\"2\"\"\",,true\n\nB,é,,0.5,\r\n";
 
-const EDGE_LIST: &str = "# é\nA B {'w': [1, (2.5,)], 'é': '\\u00e9\\n' \"x\", \"n\": None}\nB é 2 # c\nC A\n";
+const EDGE_LIST: &str =
+    "# é\nA B {'w': [1, (2.5,)], 'é': '\\u00e9\\n' \"x\", \"n\": None}\nB é 2 # c\nC A\n";
 
 /// Cuts, repeats and inserts at places of a text.
 fn mutated(text: &'static str) -> impl Strategy<Value = String> {
@@ -44,7 +45,11 @@ fn mutated(text: &'static str) -> impl Strategy<Value = String> {
             "\n,\"",
         ])
         .prop_map(String::from),
-        (0..length, 0..30_usize).prop_map(move |(from, count)| text.chars().skip(from).take(count).collect()),
+        (0..length, 0..30_usize).prop_map(move |(from, count)| text
+            .chars()
+            .skip(from)
+            .take(count)
+            .collect()),
     ];
     prop::collection::vec((0..length, 0..12_usize, piece), 1..5).prop_map(move |changes| {
         let mut characters: Vec<char> = text.chars().collect();
@@ -66,8 +71,14 @@ fn judged(text: &str, format: Format) -> bool {
         }
         Err(findings) => {
             assert!(!findings.is_empty());
-            let lines = text.split(if text.contains('\n') { '\n' } else { '\r' }).count();
-            assert!(findings.iter().all(|finding| finding.place.is_none_or(|place| place.line <= lines)));
+            let lines = text
+                .split(if text.contains('\n') { '\n' } else { '\r' })
+                .count();
+            assert!(
+                findings
+                    .iter()
+                    .all(|finding| finding.place.is_none_or(|place| place.line <= lines))
+            );
             false
         }
     }
@@ -76,11 +87,17 @@ fn judged(text: &str, format: Format) -> bool {
 #[test]
 fn the_texts_that_are_mutated_are_graphs() {
     assert!(judged(NODE_LINK, Format::NodeLinkJson));
-    assert!(!judged(GRAPHML, Format::GraphMl), "the edge holds no integer");
+    assert!(
+        !judged(GRAPHML, Format::GraphMl),
+        "the edge holds no integer"
+    );
     assert!(judged(&GRAPHML.replace("&lt;&#233;", "5"), Format::GraphMl));
-    for (text, format) in
-        [(GML, Format::Gml), (DOT, Format::Dot), (CSV, Format::Csv), (EDGE_LIST, Format::EdgeList)]
-    {
+    for (text, format) in [
+        (GML, Format::Gml),
+        (DOT, Format::Dot),
+        (CSV, Format::Csv),
+        (EDGE_LIST, Format::EdgeList),
+    ] {
         assert!(judged(text, format), "{}", reported(text, format));
     }
 }
@@ -91,12 +108,29 @@ fn deep_nesting_is_a_finding_without_overflow() {
         assert!(reported(&text, Format::NodeLinkJson).contains("nesting depth"));
     }
     assert!(!judged(&"<graphml>".repeat(300_000), Format::GraphMl));
-    assert!(!judged(&format!("graph [ node [ id 0 {}", "a [".repeat(1_000_000)), Format::Gml));
-    let lists = format!("graph [ node [ id 0 a {}{} ] ]", "[ a ".repeat(300_000), "1 ]".repeat(300_000));
+    assert!(!judged(
+        &format!("graph [ node [ id 0 {}", "a [".repeat(1_000_000)),
+        Format::Gml
+    ));
+    let lists = format!(
+        "graph [ node [ id 0 a {}{} ] ]",
+        "[ a ".repeat(300_000),
+        "1 ]".repeat(300_000)
+    );
     assert!(judged(&lists, Format::Gml));
-    assert!(!judged(&format!("a b {}", "{1:".repeat(300_000)), Format::EdgeList));
-    assert!(!judged(&format!("graph {{ <{}", "<".repeat(1_000_000)), Format::Dot));
-    let closed = format!("{}{}", "<graphml>".repeat(100_000), "</graphml>".repeat(100_000));
+    assert!(!judged(
+        &format!("a b {}", "{1:".repeat(300_000)),
+        Format::EdgeList
+    ));
+    assert!(!judged(
+        &format!("graph {{ <{}", "<".repeat(1_000_000)),
+        Format::Dot
+    ));
+    let closed = format!(
+        "{}{}",
+        "<graphml>".repeat(100_000),
+        "</graphml>".repeat(100_000)
+    );
     assert!(!judged(&closed, Format::GraphMl));
 }
 
@@ -104,10 +138,18 @@ fn deep_nesting_is_a_finding_without_overflow() {
 fn a_name_that_is_too_long_is_a_finding_in_every_format() {
     let long = "n".repeat(1_001);
     for (text, format) in [
-        (format!("{{\"nodes\": [{{\"id\": \"{long}\"}}], \"links\": []}}"), Format::NodeLinkJson),
-        (format!("{{\"nodes\": [{{\"id\": 1, \"{long}\": 1}}], \"links\": []}}"), Format::NodeLinkJson),
         (
-            format!("<graphml><graph edgedefault=\"directed\"><node id=\"{long}\"/></graph></graphml>"),
+            format!("{{\"nodes\": [{{\"id\": \"{long}\"}}], \"links\": []}}"),
+            Format::NodeLinkJson,
+        ),
+        (
+            format!("{{\"nodes\": [{{\"id\": 1, \"{long}\": 1}}], \"links\": []}}"),
+            Format::NodeLinkJson,
+        ),
+        (
+            format!(
+                "<graphml><graph edgedefault=\"directed\"><node id=\"{long}\"/></graph></graphml>"
+            ),
             Format::GraphMl,
         ),
         (format!("graph [ node [ id \"{long}\" ] ]"), Format::Gml),
@@ -116,7 +158,10 @@ fn a_name_that_is_too_long_is_a_finding_in_every_format() {
         (format!("{long} b\n"), Format::EdgeList),
     ] {
         let found = reported(&text, format);
-        assert!(found.contains("...` has 1001 characters, at most 1000 fit"), "{format:?}: {found}");
+        assert!(
+            found.contains("...` has 1001 characters, at most 1000 fit"),
+            "{format:?}: {found}"
+        );
     }
 }
 

@@ -13,18 +13,32 @@ struct Drawn {
 fn drawn() -> impl Strategy<Value = Drawn> {
     let word = "[a-z0-9é\"'&;,<>#{}=:/ -]{0,7}";
     let nodes = prop::collection::vec((word, any::<i64>(), -1e9..1e9_f64, word), 1..7);
-    (nodes, prop::collection::vec((0..7_usize, 0..7_usize, any::<i64>()), 0..9), any::<bool>()).prop_map(
-        |(nodes, edges, directed)| {
+    (
+        nodes,
+        prop::collection::vec((0..7_usize, 0..7_usize, any::<i64>()), 0..9),
+        any::<bool>(),
+    )
+        .prop_map(|(nodes, edges, directed)| {
             let count = nodes.len();
             let named = nodes.into_iter().enumerate();
             // The letter keeps names apart and texts from looking like numbers.
             let nodes = named.map(|(position, (name, rank, load, text))| {
-                (format!("n{position}{name}").trim_end().to_owned(), rank, load, format!("t{text}."))
+                (
+                    format!("n{position}{name}").trim_end().to_owned(),
+                    rank,
+                    load,
+                    format!("t{text}."),
+                )
             });
-            let edges = edges.into_iter().map(|(from, to, weight)| (from % count, to % count, weight));
-            Drawn { nodes: nodes.collect(), edges: edges.collect(), directed }
-        },
-    )
+            let edges = edges
+                .into_iter()
+                .map(|(from, to, weight)| (from % count, to % count, weight));
+            Drawn {
+                nodes: nodes.collect(),
+                edges: edges.collect(),
+                directed,
+            }
+        })
 }
 
 impl Drawn {
@@ -40,21 +54,35 @@ impl Drawn {
         let mut written = format!("graph [\n directed {}\n", u8::from(self.directed));
         for (from, to, weight) in &self.edges {
             let ends = [from, to].map(|end| text(&self.nodes[*end].0));
-            written += &format!(" edge [ source {} target {} w {weight} ]\n", ends[0], ends[1]);
+            written += &format!(
+                " edge [ source {} target {} w {weight} ]\n",
+                ends[0], ends[1]
+            );
         }
         for (name, rank, load, label) in &self.nodes {
-            written +=
-                &format!(" node [ id {} rank {rank} load {load:?} label {} ]\n", text(name), text(label));
+            written += &format!(
+                " node [ id {} rank {rank} load {load:?} label {} ]\n",
+                text(name),
+                text(label)
+            );
         }
         written + "]\n"
     }
 
     fn dot(&self) -> String {
         let text = |text: &str| format!("\"{}\"", text.replace('"', "\\\""));
-        let (kind, arrow) = if self.directed { ("digraph", "->") } else { ("graph", "--") };
+        let (kind, arrow) = if self.directed {
+            ("digraph", "->")
+        } else {
+            ("graph", "--")
+        };
         let mut written = format!("{kind} {{\n");
         for (name, rank, load, label) in &self.nodes {
-            written += &format!(" {} [rank={rank}, load=\"{load:?}\" label={}];\n", text(name), text(label));
+            written += &format!(
+                " {} [rank={rank}, load=\"{load:?}\" label={}];\n",
+                text(name),
+                text(label)
+            );
         }
         for (from, to, weight) in &self.edges {
             let ends = [from, to].map(|end| text(&self.nodes[*end].0));
@@ -87,7 +115,16 @@ impl Drawn {
 fn edges(container: &Container) -> Vec<(&str, &str, bool, Value)> {
     let name = |node| container.name(node);
     let edges = container.edges().iter();
-    edges.map(|edge| (name(edge.from), name(edge.to), edge.directed, edge.attributes["w"].clone())).collect()
+    edges
+        .map(|edge| {
+            (
+                name(edge.from),
+                name(edge.to),
+                edge.directed,
+                edge.attributes["w"].clone(),
+            )
+        })
+        .collect()
 }
 
 proptest! {

@@ -16,50 +16,100 @@ use crate::kubernetes::owners::{Family, is_ordered, is_refused};
 use crate::kubernetes::quantity::exceeds;
 
 /// The labels that tell the pods of a StatefulSet apart.
-const POD_NAMES: [&str; 2] = ["statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index"];
+const POD_NAMES: [&str; 2] = [
+    "statefulset.kubernetes.io/pod-name",
+    "apps.kubernetes.io/pod-index",
+];
 
 /// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise here.
-pub(super) fn displaced(objects: &Objects, cluster: &Cluster) -> impl Iterator<Item = String> + use<> {
-    let mut bound = objects.pods.values().filter(|pod| pod.spec.is_bound() && !pod.has_ended());
-    let is_away =
-        |pod: &&Pod| !objects.machines.contains_key(&identity("Node", "default", &pod.spec.node_name));
+pub(super) fn displaced(
+    objects: &Objects,
+    cluster: &Cluster,
+) -> impl Iterator<Item = String> + use<> {
+    let mut bound = objects
+        .pods
+        .values()
+        .filter(|pod| pod.spec.is_bound() && !pod.has_ended());
+    let is_away = |pod: &&Pod| {
+        !objects
+            .machines
+            .contains_key(&identity("Node", "default", &pod.spec.node_name))
+    };
     let away =
         bound.clone().find(is_away).map(|Object { place, spec: PodSpec { node_name, .. }, .. }| {
             format!(
                 "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here, unless their Job fails"
             )
         });
-    let foreign = bound.clone().find_map(|Object { place, metadata, spec, .. }| {
-        let (name, other) = (&metadata.name, spec.other_scheduler()?);
-        let consequence = "follow the rules of the default scheduler here, which knows no gangs or queues";
-        Some(format!("{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"))
-    });
+    let foreign = bound.clone().find_map(
+        |Object {
+             place,
+             metadata,
+             spec,
+             ..
+         }| {
+            let (name, other) = (&metadata.name, spec.other_scheduler()?);
+            let consequence =
+                "follow the rules of the default scheduler here, which knows no gangs or queues";
+            Some(format!(
+                "{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"
+            ))
+        },
+    );
     let keeps_others_away = |pod: &&Pod| {
-        !pod.spec.affinity.pod_anti_affinity.required.is_empty() || pod.spec.claims().next().is_some()
+        !pod.spec.affinity.pod_anti_affinity.required.is_empty()
+            || pod.spec.claims().next().is_some()
     };
     let stuck = bound.clone().filter(|pod| is_stuck(pod, objects, cluster)).find(keeps_others_away).map(|Object { place, metadata, .. }| {
         let consequence = "may keep other pods waiting until that node is deleted, by their anti-affinity or their volumes; here, they do not";
         format!("{place}: pods that are being deleted on a node that is not ready, such as {}, {consequence}", metadata.name)
     });
     let leaving = bound
-        .find(|pod| pod.metadata.deletion_timestamp.is_some() && !is_on_silent_node(pod, objects, cluster))
-        .map(|Object { place, metadata, .. }| {
-            let consequence = "count as gone; in the cluster they keep their room until they are";
-            format!("{place}: pods that are being deleted, such as {}, {consequence}", metadata.name)
-        });
-    let is_nominated = |pod: &&Pod| !pod.spec.is_bound() && !pod.status.nominated_node_name.is_empty();
-    let nominated = objects.pods.values().find(is_nominated).map(|Object { place, metadata, .. }| {
-        let consequence = "may go to any node here; in the cluster, their room is kept for them";
-        format!("{place}: pods that are nominated for a node, such as {}, {consequence}", metadata.name)
-    });
+        .find(|pod| {
+            pod.metadata.deletion_timestamp.is_some() && !is_on_silent_node(pod, objects, cluster)
+        })
+        .map(
+            |Object {
+                 place, metadata, ..
+             }| {
+                let consequence =
+                    "count as gone; in the cluster they keep their room until they are";
+                format!(
+                    "{place}: pods that are being deleted, such as {}, {consequence}",
+                    metadata.name
+                )
+            },
+        );
+    let is_nominated =
+        |pod: &&Pod| !pod.spec.is_bound() && !pod.status.nominated_node_name.is_empty();
+    let nominated = objects.pods.values().find(is_nominated).map(
+        |Object {
+             place, metadata, ..
+         }| {
+            let consequence =
+                "may go to any node here; in the cluster, their room is kept for them";
+            format!(
+                "{place}: pods that are nominated for a node, such as {}, {consequence}",
+                metadata.name
+            )
+        },
+    );
     chain!(away, foreign, stuck, leaving, nominated)
 }
 
 /// If no pod is of the saved template, a container that only the pods have. A webhook may have added it, or the template has dropped it.
 fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
-    let saved = family.saved.or(family.controller).filter(|it| !it.metadata.is_written())?;
-    let is_unused = ["Deployment", "StatefulSet"].contains(&kind) && saved.status.updated_replicas == 0;
-    let mut containers = family.pods.iter().filter(|_| is_unused).flat_map(|pod| &pod.spec.containers);
+    let saved = family
+        .saved
+        .or(family.controller)
+        .filter(|it| !it.metadata.is_written())?;
+    let is_unused =
+        ["Deployment", "StatefulSet"].contains(&kind) && saved.status.updated_replicas == 0;
+    let mut containers = family
+        .pods
+        .iter()
+        .filter(|_| is_unused)
+        .flat_map(|pod| &pod.spec.containers);
     let lacks = |template: &Pod, name| named(&template.spec.containers, name).is_none();
     containers
         .find(|it| lacks(family.origin(), &it.name) && lacks(family.model(), &it.name))
@@ -69,7 +119,10 @@ fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
 /// What becomes of the pods that a manifest changes, and of needs that are not simulated. This also holds for DaemonSets.
 pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
     let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
-    let mut ports = specs.clone().flat_map(|spec| &spec.containers).flat_map(|container| &container.ports);
+    let mut ports = specs
+        .clone()
+        .flat_map(|spec| &spec.containers)
+        .flat_map(|container| &container.ports);
     let notices = [
         family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
             format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
@@ -108,16 +161,30 @@ pub(super) fn differences(
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
 ) -> Vec<String> {
-    let (is_controlled, pods, wanted) = (family.controller.is_some(), family.pods.len(), family.wanted);
+    let (is_controlled, pods, wanted) = (
+        family.controller.is_some(),
+        family.pods.len(),
+        family.wanted,
+    );
     let spec = &family.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
-    let made = family.pods.iter().filter(|pod| is_controlled && !pod.metadata.is_written());
-    let made = made.map(|pod| &pod.spec).dedup_by(|one, other| one.has_rules_of(other));
+    let made = family
+        .pods
+        .iter()
+        .filter(|pod| is_controlled && !pod.metadata.is_written());
+    let made = made
+        .map(|pod| &pod.spec)
+        .dedup_by(|one, other| one.has_rules_of(other));
     let tolerates_more = |one: &PodSpec, other: &PodSpec| {
-        cluster.nodes.iter().any(|node| node.is_tolerated_by(one) && !node.is_tolerated_by(other))
+        cluster
+            .nodes
+            .iter()
+            .any(|node| node.is_tolerated_by(one) && !node.is_tolerated_by(other))
     };
     let has_more = |one: &PodSpec, other: &PodSpec| {
-        one.node_selector.iter().any(|(key, value)| other.node_selector.get(key) != Some(value))
+        one.node_selector
+            .iter()
+            .any(|(key, value)| other.node_selector.get(key) != Some(value))
             || tolerates_more(one, other)
     };
     let is_rolled_out = (family.has_outdated_pods(kind) || kind == "ReplicaSet")
@@ -139,28 +206,44 @@ pub(super) fn differences(
     let makes_pods = wanted > pods || kinds.iter().any(|kind| kind.owner.is_planned);
     let is_lowered = makes_pods
         && !family.is_replaced
-        && next_requests(family, kind)
-            .is_some_and(|next| family.all_pods().all(|pod| exceeds(&pod.spec.requests(), &next)));
+        && next_requests(family, kind).is_some_and(|next| {
+            family
+                .all_pods()
+                .all(|pod| exceeds(&pod.spec.requests(), &next))
+        });
     let has_grown = |pod: &&Pod| {
-        family.requests_like(pod).is_some_and(|like| exceeds(&pod.spec.renewed().requests(), &like))
+        family
+            .requests_like(pod)
+            .is_some_and(|like| exceeds(&pod.spec.renewed().requests(), &like))
     };
-    let is_raised = is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
-    let names_pods = selected.keys().any(|label| POD_NAMES.contains(&label.as_str()));
+    let is_raised =
+        is_controlled && !family.has_outdated_pods(kind) && family.pods.iter().any(has_grown);
+    let names_pods = selected
+        .keys()
+        .any(|label| POD_NAMES.contains(&label.as_str()));
     let ordered = family.controller.filter(|it| is_ordered(kind, it));
     let last = ordered.map(|_| format!("{name}-{}", family.ordinals().end.saturating_sub(1)));
     let holds_up = |pod: &Pod| {
-        last.as_ref().is_some_and(|last| *last != pod.metadata.name || has_next)
+        last.as_ref()
+            .is_some_and(|last| *last != pod.metadata.name || has_next)
             && (!pod.is_ready() || pod.metadata.deletion_timestamp.is_some())
     };
-    let revision = family.controller.and_then(|it| it.status.update_revision.as_ref());
+    let revision = family
+        .controller
+        .and_then(|it| it.status.update_revision.as_ref());
     let (updated, outdated): (Vec<&Pod>, Vec<&Pod>) = family
         .pods
         .iter()
         .filter(|_| revision.is_some())
         .partition(|pod| pod.metadata.labels.get(REVISION) == revision);
-    let is_sick = !updated.is_empty() && updated.iter().all(|pod| is_not_ready(&pod.status.conditions));
+    let is_sick = !updated.is_empty()
+        && updated
+            .iter()
+            .all(|pod| is_not_ready(&pod.status.conditions));
     let has_shrunk = family.has_outdated_pods(kind)
-        && outdated.iter().any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
+        && outdated
+            .iter()
+            .any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
     let notices = [
         (is_sick && !outdated.is_empty()).then(|| {
             format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
@@ -214,5 +297,9 @@ pub(super) fn differences(
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
     ];
-    notices.into_iter().flatten().map(|notice| format!("{}: {notice}", family.model().place)).collect()
+    notices
+        .into_iter()
+        .flatten()
+        .map(|notice| format!("{}: {notice}", family.model().place))
+        .collect()
 }

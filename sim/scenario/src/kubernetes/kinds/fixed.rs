@@ -23,10 +23,17 @@ pub(super) fn is_fixed(kind: &str) -> bool {
 }
 
 /// Takes what the pods of a family need off their nodes, and returns them with these nodes.
-pub(super) fn keep_running<'o>(family: &Family<'o>, cluster: &mut Cluster) -> Vec<(&'o Pod, usize)> {
+pub(super) fn keep_running<'o>(
+    family: &Family<'o>,
+    cluster: &mut Cluster,
+) -> Vec<(&'o Pod, usize)> {
     let pods = family.pods.iter().filter(|_| !family.is_replaced);
-    let running = pods.filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect_vec();
-    running.iter().for_each(|(pod, node)| cluster.nodes[*node].take(&demand(pod)));
+    let running = pods
+        .filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)))
+        .collect_vec();
+    running
+        .iter()
+        .for_each(|(pod, node)| cluster.nodes[*node].take(&demand(pod)));
     running
 }
 
@@ -41,18 +48,27 @@ pub(super) fn add_missing<'o>(
 ) -> (Vec<usize>, Vec<Replica<'o>>) {
     let template = family.model();
     // A pod that was evicted or is being replaced is made again on its node.
-    let nodes_of =
-        |pods: &[&Pod]| BTreeSet::from_iter(pods.iter().filter_map(|pod| cluster.node_of(&pod.spec)));
+    let nodes_of = |pods: &[&Pod]| {
+        BTreeSet::from_iter(pods.iter().filter_map(|pod| cluster.node_of(&pod.spec)))
+    };
     let emptied = &nodes_of(&family.gone) - &nodes_of(&family.pods);
     let lacks_one = |node: &usize| {
-        let is_for_it = |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
+        let is_for_it =
+            |pod: &&Pod| !pod.spec.is_bound() && cluster.nodes[*node].is_selected_by(&pod.spec);
         // A node without any pod was added to the files by hand.
         let is_new = family.controller.is_some() && !others.contains_key(node);
         let is_due = (is_new || emptied.contains(node)) && !family.pods.iter().any(is_for_it);
         family.pods.is_empty() || family.is_replaced || is_due
     };
-    let nodes = cluster.nodes.iter().positions(|node| gets_one(node, &template.spec)).filter(lacks_one);
-    let next = family.controller.and_then(|_| next_requests(family, kind)).unwrap_or_default();
+    let nodes = cluster
+        .nodes
+        .iter()
+        .positions(|node| gets_one(node, &template.spec))
+        .filter(lacks_one);
+    let next = family
+        .controller
+        .and_then(|_| next_requests(family, kind))
+        .unwrap_or_default();
     let needs = combined(demand(template), &next, i128::max);
     let some_run = family.pods.iter().any(|pod| pod.spec.is_bound());
     let claimant = Claimant {
@@ -66,15 +82,23 @@ pub(super) fn add_missing<'o>(
     };
     let reach = Volumes::new(&[], &family.pods, objects).reach(&claimant, &[], objects, cluster);
     let without_volume = reach.held.map(|why| format!("cannot start: {why}"));
-    let rejection = held(&template.spec, None).or(template.spec.rejected.clone()).or(without_volume);
+    let rejection = held(&template.spec, None)
+        .or(template.spec.rejected.clone())
+        .or(without_volume);
     let (mut open, mut full, mut preempted) = (Vec::new(), Vec::new(), Vec::new());
     for node in nodes.collect_vec() {
-        let here = others.get(&node).into_iter().flatten().copied().filter(|pod| cluster.runs(pod).is_some());
+        let here = others
+            .get(&node)
+            .into_iter()
+            .flatten()
+            .copied()
+            .filter(|pod| cluster.runs(pod).is_some());
         let room = match &rejection {
             Some(why) => Err(why.clone()),
-            None if reach.nodes.get(node) == Some(&false) => {
-                Err(format!("cannot use its volumes on the node {}", cluster.nodes[node].name))
-            }
+            None if reach.nodes.get(node) == Some(&false) => Err(format!(
+                "cannot use its volumes on the node {}",
+                cluster.nodes[node].name
+            )),
             None => victims(&template.spec, &needs, &cluster.nodes[node], here),
         };
         match room {
@@ -86,13 +110,21 @@ pub(super) fn add_missing<'o>(
             Err(why) => full.push(why),
         }
     }
-    cluster.preempted.extend(preempted.iter().map(|pod| pod.number));
+    cluster
+        .preempted
+        .extend(preempted.iter().map(|pod| pod.number));
     let reason = full.first().map(|why| match full.len() as u64 - 1 {
-        more @ 1.. if rejection.is_none() => format!("{why}, nor on {}", counted(more, "other node")),
+        more @ 1.. if rejection.is_none() => {
+            format!("{why}, nor on {}", counted(more, "other node"))
+        }
         _ => why.clone(),
     });
     let is_unseen = family.pods.is_empty() && family.gone.is_empty() && !family.is_written();
-    let Affinity { pod_affinity, pod_anti_affinity, .. } = &template.spec.affinity;
+    let Affinity {
+        pod_affinity,
+        pod_anti_affinity,
+        ..
+    } = &template.spec.affinity;
     let looks_at_pods = !pod_affinity.required.is_empty() || !pod_anti_affinity.required.is_empty();
     let remarks = [
         (looks_at_pods && (!open.is_empty() || family.is_restarted())).then(|| {
@@ -117,7 +149,10 @@ pub(super) fn add_missing<'o>(
         state: State::Wanted,
         requests: needs.clone(),
         node: None,
-        reach: Reach { held: reason.clone(), ..Reach::default() },
+        reach: Reach {
+            held: reason.clone(),
+            ..Reach::default()
+        },
         is_ready: true,
         budgets: Vec::new(),
         is_model: false,
@@ -128,11 +163,15 @@ pub(super) fn add_missing<'o>(
 /// Whether a DaemonSet makes a pod for a node. Such pods tolerate what Kubernetes itself finds wrong with it, unless they need its network.
 fn gets_one(node: &Node, pod: &PodSpec) -> bool {
     let bears = |taint: &Taint| {
-        let is_borne = match (taint.key.strip_prefix("node.kubernetes.io/"), &*taint.effect) {
+        let is_borne = match (
+            taint.key.strip_prefix("node.kubernetes.io/"),
+            &*taint.effect,
+        ) {
             (Some("not-ready" | "unreachable"), "NoExecute") => true,
-            (Some("disk-pressure" | "memory-pressure" | "pid-pressure" | "unschedulable"), "NoSchedule") => {
-                true
-            }
+            (
+                Some("disk-pressure" | "memory-pressure" | "pid-pressure" | "unschedulable"),
+                "NoSchedule",
+            ) => true,
             (Some("network-unavailable"), "NoSchedule") => pod.host_network,
             _ => false,
         };
@@ -152,21 +191,31 @@ fn victims<'o>(
     let priority = |pod: &PodSpec| pod.priority.unwrap_or(0);
     let lack = |left: &Amounts| {
         let mut needed = needs.iter().filter(|(_, amount)| amount.0 > 0);
-        needed.find(|(resource, amount)| left.get(*resource) < Some(amount)).map(|it| it.0.clone())
+        needed
+            .find(|(resource, amount)| left.get(*resource) < Some(amount))
+            .map(|it| it.0.clone())
     };
     let (mut free, mut victims) = (node.amounts.clone(), Vec::new());
-    for other in others.sorted_by_key(|it| (Reverse(priority(&it.spec)), &it.metadata.creation_timestamp)) {
+    for other in
+        others.sorted_by_key(|it| (Reverse(priority(&it.spec)), &it.metadata.creation_timestamp))
+    {
         let left = combined(free.clone(), &demand(other), i128::saturating_sub);
-        if priority(&other.spec) < priority(pod) && pod.preemption_policy != "Never" && lack(&left).is_some()
+        if priority(&other.spec) < priority(pod)
+            && pod.preemption_policy != "Never"
+            && lack(&left).is_some()
         {
             victims.push(other);
         } else {
             free = left;
         }
     }
-    let Some(resource) = lack(&free) else { return Ok(victims) };
+    let Some(resource) = lack(&free) else {
+        return Ok(victims);
+    };
     let why = resource
         .strip_prefix(PORT)
-        .map_or(format!("too little {resource}"), |port| format!("port {port} is taken"));
+        .map_or(format!("too little {resource}"), |port| {
+            format!("port {port} is taken")
+        });
     Err(format!("has no room on the node {} ({why})", node.name))
 }

@@ -24,12 +24,23 @@ pub(super) fn restart(
     notices: &mut Vec<String>,
 ) {
     let [staying, replaced] = [false, true].map(|is_replaced| {
-        let pods = families.values().filter(|it| it.is_replaced == is_replaced).flat_map(|it| &it.pods);
-        pods.filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?))).collect_vec()
+        let pods = families
+            .values()
+            .filter(|it| it.is_replaced == is_replaced)
+            .flat_map(|it| &it.pods);
+        pods.filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)))
+            .collect_vec()
     });
-    let neighbours = Neighbours { staying: alike(&staying), replaced: alike(&replaced), objects, cluster };
+    let neighbours = Neighbours {
+        staying: alike(&staying),
+        replaced: alike(&replaced),
+        objects,
+        cluster,
+    };
     for ([kind, _, name], family) in families.iter_mut().filter(|(_, it)| it.is_restarted()) {
-        let Some(controller) = family.controller.filter(|_| !is_fixed(kind)) else { continue };
+        let Some(controller) = family.controller.filter(|_| !is_fixed(kind)) else {
+            continue;
+        };
         let template = &controller.spec.template;
         let neighbours_allow = neighbours.allow(template);
         (family.pods, family.moved) = family.pods.iter().partition(|pod| {
@@ -51,9 +62,15 @@ pub(super) fn restart(
 
 /// Groups of pods that affinities cannot tell apart.
 fn alike<'p, 'o>(pods: &'p [Placed<'o>]) -> Vec<&'p [Placed<'o>]> {
-    let traits =
-        |pod: &'o Pod| (pod.metadata.namespace(), &pod.metadata.labels, &pod.spec.affinity.pod_anti_affinity);
-    pods.chunk_by(|one, other| traits(one.0) == traits(other.0)).collect()
+    let traits = |pod: &'o Pod| {
+        (
+            pod.metadata.namespace(),
+            &pod.metadata.labels,
+            &pod.spec.affinity.pod_anti_affinity,
+        )
+    };
+    pods.chunk_by(|one, other| traits(one.0) == traits(other.0))
+        .collect()
 }
 
 /// The pods that run now, in groups that are [`alike`].
@@ -69,32 +86,59 @@ impl<'p> Neighbours<'p> {
     /// Whether the required affinities of a new pod, and those of the others against it, let it take the place of an old one. The rules are those
     /// of the scheduler's plugin `InterPodAffinity`.
     fn allow(&self, new: &'p Pod) -> impl Fn(Placed) -> bool {
-        let Self { staying, replaced, objects, cluster } = self;
+        let Self {
+            staying,
+            replaced,
+            objects,
+            cluster,
+        } = self;
         let selects = |term: &PodTerm, owner: &Pod, pod: &Pod| {
-            objects.selects(term, owner.metadata.namespace(), pod.metadata.namespace(), &pod.metadata.labels)
+            objects.selects(
+                term,
+                owner.metadata.namespace(),
+                pod.metadata.namespace(),
+                &pod.metadata.labels,
+            )
         };
-        let Affinity { pod_affinity: near, pod_anti_affinity: apart, .. } = &new.spec.affinity;
+        let Affinity {
+            pod_affinity: near,
+            pod_anti_affinity: apart,
+            ..
+        } = &new.spec.affinity;
         let is_needed =
             |pod| !near.required.is_empty() && near.required.iter().all(|it| selects(it, new, pod));
-        let needed =
-            chain(staying, replaced).filter(|pods| is_needed(pods[0].0)).flat_map(|pods| *pods).collect_vec();
+        let needed = chain(staying, replaced)
+            .filter(|pods| is_needed(pods[0].0))
+            .flat_map(|pods| *pods)
+            .collect_vec();
         let excluded = staying.iter().flat_map(|&pods| {
-            let own = apart.required.iter().filter(move |term| selects(term, new, pods[0].0));
+            let own = apart
+                .required
+                .iter()
+                .filter(move |term| selects(term, new, pods[0].0));
             let theirs = pods[0].0.spec.affinity.pod_anti_affinity.required.iter();
-            chain(own, theirs.filter(move |term| selects(term, pods[0].0, new))).cartesian_product(pods)
+            chain(
+                own,
+                theirs.filter(move |term| selects(term, pods[0].0, new)),
+            )
+            .cartesian_product(pods)
         });
         let (excluded, needs_its_like) = (excluded.collect_vec(), is_needed(new));
         move |(old, node)| {
-            let domain = |term: &PodTerm, node: usize| cluster.nodes[node].labels.get(&term.topology_key);
+            let domain =
+                |term: &PodTerm, node: usize| cluster.nodes[node].labels.get(&term.topology_key);
             let is_near = |term, &(pod, at): &Placed| {
                 pod.number != old.number
                     && domain(term, node).is_some_and(|own| Some(own) == domain(term, at))
             };
             // The first of some pods that need each other may start alone.
             let is_first = needs_its_like && needed.iter().all(|(pod, _)| pod.number == old.number);
-            let is_met =
-                |term| is_first && domain(term, node).is_some() || needed.iter().any(|it| is_near(term, it));
-            near.required.iter().all(is_met) && !excluded.iter().any(|(term, other)| is_near(term, other))
+            let is_met = |term| {
+                is_first && domain(term, node).is_some()
+                    || needed.iter().any(|it| is_near(term, it))
+            };
+            near.required.iter().all(is_met)
+                && !excluded.iter().any(|(term, other)| is_near(term, other))
         }
     }
 }

@@ -10,7 +10,11 @@ use crate::kubernetes::object::{Affinity, Labels, PodTerm, PreferredPods};
 impl Writer<'_, '_> {
     /// Affinity to pods, and against them.
     pub fn pods(&mut self) {
-        let Affinity { pod_affinity: near, pod_anti_affinity: apart, .. } = &self.kind.spec.affinity;
+        let Affinity {
+            pod_affinity: near,
+            pod_anti_affinity: apart,
+            ..
+        } = &self.kind.spec.affinity;
         // Only pods that all terms select count for any of them.
         let all: Vec<&PodTerm> = near.required.iter().collect();
         for term in &near.required {
@@ -32,10 +36,14 @@ impl Writer<'_, '_> {
             self.relate(false, term, &kinds, None);
         }
         // Pods that never leave their nodes can keep others away, too.
-        let Owner { namespace, labels, .. } = &self.kind.owner;
+        let Owner {
+            namespace, labels, ..
+        } = &self.kind.owner;
         for (pod, nodes) in &self.workload.fixed {
             for term in &pod.spec.affinity.pod_anti_affinity.required {
-                if self.objects.selects(term, pod.metadata.namespace(), namespace, labels)
+                if self
+                    .objects
+                    .selects(term, pod.metadata.namespace(), namespace, labels)
                     && let Some(near) = self.near(nodes, term)
                 {
                     self.keep_from(&near);
@@ -43,7 +51,11 @@ impl Writer<'_, '_> {
             }
         }
         for (is_near, terms) in [(true, near), (false, apart)] {
-            for PreferredPods { weight, pod_affinity_term: term } in &terms.preferred {
+            for PreferredPods {
+                weight,
+                pod_affinity_term: term,
+            } in &terms.preferred
+            {
                 let (kinds, fixed) = self.selected(&[term], term);
                 if fixed.is_some() {
                     self.notice("what it prefers about pods of a DaemonSet is left out");
@@ -54,7 +66,11 @@ impl Writer<'_, '_> {
     }
 
     fn keep_from(&mut self, nodes: &[bool]) {
-        self.marked("apart", &nodes.iter().map(|is_near| !is_near).collect::<Vec<_>>(), None);
+        self.marked(
+            "apart",
+            &nodes.iter().map(|is_near| !is_near).collect::<Vec<_>>(),
+            None,
+        );
     }
 
     pub(super) fn notice(&mut self, sentence: &str) {
@@ -69,11 +85,13 @@ impl Writer<'_, '_> {
     fn selected(&mut self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
         let own = &self.kind.owner.namespace;
         let is_selected = |namespace: &str, labels: &Labels| {
-            all.iter().all(|term| self.objects.selects(term, own, namespace, labels))
+            all.iter()
+                .all(|term| self.objects.selects(term, own, namespace, labels))
         };
         let kinds = self.kinds_where(|kind| is_selected(&kind.owner.namespace, &kind.owner.labels));
         let fixed = self.workload.fixed.iter();
-        let fixed = fixed.filter(|(pod, _)| is_selected(pod.metadata.namespace(), &pod.metadata.labels));
+        let fixed =
+            fixed.filter(|(pod, _)| is_selected(pod.metadata.namespace(), &pod.metadata.labels));
         let nodes: Vec<usize> = fixed.flat_map(|(_, nodes)| nodes).copied().collect();
         (kinds, self.near(&nodes, term))
     }
@@ -81,15 +99,24 @@ impl Writer<'_, '_> {
     /// Whether each node is near one of these, by the topology of a term; `None` if none is.
     fn near(&mut self, nodes: &[usize], term: &PodTerm) -> Option<Vec<bool>> {
         let label = &term.topology_key;
-        let domains: BTreeSet<_> =
-            nodes.iter().filter_map(|node| self.cluster.nodes[*node].labels.get(label)).collect();
+        let domains: BTreeSet<_> = nodes
+            .iter()
+            .filter_map(|node| self.cluster.nodes[*node].labels.get(label))
+            .collect();
         if domains.is_empty() {
             return None;
         }
-        let near =
-            self.cluster.which(|node| node.labels.get(label).is_some_and(|domain| domains.contains(domain)));
+        let near = self.cluster.which(|node| {
+            node.labels
+                .get(label)
+                .is_some_and(|domain| domains.contains(domain))
+        });
         let own: BTreeSet<&usize> = nodes.iter().collect();
-        if near.iter().enumerate().any(|(node, is_near)| *is_near && !own.contains(&node)) {
+        if near
+            .iter()
+            .enumerate()
+            .any(|(node, is_near)| *is_near && !own.contains(&node))
+        {
             self.notice(&format!(
                 "its place depends on pods of a DaemonSet in the same {}; here, they still count after their nodes are lost",
                 short(label)
@@ -102,7 +129,10 @@ impl Writer<'_, '_> {
     fn relate(
         &mut self,
         is_near: bool,
-        PodTerm { topology_key: label, .. }: &PodTerm,
+        PodTerm {
+            topology_key: label,
+            ..
+        }: &PodTerm,
         kinds: &[usize],
         weight: Option<f64>,
     ) {
@@ -115,6 +145,10 @@ impl Writer<'_, '_> {
             None => return,
         };
         let fields = self.scope(kinds, is_near, label);
-        self.rules.conditions.push(condition(if is_near { near } else { apart }, fields, weight));
+        self.rules.conditions.push(condition(
+            if is_near { near } else { apart },
+            fields,
+            weight,
+        ));
     }
 }

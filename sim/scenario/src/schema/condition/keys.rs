@@ -142,7 +142,11 @@ const fn weighted(name: &'static str, about: &'static str, keys: &'static [Key])
 
 /// The section of a condition on a request node, without that node.
 const fn of_job(name: &'static str, section: Section) -> Section {
-    Section { name, keys: section.keys.split_at(1).1, ..section }
+    Section {
+        name,
+        keys: section.keys.split_at(1).1,
+        ..section
+    }
 }
 
 const EQUAL: Section = weighted(
@@ -150,19 +154,32 @@ const EQUAL: Section = weighted(
     "A comparison for equality; 1 equals 1.0, and a string never equals a number.",
     &[NODE, ATTRIBUTE, WANTED, ENFORCE, WEIGHT],
 );
-const COMPARISON: Section =
-    Section::new("condition.gt", "An ordered comparison.", &[NODE, ATTRIBUTE, THRESHOLD, ENFORCE_TERM], &[]);
-const MATCHING: Section =
-    weighted("condition.regex", "A search for a pattern.", &[NODE, ATTRIBUTE, PATTERN, ENFORCE, WEIGHT]);
+const COMPARISON: Section = Section::new(
+    "condition.gt",
+    "An ordered comparison.",
+    &[NODE, ATTRIBUTE, THRESHOLD, ENFORCE_TERM],
+    &[],
+);
+const MATCHING: Section = weighted(
+    "condition.regex",
+    "A search for a pattern.",
+    &[NODE, ATTRIBUTE, PATTERN, ENFORCE, WEIGHT],
+);
 const AMONG: Section = weighted(
     "condition.in",
     "A comparison for equality with several values.",
     &[NODE, ATTRIBUTE, LISTED, ENFORCE, WEIGHT],
 );
-const PRESENT: Section =
-    weighted("condition.exists", "Whether there is an attribute.", &[NODE, ATTRIBUTE, ENFORCE, WEIGHT]);
-const TOGETHER: Section =
-    weighted("condition.same", "Request nodes that are judged together.", &[NODES, ENFORCE, WEIGHT]);
+const PRESENT: Section = weighted(
+    "condition.exists",
+    "Whether there is an attribute.",
+    &[NODE, ATTRIBUTE, ENFORCE, WEIGHT],
+);
+const TOGETHER: Section = weighted(
+    "condition.same",
+    "Request nodes that are judged together.",
+    &[NODES, ENFORCE, WEIGHT],
+);
 const TOGETHER_BY_ATTRIBUTE: Section = weighted(
     "condition.share",
     "Request nodes that are judged together by an attribute of their container nodes.",
@@ -177,7 +194,10 @@ const SPREAD: Section = Section::new(
     "condition.spread",
     "Request nodes that are spread evenly, as by the topology spread constraints of Kubernetes.",
     &[NODES, COUNTED, SKEW, COUNTED_VALUES, ENFORCE, WEIGHT],
-    &[Rule::With("weight", &["enforce"]), Rule::With("values", &["attribute"])],
+    &[
+        Rule::With("weight", &["enforce"]),
+        Rule::With("values", &["attribute"]),
+    ],
 );
 
 const JOB_EQUAL: Section = of_job("workload.jobs.where.eq", EQUAL);
@@ -203,6 +223,16 @@ const FEW: Section = weighted(
 const EVENLY: Section = Section::new(
     "workload.jobs.where.spread",
     "Jobs that are spread evenly, as by the topology spread constraints of Kubernetes.",
-    &[JOBS, COUNTED, SKEW, COUNTED_VALUES, OVER, PLACES, ANYWHERE, ENFORCE, WEIGHT],
+    &[
+        JOBS,
+        COUNTED,
+        SKEW,
+        COUNTED_VALUES,
+        OVER,
+        PLACES,
+        ANYWHERE,
+        ENFORCE,
+        WEIGHT,
+    ],
     SPREAD.rules,
 );

@@ -28,21 +28,42 @@ impl Plane {
         let container = at.container()?;
         let pairs = |[one, other]: [&str; 2]| {
             let pair = |node| {
-                Some([container.attribute(node, one)?.number()?, container.attribute(node, other)?.number()?])
+                Some([
+                    container.attribute(node, one)?.number()?,
+                    container.attribute(node, other)?.number()?,
+                ])
             };
-            Some(container.nodes().map(pair).collect_vec()).filter(|pairs| pairs.iter().any(Option::is_some))
+            Some(container.nodes().map(pair).collect_vec())
+                .filter(|pairs| pairs.iter().any(Option::is_some))
         };
-        let mut plane = Self { places: Vec::new(), corners: [Point::default(); 2], middle: None };
+        let mut plane = Self {
+            places: Vec::new(),
+            corners: [Point::default(); 2],
+            middle: None,
+        };
         if let Some(pairs) = pairs(["x", "y"]) {
-            plane.places =
-                pairs.iter().map(|pair| pair.map(|[x, y]| Point { x: x * scale, y: y * scale })).collect();
+            plane.places = pairs
+                .iter()
+                .map(|pair| {
+                    pair.map(|[x, y]| Point {
+                        x: x * scale,
+                        y: y * scale,
+                    })
+                })
+                .collect();
         } else if let Some(degrees) = pairs(["latitude", "longitude"]) {
             if scale != 1.0 {
-                let message = "`scale` is for `x` and `y`, but nodes have `latitude` and `longitude`";
-                return at.get("scale").as_ref().unwrap_or(at).fail(message, "leave it out");
+                let message =
+                    "`scale` is for `x` and `y`, but nodes have `latitude` and `longitude`";
+                return at
+                    .get("scale")
+                    .as_ref()
+                    .unwrap_or(at)
+                    .fail(message, "leave it out");
             }
-            if let Some(node) =
-                degrees.iter().position(|place| place.is_some_and(|[north, _]| north.abs() > 90.0))
+            if let Some(node) = degrees
+                .iter()
+                .position(|place| place.is_some_and(|[north, _]| north.abs() > 90.0))
             {
                 let node = container.name(ContainerId::at(node));
                 return at.fail(
@@ -51,12 +72,25 @@ impl Plane {
                 );
             }
             // The map is centred on Greenwich, unless nodes are closer together across the date line.
-            let around =
-                |middle| corners(degrees.iter().flatten().map(|[north, east]| [*north, near(*east, middle)]));
+            let around = |middle| {
+                corners(
+                    degrees
+                        .iter()
+                        .flatten()
+                        .map(|[north, east]| [*north, near(*east, middle)]),
+                )
+            };
             let width = |[low, high]: [[f64; 2]; 2]| high[1] - low[1];
-            let [low, high] = around(if width(around(180.0)) < width(around(0.0)) { 180.0 } else { 0.0 });
+            let [low, high] = around(if width(around(180.0)) < width(around(0.0)) {
+                180.0
+            } else {
+                0.0
+            });
             plane.middle = Some([0, 1].map(|axis| (low[axis] + high[axis]) / 2.0));
-            plane.places = degrees.iter().map(|degrees| plane.project((*degrees)?)).collect();
+            plane.places = degrees
+                .iter()
+                .map(|degrees| plane.project((*degrees)?))
+                .collect();
             if stretch(low, high) > MOST_STRETCH {
                 let percent = MOST_STRETCH * 100.0;
                 at.findings.notice(format!(
@@ -64,22 +98,38 @@ impl Plane {
                 ));
             }
         } else {
-            let hint = "give nodes `x` and `y` in metres, or `latitude` and `longitude` in small letters";
-            return at.fail("no container node has a place, so that entities cannot hear any", hint);
+            let hint =
+                "give nodes `x` and `y` in metres, or `latitude` and `longitude` in small letters";
+            return at.fail(
+                "no container node has a place, so that entities cannot hear any",
+                hint,
+            );
         }
         let has_part = |node: &ContainerId| {
-            ["x", "y", "latitude", "longitude"].iter().any(|name| container.attribute(*node, name).is_some())
+            ["x", "y", "latitude", "longitude"]
+                .iter()
+                .any(|name| container.attribute(*node, name).is_some())
         };
-        if let Some(node) =
-            container.nodes().filter(|node| plane.places[node.index()].is_none()).find(has_part)
+        if let Some(node) = container
+            .nodes()
+            .filter(|node| plane.places[node.index()].is_none())
+            .find(has_part)
         {
-            let names = if plane.is_on_earth() { "`latitude` and `longitude`" } else { "`x` and `y`" };
+            let names = if plane.is_on_earth() {
+                "`latitude` and `longitude`"
+            } else {
+                "`x` and `y`"
+            };
             let node = container.name(node);
             at.findings.notice(format!(
                 "entities hear no nodes that lack a number for one of {names}, such as {node}"
             ));
         }
-        let places = plane.places.iter().flatten().map(|place| [place.x, place.y]);
+        let places = plane
+            .places
+            .iter()
+            .flatten()
+            .map(|place| [place.x, place.y]);
         plane.corners = corners(places).map(|[x, y]| Point { x, y });
         Some(plane)
     }
@@ -91,7 +141,10 @@ impl Plane {
         let [north, east] = self.middle?;
         let metres = |degrees: f64| degrees.to_radians() * EARTH_RADIUS;
         let x = metres(near(longitude, east) - east) * libm::cos(north.to_radians());
-        Some(Point { x, y: metres(latitude - north) })
+        Some(Point {
+            x,
+            y: metres(latitude - north),
+        })
     }
 
     /// Whether places are given by latitude and longitude.
@@ -116,7 +169,13 @@ fn near(longitude: f64, other: f64) -> f64 {
 
 /// The lowest and the highest coordinates of some places.
 fn corners(places: impl Iterator<Item = [f64; 2]>) -> [[f64; 2]; 2] {
-    places.fold([[f64::MAX; 2], [f64::MIN; 2]], |[low, high], [one, other]| {
-        [[low[0].min(one), low[1].min(other)], [high[0].max(one), high[1].max(other)]]
-    })
+    places.fold(
+        [[f64::MAX; 2], [f64::MIN; 2]],
+        |[low, high], [one, other]| {
+            [
+                [low[0].min(one), low[1].min(other)],
+                [high[0].max(one), high[1].max(other)],
+            ]
+        },
+    )
 }

@@ -71,7 +71,8 @@ const FAR: f64 = 100_000.0;
 
 /// What SUMO writes at the top of a file that has degrees. It keeps the user's spelling of the value.
 static IN_DEGREES: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"<fcd-output\.geo value="(?i:1|yes|true|on|x|t)""#).expect("the pattern is correct")
+    Regex::new(r#"<fcd-output\.geo value="(?i:1|yes|true|on|x|t)""#)
+        .expect("the pattern is correct")
 });
 
 /// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not set out yet.
@@ -81,11 +82,20 @@ impl Trace {
     /// The way of each entity in the file; one without a name has an empty one. Also the date at which they begin, if there is one.
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let (path, file) = (at.findings.file(&self.file), at.get("file")?);
-        let text = source::read_text_up_to(&path, BYTES_MAX).map_err(|finding| file.report(finding)).ok()?;
-        let is_fcd =
-            self.file.to_lowercase().trim_end_matches(".gz").ends_with(".xml") || text.starts_with("<?xml");
+        let text = source::read_text_up_to(&path, BYTES_MAX)
+            .map_err(|finding| file.report(finding))
+            .ok()?;
+        let is_fcd = self
+            .file
+            .to_lowercase()
+            .trim_end_matches(".gz")
+            .ends_with(".xml")
+            || text.starts_with("<?xml");
         if let Some(columns) = at.get("columns").filter(|_| is_fcd) {
-            return columns.on_key().fail("the FCD export of SUMO has no columns", "leave out `columns`");
+            return columns.on_key().fail(
+                "the FCD export of SUMO has no columns",
+                "leave out `columns`",
+            );
         }
         let mut stops = Stops {
             path: &path,
@@ -121,34 +131,77 @@ impl Trace {
             let (points, advice) = (counted(dropped, "point"), if is_fcd { "" } else { advice });
             format!("{points} left out, since the same entity is somewhere else at that time{advice}")
         });
-        let last = ways.iter().filter_map(|(_, way)| way.last()).map(|point| point.at).max().unwrap_or(0);
+        let last = ways
+            .iter()
+            .filter_map(|(_, way)| way.last())
+            .map(|point| point.at)
+            .max()
+            .unwrap_or(0);
         let undated = lacks_date(last).map(str::to_owned);
-        for remark in [column, dropped, returning, undated, far_away(&ways, plane), self.never_there(&ways)]
-            .into_iter()
-            .flatten()
+        for remark in [
+            column,
+            dropped,
+            returning,
+            undated,
+            far_away(&ways, plane),
+            self.never_there(&ways),
+        ]
+        .into_iter()
+        .flatten()
         {
             at.findings.notice(format!("{}: {remark}", file.path()));
         }
-        Some((ways, Some(start).filter(|start| is_fcd || *start > CALENDAR)))
+        Some((
+            ways,
+            Some(start).filter(|start| is_fcd || *start > CALENDAR),
+        ))
     }
 
     /// Says so if entities never go from one point to the next.
     fn never_there(&self, ways: &[NamedWay]) -> Option<String> {
         let is_leg = |[from, to]: &[WayPoint; 2]| self.gap.is_none_or(|gap| to.at - from.at <= gap);
-        let absent = ways.iter().filter(|(_, way)| !way.array_windows().any(is_leg)).count();
-        let why =
-            if self.gap.is_some() { "no two points within `gap` of each other" } else { "a single point" };
-        (absent > 0).then(|| format!("entities with {why} are never there: {absent} of {}", ways.len()))
+        let absent = ways
+            .iter()
+            .filter(|(_, way)| !way.array_windows().any(is_leg))
+            .count();
+        let why = if self.gap.is_some() {
+            "no two points within `gap` of each other"
+        } else {
+            "a single point"
+        };
+        (absent > 0).then(|| {
+            format!(
+                "entities with {why} are never there: {absent} of {}",
+                ways.len()
+            )
+        })
     }
 }
 
 /// Says so if points are so far from all nodes that they are probably wrong, such as the `0,0` of a receiver without a signal.
-fn far_away(ways: &[NamedWay], Plane { corners: [low, high], .. }: &Plane) -> Option<String> {
-    let (middle, most) =
-        (Point { x: low.x.midpoint(high.x), y: low.y.midpoint(high.y) }, FAR + low.distance(*high));
-    let distances = ways.iter().flat_map(|(_, way)| way).map(|point| point.place.distance(middle));
+fn far_away(
+    ways: &[NamedWay],
+    Plane {
+        corners: [low, high],
+        ..
+    }: &Plane,
+) -> Option<String> {
+    let (middle, most) = (
+        Point {
+            x: low.x.midpoint(high.x),
+            y: low.y.midpoint(high.y),
+        },
+        FAR + low.distance(*high),
+    );
+    let distances = ways
+        .iter()
+        .flat_map(|(_, way)| way)
+        .map(|point| point.place.distance(middle));
     let far = distances.filter(|metres| *metres > most).collect_vec();
-    let (points, farthest) = (counted(far.len() as u64, "point"), far.into_iter().reduce(f64::max)? / 1e3);
+    let (points, farthest) = (
+        counted(far.len() as u64, "point"),
+        far.into_iter().reduce(f64::max)? / 1e3,
+    );
     Some(format!(
         "the ways have {points} far from all nodes, up to {} km; look for rows without a real position, and for swapped columns",
         count(farthest.round() as u64)
@@ -159,7 +212,10 @@ fn far_away(ways: &[NamedWay], Plane { corners: [low, high], .. }: &Plane) -> Op
 type Range = (f64, f64);
 
 fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
-    let number = text.parse::<f64>().ok().filter(|number| (least..=most).contains(number));
+    let number = text
+        .parse::<f64>()
+        .ok()
+        .filter(|number| (least..=most).contains(number));
     number.ok_or_else(|| format!("expected a number from {least} to {most}"))
 }
 
@@ -167,16 +223,25 @@ fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
 fn by_the_clock(text: &str) -> Option<f64> {
     let parts = text.rsplit(':').collect_vec();
     let seconds = |(part, unit): (&&str, f64)| Some(parse(part, (0.0, 10_000.0)).ok()? * unit);
-    let sum = parts.iter().zip([1.0, 60.0, 3_600.0, 86_400.0]).map(seconds).sum::<Option<f64>>();
+    let sum = parts
+        .iter()
+        .zip([1.0, 60.0, 3_600.0, 86_400.0])
+        .map(seconds)
+        .sum::<Option<f64>>();
     sum.filter(|_| (3..=4).contains(&parts.len()))
 }
 
 /// The metres of all ways, if each point belongs to the `entity` of its position in the list.
 fn length(points: &[(f64, Point)], entity: impl Fn(usize) -> usize) -> f64 {
     let mut last = HashMap::new();
-    let in_order = points.iter().enumerate().sorted_by(|(_, one), (_, other)| one.0.total_cmp(&other.0));
+    let in_order = points
+        .iter()
+        .enumerate()
+        .sorted_by(|(_, one), (_, other)| one.0.total_cmp(&other.0));
     in_order
-        .filter_map(|(point, (_, place))| Some(last.insert(entity(point), *place)?.distance(*place)))
+        .filter_map(|(point, (_, place))| {
+            Some(last.insert(entity(point), *place)?.distance(*place))
+        })
         .sum()
 }
 
@@ -197,8 +262,14 @@ struct Stops<'a> {
 impl Stops<'_> {
     /// Reads a time, in seconds.
     fn time(&self, text: &str) -> Result<f64, String> {
-        let (least, most) = self.first.map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY));
-        let time = text.parse().ok().or_else(|| moment(text)).filter(|time| (least..=most).contains(time));
+        let (least, most) = self
+            .first
+            .map_or((-1e12, 1e12), |first| (first - CENTURY, first + CENTURY));
+        let time = text
+            .parse()
+            .ok()
+            .or_else(|| moment(text))
+            .filter(|time| (least..=most).contains(time));
         time.ok_or_else(|| format!("expected a date, or seconds from {least} to {most}"))
     }
 
@@ -224,7 +295,10 @@ impl Stops<'_> {
     fn add(&mut self, entity: &str, time: f64, [x, y]: [f64; 2]) {
         if x != NOWHERE && y != NOWHERE {
             let place = self.plane.project([x, y]).unwrap_or(Point { x, y });
-            self.by_entity.entry(entity.to_owned()).or_default().push((time, place));
+            self.by_entity
+                .entry(entity.to_owned())
+                .or_default()
+                .push((time, place));
         }
     }
 
@@ -234,7 +308,10 @@ impl Stops<'_> {
         check_closed(&heading)?;
         let heading = heading.iter().map(|cell| &*cell.text).collect_vec();
         let find = |name: &String| {
-            let found = heading.iter().positions(|known| known == name).collect_vec();
+            let found = heading
+                .iter()
+                .positions(|known| known == name)
+                .collect_vec();
             let (message, hint) = match found[..] {
                 [column] => return Ok(column),
                 [] => (
@@ -246,7 +323,10 @@ impl Stops<'_> {
                     "rename all but the one that is meant".to_owned(),
                 ),
             };
-            Err(Mistake::new(0, format!("the table has {message} {}", quoted(name))).with_hint(hint))
+            Err(
+                Mistake::new(0, format!("the table has {message} {}", quoted(name)))
+                    .with_hint(hint),
+            )
         };
         let time = find(&columns.time)?;
         let has_entities = columns.entity != "entity" || heading.contains(&"entity");
@@ -256,10 +336,11 @@ impl Stops<'_> {
             false => [find(&columns.x)?, find(&columns.y)?],
         };
         // The other columns that may have names. Each has its different names, and the position among them for each point.
-        let others =
-            (0..heading.len()).filter(|column| !has_entities && ![time, one, other].contains(column));
-        let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> =
-            others.map(|column| (column, IndexSet::new(), Vec::new())).collect();
+        let others = (0..heading.len())
+            .filter(|column| !has_entities && ![time, one, other].contains(column));
+        let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> = others
+            .map(|column| (column, IndexSet::new(), Vec::new()))
+            .collect();
         for row in rows {
             check_closed(&row)?;
             if row.len() != heading.len() {
@@ -272,13 +353,20 @@ impl Stops<'_> {
             let number = |column: usize, parse: &dyn Fn(&str) -> Result<f64, String>| {
                 parse(&row[column].text).map_err(|expected| {
                     let [cell, name] = [&row[column].text, heading[column]].map(quoted);
-                    Mistake::new(row[column].at, format!("found {cell} in the column {name}, {expected}"))
+                    Mistake::new(
+                        row[column].at,
+                        format!("found {cell} in the column {name}, {expected}"),
+                    )
                 })
             };
             let time = number(time, &|cell| self.time(cell))?;
             self.first.get_or_insert(time);
             // SUMO writes such a row for a step without vehicles.
-            if entity.is_some_and(|entity| [entity, one, other].iter().all(|it| row[*it].text.is_empty())) {
+            if entity.is_some_and(|entity| {
+                [entity, one, other]
+                    .iter()
+                    .all(|it| row[*it].text.is_empty())
+            }) {
                 continue;
             }
             let place = [
@@ -286,8 +374,10 @@ impl Stops<'_> {
                 number(other, &|cell| self.coordinate(cell, 1))?,
             ];
             if let Some(column) = entity.filter(|column| row[*column].text.is_empty()) {
-                let message =
-                    format!("the cell in the column {} is empty, expected a name", quoted(heading[column]));
+                let message = format!(
+                    "the cell in the column {} is empty, expected a name",
+                    quoted(heading[column])
+                );
                 return Err(Mistake::new(row[column].at, message));
             }
             self.add(entity.map_or("", |entity| &row[entity].text), time, place);
@@ -302,12 +392,16 @@ impl Stops<'_> {
         }
         // A way that jumps between entities is much longer than their ways together. A column with a value for each point shortens any way.
         let points = &self.by_entity[0];
-        let others = others.iter().filter(|(_, names, _)| (2..=points.len() / 2).contains(&names.len()));
+        let others = others
+            .iter()
+            .filter(|(_, names, _)| (2..=points.len() / 2).contains(&names.len()));
         let whole = LazyCell::new(|| length(points, |_| 0));
-        let shorter = others.filter(|(.., numbers)| 4.0 * length(points, |point| numbers[point]) < *whole);
+        let shorter =
+            others.filter(|(.., numbers)| 4.0 * length(points, |point| numbers[point]) < *whole);
         // A column of places does that too, but mostly has more values.
-        self.likely_column =
-            shorter.min_by_key(|(_, names, _)| names.len()).map(|(column, ..)| heading[*column].to_owned());
+        self.likely_column = shorter
+            .min_by_key(|(_, names, _)| names.len())
+            .map(|(column, ..)| heading[*column].to_owned());
         Ok(())
     }
 
@@ -316,9 +410,11 @@ impl Stops<'_> {
         let mistake = |(line, column, message): (usize, usize, String)| {
             Finding::new(path, Some(TextPosition { line, column }), message, None)
         };
-        let document =
-            roxmltree::Document::parse(text).map_err(|error| mistake(source::xml_mistake(text, &error)))?;
-        let number = |node: roxmltree::Node, name: &str, parse: &dyn Fn(&str) -> Result<f64, String>| {
+        let document = roxmltree::Document::parse(text)
+            .map_err(|error| mistake(source::xml_mistake(text, &error)))?;
+        let number = |node: roxmltree::Node,
+                      name: &str,
+                      parse: &dyn Fn(&str) -> Result<f64, String>| {
             let value = node.attribute(name).unwrap_or_default();
             parse(value).map_err(|expected| {
                 let (place, tag) = (document.text_pos_at(node.range().start), node.tag_name().name());
@@ -331,7 +427,10 @@ impl Stops<'_> {
                 mistake((place.row as usize, place.col as usize, message))
             })
         };
-        let steps = document.root_element().children().filter(|node| node.has_tag_name("timestep"));
+        let steps = document
+            .root_element()
+            .children()
+            .filter(|node| node.has_tag_name("timestep"));
         let top = &text[..steps.clone().next().map_or(0, |step| step.range().start)];
         if let Some(start) = IN_DEGREES.find(top).map(|found| found.start())
             && !self.plane.is_on_earth()
@@ -340,7 +439,8 @@ impl Stops<'_> {
                 document.text_pos_at(start),
                 "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and `longitude`",
             );
-            let message = "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
+            let message =
+                "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
             return Err(Finding {
                 hint: Some(hint.to_owned()),
                 ..mistake((place.row as usize, place.col as usize, message))
@@ -349,18 +449,31 @@ impl Stops<'_> {
         // A vehicle and a person can have the same id.
         let (mut first_tags, mut before) = (HashMap::new(), f64::MIN);
         for step in steps {
-            let time =
-                number(step, "time", &|value| by_the_clock(value).map_or_else(|| self.time(value), Ok))?;
+            let time = number(step, "time", &|value| {
+                by_the_clock(value).map_or_else(|| self.time(value), Ok)
+            })?;
             self.first.get_or_insert(time);
             for entity in step.children().filter(|node| node.is_element()) {
                 // With `--fcd-output.geo`, x is the longitude.
-                let names = if self.plane.is_on_earth() { ["y", "x"] } else { ["x", "y"] };
-                let [one, other] =
-                    [0, 1].map(|axis| number(entity, names[axis], &|value| self.coordinate(value, axis)));
-                let (id, tag) = (entity.attribute("id").unwrap_or_default(), entity.tag_name().name());
-                let apart = (*first_tags.entry(id).or_insert(tag) != tag).then(|| format!("{tag}-{id}"));
+                let names = if self.plane.is_on_earth() {
+                    ["y", "x"]
+                } else {
+                    ["x", "y"]
+                };
+                let [one, other] = [0, 1]
+                    .map(|axis| number(entity, names[axis], &|value| self.coordinate(value, axis)));
+                let (id, tag) = (
+                    entity.attribute("id").unwrap_or_default(),
+                    entity.tag_name().name(),
+                );
+                let apart =
+                    (*first_tags.entry(id).or_insert(tag) != tag).then(|| format!("{tag}-{id}"));
                 let name = apart.as_deref().unwrap_or(id);
-                if self.by_entity.get(name).and_then(|way| way.last()).is_some_and(|(last, _)| *last < before)
+                if self
+                    .by_entity
+                    .get(name)
+                    .and_then(|way| way.last())
+                    .is_some_and(|(last, _)| *last < before)
                 {
                     self.returning.get_or_insert_with(|| name.to_owned());
                 }
@@ -370,7 +483,10 @@ impl Stops<'_> {
         }
         if self.by_entity.is_empty() {
             let hint = Some("SUMO writes it with `--fcd-output FILE`".to_owned());
-            return Err(Finding { hint, ..mistake((1, 1, "no <timestep> has a vehicle".to_owned())) });
+            return Err(Finding {
+                hint,
+                ..mistake((1, 1, "no <timestep> has a vehicle".to_owned()))
+            });
         }
         Ok(())
     }
@@ -384,7 +500,10 @@ impl Stops<'_> {
             place,
         };
         let ways = self.by_entity.into_iter().map(|(name, stops)| {
-            let points = stops.into_iter().sorted_by(|one, other| one.0.total_cmp(&other.0)).map(point);
+            let points = stops
+                .into_iter()
+                .sorted_by(|one, other| one.0.total_cmp(&other.0))
+                .map(point);
             let points = points.dedup_by(|one, other| {
                 dropped += u64::from(one.at == other.at && one.place != other.place);
                 one.at == other.at

@@ -12,12 +12,23 @@ impl<'a> At<'a> {
     /// The entries of a mapping whose keys are names of the user's own, at least as many as are declared; nothing counts
     /// as none.
     pub fn entries(&self) -> Option<impl ExactSizeIterator<Item = At<'_>>> {
-        let is_mapping =
-            |form: &Form| matches!(form, Form::Map(_) | Form::Section(_) | Form::Strategy | Form::Solvers);
+        let is_mapping = |form: &Form| {
+            matches!(
+                form,
+                Form::Map(_) | Form::Section(_) | Form::Strategy | Form::Solvers
+            )
+        };
         let entries = self.node.entries();
-        match self.form.alternatives().find(is_mapping).unwrap_or(PARAMETERS) {
+        match self
+            .form
+            .alternatives()
+            .find(is_mapping)
+            .unwrap_or(PARAMETERS)
+        {
             form if !self.is_mapping() && !self.is_null() => self.or_unfit(None, form),
-            form @ Form::Map(map) if entries.len() < map.least => self.unfit_count(entries.len(), form),
+            form @ Form::Map(map) if entries.len() < map.least => {
+                self.unfit_count(entries.len(), form)
+            }
             _ => Some(entries.iter().map(|entry| self.entry(entry))),
         }
     }
@@ -28,19 +39,28 @@ impl<'a> At<'a> {
     }
 
     /// What is read from each entry of such a mapping; those that do not fit are left out.
-    pub fn read_entries<T, C: FromIterator<T>>(&self, mut read: impl FnMut(&At) -> Option<T>) -> Option<C> {
+    pub fn read_entries<T, C: FromIterator<T>>(
+        &self,
+        mut read: impl FnMut(&At) -> Option<T>,
+    ) -> Option<C> {
         Some(self.entries()?.filter_map(|entry| read(&entry)).collect())
     }
 
     /// The attributes under keys that are not declared; those that do not fit are left out.
     pub fn attributes(&self) -> impl Iterator<Item = (String, Value)> {
-        let others = self.each_entry().filter(|entry| self.form.key(entry.key()).is_none());
+        let others = self
+            .each_entry()
+            .filter(|entry| self.form.key(entry.key()).is_none());
         others.filter_map(|entry| Some((entry.key().to_owned(), entry.value()?)))
     }
 
     /// The value of a key, the first of that name; `None` without the key, or where this is not a mapping.
     pub fn get(&self, key: &str) -> Option<At<'_>> {
-        self.node.entries().iter().find(|(known, _)| known.text == key).map(|entry| self.entry(entry))
+        self.node
+            .entries()
+            .iter()
+            .find(|(known, _)| known.text == key)
+            .map(|entry| self.entry(entry))
     }
 
     /// Whether this is a mapping with the key.
@@ -49,17 +69,32 @@ impl<'a> At<'a> {
     }
 
     /// What is read under a key; `None` where the key is left out or its value does not fit.
-    pub fn optional<'s, T>(&'s self, key: &str, read: impl FnOnce(&At<'s>) -> Option<T>) -> Option<T> {
+    pub fn optional<'s, T>(
+        &'s self,
+        key: &str,
+        read: impl FnOnce(&At<'s>) -> Option<T>,
+    ) -> Option<T> {
         read(&self.get(key)?)
     }
 
     /// What is read under a key that must be there.
-    pub fn required<'s, T>(&'s self, key: &str, read: impl FnOnce(&At<'s>) -> Option<T>) -> Option<T> {
+    pub fn required<'s, T>(
+        &'s self,
+        key: &str,
+        read: impl FnOnce(&At<'s>) -> Option<T>,
+    ) -> Option<T> {
         let hint = || match self.declared(key) {
-            Key { form: Form::Whole(least, most), .. } if least == most => format!("{key}: {least}"),
+            Key {
+                form: Form::Whole(least, most),
+                ..
+            } if least == most => format!("{key}: {least}"),
             declared => format!("{key}: {}", declared.line()),
         };
-        read(&self.get(key).or_else(|| self.fail(format!("the key `{key}` is missing"), Some(hint())))?)
+        read(
+            &self
+                .get(key)
+                .or_else(|| self.fail(format!("the key `{key}` is missing"), Some(hint())))?,
+        )
     }
 
     /// What a key is read into, as it is declared: its value, or what it is where it is left out.
@@ -68,7 +103,11 @@ impl<'a> At<'a> {
     }
 
     /// The same, read by a function. For a field that is optional, the function need not return an `Option` of it.
-    pub fn field_by<T: Default + From<U>, U>(&self, key: &str, read: impl Fn(&At) -> Option<U>) -> Option<T> {
+    pub fn field_by<T: Default + From<U>, U>(
+        &self,
+        key: &str,
+        read: impl Fn(&At) -> Option<U>,
+    ) -> Option<T> {
         self.field_or(key, |at| read(at).map(T::from), |_| Some(T::default()))
     }
 
@@ -78,13 +117,22 @@ impl<'a> At<'a> {
         read: impl Fn(&At) -> Option<T>,
         absent: fn(&At) -> Option<T>,
     ) -> Option<T> {
-        let &Key { form, is_required, default, .. } = self.declared(key);
+        let &Key {
+            form,
+            is_required,
+            default,
+            ..
+        } = self.declared(key);
         if is_required {
             return self.required(key, read);
         }
         // What does not fit has a finding. Reading goes on with what would be there without it, so that other findings follow.
         self.optional(key, &read).or_else(|| match default {
-            Some(default) => read(&At { node: &self.findings.default_value(default), form, ..*self }),
+            Some(default) => read(&At {
+                node: &self.findings.default_value(default),
+                form,
+                ..*self
+            }),
             None => absent(self),
         })
     }
@@ -94,20 +142,30 @@ impl<'a> At<'a> {
     /// # Panics
     /// When the section has no such key: it is declared beside its reader.
     fn declared(&self, key: &str) -> &'static Key {
-        self.form.key(key).unwrap_or_else(|| panic!("`{}` has no key `{key}`", self.path()))
+        self.form
+            .key(key)
+            .unwrap_or_else(|| panic!("`{}` has no key `{key}`", self.path()))
     }
 
     /// The same value as a mapping with the keys of a section; others are refused. Nothing counts as an empty one.
     pub fn fields(&self, section: &'static Section) -> Option<Self> {
         if !self.is_mapping() && !self.is_null() {
             return self.unfit_for(&match self.parent {
-                None => format!("a {}: a mapping that starts with `version: 1`", section.name),
+                None => format!(
+                    "a {}: a mapping that starts with `version: 1`",
+                    section.name
+                ),
                 Some(_) => format!("a mapping such as `{}`", section.example()),
             });
         }
-        let fields = Self { form: Form::Section(section), ..*self };
+        let fields = Self {
+            form: Form::Section(section),
+            ..*self
+        };
         for entry in fields.each_entry().filter(|_| section.others.is_none()) {
-            entry.on_key().find("unknown key", entry.key(), section.names());
+            entry
+                .on_key()
+                .find("unknown key", entry.key(), section.names());
         }
         section.rules.iter().for_each(|rule| _ = fields.check(rule));
         Some(fields)
@@ -125,35 +183,68 @@ impl<'a> At<'a> {
             _ if !self.is_mapping() => return self.unfit(),
             entries => {
                 let hint = format!("one of {}", section.names().map(quoted).join(", "));
-                return self.fail(format!("found {} keys, expected exactly one", entries.len()), Some(hint));
+                return self.fail(
+                    format!("found {} keys, expected exactly one", entries.len()),
+                    Some(hint),
+                );
             }
         };
-        let key = &section.keys[entry.on_key().find("unknown key", entry.key(), section.names())?];
-        Some((key.name, At { form: key.form, example: key.examples.first().copied(), ..entry }))
+        let key =
+            &section.keys[entry
+                .on_key()
+                .find("unknown key", entry.key(), section.names())?];
+        Some((
+            key.name,
+            At {
+                form: key.form,
+                example: key.examples.first().copied(),
+                ..entry
+            },
+        ))
     }
 
     /// Refuses keys that do not go together.
     fn check(&self, rule: &Rule) -> Option<()> {
-        let given = |keys: &[&'static str]| keys.iter().copied().filter(|key| self.has(key)).collect_vec();
+        let given = |keys: &[&'static str]| {
+            keys.iter()
+                .copied()
+                .filter(|key| self.has(key))
+                .collect_vec()
+        };
         let about = |keys: &[&str]| {
-            (keys.len() < 5)
-                .then(|| keys.iter().map(|key| format!("{key}: {}", self.declared(key).line())).join("; "))
+            (keys.len() < 5).then(|| {
+                keys.iter()
+                    .map(|key| format!("{key}: {}", self.declared(key).line()))
+                    .join("; ")
+            })
         };
         match *rule {
             Rule::One(keys) | Rule::Some(keys) if given(keys).is_empty() => {
-                self.refuse(format!("one of the keys {} is missing", listed(keys, ", ")), about(keys));
+                self.refuse(
+                    format!("one of the keys {} is missing", listed(keys, ", ")),
+                    about(keys),
+                );
             }
             Rule::One(keys) if given(keys).len() > 1 => {
-                self.refuse(format!("{} do not go together", listed(&given(keys), " and ")), None);
+                self.refuse(
+                    format!("{} do not go together", listed(&given(keys), " and ")),
+                    None,
+                );
             }
             Rule::With(key, others) if self.has(key) && given(others).is_empty() => {
-                let (one_of, or) = if others.len() > 2 { ("one of ", ", ") } else { ("", " or ") };
+                let (one_of, or) = if others.len() > 2 {
+                    ("one of ", ", ")
+                } else {
+                    ("", " or ")
+                };
                 let message = format!("`{key}` needs {one_of}{}", listed(others, or));
                 self.get(key)?.on_key().refuse(message, about(others));
             }
             Rule::Without(key, others) if self.has(key) => {
                 for other in given(others) {
-                    self.get(other)?.on_key().refuse(format!("`{other}` does not go with `{key}`"), None);
+                    self.get(other)?
+                        .on_key()
+                        .refuse(format!("`{other}` does not go with `{key}`"), None);
                 }
             }
             Rule::ByWord(key, words, optional) => {
@@ -162,9 +253,10 @@ impl<'a> At<'a> {
                 let others = words.iter().flat_map(|(_, keys)| given(keys)).unique();
                 for other in others.filter(|other| !keys.contains(other)) {
                     let hint = format!("it takes {}", listed(keys, " and "));
-                    self.get(other)?
-                        .on_key()
-                        .refuse(format!("the {key} `{word}` does not take `{other}`"), Some(hint));
+                    self.get(other)?.on_key().refuse(
+                        format!("the {key} `{word}` does not take `{other}`"),
+                        Some(hint),
+                    );
                 }
                 for needed in keys.iter().filter(|needed| !optional.contains(needed)) {
                     self.required(needed, |_| Some(()));
@@ -179,11 +271,21 @@ impl<'a> At<'a> {
     pub fn refuse_duplicate_keys(&self) {
         (0..self.node.items().len()).for_each(|index| self.item(index).refuse_duplicate_keys());
         let mut first = HashMap::new();
-        for (position, entry) in self.node.entries().iter().map(|entry| self.entry(entry)).enumerate() {
-            let (earlier, mark) = *first.entry(entry.key()).or_insert((position, entry.on_key().mark));
+        for (position, entry) in self
+            .node
+            .entries()
+            .iter()
+            .map(|entry| self.entry(entry))
+            .enumerate()
+        {
+            let (earlier, mark) = *first
+                .entry(entry.key())
+                .or_insert((position, entry.on_key().mark));
             if earlier < position {
                 let hint = format!("the first is at {}", self.findings.place(mark));
-                entry.on_key().refuse(format!("duplicate key {}", quoted(entry.key())), Some(hint));
+                entry
+                    .on_key()
+                    .refuse(format!("duplicate key {}", quoted(entry.key())), Some(hint));
             }
             entry.refuse_duplicate_keys();
         }

@@ -1,6 +1,8 @@
 //! Kinds of jobs: what their tasks need, and where these may run.
 
-use huddle_problem::model::{AttributeCondition, Composition, CompositionCondition, Condition, Demand};
+use huddle_problem::model::{
+    AttributeCondition, Composition, CompositionCondition, Condition, Demand,
+};
 use huddle_problem::model::{Enforce, Request, RequestId, RequestNode, Test};
 use huddle_problem::workload::{Kind, Relation};
 use indexmap::IndexSet;
@@ -112,10 +114,19 @@ pub fn read_all(at: &At) -> Option<Vec<Kind>> {
         at.read_entries(|entry| (tasks <= TASKS_MAX).then(|| read(entry, &names, &mut tasks))?)?;
     if kinds.len() == names.len() {
         for (entry, kind) in at.entries()?.zip(&kinds) {
-            let mut others =
-                kind.relations.iter().flat_map(|it| &it.kinds).map(|other| &kinds[*other as usize]);
-            if let Some((other, at)) = others.find(|other| other.demands.len() > 1).zip(entry.get("where")) {
-                let message = format!("a job cannot depend on `{}`, which has several tasks", other.name);
+            let mut others = kind
+                .relations
+                .iter()
+                .flat_map(|it| &it.kinds)
+                .map(|other| &kinds[*other as usize]);
+            if let Some((other, at)) = others
+                .find(|other| other.demands.len() > 1)
+                .zip(entry.get("where"))
+            {
+                let message = format!(
+                    "a job cannot depend on `{}`, which has several tasks",
+                    other.name
+                );
                 at.refuse(message, "kinds with a `demand` and without `together` fit");
             }
         }
@@ -126,27 +137,45 @@ pub fn read_all(at: &At) -> Option<Vec<Kind>> {
 
 /// A job that may not run beside others keeps those away, too.
 fn hold_both_ways(kinds: &mut [Kind]) {
-    let own = kinds.iter().map(|kind| kind.relations.clone()).collect_vec();
+    let own = kinds
+        .iter()
+        .map(|kind| kind.relations.clone())
+        .collect_vec();
     for (number, relations) in (0..).zip(own) {
-        let keeps_away =
-            |relation: &Relation| matches!(relation.composition, Composition::Diff | Composition::Nshare(_));
-        for relation in
-            relations.iter().filter(|relation| relation.enforce == Enforce::Hard && keeps_away(relation))
+        let keeps_away = |relation: &Relation| {
+            matches!(
+                relation.composition,
+                Composition::Diff | Composition::Nshare(_)
+            )
+        };
+        for relation in relations
+            .iter()
+            .filter(|relation| relation.enforce == Enforce::Hard && keeps_away(relation))
         {
             for other in relation.kinds.iter().filter(|other| **other != number) {
-                kinds[*other as usize].relations.push(Relation { kinds: vec![number], ..relation.clone() });
+                kinds[*other as usize].relations.push(Relation {
+                    kinds: vec![number],
+                    ..relation.clone()
+                });
             }
         }
     }
 }
 
 fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
-    let mut kind = Kind { name: at.key().into(), ..(KIND.read)(at)? };
+    let mut kind = Kind {
+        name: at.key().into(),
+        ..(KIND.read)(at)?
+    };
     if kind.weight == 0.0 && kind.running.is_empty() {
-        let hint = "give it a `weight` above 0, or say where its jobs are `running` when the run starts";
+        let hint =
+            "give it a `weight` above 0, or say where its jobs are `running` when the run starts";
         at.refuse("no job of this kind would ever arrive", hint);
     }
-    if let Some(running) = at.get("running").filter(|_| kind.running.len() > kind.replicas as usize) {
+    if let Some(running) = at
+        .get("running")
+        .filter(|_| kind.running.len() > kind.replicas as usize)
+    {
         let (nodes, jobs) = (kind.running.len(), kind.replicas);
         running.refuse(
             format!("this names {nodes} nodes, but `replicas` is {jobs}"),
@@ -156,10 +185,22 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
     let (mapping, together) = (at.field_by("mapping", read_mapping)?, at.field("together")?);
     match at.optional("demand", Demand::read) {
         Some(demand) => read_single(at, demand, names, &mut kind),
-        None => read_tasks(&At { mapping: Some(&mapping), ..*at }, &mut kind)?,
+        None => read_tasks(
+            &At {
+                mapping: Some(&mapping),
+                ..*at
+            },
+            &mut kind,
+        )?,
     }
-    let own = if together { kind.replicas as usize } else { kind.demands.len() };
-    count_tasks(tasks, own).map_err(|why| at.refuse(why, None)).ok()?;
+    let own = if together {
+        kind.replicas as usize
+    } else {
+        kind.demands.len()
+    };
+    count_tasks(tasks, own)
+        .map_err(|why| at.refuse(why, None))
+        .ok()?;
     if together {
         join(at, names.get_index_of(at.key())? as u32, &mut kind)?;
     }
@@ -172,30 +213,51 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
 
 /// Makes the replicas of a kind the tasks of one job.
 fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
-    let tasks = (0..std::mem::replace(&mut kind.replicas, 1)).map(RequestId).collect_vec();
+    let tasks = (0..std::mem::replace(&mut kind.replicas, 1))
+        .map(RequestId)
+        .collect_vec();
     repeat(kind, tasks.len(), &format!("{}-", kind.name));
-    for Relation { kinds, composition, enforce } in kind.relations.drain(..) {
+    for Relation {
+        kinds,
+        composition,
+        enforce,
+    } in kind.relations.drain(..)
+    {
         if kinds != [position] {
-            return at.fail("the tasks of one job cannot depend on other jobs", "leave out `together`");
+            return at.fail(
+                "the tasks of one job cannot depend on other jobs",
+                "leave out `together`",
+            );
         }
-        kind.conditions.push(Condition::Composition(CompositionCondition {
-            nodes: tasks.clone(),
-            composition,
-            enforce,
-        }));
+        kind.conditions
+            .push(Condition::Composition(CompositionCondition {
+                nodes: tasks.clone(),
+                composition,
+                enforce,
+            }));
     }
     Some(())
 }
 
 /// Gives a kind so many tasks like its first one, also in their conditions. Their names are numbers behind a prefix.
 pub fn repeat(kind: &mut Kind, tasks: usize, prefix: &str) {
-    let task =
-        |number| RequestNode { name: format!("{prefix}{number}").into(), ..kind.request.nodes[0].clone() };
-    kind.request = Request { nodes: (1..=tasks).map(task).collect(), edges: Vec::new() };
+    let task = |number| RequestNode {
+        name: format!("{prefix}{number}").into(),
+        ..kind.request.nodes[0].clone()
+    };
+    kind.request = Request {
+        nodes: (1..=tasks).map(task).collect(),
+        edges: Vec::new(),
+    };
     kind.demands = vec![kind.demands[0].clone(); tasks];
     let on_each = |condition| match condition {
         Condition::Attribute(it) => {
-            let on = |task| Condition::Attribute(AttributeCondition { node: RequestId(task), ..it.clone() });
+            let on = |task| {
+                Condition::Attribute(AttributeCondition {
+                    node: RequestId(task),
+                    ..it.clone()
+                })
+            };
             (0..tasks as u32).map(on).collect()
         }
         between_tasks => vec![between_tasks],
@@ -205,15 +267,26 @@ pub fn repeat(kind: &mut Kind, tasks: usize, prefix: &str) {
 
 /// Reads the only task of a kind, and where it may run.
 fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind) {
-    Kind { request: kind.request, demands: kind.demands, .. } = Kind::single(at.key(), demand);
+    Kind {
+        request: kind.request,
+        demands: kind.demands,
+        ..
+    } = Kind::single(at.key(), demand);
     let Some(at) = at.get("where") else { return };
     if at.is_list() {
-        return at.items().for_each(|item| _ = condition::read_of_job(&item, names, kind));
+        return at
+            .items()
+            .for_each(|item| _ = condition::read_of_job(&item, names, kind));
     }
     for entry in at.each_entry() {
         entry.check_attribute(entry.key());
         let values = entry.one_or_more_values();
-        crate::schema::comparable::check(entry.key(), &Test::In(values.clone()), Enforce::Hard, &entry);
+        crate::schema::comparable::check(
+            entry.key(),
+            &Test::In(values.clone()),
+            Enforce::Hard,
+            &entry,
+        );
         kind.conditions.push(fits(entry.key(), values));
     }
 }
@@ -221,21 +294,40 @@ fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind)
 /// The condition that an attribute of the node of the only task has one of these values.
 pub fn fits(attribute: &str, values: Vec<Value>) -> Condition {
     let (node, attribute, test) = (RequestId(0), attribute.to_owned(), Test::In(values));
-    Condition::Attribute(AttributeCondition { node, attribute, test, enforce: Enforce::Hard })
+    Condition::Attribute(AttributeCondition {
+        node,
+        attribute,
+        test,
+        enforce: Enforce::Hard,
+    })
 }
 
 /// Reads the tasks of a kind, each with what it needs, and their conditions.
 fn read_tasks(at: &At, kind: &mut Kind) -> Option<()> {
     let inner = at.get("request")?.declared_fields()?;
     let (mut nodes, names) = inner.required("nodes", |at| request::read_nodes(at, TASK))?;
-    kind.demands = nodes.iter_mut().map(|node| std::mem::take(&mut node.demand)).collect();
-    kind.demands.iter_mut().for_each(|demand| demand.resize(at.resources.map_or(0, <[_]>::len), 0));
-    kind.request = Request { nodes, edges: Vec::new() };
+    kind.demands = nodes
+        .iter_mut()
+        .map(|node| std::mem::take(&mut node.demand))
+        .collect();
+    kind.demands
+        .iter_mut()
+        .for_each(|demand| demand.resize(at.resources.map_or(0, <[_]>::len), 0));
+    kind.request = Request {
+        nodes,
+        edges: Vec::new(),
+    };
     if let (Some(types), Some(mapping)) = (at.types(), at.get("mapping")) {
         types.check(&mapping, &kind.request);
     }
-    let at = At { requests: Some(&names), ..*at };
-    kind.conditions = at.optional("conditions", condition::read_all).unwrap_or_default();
-    kind.conditions.extend(request::read_edges(&inner, &mut kind.request, &names));
+    let at = At {
+        requests: Some(&names),
+        ..*at
+    };
+    kind.conditions = at
+        .optional("conditions", condition::read_all)
+        .unwrap_or_default();
+    kind.conditions
+        .extend(request::read_edges(&inner, &mut kind.request, &names));
     Some(())
 }

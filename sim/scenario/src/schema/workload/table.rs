@@ -5,7 +5,9 @@
 
 use std::collections::{HashMap, HashSet};
 
-use huddle_problem::model::{Composition, CompositionCondition, Condition, Enforce, Expression, RequestId};
+use huddle_problem::model::{
+    Composition, CompositionCondition, Condition, Enforce, Expression, RequestId,
+};
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
@@ -85,7 +87,9 @@ impl JobList {
 pub fn read(workload: &At, name: &str) -> Option<JobList> {
     let (at, columns) = (workload.get("file")?, workload.get("columns"));
     let path = at.findings.file(name);
-    let is_log = [".swf", ".swf.gz"].iter().any(|end| name.to_lowercase().ends_with(end));
+    let is_log = [".swf", ".swf.gz"]
+        .iter()
+        .any(|end| name.to_lowercase().ends_with(end));
     let text = source::read_bytes(&path, BYTES_MAX).and_then(|bytes| match is_log {
         // Logs name their authors in other encodings; only comments have such letters.
         true => Ok(String::from_utf8_lossy(&bytes).into_owned()),
@@ -106,8 +110,15 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     if check_closed(&heading).is_err() {
         return at.fail("the heading of the table: a quote is not closed", None);
     }
-    let names = heading.iter().map(|cell| cell.text.to_string()).collect_vec();
-    let columns = At { columns: &names, ..columns }.strictly(Columns::read)?;
+    let names = heading
+        .iter()
+        .map(|cell| cell.text.to_string())
+        .collect_vec();
+    let columns = At {
+        columns: &names,
+        ..columns
+    }
+    .strictly(Columns::read)?;
     let of_nodes = |attribute: &str| {
         at.container()
             .into_iter()
@@ -115,8 +126,19 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
             .map(|(_, value)| value.to_string())
             .collect()
     };
-    let labels = columns.r#where.iter().map(|(attribute, _)| of_nodes(attribute)).collect();
-    Table { at, names: &names, resources: at.resources?, columns, labels }.read(&text)
+    let labels = columns
+        .r#where
+        .iter()
+        .map(|(attribute, _)| of_nodes(attribute))
+        .collect();
+    Table {
+        at,
+        names: &names,
+        resources: at.resources?,
+        columns,
+        labels,
+    }
+    .read(&text)
 }
 
 /// The numbers in a line of the Standard Workload Format.
@@ -125,20 +147,40 @@ const LOG_FIELDS: usize = 18;
 /// Reads a log in the Standard Workload Format. Unless it `needs_times`, the scenario says when jobs arrive.
 fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     let resources = at.resources?;
-    let needs: Demand =
-        resources.iter().map(|resource| if &*resource.name == "cpu" { WHOLE } else { 0 }).collect();
+    let needs: Demand = resources
+        .iter()
+        .map(|resource| if &*resource.name == "cpu" { WHOLE } else { 0 })
+        .collect();
     if !needs.contains(&WHOLE) {
-        return at.fail("a log of this format needs the resource `cpu`", "resources: {cpu: {}}");
+        return at.fail(
+            "a log of this format needs the resource `cpu`",
+            "resources: {cpu: {}}",
+        );
     }
-    let (mut list, mut sizes) = (JobList { has_times: true, ..JobList::default() }, HashMap::new());
+    let (mut list, mut sizes) = (
+        JobList {
+            has_times: true,
+            ..JobList::default()
+        },
+        HashMap::new(),
+    );
     let (mut jobs, mut left_out) = (Vec::new(), Vec::new());
     let (mut wholes, mut pieces, mut first_width) = (HashSet::new(), Vec::new(), None);
     let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).round());
-    let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.trim_end().split('\r'));
+    let lines = text
+        .trim_start_matches('\u{feff}')
+        .lines()
+        .flat_map(|line| line.trim_end().split('\r'));
     let lines = (1..).zip(lines.map(str::trim));
     for (number, line) in lines.filter(|(_, line)| !line.is_empty() && !line.starts_with(';')) {
         let fields = line.split_whitespace().collect_vec();
-        let field = |position: usize| fields.get(position)?.parse::<f64>().ok().filter(|it| it.is_finite());
+        let field = |position: usize| {
+            fields
+                .get(position)?
+                .parse::<f64>()
+                .ok()
+                .filter(|it| it.is_finite())
+        };
         let [Some(submitted), Some(ran), Some(allocated)] = [1, 3, 4].map(field) else {
             let message = format!("line {number} is no job of a log: {}", quoted(line));
             return at.fail(message, "lines have 18 numbers; comments start with `;`");
@@ -150,7 +192,10 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
                 "line {number} of the log has {} numbers, but the first job has {width}",
                 fields.len()
             );
-            return at.fail(message, "lines have 18 numbers; one that is not known is -1");
+            return at.fail(
+                message,
+                "lines have 18 numbers; one that is not known is -1",
+            );
         }
         // These are pieces of a job that was interrupted. It should have a line for the whole, too.
         if field(10).is_some_and(|status| (2.0..=4.0).contains(&status)) {
@@ -159,12 +204,22 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
         }
         wholes.insert(fields[0]);
         // A log has -1 for what is not known.
-        let processors = if allocated > 0.0 { allocated } else { field(7).unwrap_or(-1.0) };
+        let processors = if allocated > 0.0 {
+            allocated
+        } else {
+            field(7).unwrap_or(-1.0)
+        };
         let reasons = [
-            (field(10) == Some(5.0) && ran <= 0.0 && allocated <= 0.0, "that were cancelled before they ran"),
+            (
+                field(10) == Some(5.0) && ran <= 0.0 && allocated <= 0.0,
+                "that were cancelled before they ran",
+            ),
             (ran < 0.0 || processors <= 0.0, UNKNOWN_RUN),
             (submitted < 0.0 && needs_times, "of unknown submit time"),
-            (processors > f64::from(u16::MAX), "on more than 65,535 processors"),
+            (
+                processors > f64::from(u16::MAX),
+                "on more than 65,535 processors",
+            ),
         ];
         if let Some((_, reason)) = reasons.into_iter().find(|(holds, _)| *holds) {
             left_out.push((reason, fields[0].to_owned()));
@@ -178,19 +233,37 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
             let message = format!("line {number} of the log: the job runs for more than 100 years");
             return at.fail(message, "a run time that is not known is -1");
         };
-        let add = |tasks: &usize| list.add(Kind::single(&format!("{tasks} cpu"), needs.clone()), *tasks);
+        let add =
+            |tasks: &usize| list.add(Kind::single(&format!("{tasks} cpu"), needs.clone()), *tasks);
         let kind = match sizes.entry(processors as usize).or_insert_with_key(add) {
             Ok(kind) => *kind,
             Err(why) => return at.fail(format!("line {number} of the log: {why}"), None),
         };
         // Some logs have 0 for users who gave no estimate.
-        let estimate = field(8).filter(|estimate| *estimate > 0.0).and_then(seconds);
-        jobs.push((Listed { kind, arrives: 0, runs: Some(runs), estimate }, submitted, number));
+        let estimate = field(8)
+            .filter(|estimate| *estimate > 0.0)
+            .and_then(seconds);
+        jobs.push((
+            Listed {
+                kind,
+                arrives: 0,
+                runs: Some(runs),
+                estimate,
+            },
+            submitted,
+            number,
+        ));
         list.ids.push(fields[0].into());
     }
-    let alone = pieces.into_iter().unique().filter(|job| !wholes.contains(job));
+    let alone = pieces
+        .into_iter()
+        .unique()
+        .filter(|job| !wholes.contains(job));
     left_out.extend(alone.map(|job| ("that only have lines for their pieces", job.to_owned())));
-    let first = jobs.iter().map(|(_, at, _)| *at).fold(f64::INFINITY, f64::min);
+    let first = jobs
+        .iter()
+        .map(|(_, at, _)| *at)
+        .fold(f64::INFINITY, f64::min);
     for (job, submitted, number) in jobs {
         let Some(arrives) = seconds(submitted - first) else {
             return at.fail(
@@ -207,16 +280,38 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
 fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -> Option<JobList> {
     const NAMED_MAX: usize = 5;
     for reason in left_out.iter().map(|(reason, _)| reason).unique() {
-        let jobs = left_out.iter().filter(|(other, _)| other == reason).collect_vec();
+        let jobs = left_out
+            .iter()
+            .filter(|(other, _)| other == reason)
+            .collect_vec();
         let more = jobs.get(NAMED_MAX).map(|_| "...".to_owned());
-        let named = jobs.iter().take(NAMED_MAX).map(|(_, job)| quoted(job)).chain(more).join(", ");
-        at.findings.notice(format!("{}: jobs {reason} are left out: {} ({named})", at.path(), jobs.len()));
+        let named = jobs
+            .iter()
+            .take(NAMED_MAX)
+            .map(|(_, job)| quoted(job))
+            .chain(more)
+            .join(", ");
+        at.findings.notice(format!(
+            "{}: jobs {reason} are left out: {} ({named})",
+            at.path(),
+            jobs.len()
+        ));
     }
-    let named = list.ids.drain(..).zip(&list.jobs).sorted_by_key(|(_, job)| job.arrives);
+    let named = list
+        .ids
+        .drain(..)
+        .zip(&list.jobs)
+        .sorted_by_key(|(_, job)| job.arrives);
     list.ids = named.map(|(id, _)| id).collect();
     list.jobs.sort_by_key(|job| job.arrives);
-    let hint = left_out.first().map(|(reason, _)| format!("jobs {reason} are left out"));
-    if list.kinds.is_empty() { at.fail(format!("the {what} has no jobs"), hint) } else { Some(list) }
+    let hint = left_out
+        .first()
+        .map(|(reason, _)| format!("jobs {reason} are left out"));
+    if list.kinds.is_empty() {
+        at.fail(format!("the {what} has no jobs"), hint)
+    } else {
+        Some(list)
+    }
 }
 
 /// A CSV table of jobs.
@@ -244,48 +339,95 @@ type KindKey = (Demand, Vec<String>, Option<u64>, usize);
 
 impl Table<'_> {
     fn read(&self, text: &str) -> Option<JobList> {
-        let (is_weighted, has_times) = (self.columns.weight.is_some(), self.columns.arrival.is_some());
-        let mut list = JobList { is_weighted, has_times, ..JobList::default() };
+        let (is_weighted, has_times) = (
+            self.columns.weight.is_some(),
+            self.columns.arrival.is_some(),
+        );
+        let mut list = JobList {
+            is_weighted,
+            has_times,
+            ..JobList::default()
+        };
         let (mut known, mut left_out, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
-        let column = self.names.iter().position(|name| name.to_lowercase().starts_with("jobid"));
-        let ids = column
+        let column = self
+            .names
             .iter()
-            .flat_map(|&column| rows(text).filter_map(move |row| Some(row.get(column)?.text.to_string())));
+            .position(|name| name.to_lowercase().starts_with("jobid"));
+        let ids = column.iter().flat_map(|&column| {
+            rows(text).filter_map(move |row| Some(row.get(column)?.text.to_string()))
+        });
         // The row of a job may have been filtered out.
-        let ids =
-            ids.map(|id| id.strip_suffix(".batch").or(id.strip_suffix(".extern")).unwrap_or(&id).to_owned());
+        let ids = ids.map(|id| {
+            id.strip_suffix(".batch")
+                .or(id.strip_suffix(".extern"))
+                .unwrap_or(&id)
+                .to_owned()
+        });
         let (ids, place): (HashSet<String>, _) = (ids.collect(), locator(text));
-        let named = self.names.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
+        let named = self
+            .names
+            .iter()
+            .rposition(|name| !name.is_empty())
+            .map_or(0, |last| last + 1);
         let separator = separator(text);
         let is_of_slurm = separator == "|";
-        let Columns { arrival, lifetime, estimate, .. } = &self.columns;
+        let Columns {
+            arrival,
+            lifetime,
+            estimate,
+            ..
+        } = &self.columns;
         let times = [arrival, lifetime, estimate]
             .into_iter()
             .flatten()
             .flat_map(Expression::attributes)
             .collect_vec();
-        let (times, mut short_time, mut size) =
-            (self.names.iter().positions(|name| times.contains(&name)).collect_vec(), None, None);
+        let (times, mut short_time, mut size) = (
+            self.names
+                .iter()
+                .positions(|name| times.contains(&name))
+                .collect_vec(),
+            None,
+            None,
+        );
         // Spreadsheets write `;` where the comma is the decimal mark. There, a point separates thousands.
-        let demands = self.columns.demand.iter().flat_map(|(_, formula)| formula.attributes()).collect_vec();
-        let amounts =
-            self.names.iter().positions(|name| demands.contains(&name)).chain(times.iter().copied());
+        let demands = self
+            .columns
+            .demand
+            .iter()
+            .flat_map(|(_, formula)| formula.attributes())
+            .collect_vec();
+        let amounts = self
+            .names
+            .iter()
+            .positions(|name| demands.contains(&name))
+            .chain(times.iter().copied());
         let (amounts, mut thousands) = (amounts.filter(|_| separator == ";").collect_vec(), None);
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
             let line = place(row[0].at).line;
             // Slurm lists the steps of a job below it, as `123.batch`.
-            let id = column.and_then(|column| row.get(column)).map_or("", |cell| &cell.text);
+            let id = column
+                .and_then(|column| row.get(column))
+                .map_or("", |cell| &cell.text);
             if id.split_once('.').is_some_and(|(job, _)| ids.contains(job)) {
-                left_out.extend((!is_of_slurm).then(|| ("that Slurm would call steps", id.to_owned())));
+                left_out
+                    .extend((!is_of_slurm).then(|| ("that Slurm would call steps", id.to_owned())));
                 continue;
             }
-            let is_long =
-                !ends_with_name && row.iter().skip(self.names.len()).any(|cell| !cell.text.is_empty());
-            let time_cells = || times.iter().filter_map(|column| Some(&*row.get(*column)?.text));
+            let is_long = !ends_with_name
+                && row
+                    .iter()
+                    .skip(self.names.len())
+                    .any(|cell| !cell.text.is_empty());
+            let time_cells = || {
+                times
+                    .iter()
+                    .filter_map(|column| Some(&*row.get(*column)?.text))
+            };
             let job = if check_closed(&row).is_err() {
                 Err(Unfit::Wrong("a quote is not closed".to_owned()))
             } else if is_long || row.len() < named {
@@ -297,21 +439,36 @@ impl Table<'_> {
             } else {
                 self.job(&row, &mut list, &mut known)
             };
-            let name = || if id.is_empty() { format!("line {line}") } else { id.into() };
+            let name = || {
+                if id.is_empty() {
+                    format!("line {line}")
+                } else {
+                    id.into()
+                }
+            };
             match job {
                 Ok((job, arrives)) => {
                     jobs.push((job, arrives, line));
                     list.ids.extend(column.map(|_| id.into()));
-                    let mut amounts = amounts.iter().filter_map(|column| Some(&*row.get(*column)?.text));
-                    thousands = thousands.or_else(|| amounts.find(|it| may_be_thousands(it)).map(quoted));
-                    size = size.or_else(|| time_cells().find(|time| cell_size(time).is_some()).map(quoted));
-                    short_time =
-                        short_time.or_else(|| time_cells().find(|time| is_short_time(time)).map(quoted));
+                    let mut amounts = amounts
+                        .iter()
+                        .filter_map(|column| Some(&*row.get(*column)?.text));
+                    thousands =
+                        thousands.or_else(|| amounts.find(|it| may_be_thousands(it)).map(quoted));
+                    size = size.or_else(|| {
+                        time_cells()
+                            .find(|time| cell_size(time).is_some())
+                            .map(quoted)
+                    });
+                    short_time = short_time
+                        .or_else(|| time_cells().find(|time| is_short_time(time)).map(quoted));
                 }
                 Err(_) if !has_values(&row) => left_out.push(("without any value", name())),
                 Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
                 Err(Unfit::Idle) => left_out.push(("that need nothing and take no time", name())),
-                Err(Unfit::Wrong(why)) => wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why))),
+                Err(Unfit::Wrong(why)) => {
+                    wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why)))
+                }
             }
         }
         let (first, earliest) = jobs
@@ -331,25 +488,43 @@ impl Table<'_> {
             };
             list.jobs.push(Listed { arrives, ..job });
         }
-        if let Some(remark) = lacks_date(list.jobs.iter().map(|job| job.arrives).max().unwrap_or(0)) {
-            self.at.findings.notice(format!("{}: {remark}, such as line {earliest}", self.at.path()));
+        if let Some(remark) = lacks_date(list.jobs.iter().map(|job| job.arrives).max().unwrap_or(0))
+        {
+            self.at.findings.notice(format!(
+                "{}: {remark}, such as line {earliest}",
+                self.at.path()
+            ));
         }
         if !is_of_slurm && let Some(time) = short_time {
             let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
-            self.at.findings.notice(format!("{}: {time} {notice}", self.at.path()));
+            self.at
+                .findings
+                .notice(format!("{}: {time} {notice}", self.at.path()));
         }
         if let Some(number) = thousands {
             let notice = "is read with a decimal point; if that separates thousands, leave it out";
-            self.at.findings.notice(format!("{}: {number} {notice}", self.at.path()));
+            self.at
+                .findings
+                .notice(format!("{}: {number} {notice}", self.at.path()));
         }
         // This is no mistake if the time is worked out from a size, as for a transfer.
         if let Some(size) = size {
             let notice = "in a time is read as a size in bytes; write 30 minutes as `00:30:00`";
-            self.at.findings.notice(format!("{}: {size} {notice}", self.at.path()));
+            self.at
+                .findings
+                .notice(format!("{}: {size} {notice}", self.at.path()));
         }
-        wrong.iter().for_each(|(line, why)| self.at.refuse(format!("line {line} of the table: {why}"), None));
+        wrong.iter().for_each(|(line, why)| {
+            self.at
+                .refuse(format!("line {line} of the table: {why}"), None)
+        });
         list.kinds.retain(|kind| kind.weight > 0.0);
-        finish(&self.at, Some(list).filter(|_| wrong.is_empty())?, "table", &left_out)
+        finish(
+            &self.at,
+            Some(list).filter(|_| wrong.is_empty())?,
+            "table",
+            &left_out,
+        )
     }
 
     /// Reads a row: a job, and when it arrives in seconds. A kind that is not `known` is added.
@@ -361,7 +536,10 @@ impl Table<'_> {
     ) -> Result<(Listed, f64), Unfit> {
         let columns = &self.columns;
         let optional = |formula: &Option<Expression>| {
-            formula.as_ref().map(|formula| self.value(formula, row)).transpose()
+            formula
+                .as_ref()
+                .map(|formula| self.value(formula, row))
+                .transpose()
         };
         // A job that never ran may have no nodes, and so no demand for each.
         let (runs, tasks) = match (optional(&columns.lifetime), optional(&columns.parts)) {
@@ -373,23 +551,32 @@ impl Table<'_> {
         for (position, formula) in &columns.demand {
             let (amount, resource) = (self.value(formula, row)?, &self.resources[*position]);
             needs[*position] = demand(amount, resource).map_err(|why| {
-                let is_size =
-                    formula.attributes().iter().any(|name| cell_size(self.cell(name, row)).is_some());
-                let advice =
-                    if is_size { "; sizes are read as bytes, so write `/ 1048576` for MiB" } else { "" };
+                let is_size = formula
+                    .attributes()
+                    .iter()
+                    .any(|name| cell_size(self.cell(name, row)).is_some());
+                let advice = if is_size {
+                    "; sizes are read as bytes, so write `/ 1048576` for MiB"
+                } else {
+                    ""
+                };
                 Unfit::Wrong(format!(
                     "the job needs {amount} of {}, but {why}{advice}",
                     quoted(&resource.name)
                 ))
             })?;
         }
-        let cells = columns.r#where.iter().zip(&self.labels).map(|((_, column), labels)| {
-            let cell = row
-                .get(*column)
-                .map(|cell| &*cell.text)
-                .filter(|cell| !is_missing(cell) || labels.contains(*cell));
-            cell.unwrap_or_default().to_owned()
-        });
+        let cells = columns
+            .r#where
+            .iter()
+            .zip(&self.labels)
+            .map(|((_, column), labels)| {
+                let cell = row
+                    .get(*column)
+                    .map(|cell| &*cell.text)
+                    .filter(|cell| !is_missing(cell) || labels.contains(*cell));
+                cell.unwrap_or_default().to_owned()
+            });
         let worth = optional(&columns.worth)?;
         if let Some(worth) = worth.filter(|worth| !(0.0..=WORTH_MAX).contains(worth)) {
             return Err(Unfit::Wrong(format!(
@@ -416,28 +603,60 @@ impl Table<'_> {
         // A job without a limit may run for ever.
         let estimate = match optional(&columns.estimate) {
             Err(Unfit::Unknown) => Some(Nanos::MAX),
-            estimate => estimate?.map(|estimate| time(estimate, "should run")).transpose()?,
+            estimate => estimate?
+                .map(|estimate| time(estimate, "should run"))
+                .transpose()?,
         };
         let arrives = optional(&columns.arrival)?.unwrap_or(0.0);
         // This comes last, so that a row that is left out adds no kind.
-        let key = (needs, cells.collect(), worth.map(f64::to_bits), tasks as usize);
-        let kind = known.entry(key).or_insert_with_key(|key| list.add(self.kind(key), tasks as usize));
+        let key = (
+            needs,
+            cells.collect(),
+            worth.map(f64::to_bits),
+            tasks as usize,
+        );
+        let kind = known
+            .entry(key)
+            .or_insert_with_key(|key| list.add(self.kind(key), tasks as usize));
         let kind = kind.clone().map_err(Unfit::Wrong)?;
         list.kinds[kind as usize].weight += weight;
-        Ok((Listed { kind, arrives: 0, runs, estimate }, arrives))
+        Ok((
+            Listed {
+                kind,
+                arrives: 0,
+                runs,
+                estimate,
+            },
+            arrives,
+        ))
     }
 
     fn kind(&self, (needs, cells, worth, tasks): &KindKey) -> Kind {
-        let needed = self.resources.iter().zip(needs).filter(|(_, amount)| **amount > 0);
-        let given = self.columns.r#where.iter().zip(cells).filter(|(_, cell)| !cell.is_empty());
+        let needed = self
+            .resources
+            .iter()
+            .zip(needs)
+            .filter(|(_, amount)| **amount > 0);
+        let given = self
+            .columns
+            .r#where
+            .iter()
+            .zip(cells)
+            .filter(|(_, cell)| !cell.is_empty());
         let worth = worth.map(f64::from_bits);
         // The same value may stand in several columns.
         let is_clear = self.columns.r#where.len() == 1;
         let name = needed
-            .map(|(resource, amount)| format!("{} {}", *amount as f64 / WHOLE as f64, resource.name))
-            .chain(given.clone().map(
-                |((attribute, _), cell)| if is_clear { cell.clone() } else { format!("{attribute} {cell}") },
-            ))
+            .map(|(resource, amount)| {
+                format!("{} {}", *amount as f64 / WHOLE as f64, resource.name)
+            })
+            .chain(given.clone().map(|((attribute, _), cell)| {
+                if is_clear {
+                    cell.clone()
+                } else {
+                    format!("{attribute} {cell}")
+                }
+            }))
             .chain(worth.map(|worth| format!("worth {worth}")))
             .chain((*tasks > 1).then(|| format!("{tasks} parts")))
             .join(", ");
@@ -446,31 +665,66 @@ impl Table<'_> {
         });
         let (composition, enforce) = (Composition::Diff, Enforce::Hard);
         let nodes = (0..*tasks as u32).map(RequestId).collect();
-        let apart = Condition::Composition(CompositionCondition { nodes, composition, enforce });
+        let apart = Condition::Composition(CompositionCondition {
+            nodes,
+            composition,
+            enforce,
+        });
         let conditions = conditions.chain((self.columns.apart && *tasks > 1).then_some(apart));
-        let (weight, worth) = (if self.columns.weight.is_some() { 0.0 } else { 1.0 }, worth.unwrap_or(1.0));
-        Kind { weight, worth, conditions: conditions.collect(), ..Kind::single(&name, needs.clone()) }
+        let (weight, worth) = (
+            if self.columns.weight.is_some() {
+                0.0
+            } else {
+                1.0
+            },
+            worth.unwrap_or(1.0),
+        );
+        Kind {
+            weight,
+            worth,
+            conditions: conditions.collect(),
+            ..Kind::single(&name, needs.clone())
+        }
     }
 
     /// The text in the column of that name; empty if the row is too short.
     fn cell<'r>(&self, name: &str, row: &'r [Cell]) -> &'r str {
         let column = self.names.iter().position(|known| known == name);
-        column.and_then(|column| row.get(column)).map_or("", |cell| &cell.text)
+        column
+            .and_then(|column| row.get(column))
+            .map_or("", |cell| &cell.text)
     }
 
     fn value(&self, formula: &Expression, row: &[Cell]) -> Result<f64, Unfit> {
         let cell = |name: &str| self.cell(name, row);
         let names = formula.attributes();
-        let numbers = names.iter().map(|name| (name, cell_number(cell(name)))).collect_vec();
-        let without = || numbers.iter().filter(|(_, number)| number.is_none()).map(|(name, _)| *name);
+        let numbers = names
+            .iter()
+            .map(|name| (name, cell_number(cell(name))))
+            .collect_vec();
+        let without = || {
+            numbers
+                .iter()
+                .filter(|(_, number)| number.is_none())
+                .map(|(name, _)| *name)
+        };
         // `or` replaces cells that are missing, but not those that cannot be read.
         let unread = without().find(|name| !is_missing(cell(name)));
-        let value = formula.evaluate_with(0.0, |name| numbers.iter().find(|(own, _)| *own == name)?.1);
+        let value =
+            formula.evaluate_with(0.0, |name| numbers.iter().find(|(own, _)| *own == name)?.1);
         let value = value.filter(|value| value.is_finite() && unread.is_none());
         // Dates are large numbers of seconds, and so are Unix times. Their fractions are not exact.
-        let has_moments = names.iter().any(|name| cell(name).contains(':') && moment(cell(name)).is_some())
-            || numbers.iter().any(|(_, number)| number.is_some_and(|it| it > CALENDAR && it.fract() != 0.0));
-        let value = if has_moments { value.map(in_micros) } else { value };
+        let has_moments = names
+            .iter()
+            .any(|name| cell(name).contains(':') && moment(cell(name)).is_some())
+            || numbers
+                .iter()
+                .any(|(_, number)| number.is_some_and(|it| it > CALENDAR && it.fract() != 0.0));
+        let value = if has_moments {
+            value.map(in_micros)
+        } else {
+            value
+        };
         value.ok_or_else(|| match unread.or_else(|| without().next()) {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
             Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
@@ -492,13 +746,23 @@ impl Table<'_> {
 /// A time of a job in nanoseconds.
 fn time(seconds: f64, verb: &str) -> Result<Nanos, Unfit> {
     let advice = "; if clocks were set back meanwhile, export the times in UTC";
-    let advice = if (-3_600.0..0.0).contains(&seconds) { advice } else { "" };
+    let advice = if (-3_600.0..0.0).contains(&seconds) {
+        advice
+    } else {
+        ""
+    };
     let why = || format!("the job {verb} {seconds:?} s, expected 0 to 100 years{advice}");
     in_nanos(seconds * SECOND as f64).ok_or_else(|| Unfit::Wrong(why()))
 }
 
 /// What Slurm writes for times that are not known yet, and for limits that do not exist.
-const UNKNOWN: [&str; 5] = ["Unknown", "None", "None assigned", "UNLIMITED", "Partition_Limit"];
+const UNKNOWN: [&str; 5] = [
+    "Unknown",
+    "None",
+    "None assigned",
+    "UNLIMITED",
+    "Partition_Limit",
+];
 
 /// Whether a cell says that it has no value, in the words of Slurm, pandas, R or a database.
 pub fn is_missing(text: &str) -> bool {
@@ -527,19 +791,28 @@ fn cell_size(text: &str) -> Option<f64> {
 /// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and
 /// seconds, but `1-2:30` is days, hours and minutes.
 fn time_spent(text: &str) -> Option<f64> {
-    let in_words =
-        text.split_once(" day").map(|(days, rest)| match rest.trim_start_matches(['s', ',', ' ']) {
+    let in_words = text.split_once(" day").map(|(days, rest)| {
+        match rest.trim_start_matches(['s', ',', ' ']) {
             "" => (days, "00:00"),
             clock => (days, clock),
-        });
-    let (days, clock) = in_words.or_else(|| text.split_once('-')).unwrap_or(("0", text));
+        }
+    });
+    let (days, clock) = in_words
+        .or_else(|| text.split_once('-'))
+        .unwrap_or(("0", text));
     let parts: Vec<f64> = clock
         .split(':')
         .map(|part| part.parse().ok().filter(|_| !part.starts_with('-')))
         .collect::<Option<_>>()?;
-    let unit = if parts.len() == 2 && clock != text { 60.0 } else { 1.0 };
+    let unit = if parts.len() == 2 && clock != text {
+        60.0
+    } else {
+        1.0
+    };
     let seconds = unit * parts.iter().fold(0.0, |sum, part| sum * 60.0 + part);
-    (2..=3).contains(&parts.len()).then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
+    (2..=3)
+        .contains(&parts.len())
+        .then_some(days.parse::<f64>().ok()? * 86_400.0 + seconds)
 }
 
 /// Whether a time has two numbers, such as `08:30`. A spreadsheet means hours and minutes by that.
@@ -550,9 +823,14 @@ fn is_short_time(text: &str) -> bool {
 
 /// Whether a number looks like `1.200`, which is 1200 in many languages.
 fn may_be_thousands(text: &str) -> bool {
-    let is_short = |whole: &str| whole.parse().is_ok_and(|whole: u32| (1..1_000).contains(&whole));
-    text.split_once('.')
-        .is_some_and(|(whole, rest)| is_short(whole) && rest.len() == 3 && rest.parse::<u32>().is_ok())
+    let is_short = |whole: &str| {
+        whole
+            .parse()
+            .is_ok_and(|whole: u32| (1..1_000).contains(&whole))
+    };
+    text.split_once('.').is_some_and(|(whole, rest)| {
+        is_short(whole) && rest.len() == 3 && rest.parse::<u32>().is_ok()
+    })
 }
 
 /// The position of a column, or a finding.
@@ -563,7 +841,11 @@ fn find_column(at: &At, name: &str) -> Option<usize> {
             "rename all but the one that is meant",
         );
     }
-    at.find("the table has no column", name, at.columns.iter().map(String::as_str))
+    at.find(
+        "the table has no column",
+        name,
+        at.columns.iter().map(String::as_str),
+    )
 }
 
 /// A formula over columns.
@@ -575,7 +857,10 @@ fn read_formula(at: &At) -> Option<Expression> {
             "a column of this name is written `{base}`",
         );
     }
-    formula.attributes().iter().for_each(|name| _ = find_column(at, name));
+    formula
+        .attributes()
+        .iter()
+        .for_each(|name| _ = find_column(at, name));
     Some(formula)
 }
 
@@ -595,6 +880,13 @@ fn read_restrictions(at: &At) -> Option<Vec<(String, usize)>> {
 /// The attribute values that a cell can stand for: a number or a boolean where it reads as one, and its text.
 fn cell_values(text: &str) -> impl Iterator<Item = Value> {
     let text = text.trim();
-    let number = text.parse().map(Value::Integer).or(text.parse().map(Value::Float)).ok();
-    number.or(text.to_lowercase().parse().ok().map(Value::Boolean)).into_iter().chain([Value::text(text)])
+    let number = text
+        .parse()
+        .map(Value::Integer)
+        .or(text.parse().map(Value::Float))
+        .ok();
+    number
+        .or(text.to_lowercase().parse().ok().map(Value::Boolean))
+        .into_iter()
+        .chain([Value::text(text)])
 }

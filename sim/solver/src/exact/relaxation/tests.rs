@@ -22,20 +22,31 @@ fn most(program: &Program, objective: &[i64]) -> i64 {
     }
     let admitted = choices.iter().filter(|choice| program.admits(choice));
     admitted
-        .map(|choice| choice.iter().flatten().map(|column| objective[*column]).sum::<i64>())
+        .map(|choice| {
+            choice
+                .iter()
+                .flatten()
+                .map(|column| objective[*column])
+                .sum::<i64>()
+        })
         .max()
         .expect("nothing is a choice")
 }
 
 #[test]
 fn no_multipliers_give_a_bound_below_the_best_choice() {
-    let small = Mix { nodes: 2..=6, requests: 1..=4, ..Mix::everything() };
+    let small = Mix {
+        nodes: 2..=6,
+        requests: 1..=4,
+        ..Mix::everything()
+    };
     let mut tight = 0;
     for seed in 0..200 {
         let instance = random(seed, &small);
         for program in compile(&instance, &instance.container.components()[0]) {
             let credits = program.credits();
-            let mut relaxation = Relaxation::new(&program, credits.clone(), &Meter::new(crate::Limits::NONE));
+            let mut relaxation =
+                Relaxation::new(&program, credits.clone(), &Meter::new(crate::Limits::NONE));
             let everything = Subproblem {
                 open: vec![true; program.columns.len()],
                 may_rest: vec![true; program.items.len()],
@@ -45,13 +56,20 @@ fn no_multipliers_give_a_bound_below_the_best_choice() {
                 let multiplier = |(row, entry): (usize, &crate::exact::program::Row)| {
                     let drawn = draw(seed, Purpose::Sampling, trial, row as u64);
                     let amount = i128::from(drawn % 4_000_000) * UNIT / (1 + i128::from(trial));
-                    if entry.equal && drawn.is_multiple_of(3) { -amount } else { amount }
+                    if entry.equal && drawn.is_multiple_of(3) {
+                        -amount
+                    } else {
+                        amount
+                    }
                 };
                 let multipliers = program.rows.iter().enumerate().map(multiplier).collect();
                 let bound = relaxation.evaluate(&everything, multipliers).value;
                 assert!(bound.is_some_and(|bound| bound >= most), "seed {seed}");
             }
-            let own = relaxation.bound(&everything, i64::MIN).value.expect("nothing is a choice");
+            let own = relaxation
+                .bound(&everything, i64::MIN)
+                .value
+                .expect("nothing is a choice");
             assert!(own >= most, "seed {seed}");
             tight += u32::from(own == most);
         }

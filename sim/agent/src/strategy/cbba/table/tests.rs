@@ -10,7 +10,10 @@ const M: u32 = 4;
 const N: u32 = 5;
 
 fn win(node: u32, credits: i64) -> Option<Win> {
-    Some(Win { node: ContainerId(node), credits: Credits::from_micros(credits) })
+    Some(Win {
+        node: ContainerId(node),
+        credits: Credits::from_micros(credits),
+    })
 }
 
 /// What i does if k has later news of the nodes in `later`, older news of those in `earlier`, and equal news of all
@@ -34,7 +37,11 @@ fn row_1_the_higher_of_two_claims_wins_and_of_equal_ones_the_lower_node() {
     assert_eq!(act_equally(win(K, 5), win(I, 4)), Action::Update);
     assert_eq!(act_equally(win(K, 4), win(I, 5)), Action::Leave);
     assert_eq!(act_equally(win(K, 5), win(I, 5)), Action::Update);
-    let reverse = resolve((ContainerId(I), win(I, 5)), (ContainerId(K), win(K, 5)), |_| Ordering::Equal);
+    let reverse = resolve(
+        (ContainerId(I), win(I, 5)),
+        (ContainerId(K), win(K, 5)),
+        |_| Ordering::Equal,
+    );
     assert_eq!(reverse, Action::Leave);
 }
 
@@ -85,7 +92,11 @@ fn row_9_a_third_node_replaces_the_receiver_only_with_later_news_and_a_better_bi
     assert_eq!(act(win(M, 5), win(I, 4), &[M], &[]), Action::Update);
     assert_eq!(act(win(M, 4), win(I, 5), &[M], &[]), Action::Leave);
     assert_eq!(act_equally(win(M, 5), win(I, 4)), Action::Leave);
-    assert_eq!(act(win(M, 5), win(I, 5), &[M], &[]), Action::Leave, "the receiver is the lower node");
+    assert_eq!(
+        act(win(M, 5), win(I, 5), &[M], &[]),
+        Action::Leave,
+        "the receiver is the lower node"
+    );
     assert_eq!(act(win(1, 5), win(I, 5), &[1], &[]), Action::Update);
 }
 
@@ -106,7 +117,11 @@ fn row_11_of_two_bids_by_one_node_the_later_news_counts() {
 #[test]
 fn row_12_later_news_decides_between_two_third_nodes() {
     let (low, high) = (win(M, 3), win(N, 5));
-    assert_eq!(act(low, high, &[M, N], &[]), Action::Update, "later news of both, so the bids do not matter");
+    assert_eq!(
+        act(low, high, &[M, N], &[]),
+        Action::Update,
+        "later news of both, so the bids do not matter"
+    );
     assert_eq!(
         act(win(M, 6), high, &[M], &[]),
         Action::Update,
@@ -118,7 +133,11 @@ fn row_12_later_news_decides_between_two_third_nodes() {
         "later news of the sender's winner, but a lower bid"
     );
     assert_eq!(act(win(M, 6), high, &[M], &[N]), Action::Update);
-    assert_eq!(act(low, high, &[N], &[M]), Action::Reset, "each has later news of the other's winner");
+    assert_eq!(
+        act(low, high, &[N], &[M]),
+        Action::Reset,
+        "each has later news of the other's winner"
+    );
     assert_eq!(
         act(low, high, &[N], &[]),
         Action::Update,

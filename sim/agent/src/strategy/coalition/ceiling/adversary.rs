@@ -26,8 +26,22 @@ pub fn ceiling<'a>(
         *total = Total::of(&totals.best(blocked, Some(total), steps)?);
     }
     let spare = bundle.outside.iter().map(|(_, count)| *count).collect();
-    let (floor, blocked, seen) = (known.map(|known| &known.total), Vec::new(), FxHashSet::default());
-    let mut adversary = Adversary { problem, bundle, totals, spare, blocked, seen, floor, worst, steps };
+    let (floor, blocked, seen) = (
+        known.map(|known| &known.total),
+        Vec::new(),
+        FxHashSet::default(),
+    );
+    let mut adversary = Adversary {
+        problem,
+        bundle,
+        totals,
+        spare,
+        blocked,
+        seen,
+        floor,
+        worst,
+        steps,
+    };
     adversary.spend()?;
     adversary.worst
 }
@@ -60,10 +74,17 @@ impl Adversary<'_> {
             return Some(());
         }
         // A total that avoids some targets is also possible if nothing is blocked.
-        let best = self.totals.best(&self.blocked, worst.filter(|_| self.blocked.is_empty()), self.steps)?;
+        let best = self.totals.best(
+            &self.blocked,
+            worst.filter(|_| self.blocked.is_empty()),
+            self.steps,
+        )?;
         let total = Total::of(&best);
         if worst.is_none_or(|worst| total < *worst) {
-            self.worst = Some(Ceiling { total, blocked: self.blocked.as_slice().into() });
+            self.worst = Some(Ceiling {
+                total,
+                blocked: self.blocked.as_slice().into(),
+            });
         }
         if self.withstands(best.clone()) {
             return Some(());
@@ -85,7 +106,9 @@ impl Adversary<'_> {
     /// Whether the ties left cannot get below the worst case found, because there are more totals at least that good
     /// than ties, `best` included, and no tie can hit two of them.
     fn withstands(&mut self, mut best: Choice) -> bool {
-        let Some(worst) = &self.worst else { return false };
+        let Some(worst) = &self.worst else {
+            return false;
+        };
         let mut blocked = self.blocked.clone();
         for _ in 0..self.spare.iter().sum::<usize>() {
             blocked.extend(self.targets_in(&best));
@@ -100,14 +123,18 @@ impl Adversary<'_> {
     /// The nodes and values of some bids that the ties left can take, ascending.
     fn targets_in(&self, bids: &[Bid]) -> SmallVec<[Blocked; 8]> {
         let mut targets = SmallVec::new();
-        for (position, (tie, _)) in
-            self.bundle.outside.iter().enumerate().filter(|(tie, _)| self.spare[*tie] > 0)
+        for (position, (tie, _)) in self
+            .bundle
+            .outside
+            .iter()
+            .enumerate()
+            .filter(|(tie, _)| self.spare[*tie] > 0)
         {
             let exposed = bids.iter().filter(|bid| self.problem.is_exposed(bid, tie));
-            targets.extend(
-                exposed
-                    .map(|bid| Blocked { tie: position, target: self.problem.target(bid, tie.constraint) }),
-            );
+            targets.extend(exposed.map(|bid| Blocked {
+                tie: position,
+                target: self.problem.target(bid, tie.constraint),
+            }));
         }
         targets.order();
         targets.dedup();

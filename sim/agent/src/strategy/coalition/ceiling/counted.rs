@@ -33,20 +33,36 @@ impl Counting {
     /// `None` if there are too many choices of values.
     pub fn new(problem: &Problem, bundle: &Bundle) -> Option<Self> {
         let of_item = |own: &ItemId| {
-            let nodes = bundle.items.iter().filter(|other| problem.takes_node(**other, *own)).count();
-            let shared = bundle.classes.iter().filter(|class| class.items.contains(own));
+            let nodes = bundle
+                .items
+                .iter()
+                .filter(|other| problem.takes_node(**other, *own))
+                .count();
+            let shared = bundle
+                .classes
+                .iter()
+                .filter(|class| class.items.contains(own));
             let mut values = problem.items[*own].nshare.clone();
-            values.retain(|(attribute, _)| shared.clone().all(|class| class.attribute != *attribute));
+            values
+                .retain(|(attribute, _)| shared.clone().all(|class| class.attribute != *attribute));
             cover::can_be_searched(&values, &problem.value_counts).then_some((nodes, values))
         };
-        let ties = |constraint| bundle.outside.iter().filter(move |(tie, _)| tie.constraint == constraint);
+        let ties = |constraint| {
+            bundle
+                .outside
+                .iter()
+                .filter(move |(tie, _)| tie.constraint == constraint)
+        };
         let of_class = |class: &ShareClass| {
             let ties = ties(Constraint::DifferentValue(class.attribute));
-            let hitting = ties.filter(|(tie, _)| tie.items.iter().any(|item| class.items.contains(item)));
+            let hitting =
+                ties.filter(|(tie, _)| tie.items.iter().any(|item| class.items.contains(item)));
             hitting.map(|(_, count)| count).sum::<usize>()
         };
         Some(Self {
-            nodes: ties(Constraint::DifferentNode).map(|(_, count)| count).sum(),
+            nodes: ties(Constraint::DifferentNode)
+                .map(|(_, count)| count)
+                .sum(),
             blocked_values: bundle.classes.iter().map(of_class).collect(),
             items: bundle.items.iter().map(of_item).collect::<Option<_>>()?,
         })
@@ -56,44 +72,77 @@ impl Counting {
     pub fn ceiling(&self, problem: &Problem, bundle: &Bundle, bids: &[&[Bid]]) -> Option<Total> {
         if bundle.classes[0].items.len() < bundle.items.len() {
             // Cells may have nodes in common, so each must withstand all outside items by itself.
-            return self.totals_left(problem, bundle, 0, bids).into_iter().nth(self.nodes);
+            return self
+                .totals_left(problem, bundle, 0, bids)
+                .into_iter()
+                .nth(self.nodes);
         }
         let cells = Cells::new(problem, bundle, &bundle.classes[0], bids);
-        let of_values = cells.iter().map(|bids| self.totals_left(problem, bundle, 1, &bids)).collect_vec();
+        let of_values = cells
+            .iter()
+            .map(|bids| self.totals_left(problem, bundle, 1, &bids))
+            .collect_vec();
         let withstands = |total: &Total| {
-            let needed = of_values.iter().map(|totals| totals.iter().take_while(|own| *own >= total).count());
-            needed.ordered().rev().skip(self.blocked_values[0]).sum::<usize>() > self.nodes
+            let needed = of_values
+                .iter()
+                .map(|totals| totals.iter().take_while(|own| *own >= total).count());
+            needed
+                .ordered()
+                .rev()
+                .skip(self.blocked_values[0])
+                .sum::<usize>()
+                > self.nodes
         };
         // The worse a total, the more nodes it takes to get below it.
         let totals = of_values.iter().flatten().ordered().collect_vec();
-        totals[..totals.partition_point(|total| withstands(total))].last().copied().cloned()
+        totals[..totals.partition_point(|total| withstands(total))]
+            .last()
+            .copied()
+            .cloned()
     }
 
     /// The totals left after losing no node, one, two and so on, over all cells of the classes from this one on. Ties on
     /// values of the classes take the best cells.
-    fn totals_left(&self, problem: &Problem, bundle: &Bundle, class: usize, bids: &[&[Bid]]) -> Vec<Total> {
+    fn totals_left(
+        &self,
+        problem: &Problem,
+        bundle: &Bundle,
+        class: usize,
+        bids: &[&[Bid]],
+    ) -> Vec<Total> {
         if class == bundle.classes.len() {
             let left = |nodes: usize| {
                 let items = bids.iter().zip(&self.items);
-                let left =
-                    items.map(|(bids, (inside, values))| worst_left(problem, bids, nodes + inside, values));
+                let left = items.map(|(bids, (inside, values))| {
+                    worst_left(problem, bids, nodes + inside, values)
+                });
                 left.collect::<Option<Vec<_>>>().map(Total::of)
             };
             return (0..=self.nodes).map_while(left).collect();
         }
         let cells = Cells::new(problem, bundle, &bundle.classes[class], bids);
-        let of_values =
-            cells.iter().map(|bids| self.totals_left(problem, bundle, class + 1, &bids)).collect_vec();
+        let of_values = cells
+            .iter()
+            .map(|bids| self.totals_left(problem, bundle, class + 1, &bids))
+            .collect_vec();
         let left = |nodes: usize| {
             let totals = of_values.iter().filter_map(|totals| totals.get(nodes));
-            totals.ordered().nth_back(self.blocked_values[class]).cloned()
+            totals
+                .ordered()
+                .nth_back(self.blocked_values[class])
+                .cloned()
         };
         (0..=self.nodes).map_while(left).collect()
     }
 }
 
 /// The worst bid that can become the best one left when this many nodes and values are taken.
-fn worst_left<'a>(problem: &Problem, bids: &'a [Bid], nodes: usize, values: &[ValueTies]) -> Option<&'a Bid> {
+fn worst_left<'a>(
+    problem: &Problem,
+    bids: &'a [Bid],
+    nodes: usize,
+    values: &[ValueTies],
+) -> Option<&'a Bid> {
     if values.is_empty() {
         return bids.get(nodes);
     }

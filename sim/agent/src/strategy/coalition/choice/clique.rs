@@ -23,8 +23,11 @@ pub struct Clique {
 impl Clique {
     /// Whether an assignment to this clique keeps a tie between two slots.
     fn keeps(&self, left: usize, right: usize, constraint: Constraint) -> bool {
-        self.tie.is_some_and(|tie| constraint == tie || constraint == Constraint::DifferentNode)
-            && [left, right].iter().all(|slot| self.slots.binary_search(slot).is_ok())
+        self.tie
+            .is_some_and(|tie| constraint == tie || constraint == Constraint::DifferentNode)
+            && [left, right]
+                .iter()
+                .all(|slot| self.slots.binary_search(slot).is_ok())
     }
 }
 
@@ -34,28 +37,49 @@ impl<'a> Contest<'a> {
     pub(super) fn form_cliques(&mut self) {
         let mut free = (0..self.slots.len()).collect_vec();
         let capacity = self.capacity_for(&free);
-        let alone = self.candidates.iter().filter(|candidate| capacity(candidate.bid.node) == 1).count();
-        let attributes = self.slots.iter().flat_map(|slot| &self.problem.items[slot.item].nshare);
+        let alone = self
+            .candidates
+            .iter()
+            .filter(|candidate| capacity(candidate.bid.node) == 1)
+            .count();
+        let attributes = self
+            .slots
+            .iter()
+            .flat_map(|slot| &self.problem.items[slot.item].nshare);
         let ties = attributes.map(|(attribute, _)| Constraint::DifferentValue(*attribute));
-        let ties = ties.chain([Constraint::DifferentNode]).ordered().dedup().collect_vec();
+        let ties = ties
+            .chain([Constraint::DifferentNode])
+            .ordered()
+            .dedup()
+            .collect_vec();
         while !free.is_empty() {
             let mut clique = self.largest_clique(&ties, &free);
             if self.problem.rooms.are_limited()
                 && (clique.slots.len() == 1 || alone * 2 > self.candidates.len())
             {
-                clique = Clique { tie: None, slots: free.clone() };
+                clique = Clique {
+                    tie: None,
+                    slots: free.clone(),
+                };
             }
             free.retain(|slot| clique.slots.binary_search(slot).is_err());
             self.set_targets(&clique);
             self.cliques.push(clique);
         }
         for (left, slot) in self.slots.iter().enumerate() {
-            for (tie, other) in self.problem.items[slot.item].constraints.iter().filter(|(it, _)| it.is_tie())
+            for (tie, other) in self.problem.items[slot.item]
+                .constraints
+                .iter()
+                .filter(|(it, _)| it.is_tie())
             {
                 let is_clash = |right: &usize| {
                     left < *right && !self.cliques.iter().any(|it| it.keeps(left, *right, *tie))
                 };
-                self.clashes.extend(self.slot_of(*other).filter(is_clash).map(|right| (left, right, *tie)));
+                self.clashes.extend(
+                    self.slot_of(*other)
+                        .filter(is_clash)
+                        .map(|right| (left, right, *tie)),
+                );
             }
         }
     }
@@ -71,14 +95,18 @@ impl<'a> Contest<'a> {
             let mut slots: Vec<usize> = Vec::new();
             for slot in &free[first..] {
                 let is_tied = |other: &usize| {
-                    self.problem.items[self.slots[*other].item].is_tied(*tie, self.slots[*slot].item)
+                    self.problem.items[self.slots[*other].item]
+                        .is_tied(*tie, self.slots[*slot].item)
                 };
                 if slots.iter().all(is_tied) {
                     slots.push(*slot);
                 }
             }
             if slots.len() >= largest.slots.len() {
-                largest = Clique { tie: Some(*tie), slots };
+                largest = Clique {
+                    tie: Some(*tie),
+                    slots,
+                };
             }
         }
         largest
@@ -91,7 +119,10 @@ impl<'a> Contest<'a> {
             for candidate in &mut self.candidates[self.slots[*slot].candidates.clone()] {
                 candidate.target = match clique.tie {
                     Some(tie) => (self.problem.target(&candidate.bid, tie), 1),
-                    None => (candidate.bid.node.0, capacity(candidate.bid.node).clamp(1, clique.slots.len())),
+                    None => (
+                        candidate.bid.node.0,
+                        capacity(candidate.bid.node).clamp(1, clique.slots.len()),
+                    ),
                 };
             }
         }
@@ -99,7 +130,9 @@ impl<'a> Contest<'a> {
 
     /// For any node, how many of these slots it has room for at most.
     fn capacity_for(&self, slots: &[usize]) -> impl Fn(ContainerId) -> usize + use<'a> {
-        let items = slots.iter().map(|slot| &*self.problem.items[self.slots[*slot].item].requests);
+        let items = slots
+            .iter()
+            .map(|slot| &*self.problem.items[self.slots[*slot].item].requests);
         self.problem.rooms.capacity_for(items.collect())
     }
 }

@@ -25,7 +25,10 @@ pub fn assign(slots: &[Offers], capacities: &[usize]) -> Option<Vec<Option<usize
     }
     // Each target has one column per unit of its capacity. In addition, each slot has a column of its own, which means that
     // it stays empty.
-    let targets = capacities.iter().enumerate().flat_map(|(target, count)| repeat_n(target, *count));
+    let targets = capacities
+        .iter()
+        .enumerate()
+        .flat_map(|(target, count)| repeat_n(target, *count));
     let targets: Vec<usize> = targets.collect();
     let cost = |slot: usize, column: usize| match targets.get(column) {
         Some(target) => slots[slot].worths[*target].map(|worth| Worth::default() - worth),
@@ -47,9 +50,14 @@ pub fn assign(slots: &[Offers], capacities: &[usize]) -> Option<Vec<Option<usize
 fn all_their_best(slots: &[Offers], capacities: &[usize]) -> Option<Vec<Option<usize>>> {
     let mut left = capacities.to_vec();
     let take_best = |slot: &Offers| {
-        let best =
-            slot.worths.iter().enumerate().filter_map(|(target, worth)| Some(((*worth)?, target))).max();
-        let Some((_, target)) = best.filter(|(worth, _)| *worth >= Worth::default() || !slot.may_stay_empty)
+        let best = slot
+            .worths
+            .iter()
+            .enumerate()
+            .filter_map(|(target, worth)| Some(((*worth)?, target)))
+            .max();
+        let Some((_, target)) =
+            best.filter(|(worth, _)| *worth >= Worth::default() || !slot.may_stay_empty)
         else {
             return slot.may_stay_empty.then_some(None);
         };
@@ -78,13 +86,21 @@ fn augment(
     cost: impl Fn(usize, usize) -> Option<Worth>,
 ) -> Option<()> {
     for column in columns.iter_mut() {
-        *column = Column { slot: column.slot, potential: column.potential, ..Column::default() };
+        *column = Column {
+            slot: column.slot,
+            potential: column.potential,
+            ..Column::default()
+        };
     }
     let (mut next_slot, mut last) = (Some(added), None);
     while let Some(slot) = next_slot {
-        let unvisited = columns.iter_mut().enumerate().filter(|(_, column)| !column.visited);
+        let unvisited = columns
+            .iter_mut()
+            .enumerate()
+            .filter(|(_, column)| !column.visited);
         let distances = unvisited.filter_map(|(position, column)| {
-            let reduced = cost(slot, position).map(|cost| cost - potentials[slot] - column.potential);
+            let reduced =
+                cost(slot, position).map(|cost| cost - potentials[slot] - column.potential);
             if reduced.is_some_and(|reduced| column.distance.is_none_or(|least| reduced < least)) {
                 (column.distance, column.previous) = (reduced, last);
             }
@@ -118,14 +134,23 @@ mod tests {
 
     /// The most merit, by trying everything; `None` if no assignment is possible.
     fn most(slots: &[(bool, Vec<Option<i128>>)], left: &[usize]) -> Option<i128> {
-        let Some(((may_stay_empty, first), rest)) = slots.split_first() else { return Some(0) };
-        let targets = first.iter().enumerate().filter(|(target, _)| left[*target] > 0);
+        let Some(((may_stay_empty, first), rest)) = slots.split_first() else {
+            return Some(0);
+        };
+        let targets = first
+            .iter()
+            .enumerate()
+            .filter(|(target, _)| left[*target] > 0);
         let taking = targets.filter_map(|(target, worth)| {
             let mut left = left.to_vec();
             left[target] -= 1;
             Some((*worth)? + most(rest, &left)?)
         });
-        let none = if *may_stay_empty { most(rest, left) } else { None };
+        let none = if *may_stay_empty {
+            most(rest, left)
+        } else {
+            None
+        };
         taking.chain(none).max()
     }
 

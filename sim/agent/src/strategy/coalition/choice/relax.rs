@@ -44,7 +44,10 @@ impl Relaxer<'_> {
             }
             let mut is_possible = exclude_unsupported(options, group);
             if let Some(beat) = beat.filter(|_| is_possible && contest.groups.len() == 1) {
-                group.classes.iter().for_each(|class| self.exclude_values_below(options, group, class, beat));
+                group
+                    .classes
+                    .iter()
+                    .for_each(|class| self.exclude_values_below(options, group, class, beat));
                 is_possible = exclude_unsupported(options, group);
             }
             match (is_possible, options.status[position]) {
@@ -53,10 +56,16 @@ impl Relaxer<'_> {
                 (false, _) => options.status[position] = GroupStatus::LeftOut,
             }
         }
-        let mut relaxed = Relaxed { worth: Worth::default(), choice: vec![None; contest.slots.len()] };
+        let mut relaxed = Relaxed {
+            worth: Worth::default(),
+            choice: vec![None; contest.slots.len()],
+        };
         for clique in &contest.cliques {
-            let slots =
-                clique.slots.iter().copied().filter(|slot| options.status_of(*slot) != GroupStatus::LeftOut);
+            let slots = clique
+                .slots
+                .iter()
+                .copied()
+                .filter(|slot| options.status_of(*slot) != GroupStatus::LeftOut);
             for candidate in self.assign(options, &adjusted, &slots.collect_vec(), steps)? {
                 relaxed.worth += adjusted[candidate];
                 relaxed.choice[contest.candidates[candidate].slot] = Some(candidate);
@@ -68,7 +77,11 @@ impl Relaxer<'_> {
     /// Value by value, the worth of the best candidate left for each slot of a class.
     fn best_by_value(&self, options: &Options<'_>, class: &SlotClass) -> Vec<Option<Worth>> {
         let mut best = vec![None; class.values * class.slots.len()];
-        for member in class.candidates.iter().filter(|member| options.alive[member.candidate]) {
+        for member in class
+            .candidates
+            .iter()
+            .filter(|member| options.alive[member.candidate])
+        {
             let best = &mut best[member.value * class.slots.len() + member.nth];
             *best = Some(self.worths[member.candidate]).max(*best);
         }
@@ -83,28 +96,55 @@ impl Relaxer<'_> {
         class: &SlotClass,
         beat: Worth,
     ) {
-        let best_of =
-            |slot: &usize| options.candidates_of(*slot).map(|candidate| self.worths[candidate]).max();
-        let outside = group.slots.iter().filter(|slot| class.slots.binary_search(slot).is_err());
+        let best_of = |slot: &usize| {
+            options
+                .candidates_of(*slot)
+                .map(|candidate| self.worths[candidate])
+                .max()
+        };
+        let outside = group
+            .slots
+            .iter()
+            .filter(|slot| class.slots.binary_search(slot).is_err());
         let needed = beat - outside.filter_map(best_of).sum();
         let best = self.best_by_value(options, class);
-        let suffices =
-            best.chunks(class.slots.len()).map(|best| best.iter().flatten().copied().sum::<Worth>() > needed);
+        let suffices = best
+            .chunks(class.slots.len())
+            .map(|best| best.iter().flatten().copied().sum::<Worth>() > needed);
         let suffices = suffices.collect_vec();
-        class.candidates.iter().for_each(|member| options.alive[member.candidate] &= suffices[member.value]);
+        class
+            .candidates
+            .iter()
+            .for_each(|member| options.alive[member.candidate] &= suffices[member.value]);
     }
 
     /// Adjusts the worths of the candidates in the first class of a group that still has several values.
     fn adjust(&self, options: &Options<'_>, group: &SlotGroup, worths: &mut [Worth]) {
         let is_alive = |member: &&ClassMember| options.alive[member.candidate];
-        let is_undecided =
-            |class: &&SlotClass| !class.candidates.iter().filter(is_alive).map(|it| it.value).all_equal();
-        let Some(class) = group.classes.iter().find(is_undecided) else { return };
-        let (mut added, count) = (self.best_by_value(options, class), class.slots.len() as i128);
-        for best in added.chunks_mut(class.slots.len()).filter(|best| best[0].is_some()) {
+        let is_undecided = |class: &&SlotClass| {
+            !class
+                .candidates
+                .iter()
+                .filter(is_alive)
+                .map(|it| it.value)
+                .all_equal()
+        };
+        let Some(class) = group.classes.iter().find(is_undecided) else {
+            return;
+        };
+        let (mut added, count) = (
+            self.best_by_value(options, class),
+            class.slots.len() as i128,
+        );
+        for best in added
+            .chunks_mut(class.slots.len())
+            .filter(|best| best[0].is_some())
+        {
             let mut rest: Worth = best.iter().flatten().copied().sum();
-            let each =
-                Worth { merit: rest.merit.div_euclid(count), tie_break: rest.tie_break.div_euclid(count) };
+            let each = Worth {
+                merit: rest.merit.div_euclid(count),
+                tie_break: rest.tie_break.div_euclid(count),
+            };
             for best in best[1..].iter_mut().flatten() {
                 (*best, rest) = (each - *best, rest - each);
             }
@@ -140,7 +180,9 @@ impl Relaxer<'_> {
             let (mut best, mut capacity) = (Vec::new(), 0);
             for candidate in candidates {
                 if capacity < slots.len()
-                    && best.iter().all(|known| target_of(known) != target_of(&candidate))
+                    && best
+                        .iter()
+                        .all(|known| target_of(known) != target_of(&candidate))
                 {
                     capacity += target_of(&candidate).1;
                     best.push(candidate);
@@ -149,23 +191,39 @@ impl Relaxer<'_> {
             best
         });
         let wanted = wanted.collect_vec();
-        let targets = wanted.iter().flatten().map(target_of).ordered().dedup().collect_vec();
+        let targets = wanted
+            .iter()
+            .flatten()
+            .map(target_of)
+            .ordered()
+            .dedup()
+            .collect_vec();
         let position_of =
             |candidate: &usize| targets.partition_point(|target| *target < target_of(candidate));
         let offers = slots.iter().zip(&wanted).map(|(slot, wanted)| {
             let may_stay_empty = options.status_of(*slot) == GroupStatus::Open;
-            let mut offers = Offers { may_stay_empty, worths: vec![None; targets.len()] };
-            wanted
-                .iter()
-                .for_each(|candidate| offers.worths[position_of(candidate)] = Some(worths[*candidate]));
+            let mut offers = Offers {
+                may_stay_empty,
+                worths: vec![None; targets.len()],
+            };
+            wanted.iter().for_each(|candidate| {
+                offers.worths[position_of(candidate)] = Some(worths[*candidate])
+            });
             offers
         });
-        let capacities = targets.iter().map(|(_, capacity)| slots.len().min(*capacity)).collect_vec();
-        let taken = matching::assign(&offers.collect_vec(), &capacities)?.into_iter().zip(wanted);
+        let capacities = targets
+            .iter()
+            .map(|(_, capacity)| slots.len().min(*capacity))
+            .collect_vec();
+        let taken = matching::assign(&offers.collect_vec(), &capacities)?
+            .into_iter()
+            .zip(wanted);
         Some(
             taken
                 .filter_map(|(taken, wanted)| {
-                    wanted.into_iter().find(|it| Some(target_of(it)) == taken.map(|at| targets[at]))
+                    wanted
+                        .into_iter()
+                        .find(|it| Some(target_of(it)) == taken.map(|at| targets[at]))
                 })
                 .collect(),
         )
@@ -180,13 +238,24 @@ fn exclude_unsupported(options: &mut Options<'_>, group: &SlotGroup) -> bool {
         for class in &group.classes {
             // By value, how many slots from the first on can have it.
             let mut counts = vec![0; class.values];
-            for member in class.candidates.iter().filter(|member| options.alive[member.candidate]) {
+            for member in class
+                .candidates
+                .iter()
+                .filter(|member| options.alive[member.candidate])
+            {
                 counts[member.value] += usize::from(counts[member.value] == member.nth);
             }
-            for member in class.candidates.iter().filter(|member| counts[member.value] < class.slots.len()) {
+            for member in class
+                .candidates
+                .iter()
+                .filter(|member| counts[member.value] < class.slots.len())
+            {
                 changed |= std::mem::take(&mut options.alive[member.candidate]);
             }
         }
     }
-    group.slots.iter().all(|slot| options.candidates_of(*slot).next().is_some())
+    group
+        .slots
+        .iter()
+        .all(|slot| options.candidates_of(*slot).next().is_some())
 }

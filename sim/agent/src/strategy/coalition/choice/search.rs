@@ -42,14 +42,25 @@ impl<'a> BranchAndBound<'a> {
         known: Option<Vec<usize>>,
         steps: &'a mut Steps,
     ) -> Option<Vec<usize>> {
-        let mut search = Self { contest, relaxer: Relaxer { contest, worths }, best: None, steps };
+        let mut search = Self {
+            contest,
+            relaxer: Relaxer { contest, worths },
+            best: None,
+            steps,
+        };
         known.into_iter().for_each(|choice| search.accept(choice));
         search.run(options);
         search.best.map(|(_, choice)| choice)
     }
 
     fn accept(&mut self, choice: Vec<usize>) {
-        self.best = Some((choice.iter().map(|candidate| self.relaxer.worths[*candidate]).sum(), choice));
+        self.best = Some((
+            choice
+                .iter()
+                .map(|candidate| self.relaxer.worths[*candidate])
+                .sum(),
+            choice,
+        ));
     }
 
     fn improves(&self, worth: Worth) -> bool {
@@ -57,7 +68,11 @@ impl<'a> BranchAndBound<'a> {
     }
 
     fn bound(&mut self, options: &mut Options<'_>) -> Option<Relaxed> {
-        self.relaxer.bound(options, self.best.as_ref().map(|(worth, _)| *worth), self.steps)
+        self.relaxer.bound(
+            options,
+            self.best.as_ref().map(|(worth, _)| *worth),
+            self.steps,
+        )
     }
 
     /// Searches some options for a choice that is better than the best so far.
@@ -65,7 +80,10 @@ impl<'a> BranchAndBound<'a> {
         if self.steps.end(self.best.is_some()) {
             return;
         }
-        let Some(relaxed) = self.bound(&mut options).filter(|relaxed| self.improves(relaxed.worth)) else {
+        let Some(relaxed) = self
+            .bound(&mut options)
+            .filter(|relaxed| self.improves(relaxed.worth))
+        else {
             return;
         };
         let contest = self.contest;
@@ -84,7 +102,9 @@ impl<'a> BranchAndBound<'a> {
                 with.require(candidate, tie);
                 self.run(with);
                 let chosen = &contest.candidates[candidate];
-                options.keep(chosen.slot, |bid| contest.problem.satisfies(&chosen.bid, bid, tie));
+                options.keep(chosen.slot, |bid| {
+                    contest.problem.satisfies(&chosen.bid, bid, tie)
+                });
                 self.run(options);
             }
         }
@@ -94,16 +114,29 @@ impl<'a> BranchAndBound<'a> {
     fn try_values(&mut self, options: &Options<'_>, group: usize, class: &SlotClass) {
         let may_stay_out = options.status[group] == GroupStatus::Open;
         let mut branches = Vec::new();
-        for value in (0..class.values).map(Some).chain(may_stay_out.then_some(None)) {
+        for value in (0..class.values)
+            .map(Some)
+            .chain(may_stay_out.then_some(None))
+        {
             let mut branch = options.clone();
-            branch.status[group] = if value.is_some() { GroupStatus::Filled } else { GroupStatus::LeftOut };
+            branch.status[group] = if value.is_some() {
+                GroupStatus::Filled
+            } else {
+                GroupStatus::LeftOut
+            };
             class
                 .candidates
                 .iter()
                 .for_each(|member| branch.alive[member.candidate] &= Some(member.value) == value);
-            branches.extend(self.bound(&mut branch).map(|relaxed| (relaxed.worth, branch)));
+            branches.extend(
+                self.bound(&mut branch)
+                    .map(|relaxed| (relaxed.worth, branch)),
+            );
         }
-        for (worth, branch) in branches.into_iter().ordered_by_key(|(worth, _)| Reverse(*worth)) {
+        for (worth, branch) in branches
+            .into_iter()
+            .ordered_by_key(|(worth, _)| Reverse(*worth))
+        {
             if self.improves(worth) {
                 self.run(branch);
             }
@@ -114,20 +147,29 @@ impl<'a> BranchAndBound<'a> {
         let (contest, problem) = (self.contest, self.contest.problem);
         for (position, group) in contest.groups.iter().enumerate() {
             for class in &group.classes {
-                let chosen =
-                    class.candidates.iter().filter(|it| choice[class.slots[it.nth]] == Some(it.candidate));
+                let chosen = class
+                    .candidates
+                    .iter()
+                    .filter(|it| choice[class.slots[it.nth]] == Some(it.candidate));
                 if !chosen.map(|member| member.value).all_equal() {
                     return Some(Breach::MixedValues(position, class));
                 }
             }
-            if !group.slots.iter().map(|slot| choice[*slot].is_some()).all_equal() {
+            if !group
+                .slots
+                .iter()
+                .map(|slot| choice[*slot].is_some())
+                .all_equal()
+            {
                 return Some(Breach::PartlyFilled(position));
             }
         }
         if let Some(on_node) = self.overfull_node(choice) {
-            let unsettled =
-                on_node.into_iter().filter(|it| options.settled(contest.candidates[*it].slot).is_none());
-            let contested = self.most_contested(options, unsettled.map(|it| (it, Constraint::DifferentNode)));
+            let unsettled = on_node
+                .into_iter()
+                .filter(|it| options.settled(contest.candidates[*it].slot).is_none());
+            let contested =
+                self.most_contested(options, unsettled.map(|it| (it, Constraint::DifferentNode)));
             return contested.or(Some(Breach::Infeasible));
         }
         let clashing = contest.clashes.iter().filter_map(|(left, right, tie)| {
@@ -147,9 +189,15 @@ impl<'a> BranchAndBound<'a> {
         let contest = self.contest;
         let worst = candidates.max_by_key(|(candidate, tie)| {
             let chosen = &contest.candidates[*candidate];
-            let mut others = options.candidates_of(chosen.slot).map(|other| &contest.candidates[other]);
-            let next_best = others.find(|other| contest.problem.satisfies(&chosen.bid, &other.bid, *tie));
-            (chosen.merit - next_best.map_or(0, |other| other.merit), Reverse(*candidate))
+            let mut others = options
+                .candidates_of(chosen.slot)
+                .map(|other| &contest.candidates[other]);
+            let next_best =
+                others.find(|other| contest.problem.satisfies(&chosen.bid, &other.bid, *tie));
+            (
+                chosen.merit - next_best.map_or(0, |other| other.merit),
+                Reverse(*candidate),
+            )
         });
         worst.map(|(candidate, tie)| Breach::Contested(candidate, tie))
     }
@@ -158,12 +206,20 @@ impl<'a> BranchAndBound<'a> {
     fn overfull_node(&self, choice: &[Option<usize>]) -> Option<Vec<usize>> {
         let (contest, problem) = (self.contest, self.contest.problem);
         let node_of = |candidate: &usize| contest.bid(*candidate).node;
-        let chosen = choice.iter().flatten().filter(|_| problem.rooms.are_limited());
+        let chosen = choice
+            .iter()
+            .flatten()
+            .filter(|_| problem.rooms.are_limited());
         let by_node = chosen.copied().ordered_by_key(node_of).collect_vec();
-        let overfull = by_node.chunk_by(|left, right| node_of(left) == node_of(right)).find(|on_node| {
-            let bids = on_node.iter().map(|candidate| *contest.bid(*candidate)).collect_vec();
-            !problem.has_room(&bids[1..], &bids[0])
-        });
+        let overfull = by_node
+            .chunk_by(|left, right| node_of(left) == node_of(right))
+            .find(|on_node| {
+                let bids = on_node
+                    .iter()
+                    .map(|candidate| *contest.bid(*candidate))
+                    .collect_vec();
+                !problem.has_room(&bids[1..], &bids[0])
+            });
         overfull.map(<[usize]>::to_vec)
     }
 }

@@ -39,7 +39,10 @@ impl<'a> Options<'a> {
 
     /// The candidates left for a slot, best first.
     pub fn candidates_of(&self, slot: usize) -> impl Iterator<Item = usize> {
-        self.contest.slots[slot].candidates.clone().filter(|candidate| self.alive[*candidate])
+        self.contest.slots[slot]
+            .candidates
+            .clone()
+            .filter(|candidate| self.alive[*candidate])
     }
 
     /// The bid that a slot has in every choice, if there is one.
@@ -70,13 +73,19 @@ impl<'a> Options<'a> {
         // With the node, all its values are known.
         let is_fixed = tie == Constraint::DifferentNode;
         for (constraint, other) in &problem.items[chosen.item].constraints {
-            if let Some(slot) = contest.slot_of(*other).filter(|_| is_fixed || *constraint == tie) {
+            if let Some(slot) = contest
+                .slot_of(*other)
+                .filter(|_| is_fixed || *constraint == tie)
+            {
                 self.keep(slot, |bid| problem.satisfies(chosen, bid, *constraint));
             }
         }
         if is_fixed && problem.rooms.are_limited() {
             let settled = (0..contest.slots.len()).filter_map(|slot| self.settled(slot));
-            let on_node = settled.filter(|bid| bid.node == chosen.node).copied().collect_vec();
+            let on_node = settled
+                .filter(|bid| bid.node == chosen.node)
+                .copied()
+                .collect_vec();
             let fits = |bid: &Bid| {
                 bid.node != chosen.node || on_node.contains(bid) || problem.has_room(&on_node, bid)
             };

@@ -27,35 +27,55 @@ impl ItemSearch<'_> {
     /// counts values, or that counts nodes. Credits are those of single nodes, so they are meaningless `by_value`.
     fn flow(&self, by_value: bool, most: u32) -> (u32, i128) {
         let requests = self.problem.items.iter().flat_map(|item| &item.requests);
-        let capacity = self.problem.rooms.capacity_for(requests.map(std::slice::from_ref).collect());
+        let capacity = self
+            .problem
+            .rooms
+            .capacity_for(requests.map(std::slice::from_ref).collect());
         let mut network = FlowNetwork::default();
         let (source, sink) = (network.point(), network.point());
         // By condition and place, or by container node, where the flow enters and leaves.
         let mut gates: FxHashMap<(Option<usize>, usize), (usize, usize)> = FxHashMap::default();
-        for ((item, bids), listings) in self.problem.items.iter().zip(self.bids).zip(&self.listings) {
+        for ((item, bids), listings) in self.problem.items.iter().zip(self.bids).zip(&self.listings)
+        {
             let (start, count) = (network.point(), item.requests.len() as u32);
             network.arc(source, start, count, 0);
             let counting = |of_values: bool| {
                 listings.iter().find(|listing| {
-                    let CompositionCondition { composition, enforce, .. } =
-                        self.tallies[listing.tally].condition;
+                    let CompositionCondition {
+                        composition,
+                        enforce,
+                        ..
+                    } = self.tallies[listing.tally].condition;
                     let counts = *enforce == Enforce::Hard && composition.counts_places();
-                    counts && listing.count == count && composition.attribute().is_some() == of_values
+                    counts
+                        && listing.count == count
+                        && composition.attribute().is_some() == of_values
                 })
             };
             let stages = [counting(true).filter(|_| by_value), counting(false)];
             for (position, bid) in bids.iter().enumerate() {
                 // Rounded so that the parts of a bid are never worth less than the whole.
-                let cost = if by_value { 0 } else { (-bid.credits.micros()).div_euclid(i64::from(count)) };
+                let cost = if by_value {
+                    0
+                } else {
+                    (-bid.credits.micros()).div_euclid(i64::from(count))
+                };
                 let places = stages.iter().flatten().filter_map(|listing| {
                     let place = listing.spots[position].place()?;
-                    Some(((Some(listing.tally), place), self.tallies[listing.tally].most_at(place)))
+                    Some((
+                        (Some(listing.tally), place),
+                        self.tallies[listing.tally].most_at(place),
+                    ))
                 });
-                let node = ((None, bid.node.index()), capacity(bid.node).try_into().unwrap_or(ANY));
+                let node = (
+                    (None, bid.node.index()),
+                    capacity(bid.node).try_into().unwrap_or(ANY),
+                );
                 let (mut from, mut cost) = (start, cost.into());
                 for (key, most) in places.chain([node]) {
-                    let (enter, leave) =
-                        *gates.entry(key).or_insert_with(|| (network.point(), network.point()));
+                    let (enter, leave) = *gates
+                        .entry(key)
+                        .or_insert_with(|| (network.point(), network.point()));
                     network.arc(enter, leave, most, 0);
                     network.arc(from, enter, ANY, cost);
                     (from, cost) = (leave, 0);
@@ -96,7 +116,18 @@ impl FlowNetwork {
         if self.joined.insert((from, to)) {
             self.points[from].push(self.arcs.len());
             self.points[to].push(self.arcs.len() + 1);
-            self.arcs.extend([FlowArc { to, left: most, cost }, FlowArc { to: from, left: 0, cost: -cost }]);
+            self.arcs.extend([
+                FlowArc {
+                    to,
+                    left: most,
+                    cost,
+                },
+                FlowArc {
+                    to: from,
+                    left: 0,
+                    cost: -cost,
+                },
+            ]);
         }
     }
 
@@ -106,7 +137,10 @@ impl FlowNetwork {
         while sent < most
             && let Some(path) = self.cheapest_path(from, to)
         {
-            let fits = path.iter().map(|arc| self.arcs[*arc].left).fold(most - sent, u32::min);
+            let fits = path
+                .iter()
+                .map(|arc| self.arcs[*arc].left)
+                .fold(most - sent, u32::min);
             for arc in path {
                 self.arcs[arc].left -= fits;
                 self.arcs[arc ^ 1].left += fits;
@@ -120,8 +154,11 @@ impl FlowNetwork {
     /// The arcs of the cheapest path, the last first. This is the algorithm of Bellman and Ford, with a queue.
     fn cheapest_path(&self, from: usize, to: usize) -> Option<Vec<usize>> {
         let points = self.points.len();
-        let (mut costs, mut last_arc, mut is_queued) =
-            (vec![i128::MAX; points], vec![None; points], vec![false; points]);
+        let (mut costs, mut last_arc, mut is_queued) = (
+            vec![i128::MAX; points],
+            vec![None; points],
+            vec![false; points],
+        );
         costs[from] = 0;
         let mut queue = VecDeque::from([from]);
         while let Some(point) = queue.pop_front() {
@@ -136,6 +173,9 @@ impl FlowNetwork {
                 }
             }
         }
-        Some(std::iter::successors(Some(last_arc[to]?), |arc| last_arc[self.arcs[arc ^ 1].to]).collect())
+        Some(
+            std::iter::successors(Some(last_arc[to]?), |arc| last_arc[self.arcs[arc ^ 1].to])
+                .collect(),
+        )
     }
 }

@@ -2,7 +2,9 @@
 //!
 //! A *place* is what the condition counts request nodes by: a container node or a value.
 
-use huddle_problem::model::{Composition, CompositionCondition, Container, ContainerId, Enforce, Instance};
+use huddle_problem::model::{
+    Composition, CompositionCondition, Container, ContainerId, Enforce, Instance,
+};
 use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -31,7 +33,11 @@ pub enum Spot {
 
 impl Spot {
     pub fn place(self) -> Option<usize> {
-        if let Self::At(place) = self { Some(place) } else { None }
+        if let Self::At(place) = self {
+            Some(place)
+        } else {
+            None
+        }
     }
 }
 
@@ -76,23 +82,32 @@ impl<'a> Tally<'a> {
     ) -> Self {
         let container = &problem.instance().container;
         let (mut places, mut place_of_node) = (FxHashMap::default(), FxHashMap::default());
-        let mut spot =
-            |bid: &Bid| match (condition.composition.location(container, bid.node), &condition.composition) {
-                (None, _) => Spot::Lacking,
-                (_, Composition::Spread { among, .. }) if among.nodes.binary_search(&bid.node).is_err() => {
-                    Spot::Nowhere
-                }
-                (Some(location), _) => {
-                    let next = places.len();
-                    Spot::At(
-                        *place_of_node.entry(bid.node).or_insert(*places.entry(location).or_insert(next)),
-                    )
-                }
-            };
+        let mut spot = |bid: &Bid| match (
+            condition.composition.location(container, bid.node),
+            &condition.composition,
+        ) {
+            (None, _) => Spot::Lacking,
+            (_, Composition::Spread { among, .. })
+                if among.nodes.binary_search(&bid.node).is_err() =>
+            {
+                Spot::Nowhere
+            }
+            (Some(location), _) => {
+                let next = places.len();
+                Spot::At(
+                    *place_of_node
+                        .entry(bid.node)
+                        .or_insert(*places.entry(location).or_insert(next)),
+                )
+            }
+        };
         let (mut wanted, mut has_nowhere, mut now) = (Vec::new(), false, Sums::default());
         for ((item, bids), listings) in problem.items.iter().zip(bids).zip(listings) {
-            let count =
-                item.requests.iter().filter(|request| condition.nodes.contains(request)).count() as u32;
+            let count = item
+                .requests
+                .iter()
+                .filter(|request| condition.nodes.contains(request))
+                .count() as u32;
             if count > 0 {
                 let spots = bids.iter().map(&mut spot).collect_vec();
                 has_nowhere |= spots.iter().any(|spot| spot.place().is_none());
@@ -104,23 +119,47 @@ impl<'a> Tally<'a> {
                         .dedup()
                         .map(|place| (place, count)),
                 );
-                listings.push(Listing { tally: number, count, spots });
-                let sum = if bids.is_empty() { &mut now.left_out } else { &mut now.open };
+                listings.push(Listing {
+                    tally: number,
+                    count,
+                    spots,
+                });
+                let sum = if bids.is_empty() {
+                    &mut now.left_out
+                } else {
+                    &mut now.open
+                };
                 *sum += count;
             }
         }
         // A place takes no more request nodes than have a bid there, and than its nodes have room for.
         let (mut bidding, mut fitting) = (vec![0; places.len()], vec![0_usize; places.len()]);
-        wanted.into_iter().for_each(|(place, count)| bidding[place] += count as usize);
-        let capacity = problem.rooms.capacity_for(condition.nodes.iter().map(std::slice::from_ref).collect());
+        wanted
+            .into_iter()
+            .for_each(|(place, count)| bidding[place] += count as usize);
+        let capacity = problem
+            .rooms
+            .capacity_for(condition.nodes.iter().map(std::slice::from_ref).collect());
         let most = most_on_a_node(problem.instance(), condition);
         for (node, place) in place_of_node {
             fitting[place] = fitting[place].saturating_add(capacity(node).min(most));
         }
-        let room =
-            bidding.into_iter().zip(fitting).map(|(bidding, fitting)| fitting.min(bidding) as u32).collect();
+        let room = bidding
+            .into_iter()
+            .zip(fitting)
+            .map(|(bidding, fitting)| fitting.min(bidding) as u32)
+            .collect();
         let (counts, held, before) = (vec![0; places.len()], Vec::new(), Vec::new());
-        let mut tally = Self { condition, container, room, has_nowhere, counts, held, now, before };
+        let mut tally = Self {
+            condition,
+            container,
+            room,
+            has_nowhere,
+            counts,
+            held,
+            now,
+            before,
+        };
         tally.count_breaches();
         tally
     }
@@ -134,7 +173,11 @@ impl<'a> Tally<'a> {
     pub fn decide(&mut self, count: u32, placed: Option<(ContainerId, Spot)>) {
         self.before.push(self.now);
         self.now.open -= count;
-        self.held.extend(placed.iter().flat_map(|(node, _)| std::iter::repeat_n(*node, count as usize)));
+        self.held.extend(
+            placed
+                .iter()
+                .flat_map(|(node, _)| std::iter::repeat_n(*node, count as usize)),
+        );
         match placed {
             None => self.now.left_out += count,
             Some((_, Spot::At(place))) => self.counts[place] += count,
@@ -147,7 +190,8 @@ impl<'a> Tally<'a> {
     /// Takes back the last decision, which was for this many request nodes and this spot.
     pub fn undo(&mut self, count: u32, spot: Option<Spot>) {
         self.now = self.before.pop().expect("each decision is noted");
-        self.held.truncate(self.held.len() - spot.map_or(0, |_| count as usize));
+        self.held
+            .truncate(self.held.len() - spot.map_or(0, |_| count as usize));
         if let Some(Spot::At(place)) = spot {
             self.counts[place] -= count;
         }
@@ -167,14 +211,20 @@ impl<'a> Tally<'a> {
 
     /// What every completion pays for the condition, if it is soft and so many request nodes are left out.
     pub fn cost(&self, excluded: u32) -> i128 {
-        let Enforce::Soft(weight) = self.condition.enforce else { return 0 };
+        let Enforce::Soft(weight) = self.condition.enforce else {
+            return 0;
+        };
         let breaches = self.now.breaches + self.now.excess.saturating_sub(excluded);
         i128::from(weight.micros()) * i128::from(breaches)
     }
 
     /// How many of the open request nodes no completion can stitch, if the condition is hard.
     pub fn excluded(&self) -> u32 {
-        if self.condition.enforce == Enforce::Hard { self.now.excess } else { 0 }
+        if self.condition.enforce == Enforce::Hard {
+            self.now.excess
+        } else {
+            0
+        }
     }
 
     /// Counts breaches and excess.
@@ -183,15 +233,29 @@ impl<'a> Tally<'a> {
         (self.now.breaches, self.now.excess) = match composition {
             Composition::Together => (0, 0),
             Composition::Near(_) => (composition.breaches(&self.held, self.container) as u32, 0),
-            Composition::Same | Composition::Share(_) => {
-                ((self.counts.iter().filter(|count| **count > 0).count() as u32).saturating_sub(1), 0)
-            }
+            Composition::Same | Composition::Share(_) => (
+                (self.counts.iter().filter(|count| **count > 0).count() as u32).saturating_sub(1),
+                0,
+            ),
             _ => {
                 let most = self.most();
                 let places = self.room.iter().zip(&self.counts);
-                let free = places.map(|(room, count)| most.min(*room).saturating_sub(*count)).sum::<u32>();
-                let beyond = self.counts.iter().map(|count| count.saturating_sub(most)).sum::<u32>();
-                (beyond, if self.has_nowhere { 0 } else { self.now.open.saturating_sub(free) })
+                let free = places
+                    .map(|(room, count)| most.min(*room).saturating_sub(*count))
+                    .sum::<u32>();
+                let beyond = self
+                    .counts
+                    .iter()
+                    .map(|count| count.saturating_sub(most))
+                    .sum::<u32>();
+                (
+                    beyond,
+                    if self.has_nowhere {
+                        0
+                    } else {
+                        self.now.open.saturating_sub(free)
+                    },
+                )
             }
         };
         self.now.breaches += self.now.lacking;
@@ -207,7 +271,10 @@ impl<'a> Tally<'a> {
                 if self.counts.len() == among.count {
                     let highest = self.room.iter().copied().min().unwrap_or(0);
                     let lacking = |least: u32| {
-                        self.counts.iter().map(|count| least.saturating_sub(*count)).sum::<u32>()
+                        self.counts
+                            .iter()
+                            .map(|count| least.saturating_sub(*count))
+                            .sum::<u32>()
                     };
                     while least < highest && lacking(least + 1) <= self.now.open {
                         least += 1;
@@ -228,7 +295,11 @@ fn most_on_a_node(instance: &Instance, condition: &CompositionCondition) -> usiz
             (Composition::AtMost { count, .. }, Enforce::Hard) => *count as usize,
             _ => return None,
         };
-        condition.nodes.iter().all(|request| other.nodes.contains(request)).then_some(most)
+        condition
+            .nodes
+            .iter()
+            .all(|request| other.nodes.contains(request))
+            .then_some(most)
     });
     limits.min().unwrap_or(usize::MAX)
 }

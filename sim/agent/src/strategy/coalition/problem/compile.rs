@@ -18,7 +18,8 @@ use super::super::ceiling::CeilingRule;
 use super::super::cover;
 use super::super::retain::Retained;
 use super::{
-    AttributeId, Bid, BidId, Bundle, Constraint, Item, ItemId, OutsideTie, Problem, Rooms, ShareClass, Symbol,
+    AttributeId, Bid, BidId, Bundle, Constraint, Item, ItemId, OutsideTie, Problem, Rooms,
+    ShareClass, Symbol,
 };
 use crate::strategy::common::is_basic;
 
@@ -35,10 +36,17 @@ impl Problem {
     /// Compiles an instance. At most `cap` bids are retained per item, and the search for one ceiling takes at most
     /// `ceiling_budget` steps.
     pub fn new(instance: &Arc<Instance>, cap: usize, ceiling_budget: u64) -> Self {
-        let conditions = || instance.composition_conditions().map(|(_, condition)| condition);
+        let conditions = || {
+            instance
+                .composition_conditions()
+                .map(|(_, condition)| condition)
+        };
         let attributes = conditions().filter_map(|condition| condition.composition.attribute());
         let attributes = attributes.ordered().dedup().collect_vec();
-        let symbols = attributes.iter().map(|name| number_values(&instance.container, name)).collect_vec();
+        let symbols = attributes
+            .iter()
+            .map(|name| number_values(&instance.container, name))
+            .collect_vec();
         let has_further_conditions = !conditions().all(is_basic);
         let mut problem = Self {
             instance: Arc::clone(instance),
@@ -69,7 +77,8 @@ impl Problem {
             problem.bundles[position].impossible = problem.is_impossible(position, &compositions);
             if problem.bundles[position].items.len() > 1 {
                 problem.bundles[position].outside = problem.outside_ties(position);
-                problem.bundles[position].rule = CeilingRule::of(&problem, &problem.bundles[position]);
+                problem.bundles[position].rule =
+                    CeilingRule::of(&problem, &problem.bundles[position]);
             }
         }
         match has_further_conditions {
@@ -84,21 +93,37 @@ impl Problem {
     fn hard_compositions(&self, attributes: &[&str]) -> Vec<HardComposition> {
         let mut item_of = vec![0; self.instance.request.len()];
         for (position, item) in self.items.iter().enumerate() {
-            item.requests.iter().for_each(|request| item_of[request.index()] = position);
+            item.requests
+                .iter()
+                .for_each(|request| item_of[request.index()] = position);
         }
-        let conditions = self.instance.composition_conditions().map(|(_, condition)| condition);
-        let compositions =
-            conditions.filter(|condition| condition.enforce == Enforce::Hard).map(|condition| {
-                let attribute =
-                    condition.composition.attribute().and_then(|name| attributes.binary_search(&name).ok());
+        let conditions = self
+            .instance
+            .composition_conditions()
+            .map(|(_, condition)| condition);
+        let compositions = conditions
+            .filter(|condition| condition.enforce == Enforce::Hard)
+            .map(|condition| {
+                let attribute = condition
+                    .composition
+                    .attribute()
+                    .and_then(|name| attributes.binary_search(&name).ok());
                 let constraint = match condition.composition {
                     Composition::Diff => Some(Constraint::DifferentNode),
                     Composition::Nshare(_) => attribute.map(Constraint::DifferentValue),
                     Composition::Share(_) => attribute.map(Constraint::SameValue),
                     _ => None,
                 };
-                let items = condition.nodes.iter().map(|request| item_of[request.index()]).collect();
-                HardComposition { constraint, attribute, items }
+                let items = condition
+                    .nodes
+                    .iter()
+                    .map(|request| item_of[request.index()])
+                    .collect();
+                HardComposition {
+                    constraint,
+                    attribute,
+                    items,
+                }
             });
         compositions.collect()
     }
@@ -107,29 +132,50 @@ impl Problem {
     fn bundle_items(&mut self, compositions: &[HardComposition]) {
         let mut classes = Vec::new();
         for attribute in 0..self.symbols.len() {
-            let shares =
-                compositions.iter().filter(|it| it.constraint == Some(Constraint::SameValue(attribute)));
+            let shares = compositions
+                .iter()
+                .filter(|it| it.constraint == Some(Constraint::SameValue(attribute)));
             let shares = shares.map(|share| &*share.items);
-            let is_listed = |items: &Vec<ItemId>| shares.clone().any(|share| share.contains(&items[0]));
-            let joined = join(self.items.len(), shares.clone()).into_iter().filter(is_listed);
+            let is_listed =
+                |items: &Vec<ItemId>| shares.clone().any(|share| share.contains(&items[0]));
+            let joined = join(self.items.len(), shares.clone())
+                .into_iter()
+                .filter(is_listed);
             classes.extend(joined.map(|items| ShareClass { attribute, items }));
         }
-        for items in join(self.items.len(), classes.iter().map(|class| &class.items)).into_iter().ordered() {
-            items.iter().for_each(|item| self.items[*item].bundle = self.bundles.len());
-            self.bundles.push(Bundle { items, ..Bundle::default() });
+        for items in join(self.items.len(), classes.iter().map(|class| &class.items))
+            .into_iter()
+            .ordered()
+        {
+            items
+                .iter()
+                .for_each(|item| self.items[*item].bundle = self.bundles.len());
+            self.bundles.push(Bundle {
+                items,
+                ..Bundle::default()
+            });
         }
-        for class in classes.into_iter().ordered_by_key(|class| Reverse(class.items.len())) {
-            self.bundles[self.items[class.items[0]].bundle].classes.push(class);
+        for class in classes
+            .into_iter()
+            .ordered_by_key(|class| Reverse(class.items.len()))
+        {
+            self.bundles[self.items[class.items[0]].bundle]
+                .classes
+                .push(class);
         }
     }
 
     /// Adds the constraints between items, and the attributes that bidders must have.
     fn constrain_items(&mut self, compositions: &[HardComposition]) {
         for composition in compositions {
-            composition.items.iter().for_each(|item| self.items[*item].needs.extend(composition.attribute));
+            composition
+                .items
+                .iter()
+                .for_each(|item| self.items[*item].needs.extend(composition.attribute));
         }
-        let ties =
-            compositions.iter().filter_map(|it| Some((it.constraint.filter(|tie| tie.is_tie())?, &it.items)));
+        let ties = compositions
+            .iter()
+            .filter_map(|it| Some((it.constraint.filter(|tie| tie.is_tie())?, &it.items)));
         let classes = self.bundles.iter().flat_map(|bundle| &bundle.classes);
         let shares = classes.map(|class| (Constraint::SameValue(class.attribute), &class.items));
         for (constraint, items) in ties.chain(shares) {
@@ -142,8 +188,11 @@ impl Problem {
         for item in &mut self.items {
             item.needs = item.needs.drain(..).ordered().dedup().collect();
             item.constraints = item.constraints.drain(..).ordered().dedup().collect();
-            for (count, constraint) in
-                item.constraints.iter().map(|(constraint, _)| constraint).dedup_with_count()
+            for (count, constraint) in item
+                .constraints
+                .iter()
+                .map(|(constraint, _)| constraint)
+                .dedup_with_count()
             {
                 if let Constraint::DifferentValue(attribute) = constraint {
                     item.nshare.push((*attribute, count));
@@ -158,38 +207,65 @@ impl Problem {
     fn is_impossible(&self, bundle: usize, compositions: &[HardComposition]) -> bool {
         let contradicts_itself = |position: &ItemId| {
             let item = &self.items[*position];
-            item.constraints.iter().any(|(constraint, other)| match constraint {
-                Constraint::SameValue(attribute) => {
-                    item.is_tied(Constraint::DifferentValue(*attribute), *other)
-                }
-                _ => other == position,
-            })
+            item.constraints
+                .iter()
+                .any(|(constraint, other)| match constraint {
+                    Constraint::SameValue(attribute) => {
+                        item.is_tied(Constraint::DifferentValue(*attribute), *other)
+                    }
+                    _ => other == position,
+                })
         };
         let lacks_values = |composition: &HardComposition| {
-            let Some(Constraint::DifferentValue(attribute)) = composition.constraint else { return false };
-            let inside = composition.items.iter().filter(|item| self.items[**item].bundle == bundle);
+            let Some(Constraint::DifferentValue(attribute)) = composition.constraint else {
+                return false;
+            };
+            let inside = composition
+                .items
+                .iter()
+                .filter(|item| self.items[**item].bundle == bundle);
             inside.count() > self.value_counts[attribute]
         };
-        self.bundles[bundle].items.iter().any(contradicts_itself) || compositions.iter().any(lacks_values)
+        self.bundles[bundle].items.iter().any(contradicts_itself)
+            || compositions.iter().any(lacks_values)
     }
 
     /// The ties of outside items to a bundle. Each outside item takes one node, and one value of each attribute.
     fn outside_ties(&self, bundle: usize) -> Vec<(OutsideTie, usize)> {
         let inside = || self.bundles[bundle].items.iter().copied();
         let mut ties = Vec::new();
-        for (position, outsider) in self.items.iter().enumerate().filter(|(_, item)| item.bundle != bundle) {
+        for (position, outsider) in self
+            .items
+            .iter()
+            .enumerate()
+            .filter(|(_, item)| item.bundle != bundle)
+        {
             let constraint = Constraint::DifferentNode;
             let losing = inside().filter(|item| self.takes_node(position, *item));
             let (items, crowded) = losing.partition(|item| outsider.is_tied(constraint, *item));
-            ties.push(OutsideTie { constraint, items, crowded });
+            ties.push(OutsideTie {
+                constraint,
+                items,
+                crowded,
+            });
             for (attribute, _) in &outsider.nshare {
                 let constraint = Constraint::DifferentValue(*attribute);
-                let items = inside().filter(|item| outsider.is_tied(constraint, *item)).collect();
-                ties.push(OutsideTie { constraint, items, crowded: Vec::new() });
+                let items = inside()
+                    .filter(|item| outsider.is_tied(constraint, *item))
+                    .collect();
+                ties.push(OutsideTie {
+                    constraint,
+                    items,
+                    crowded: Vec::new(),
+                });
             }
         }
         ties.retain(|tie| !tie.items.is_empty() || !tie.crowded.is_empty());
-        ties.into_iter().ordered().dedup_with_count().map(|(count, tie)| (tie, count)).collect()
+        ties.into_iter()
+            .ordered()
+            .dedup_with_count()
+            .map(|(count, tie)| (tie, count))
+            .collect()
     }
 
     /// Lets each item keep the bids that can be the best of their shared values, after ties have taken others away. If a
@@ -197,7 +273,9 @@ impl Problem {
     /// these attributes but one.
     fn compare_within_shared_values(&mut self) {
         for position in 0..self.items.len() {
-            let node_ties = (0..self.items.len()).filter(|other| self.takes_node(*other, position)).count();
+            let node_ties = (0..self.items.len())
+                .filter(|other| self.takes_node(*other, position))
+                .count();
             let item = &mut self.items[position];
             let bundle = &self.bundles[item.bundle];
             let shared = bundle
@@ -205,9 +283,15 @@ impl Problem {
                 .iter()
                 .filter(|class| bundle.items.len() > 1 && class.items.contains(&position));
             let is_searched = cover::can_be_searched(&item.nshare, &self.value_counts);
-            let (in_key, value_ties) =
-                item.nshare.split_at(if is_searched { 0 } else { item.nshare.len() - 1 });
-            item.key = shared.map(|class| class.attribute).chain(in_key.iter().map(|tie| tie.0)).collect();
+            let (in_key, value_ties) = item.nshare.split_at(if is_searched {
+                0
+            } else {
+                item.nshare.len() - 1
+            });
+            item.key = shared
+                .map(|class| class.attribute)
+                .chain(in_key.iter().map(|tie| tie.0))
+                .collect();
             (item.node_ties, item.value_ties) = (node_ties, value_ties.to_vec());
         }
     }
@@ -216,14 +300,20 @@ impl Problem {
     /// stitching has another bid, the other items leave one of these nodes free, and the item can move there: all values are
     /// equal, and one node more is in use. Only where it matters which node that is, or how many, all bids are kept.
     fn compare_within_equal_nodes(&mut self) {
-        let depends_on_nodes = self.instance.composition_conditions().any(|(_, condition)| {
-            matches!(
-                (&condition.composition, condition.enforce),
-                (Composition::Near(_), _) | (Composition::Same, Enforce::Soft(_))
-            )
-        });
-        let others =
-            if depends_on_nodes { self.instance.container.len() } else { self.items.len().saturating_sub(1) };
+        let depends_on_nodes = self
+            .instance
+            .composition_conditions()
+            .any(|(_, condition)| {
+                matches!(
+                    (&condition.composition, condition.enforce),
+                    (Composition::Near(_), _) | (Composition::Same, Enforce::Soft(_))
+                )
+            });
+        let others = if depends_on_nodes {
+            self.instance.container.len()
+        } else {
+            self.items.len().saturating_sub(1)
+        };
         for item in &mut self.items {
             (item.node_ties, item.key) = (others, (0..self.symbols.len()).collect());
         }
@@ -231,10 +321,13 @@ impl Problem {
 
     fn find_components(&self) -> Vec<Vec<usize>> {
         let tied = self.items.iter().flat_map(|item| {
-            item.constraints.iter().map(|(_, other)| [item.bundle, self.items[*other].bundle])
+            item.constraints
+                .iter()
+                .map(|(_, other)| [item.bundle, self.items[*other].bundle])
         });
-        let competing =
-            (1..self.bundles.len()).filter(|_| self.rooms.are_limited()).map(|bundle| [0, bundle]);
+        let competing = (1..self.bundles.len())
+            .filter(|_| self.rooms.are_limited())
+            .map(|bundle| [0, bundle]);
         join(self.bundles.len(), tied.chain(competing))
     }
 
@@ -243,12 +336,23 @@ impl Problem {
     fn number_bids(&mut self) {
         let (instance, mut keys, mut bids) = (&self.instance, FxHashMap::default(), Vec::new());
         for (position, item) in self.items.iter_mut().enumerate() {
-            let base = item.requests.iter().map(|request| instance.base_credits_for(*request)).collect_vec();
-            for node in instance.container.nodes().filter(|_| !self.bundles[item.bundle].impossible) {
+            let base = item
+                .requests
+                .iter()
+                .map(|request| instance.base_credits_for(*request))
+                .collect_vec();
+            for node in instance
+                .container
+                .nodes()
+                .filter(|_| !self.bundles[item.bundle].impossible)
+            {
                 let symbol = |attribute: &AttributeId| self.symbols[*attribute][node.index()];
                 if self.rooms.hold(node, item.requests.iter())
                     && item.needs.iter().all(|need| symbol(need) != 0)
-                    && let Ok(credits) = base.iter().map(|base| base(node)).sum::<Result<Credits, _>>()
+                    && let Ok(credits) = base
+                        .iter()
+                        .map(|base| base(node))
+                        .sum::<Result<Credits, _>>()
                 {
                     // A key is an earlier key with one more value. The key without values is 0.
                     let key = item.key.iter().fold(0, |key, attribute| {
@@ -258,20 +362,29 @@ impl Problem {
                     bids.push((credits, node, key));
                 }
             }
-            item.key_count =
-                bids.iter().map(|(.., key)| *key as usize).collect::<FixedBitSet>().count_ones(..);
+            item.key_count = bids
+                .iter()
+                .map(|(.., key)| *key as usize)
+                .collect::<FixedBitSet>()
+                .count_ones(..);
             // The highest come first. Equal ones stay in the order of their nodes.
             radsort::sort_by_key(&mut bids, |(credits, ..)| !credits.micros());
-            self.short_keys.extend(bids.iter().map(|(.., key)| *key as u8));
-            self.bids.extend(bids.drain(..).map(|(credits, node, key)| Bid {
-                credits,
-                item: position,
-                node,
-                key,
-            }));
+            self.short_keys
+                .extend(bids.iter().map(|(.., key)| *key as u8));
+            self.bids
+                .extend(bids.drain(..).map(|(credits, node, key)| Bid {
+                    credits,
+                    item: position,
+                    node,
+                    key,
+                }));
             item.bids_end = self.bids.len() as u32;
         }
-        let numbered = self.bids.iter().zip(0..).map(|(bid, id)| (bid.node.0, BidId(id)));
+        let numbered = self
+            .bids
+            .iter()
+            .zip(0..)
+            .map(|(bid, id)| (bid.node.0, BidId(id)));
         (self.node_starts, self.by_node) = in_groups(instance.container.len(), numbered);
         if keys.len() > usize::from(u8::MAX) {
             self.short_keys = Vec::new();
@@ -282,13 +395,28 @@ impl Problem {
 
 /// Joins request nodes by `same` into items.
 fn join_same(instance: &Instance) -> Vec<Item> {
-    let same = instance.composition_conditions().filter_map(|(_, condition)| {
-        let is_same = condition.composition == Composition::Same && condition.enforce == Enforce::Hard;
-        is_same.then(|| condition.nodes.iter().map(|request| request.index()).collect_vec())
-    });
-    let item =
-        |set: Vec<usize>| Item { requests: set.into_iter().map(RequestId::at).collect(), ..Item::default() };
-    join(instance.request.len(), same).into_iter().ordered().map(item).collect()
+    let same = instance
+        .composition_conditions()
+        .filter_map(|(_, condition)| {
+            let is_same =
+                condition.composition == Composition::Same && condition.enforce == Enforce::Hard;
+            is_same.then(|| {
+                condition
+                    .nodes
+                    .iter()
+                    .map(|request| request.index())
+                    .collect_vec()
+            })
+        });
+    let item = |set: Vec<usize>| Item {
+        requests: set.into_iter().map(RequestId::at).collect(),
+        ..Item::default()
+    };
+    join(instance.request.len(), same)
+        .into_iter()
+        .ordered()
+        .map(item)
+        .collect()
 }
 
 /// Divides the numbers below `count` into the smallest sets that keep each of some lists together. Each set is ascending.

@@ -21,7 +21,11 @@ impl Rooms {
         if !instance.has_room_limits() {
             return Self::default();
         }
-        let demands = instance.request.ids().map(|request| instance.demand(request)).collect_vec();
+        let demands = instance
+            .request
+            .ids()
+            .map(|request| instance.demand(request))
+            .collect_vec();
         let (mut rooms, mut known) = (Vec::new(), FxHashMap::<Room, u32>::default());
         let of_node = instance.container.nodes().map(|node| {
             *known.entry(instance.room(node)).or_insert_with_key(|room| {
@@ -29,7 +33,11 @@ impl Rooms {
                 rooms.len() as u32 - 1
             })
         });
-        Self { of_node: of_node.collect(), demands, rooms }
+        Self {
+            of_node: of_node.collect(),
+            demands,
+            rooms,
+        }
     }
 
     /// Whether some node has no room for the whole request.
@@ -43,24 +51,38 @@ impl Rooms {
     }
 
     /// Whether a node has room for all these request nodes together.
-    pub fn hold<'a>(&self, node: ContainerId, requests: impl Iterator<Item = &'a RequestId> + Clone) -> bool {
+    pub fn hold<'a>(
+        &self,
+        node: ContainerId,
+        requests: impl Iterator<Item = &'a RequestId> + Clone,
+    ) -> bool {
         let demands = requests.map(|request| &self.demands[request.index()]);
-        self.of(node).is_none_or(|(room, holds_all)| *holds_all || room.holds(demands))
+        self.of(node)
+            .is_none_or(|(room, holds_all)| *holds_all || room.holds(demands))
     }
 
     /// For any node, how many of these items it has room for at most; `usize::MAX` where room is unlimited.
-    pub fn capacity_for(&self, items: Vec<&[RequestId]>) -> impl Fn(ContainerId) -> usize + use<'_> {
+    pub fn capacity_for(
+        &self,
+        items: Vec<&[RequestId]>,
+    ) -> impl Fn(ContainerId) -> usize + use<'_> {
         // The least of a resource that one of the items needs, that two need together, and so on.
         let least_needed = |resource: usize| {
             let demand = |request: &RequestId| self.demands[request.index()][resource];
-            let needs = items.iter().map(|item| item.iter().map(demand).fold(0, u64::saturating_add));
+            let needs = items
+                .iter()
+                .map(|item| item.iter().map(demand).fold(0, u64::saturating_add));
             let mut needs = needs.ordered().collect_vec();
             (1..needs.len()).for_each(|nth| needs[nth] = needs[nth].saturating_add(needs[nth - 1]));
             needs
         };
-        let needs = (0..self.demands.first().map_or(0, Demand::len)).map(least_needed).collect_vec();
+        let needs = (0..self.demands.first().map_or(0, Demand::len))
+            .map(least_needed)
+            .collect_vec();
         move |node| {
-            let Some((room, _)) = self.of(node) else { return usize::MAX };
+            let Some((room, _)) = self.of(node) else {
+                return usize::MAX;
+            };
             let needs = needs.iter().enumerate();
             let fitting = needs.map(|(resource, needs)| {
                 let amount = room.amount(resource);

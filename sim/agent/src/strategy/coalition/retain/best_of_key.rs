@@ -35,7 +35,10 @@ pub struct KeySum {
 impl KeySum {
     #[inline]
     pub fn add(&mut self, bid: &Bid) {
-        *self = Self { bids: self.bids + 1, credits: self.credits + bid.credits };
+        *self = Self {
+            bids: self.bids + 1,
+            credits: self.credits + bid.credits,
+        };
     }
 }
 
@@ -58,7 +61,13 @@ pub fn with_key_sums<'a, R>(
 
 /// Adds those bids of an item to `kept` that pass step 1. `selected` are bids that passed it together before. All lists
 /// are ascending.
-pub fn keep_best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected: &[BidId], kept: &mut Ids) {
+pub fn keep_best_of_keys(
+    problem: &Problem,
+    item: &Item,
+    ids: &[BidId],
+    selected: &[BidId],
+    kept: &mut Ids,
+) {
     if item.value_ties.is_empty() {
         return keep_first_of_keys(problem, item, ids, kept);
     }
@@ -67,7 +76,10 @@ pub fn keep_best_of_keys(problem: &Problem, item: &Item, ids: &[BidId], selected
     by_key.sort_by_key(key);
     for ids in by_key.chunk_by(|left, right| key(left) == key(right)) {
         // Bids that are better than every new bid pass as before.
-        let settled = ids.iter().take_while(|id| selected.binary_search(id).is_ok()).count();
+        let settled = ids
+            .iter()
+            .take_while(|id| selected.binary_search(id).is_ok())
+            .count();
         // Dropped bids are no rivals: whatever takes all kept bids takes them too.
         let mut better = Rivals::new(problem, item.node_ties, &item.value_ties);
         for (position, id) in ids.iter().enumerate() {
@@ -91,12 +103,18 @@ fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut 
         // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
         let mut taken = [0_u8; 256];
         // With millions of bids, even these keys can miss the cache. This prefetch and that of `in_groups` together save another 9 %.
-        ids.iter().take(BATCH).for_each(|id| prefetch(&problem.short_keys[id.0 as usize]));
+        ids.iter()
+            .take(BATCH)
+            .for_each(|id| prefetch(&problem.short_keys[id.0 as usize]));
         let finds_place = |id: &&BidId| {
             let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
             usize::from(std::mem::replace(taken, taken.saturating_add(1))) < places
         };
-        return ids.iter().filter(finds_place).take(item.key_count * places).for_each(|id| kept.push(*id));
+        return ids
+            .iter()
+            .filter(finds_place)
+            .take(item.key_count * places)
+            .for_each(|id| kept.push(*id));
     }
     with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
         for id in ids {
@@ -112,7 +130,10 @@ fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut 
 /// Whether a bid would pass step 1 beside the `better` ones of its item.
 pub fn is_among_best_of_key(problem: &Problem, better: &[BidId], bid: &Bid) -> bool {
     let item = &problem.items[bid.item];
-    let mut better = better.iter().map(|id| problem.bid(*id)).filter(|rival| rival.key == bid.key);
+    let mut better = better
+        .iter()
+        .map(|id| problem.bid(*id))
+        .filter(|rival| rival.key == bid.key);
     if item.value_ties.is_empty() {
         return better.nth(item.node_ties).is_none();
     }

@@ -46,7 +46,11 @@ impl Serialize for Retained {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let key = FxBuildHasher.hash_one(self.head());
         let (position, is_new) = SEEN.with_borrow_mut(|seen| seen.written.insert_full(key));
-        let written = if is_new { Written::New((self.head(), self.ids())) } else { Written::Again(position) };
+        let written = if is_new {
+            Written::New((self.head(), self.ids()))
+        } else {
+            Written::Again(position)
+        };
         written.serialize(serializer)
     }
 }
@@ -62,7 +66,9 @@ impl<'de> Deserialize<'de> for Retained {
                     read.len() - 1
                 }
             };
-            read.get(position).cloned().ok_or_else(|| D::Error::custom("a set is named before it is written"))
+            read.get(position)
+                .cloned()
+                .ok_or_else(|| D::Error::custom("a set is named before it is written"))
         })
     }
 }

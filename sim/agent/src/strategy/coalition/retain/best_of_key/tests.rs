@@ -12,29 +12,66 @@ use super::*;
 use crate::strategy::coalition::problem::AttributeId;
 
 /// The rivals that an item keeps under some value ties.
-fn kept(problem: &Problem, item: &Item, value_ties: &[(AttributeId, usize)], rivals: &[Bid]) -> Vec<Bid> {
+fn kept(
+    problem: &Problem,
+    item: &Item,
+    value_ties: &[(AttributeId, usize)],
+    rivals: &[Bid],
+) -> Vec<Bid> {
     let mut item = item.clone();
     item.value_ties = value_ties.to_vec();
-    let ids = (0..problem.bids.len() as u32).map(BidId).filter(|id| rivals.contains(problem.bid(*id)));
+    let ids = (0..problem.bids.len() as u32)
+        .map(BidId)
+        .filter(|id| rivals.contains(problem.bid(*id)));
     let mut kept = Ids::new();
     keep_best_of_keys(problem, &item, &ids.collect::<Vec<_>>(), &[], &mut kept);
     problem.look_up(&kept)
 }
 
 /// The rivals that are best for some order of spending the ties: the definition.
-fn kept_by_orders(problem: &Problem, item: &Item, ties: &[(AttributeId, usize)], rivals: &[Bid]) -> Vec<Bid> {
+fn kept_by_orders(
+    problem: &Problem,
+    item: &Item,
+    ties: &[(AttributeId, usize)],
+    rivals: &[Bid],
+) -> Vec<Bid> {
     let marks = Orders::new(problem, item.node_ties, ties, rivals).kept();
-    rivals.iter().zip(marks).filter(|(_, kept)| *kept).map(|(bid, _)| *bid).collect()
+    rivals
+        .iter()
+        .zip(marks)
+        .filter(|(_, kept)| *kept)
+        .map(|(bid, _)| *bid)
+        .collect()
 }
 
 /// Calls `check` with random items that have `nshare` ties, and with all bids for each, best first.
 fn with_tied_items(mut check: impl FnMut(u64, &Problem, &Item, &[Bid])) {
-    let kinds = CompositionWeights { same: 0, diff: 1, share: 0, nshare: 3 };
-    let mix = Mix { nodes: 12..=16, groupings: 2..=8, compositions: 3..=5, kinds, ..Mix::coupled() };
+    let kinds = CompositionWeights {
+        same: 0,
+        diff: 1,
+        share: 0,
+        nshare: 3,
+    };
+    let mix = Mix {
+        nodes: 12..=16,
+        groupings: 2..=8,
+        compositions: 3..=5,
+        kinds,
+        ..Mix::coupled()
+    };
     for seed in 0..300 {
-        let problem = Problem::new(&Arc::new(instances::random(5_000_000 + seed, &mix)), 4096, u64::MAX);
+        let problem = Problem::new(
+            &Arc::new(instances::random(5_000_000 + seed, &mix)),
+            4096,
+            u64::MAX,
+        );
         for (position, item) in problem.items.iter().enumerate() {
-            let bids: Vec<Bid> = problem.bids.iter().filter(|bid| bid.item == position).copied().collect();
+            let bids: Vec<Bid> = problem
+                .bids
+                .iter()
+                .filter(|bid| bid.item == position)
+                .copied()
+                .collect();
             if !item.value_ties.is_empty() {
                 check(seed, &problem, item, &bids);
             }
@@ -47,7 +84,11 @@ fn counting_keeps_what_trying_all_orders_keeps_for_one_attribute() {
     let mut compared = 0;
     with_tied_items(|seed, problem, item, bids| {
         let by_orders = kept_by_orders(problem, item, &item.nshare[..1], bids);
-        assert_eq!(kept(problem, item, &item.nshare[..1], bids), by_orders, "seed {seed}");
+        assert_eq!(
+            kept(problem, item, &item.nshare[..1], bids),
+            by_orders,
+            "seed {seed}"
+        );
         compared += usize::from(by_orders.len() < bids.len());
     });
     assert!(compared > 100, "bids were dropped in {compared} cases only");
@@ -57,7 +98,9 @@ fn counting_keeps_what_trying_all_orders_keeps_for_one_attribute() {
 fn a_cover_keeps_what_trying_all_orders_keeps_for_two_attributes() {
     let mut compared = 0;
     with_tied_items(|seed, problem, item, bids| {
-        let ties @ [_, _] = &*item.value_ties else { return };
+        let ties @ [_, _] = &*item.value_ties else {
+            return;
+        };
         let by_orders = kept_by_orders(problem, item, ties, bids);
         assert_eq!(kept(problem, item, ties, bids), by_orders, "seed {seed}");
         compared += usize::from(by_orders.len() < bids.len());
@@ -69,14 +112,18 @@ fn a_cover_keeps_what_trying_all_orders_keeps_for_two_attributes() {
 fn counting_beside_another_attribute_keeps_all_that_trying_all_orders_keeps() {
     let mut compared = 0;
     with_tied_items(|seed, problem, item, bids| {
-        let ties @ [_, _] = &*item.value_ties else { return };
+        let ties @ [_, _] = &*item.value_ties else {
+            return;
+        };
         let tried = kept_by_orders(problem, item, ties, bids);
         for (counted, (beside, _)) in [(ties[0], ties[1]), (ties[1], ties[0])] {
             let value = |bid: &Bid| problem.symbol(bid, beside);
             let mut rivals = bids.to_vec();
             rivals.sort_by_key(value);
             let keys = rivals.chunk_by(|left, right| value(left) == value(right));
-            let counted: Vec<Bid> = keys.flat_map(|key| kept(problem, item, &[counted], key)).collect();
+            let counted: Vec<Bid> = keys
+                .flat_map(|key| kept(problem, item, &[counted], key))
+                .collect();
             assert!(tried.iter().all(|bid| counted.contains(bid)), "seed {seed}");
             compared += 1;
         }
@@ -96,7 +143,12 @@ fn the_sums_of_keys_begin_at_nothing_each_time() {
 
 #[test]
 fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_byte() {
-    let kinds = CompositionWeights { same: 0, diff: 0, share: 1, nshare: 0 };
+    let kinds = CompositionWeights {
+        same: 0,
+        diff: 0,
+        share: 1,
+        nshare: 0,
+    };
     let without_links = || {
         let mut graph = ContainerBuilder::default();
         for number in 0..2000 {
@@ -106,8 +158,17 @@ fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_b
     };
     let mut most_keys = [0; 2];
     for (seed, groups) in (0..).zip([2, 30, 254, 255, 256, 400].repeat(4)) {
-        let mix = Mix { groupings: groups..=groups, compositions: 1..=1, kinds, ..Mix::coupled() };
-        let problem = Problem::new(&Arc::new(instances::over(seed, &mix, without_links())), 4096, u64::MAX);
+        let mix = Mix {
+            groupings: groups..=groups,
+            compositions: 1..=1,
+            kinds,
+            ..Mix::coupled()
+        };
+        let problem = Problem::new(
+            &Arc::new(instances::over(seed, &mix, without_links())),
+            4096,
+            u64::MAX,
+        );
         let most = &mut most_keys[usize::from(problem.short_keys.is_empty())];
         *most = problem.keys.max(*most);
         let all: Vec<BidId> = (0..problem.bids.len() as u32).map(BidId).collect();

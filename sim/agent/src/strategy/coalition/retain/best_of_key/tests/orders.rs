@@ -33,7 +33,15 @@ impl<'a> Orders<'a> {
         bids: &'a [Bid],
     ) -> Self {
         let (kept, value_ties) = (vec![false; bids.len()], value_ties.to_vec());
-        Self { problem, bids, kept, node_ties, value_ties, forbidden: Vec::new(), seen: FxHashSet::default() }
+        Self {
+            problem,
+            bids,
+            kept,
+            node_ties,
+            value_ties,
+            forbidden: Vec::new(),
+            seen: FxHashSet::default(),
+        }
     }
 
     /// By bid, whether some order makes it the best.
@@ -43,7 +51,9 @@ impl<'a> Orders<'a> {
     }
 
     fn branch(&mut self) {
-        let Some(best) = self.bids.iter().position(|bid| self.is_allowed(bid)) else { return };
+        let Some(best) = self.bids.iter().position(|bid| self.is_allowed(bid)) else {
+            return;
+        };
         self.kept[best] = true;
         let bid = self.bids[best];
         if self.node_ties > 0 {
@@ -55,7 +65,10 @@ impl<'a> Orders<'a> {
             let (attribute, spare) = self.value_ties[kind];
             if spare > 0 {
                 self.value_ties[kind].1 -= 1;
-                self.forbid(Target::Value(attribute, self.problem.symbol(&bid, attribute)));
+                self.forbid(Target::Value(
+                    attribute,
+                    self.problem.symbol(&bid, attribute),
+                ));
                 self.value_ties[kind].1 += 1;
             }
         }
