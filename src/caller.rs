@@ -57,6 +57,7 @@ impl Caller {
 
     pub(crate) fn tell(&self, runs: Option<(u64, u64)>, text: String) {
         let mut call = self.0.lock();
-        (call.runs, call.text) = (runs.or(call.runs), Some(text));
+        call.runs = runs.or(call.runs);
+        call.text = Some(text);
     }
 }

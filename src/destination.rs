@@ -72,10 +72,8 @@ impl ScenarioOutput {
 
 /// Derives the name of a scenario from its file: without the extension, and with `-` for characters that a name cannot have.
 pub fn name_of(file: &Path) -> Result<String, Failure> {
-    let (stem, file) = (
-        file.file_stem().unwrap_or_default().to_string_lossy(),
-        file.display(),
-    );
+    let stem = file.file_stem().unwrap_or_default().to_string_lossy();
+    let file = file.display();
     let allowed = |character| {
         if is_allowed(character) {
             character
@@ -156,7 +154,8 @@ pub fn open_in_browser(page: &OsStr) -> Result<(), Failure> {
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .spawn();
-    let (page, hint) = (page.display(), "open it in a browser yourself");
+    let page = page.display();
+    let hint = "open it in a browser yourself";
     started.map_err(|error| {
         Failure::System(format!("cannot open {page} with {opener}: {error}; {hint}"))
     })?;

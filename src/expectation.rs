@@ -90,7 +90,8 @@ fn nearest(
 
 fn stitching(wanted: &Map<String, Json>, found: &Map<String, Json>, note: &str) -> Vec<String> {
     let mut rows = vec![styled(FAINT, format!("- expected{note}, + found"))];
-    let (mut differing, mut hidden) = (0, 0);
+    let mut differing = 0;
+    let mut hidden = 0;
     for (request, node) in wanted {
         let stitch = |node: &Json| printable(&format!("{request} → {}", in_words(node)));
         if found.get(request) != Some(node) {

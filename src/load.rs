@@ -79,7 +79,8 @@ pub fn load_all(
         .iter()
         .map(|file| Ok((file.clone(), load(file, overrides, registry)?)));
     let (plans, invalid): (Vec<_>, Vec<Diagnostics>) = loaded.partition_result();
-    let (wrong, all) = (invalid.len(), files.len());
+    let wrong = invalid.len();
+    let all = files.len();
     let mixed = format!("{wrong} of {all} scenarios cannot be run, so none was run");
     let mixed = (0 < wrong && wrong < all).then_some(Failure::Input(mixed));
     report_all(invalid.into_iter().map(Failure::from).chain(mixed))?;
@@ -117,7 +118,9 @@ pub fn refuse_clashes(
     also: &str,
 ) -> Result<(), Failure> {
     for ((one, plan), (other, other_plan)) in plans.iter().tuple_combinations() {
-        let (one, other, name) = (one.display(), other.display(), &plan.name);
+        let one = one.display();
+        let other = other.display();
+        let name = &plan.name;
         ensure!(
             *name != other_plan.name || !clash(plan, other_plan),
             "{one} and {other} would write to the same folder: both are named `{name}`{also}; rename one, or run them \
@@ -145,10 +148,8 @@ pub fn finding_json(finding: &Finding) -> Json {
 /// # Errors
 /// When there is no run, or more than one.
 pub fn run_folder(path: &Path) -> Result<PathBuf, Failure> {
-    let (is_run, shown) = (
-        |folder: &Path| folder.join(Summary::FILE_NAME).is_file(),
-        path.display(),
-    );
+    let is_run = |folder: &Path| folder.join(Summary::FILE_NAME).is_file();
+    let shown = path.display();
     let folder = path.parent().filter(|_| path.is_file()).unwrap_or(path);
     if is_run(folder) {
         return Ok(folder.to_owned());

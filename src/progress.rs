@@ -32,7 +32,8 @@ struct LineState {
 impl ProgressLine {
     /// A line that is not shown yet.
     pub fn new() -> Self {
-        let (due, caller) = (Instant::now() + PATIENCE, Caller::current());
+        let due = Instant::now() + PATIENCE;
+        let caller = Caller::current();
         Self(Arc::new(Mutex::new(LineState {
             due,
             label: String::new(),
@@ -44,7 +45,9 @@ impl ProgressLine {
     /// Begins a new run.
     pub fn begin(&self, label: String) {
         let mut line = self.0.lock();
-        (line.due, line.label, line.bar) = (Instant::now() + PATIENCE, label, None);
+        line.due = Instant::now() + PATIENCE;
+        line.label = label;
+        line.bar = None;
     }
 
     /// Says that so many runs are done; the first call begins them. A single run keeps its `name` as the label.
@@ -81,7 +84,8 @@ impl ProgressLine {
 
     /// Updates the line, unless the last update was a moment ago.
     pub fn update(&self, describe: impl FnOnce(&str) -> String) {
-        let (now, mut line) = (Instant::now(), self.0.lock());
+        let now = Instant::now();
+        let mut line = self.0.lock();
         if now >= line.due {
             line.due = now + REFRESH;
             let message = describe(&line.label);
@@ -131,11 +135,9 @@ fn describe(
         in_flight,
     }: Progress,
 ) -> String {
-    let (delivered, in_flight, seconds) = (
-        count(delivered),
-        count(in_flight),
-        at as f64 / SECOND as f64,
-    );
+    let delivered = count(delivered);
+    let in_flight = count(in_flight);
+    let seconds = at as f64 / SECOND as f64;
     format!("{label}: {delivered} messages delivered, {in_flight} in flight, at {seconds:.3} s")
 }
 

@@ -136,7 +136,8 @@ impl Hubs {
 
 /// The message in which a leaf announces its bids.
 fn first_message(strategy: &Coalition, leaf: ContainerId) -> CoalitionMessage {
-    let (mut agent, mut world) = (strategy.agent(leaf, 0), Kept::default());
+    let mut agent = strategy.agent(leaf, 0);
+    let mut world = Kept::default();
     strategy.step(&mut agent, Input::Start, 0, &mut world);
     run_out(strategy, &mut agent, &mut world);
     world.sent.pop().expect("a leaf tells its bids").1

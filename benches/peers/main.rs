@@ -83,7 +83,8 @@ fn second(first: &str) {
 fn measure(connection: &Connection, socket: &TcpStream, prints: bool) {
     socket.set_nodelay(true).expect("it is a TCP socket");
     for (bytes, times, turns) in CASES {
-        let (mut exchanges, mut bare) = (Vec::new(), Vec::new());
+        let mut exchanges = Vec::new();
+        let mut bare = Vec::new();
         for _ in 0..turns {
             exchanges.push(time(
                 times,

@@ -195,7 +195,9 @@ impl Bare {
         let arbiters: Vec<ArbiterHandle> = started.recv().expect("the system starts");
         let (made, actors) = channel();
         for (arbiter, handle) in arbiters.iter().enumerate() {
-            let (shared, made, count) = (Arc::clone(&shared), made.clone(), arbiters.len());
+            let shared = Arc::clone(&shared);
+            let made = made.clone();
+            let count = arbiters.len();
             handle.spawn_fn(move || {
                 let container = &shared.forward.instance().container;
                 for id in container.nodes().skip(arbiter).step_by(count) {
@@ -232,7 +234,8 @@ impl Bare {
     pub fn run(&self) -> (f64, u64) {
         let begun = Instant::now();
         for (arbiter, handle) in self.arbiters.iter().enumerate() {
-            let (shared, count) = (Arc::clone(&self.shared), self.arbiters.len());
+            let shared = Arc::clone(&self.shared);
+            let count = self.arbiters.len();
             handle.spawn_fn(move || {
                 let addresses = shared
                     .addresses

@@ -17,7 +17,8 @@ impl Spread {
     pub fn of(numbers: impl Iterator<Item = f64>) -> Option<Self> {
         let mut numbers: Vec<f64> = numbers.filter(|number| number.is_finite()).collect();
         numbers.sort_unstable_by(f64::total_cmp);
-        let (least, most) = (*numbers.first()?, *numbers.last()?);
+        let least = *numbers.first()?;
+        let most = *numbers.last()?;
         let middle = numbers.len() / 2;
         let lower = if numbers.len().is_multiple_of(2) {
             numbers[middle - 1]

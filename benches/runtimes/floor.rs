@@ -30,7 +30,8 @@ pub fn run(container: &Container, events: u64) -> u64 {
     };
     first(container).for_each(|event| put(&mut ring, event));
     let mut nodes = vec![0_u64; container.len()];
-    let (mut left, mut turn) = (events, 0);
+    let mut left = events;
+    let mut turn = 0;
     while left > 0 && container.directed_links() > 0 {
         let mut present = std::mem::take(&mut ring[turn % BUCKETS]);
         present.sort_unstable_by_key(|event| (event.at, event.receiver));

@@ -64,7 +64,8 @@ pub fn measure(
 
 /// A run as the command line does it, including the creation of the strategy.
 fn run(plan: &Plan) -> Result<Measurement, String> {
-    let (registry, control) = (Registry::default(), Control::default());
+    let registry = Registry::default();
+    let control = Control::default();
     if plan.workload().is_some() {
         let (seconds, outcome) = timed(|| registry.run(plan, 1, None, &control));
         let outcome = outcome.map_err(|error| error.to_string())?;

@@ -67,7 +67,8 @@ struct Session<'a> {
 
 /// Takes all selected measurements.
 pub fn measure(arguments: &Arguments) -> Vec<Cell> {
-    let (mut cells, mut turns) = (Vec::new(), Vec::new());
+    let mut cells = Vec::new();
+    let mut turns = Vec::new();
     for setting in arguments.settings() {
         let subjects = arguments.subjects(&setting);
         for kind in [Kind::Virtual, Kind::Live] {
@@ -186,12 +187,10 @@ impl Session<'_> {
 
     /// One measurement of each subject.
     fn take_round(&mut self, position: usize) {
-        let (
-            begun,
-            Turn {
-                cell, kind, rounds, ..
-            },
-        ) = (Instant::now(), self.turns[position]);
+        let begun = Instant::now();
+        let Turn {
+            cell, kind, rounds, ..
+        } = self.turns[position];
         let setting = self.cells[cell].setting.clone();
         let elapsed = self.begun.elapsed().as_secs_f64();
         eprintln!(

@@ -158,7 +158,8 @@ pub struct Setting {
 impl Setting {
     /// The setting in one line.
     pub fn describe(&self) -> String {
-        let (topology, problem) = (self.topology.name(), self.problem.name());
+        let topology = self.topology.name();
+        let problem = self.problem.name();
         format!(
             "{topology}, {} nodes, {problem}, {}",
             self.nodes, self.strategy

@@ -131,7 +131,8 @@ fn kdl_sized() -> ContainerBuilder {
 
 /// Whether two nodes are at least [`RING_HOPS`] hops apart.
 fn is_far(neighbours: &[Vec<usize>], from: usize, to: usize) -> bool {
-    let (mut reached, mut queue) = (vec![from], VecDeque::from([(from, 0)]));
+    let mut reached = vec![from];
+    let mut queue = VecDeque::from([(from, 0)]);
     while let Some((node, hops)) = queue.pop_front() {
         if node == to {
             return false;

@@ -69,7 +69,8 @@ pub fn write(lists: &[List], price: &str) -> String {
         .map(|(name, list)| against_published(name, list))
         .collect();
     let cost = &lists[0].auctions.ways[rule::FRAGMENTATION];
-    let (messages, median) = (cost[MESSAGES].mean, cost[MEDIAN].mean);
+    let messages = cost[MESSAGES].mean;
+    let median = cost[MEDIAN].mean;
     let one_in = 1.0 / refused(cost).max(1e-9);
     format!(
         "# Placement without a scheduler

@@ -70,7 +70,8 @@ fn call(
     strategies: Vec<Named>,
     show: Option<Py<PyAny>>,
 ) -> PyResult<(u8, String)> {
-    let (caller, raised) = (Caller::default(), Raised::default());
+    let caller = Caller::default();
+    let raised = Raised::default();
     let built_in = Registry::default().specs();
     let is_taken =
         |name: &str| built_in.iter().any(|it| it.name == name) || solver::by_name(name).is_some();
@@ -218,7 +219,8 @@ fn registration(
 ) -> Registration {
     let prototype = Arc::new(prototype);
     Arc::new(move |registry| {
-        let (raised, prototype) = (Arc::clone(&raised), Arc::clone(&prototype));
+        let raised = Arc::clone(&raised);
+        let prototype = Arc::clone(&prototype);
         registry.register(spec.clone(), move |instance, bidding| {
             Python::attach(|py| {
                 PythonStrategy::new(

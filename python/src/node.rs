@@ -57,7 +57,8 @@ impl Site {
         names: &Names,
     ) -> PyResult<Arc<Self>> {
         let container = &instance.container;
-        let (attributes, bids) = (PyDict::new(py), PyDict::new(py));
+        let attributes = PyDict::new(py);
+        let bids = PyDict::new(py);
         for name in container.attributes() {
             container
                 .attribute(node, name)
@@ -86,10 +87,8 @@ impl Site {
 impl Node {
     /// A node in the same place, with copies of all attributes.
     pub fn duplicate<'py>(object: &Bound<'py, PyAny>) -> PyResult<Bound<'py, PyAny>> {
-        let (site, known) = (
-            object.cast::<Self>()?.borrow().site.clone(),
-            PyDict::new(object.py()),
-        );
+        let site = object.cast::<Self>()?.borrow().site.clone();
+        let known = PyDict::new(object.py());
         // Python cannot copy these, and they never change.
         for fixed in site.iter().flat_map(|site| [&site.attributes, &site.bids]) {
             known.set_item(fixed.as_ptr() as usize, fixed)?;

@@ -71,7 +71,8 @@ pub struct Message {
 
 impl Names {
     fn new<'a>(py: Python<'_>, names: impl Iterator<Item = &'a str>) -> Self {
-        let (mut all, positions) = (Vec::new(), PyDict::new(py));
+        let mut all = Vec::new();
+        let positions = PyDict::new(py);
         for (position, name) in names.enumerate() {
             let name = PyString::new(py, name);
             positions
@@ -102,12 +103,10 @@ impl PythonStrategy {
         prototype: PyResult<Py<PyAny>>,
         raised: Raised,
     ) -> Self {
-        let (
-            Instance {
-                container, request, ..
-            },
-            default,
-        ) = (&**instance, Bidding::default());
+        let Instance {
+            container, request, ..
+        } = &**instance;
+        let default = Bidding::default();
         Self {
             instance: Arc::clone(instance),
             prototype,

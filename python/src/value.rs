@@ -35,7 +35,8 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
     if is_frozen(value, depth) {
         return Ok(value.clone());
     }
-    let (py, depth) = (value.py(), deeper(depth)?);
+    let py = value.py();
+    let depth = deeper(depth)?;
     let is_member = |key: &Bound<'_, PyAny>| {
         py.import("enum")
             .and_then(|module| key.is_instance(&module.getattr("Enum")?))
@@ -207,7 +208,8 @@ fn describe_at<'py>(
     (root, depth): (&Bound<'_, PyAny>, u32),
     seen: &mut HashMap<usize, (usize, Bound<'py, PyAny>)>,
 ) -> PyResult<()> {
-    let (py, depth) = (value.py(), deeper(depth)?);
+    let py = value.py();
+    let depth = deeper(depth)?;
     // One list under two names behaves differently from two equal lists.
     if !is_constant(value)
         && !value.is_instance_of::<PyTuple>()
@@ -250,7 +252,8 @@ fn describe_at<'py>(
     } else if value.is_exact_instance_of::<PySet>() || value.is_exact_instance_of::<PyFrozenSet>() {
         let mut items = Vec::new();
         for item in value.try_iter()? {
-            let (item, mut described) = (item?, Description::default());
+            let item = item?;
+            let mut described = Description::default();
             describe_at(&item, &mut described, (root, depth), &mut HashMap::new())?;
             items.push((described.plain(), item));
         }

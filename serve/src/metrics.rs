@@ -48,7 +48,8 @@ struct Metrics {
 /// # Errors
 /// Never: text can always be written.
 pub fn text(runs: &[Arc<RunHandle>]) -> Result<String, fmt::Error> {
-    let (metrics, mut seen) = (Metrics::default(), HashSet::new());
+    let metrics = Metrics::default();
+    let mut seen = HashSet::new();
     let label = |name, value: &Json| (name, value.as_str().unwrap_or_default().to_owned());
     // A phase without runs has the value 0, so that queries for it have an answer.
     for phase in [
@@ -97,7 +98,8 @@ impl Metrics {
                 .map(|(name, value)| (*name, (*value).to_owned()));
             labels.iter().cloned().chain(more).collect()
         };
-        let (seen, stage) = (&scene.seen, &scene.stage);
+        let seen = &scene.seen;
+        let stage = &scene.stage;
         self.time.get_or_create(labels).set(seen.at as f64 / 1e9);
         self.messages.get_or_create(labels).inc_by(seen.messages);
         self.interruptions

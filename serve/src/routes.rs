@@ -191,7 +191,8 @@ fn values(query: Pairs, key: &str) -> Vec<String> {
 async fn list(shared: Data<Shared>) -> Answer {
     let data = blocking(shared, |shared| {
         // Counted before the listing is made: a run that ends meanwhile is at worst fetched twice.
-        let (scenarios, ended) = (shared.scenarios(), *shared.runs.ended.borrow());
+        let scenarios = shared.scenarios();
+        let ended = *shared.runs.ended.borrow();
         Ok(json!({
             "ended": ended,
             "listing": shared.run_list.listing(),
@@ -202,10 +203,8 @@ async fn list(shared: Data<Shared>) -> Answer {
             "strategies": Registry::default().specs().into_iter().map(|spec| spec.name).collect_vec(),
         }))
     });
-    let (body, scripts) = (
-        include_str!("page/list.html"),
-        &[CONNECTION, include_str!("page/list.js")],
-    );
+    let body = include_str!("page/list.html");
+    let scripts = &[CONNECTION, include_str!("page/list.js")];
     Ok(html(served(
         &Sheet {
             title: "Huddle runs",
@@ -228,10 +227,8 @@ async fn live(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
         };
         return Ok(html(served(&sheet, &json!({}))));
     };
-    let (body, scripts) = (
-        include_str!("page/live.html"),
-        &[CONNECTION, include_str!("page/live.js")],
-    );
+    let body = include_str!("page/live.html");
+    let scripts = &[CONNECTION, include_str!("page/live.js")];
     let data = json!({"about": run.about, "isLive": true, "version": 0});
     let live = Live {
         body,
@@ -290,7 +287,8 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
 
 /// Finds the auction of one job by running the scenario again: the same seed gives the same run.
 fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(), Refusal> {
-    let (registry, seed) = (Registry::default(), recording.summary.seed);
+    let registry = Registry::default();
+    let seed = recording.summary.seed;
     let overrides = Overrides {
         seed: Some(seed),
         ..Overrides::default()
@@ -348,9 +346,8 @@ async fn study(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
 
 /// Several runs side by side.
 async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
-    let (names, wrong) = (values(query, "run"), |reason| {
-        Err(Refusal::new(StatusCode::BAD_REQUEST, reason))
-    });
+    let names = values(query, "run");
+    let wrong = |reason| Err(Refusal::new(StatusCode::BAD_REQUEST, reason));
     if !(2..=RUNS_MAX).contains(&names.len()) {
         return wrong(format!("Choose 2 to {RUNS_MAX} runs, not {}.", names.len()));
     }

@@ -76,9 +76,11 @@ impl RunHandle {
         pace: Option<Nanos>,
         on_end: impl FnOnce() + Send + 'static,
     ) -> io::Result<Arc<Self>> {
-        let (level, begun) = (default_level(&mut plan), begun(&plan, plan.run.seed));
+        let level = default_level(&mut plan);
+        let begun = begun(&plan, plan.run.seed);
         let status = watch::Sender::new(Arc::new(RunStatus::new(pace)));
-        let (followed, problem) = (status.clone(), Arc::clone(&plan.instance));
+        let followed = status.clone();
+        let problem = Arc::clone(&plan.instance);
         let stage = Arc::new(begun.jobs.replay.stage.clone());
         let follower = Arc::new(match plan.workload() {
             Some(_) => Follower::of_jobs(is_paused, move |seen, is_held| {
@@ -90,11 +92,9 @@ impl RunHandle {
             }),
         });
         follower.set_pace(pace);
-        let (about, folder, control) = (
-            describe(id, &plan),
-            folder(&plan),
-            Control::followed(follower.clone()),
-        );
+        let about = describe(id, &plan);
+        let folder = folder(&plan);
+        let control = Control::followed(follower.clone());
         let handle = Arc::new(Self {
             about,
             begun,
@@ -121,7 +121,8 @@ impl RunHandle {
                     plan.name
                 );
                 running.update(|status| {
-                    (status.phase, status.failure) = (Phase::Failed, Some(error.to_string()))
+                    status.phase = Phase::Failed;
+                    status.failure = Some(error.to_string());
                 });
             }
             running.ended_at.get_or_init(Instant::now);
@@ -132,7 +133,8 @@ impl RunHandle {
     }
 
     fn run(&self, plan: &Plan, level: RecordLevel, output: &Path) -> io::Result<()> {
-        let (registry, seed) = (Registry::default(), plan.run.seed);
+        let registry = Registry::default();
+        let seed = plan.run.seed;
         let judge = Arc::new(Judge::new(plan).until(self.control.cancel_flag()));
         let mut finished =
             Recorder::new(&registry, &self.control, output, level).run(plan, seed, &judge)?;

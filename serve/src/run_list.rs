@@ -86,7 +86,8 @@ impl RunList {
     }
 
     fn search(&self) -> HashMap<PathBuf, Listed> {
-        let (mut cache, mut found) = (self.cache.lock(), HashMap::new());
+        let mut cache = self.cache.lock();
+        let mut found = HashMap::new();
         let is_shown = |entry: &DirEntry| {
             entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".")
         };
@@ -110,10 +111,8 @@ impl RunList {
                 Err(error) if error.depth() == 0 && !self.folder.exists() => {}
                 Err(error) => {
                     let folder = error.path().unwrap_or(&self.folder);
-                    let (id, wrong) = (
-                        id(&self.folder, folder),
-                        Some(format!("cannot search it: {error}")),
-                    );
+                    let id = id(&self.folder, folder);
+                    let wrong = Some(format!("cannot search it: {error}"));
                     found.insert(
                         folder.to_owned(),
                         Listed {
@@ -139,18 +138,14 @@ impl RunList {
                 .filter(|metadata| metadata.is_file())
         };
         let run = file(Summary::FILE_NAME);
-        let (is_run, metadata) = (
-            run.is_some(),
-            run.or_else(|| file(StudySummary::FILE_NAME))?,
-        );
+        let is_run = run.is_some();
+        let metadata = run.or_else(|| file(StudySummary::FILE_NAME))?;
         let stamp = metadata.modified().ok().map(|time| (time, metadata.len()));
         if let Some(cached) = cached.filter(|cached| stamp.is_some() && cached.stamp == stamp) {
             return Some(cached);
         }
-        let (id, when) = (
-            id(&self.folder, folder),
-            stamp.map(|(time, _)| milliseconds(time)),
-        );
+        let id = id(&self.folder, folder);
+        let when = stamp.map(|(time, _)| milliseconds(time));
         let mut listed = Listed {
             id,
             when,

@@ -123,7 +123,8 @@ impl RunStatus {
                 it.stitched,
             )
         });
-        (self.trail, self.trail_version) = (points.collect(), trail.thinned());
+        self.trail = points.collect();
+        self.trail_version = trail.thinned();
         self.reassign(hands, problem);
         self.now = Some(Now {
             at: micros(glimpse.at),
@@ -166,7 +167,8 @@ impl RunStatus {
             )
         });
         (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
-        let (last, best) = (request.course.samples.last(), request.headline_component());
+        let last = request.course.samples.last();
+        let best = request.headline_component();
         let in_flight = last
             .filter(|_| request.quiescent_at.is_none())
             .map_or(0, |last| last.in_flight);
@@ -194,7 +196,8 @@ impl RunStatus {
                 name(it.to),
             )
         });
-        (self.reassignments, self.reassignments_total) = (last.collect(), all.total());
+        self.reassignments = last.collect();
+        self.reassignments_total = all.total();
     }
 
     /// The folder of the run is complete; `run` is its id in the list of runs.
@@ -208,7 +211,8 @@ impl RunStatus {
                 .into(),
             PlacedSummary::Jobs(_) => Json::Null,
         };
-        (self.phase, self.ended) = (Phase::Recorded, Some(ended));
+        self.phase = Phase::Recorded;
+        self.ended = Some(ended);
     }
 
     /// Whether the status is final.
@@ -304,7 +308,9 @@ mod tests {
 
     #[test]
     fn a_browser_that_skipped_states_and_one_that_connects_late_have_the_same_data() {
-        let (mut received, mut points, mut changes) = (Received::default(), Vec::new(), Vec::new());
+        let mut received = Received::default();
+        let mut points = Vec::new();
+        let mut changes = Vec::new();
         for state in [
             status(0, 3, 2, 2),
             status(0, 3, 2, 2),
@@ -312,7 +318,8 @@ mod tests {
             status(1, 5, 51, 20),
         ] {
             apply(&state.message(&mut received), &mut points, &mut changes);
-            let (mut late_points, mut late_changes) = (Vec::new(), Vec::new());
+            let mut late_points = Vec::new();
+            let mut late_changes = Vec::new();
             apply(
                 &state.message(&mut Received::default()),
                 &mut late_points,

@@ -148,7 +148,8 @@ impl Runs {
             return Err(Refusal::busy(reason));
         }
         *started += 1;
-        let (id, ended) = (format!("{started}-{:x}", self.since), self.ended.clone());
+        let id = format!("{started}-{:x}", self.since);
+        let ended = self.ended.clone();
         let on_end = move || ended.send_modify(|ended| *ended += 1);
         let run = RunHandle::start(&id, plan, self.output.clone(), is_paused, pace, on_end);
         runs.push(run.map_err(Refusal::system)?);
@@ -184,7 +185,8 @@ impl Runs {
 
 /// The lowest power of ten at which a run takes about a minute, or else the highest pace. `None` if everything happens at the start.
 fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
-    let (container, seed) = (&plan.instance.container, plan.run.seed);
+    let container = &plan.instance.container;
+    let seed = plan.run.seed;
     let frameworks = plan.frameworks().iter().enumerate();
     let lists = frameworks.map(|(number, framework)| framework.jobs(number, container, seed));
     let own = workload.jobs(container, seed);

@@ -65,35 +65,37 @@ async fn follow<T: Clone>(
 ) {
     let mut ping = interval(PING_INTERVAL);
     let mut last_heard = Instant::now();
-    let (mut is_received, mut is_last) = (true, false);
+    let mut is_received = true;
+    let mut is_last = false;
     latest.mark_changed();
     loop {
         let goes_on = tokio::select! {
-            Ok(()) = latest.changed(), if is_received => {
-                let message;
-                let state = latest.borrow_and_update().clone();
-                ((message, is_last), is_received) = (next(&state), false);
-                let sent = async { session.text(message).await.and(session.ping(RECEIVED).await) };
-                let sent = timeout(PATIENCE, sent).await;
-                sleep(MESSAGE_INTERVAL).await;
-                matches!(sent, Ok(Ok(())))
-            }
-            answer = stream.recv() => {
-                last_heard = Instant::now();
-                match answer {
-                    Some(Ok(Message::Ping(bytes))) => session.pong(&bytes).await.is_ok(),
-                    Some(Ok(Message::Close(_)) | Err(_)) | None => false,
-                    Some(Ok(message)) => {
-                        is_received |= matches!(message, Message::Pong(bytes) if *bytes == *RECEIVED);
-                        !(is_received && is_last)
+                    Ok(()) = latest.changed(), if is_received => {
+                        let message;
+                        let state = latest.borrow_and_update().clone();
+                        (message, is_last) = next(&state);
+        is_received = false;
+                        let sent = async { session.text(message).await.and(session.ping(RECEIVED).await) };
+                        let sent = timeout(PATIENCE, sent).await;
+                        sleep(MESSAGE_INTERVAL).await;
+                        matches!(sent, Ok(Ok(())))
                     }
-                }
-            }
-            _ = ping.tick() => {
-                let sent = timeout(PATIENCE, session.ping(b"")).await;
-                last_heard.elapsed() <= PATIENCE && matches!(sent, Ok(Ok(())))
-            }
-        };
+                    answer = stream.recv() => {
+                        last_heard = Instant::now();
+                        match answer {
+                            Some(Ok(Message::Ping(bytes))) => session.pong(&bytes).await.is_ok(),
+                            Some(Ok(Message::Close(_)) | Err(_)) | None => false,
+                            Some(Ok(message)) => {
+                                is_received |= matches!(message, Message::Pong(bytes) if *bytes == *RECEIVED);
+                                !(is_received && is_last)
+                            }
+                        }
+                    }
+                    _ = ping.tick() => {
+                        let sent = timeout(PATIENCE, session.ping(b"")).await;
+                        last_heard.elapsed() <= PATIENCE && matches!(sent, Ok(Ok(())))
+                    }
+                };
         if !goes_on {
             break;
         }

@@ -31,7 +31,8 @@ fn problem() -> Instance {
         fits: vec![Value::text("host")],
         ..RequestNode::default()
     };
-    let (web, db) = (RequestId(0), RequestId(1));
+    let web = RequestId(0);
+    let db = RequestId(1);
     let at_least = |node, threshold| {
         let test = Test::Compare {
             ordering: Ordering::Gte,

@@ -342,16 +342,15 @@ impl Question {
 
 /// The nodes that are named, as in `node/a node/b`, `node a b` or `a b`.
 fn named(words: &[String], cluster: &Cluster) -> Result<(String, Vec<ContainerId>), String> {
-    let (is_node, container) = (
-        |word: &str| directory::kind(word) == Some("node"),
-        cluster.container(),
-    );
+    let is_node = |word: &str| directory::kind(word) == Some("node");
+    let container = cluster.container();
     let words = if words.len() > 1 && is_node(&words[0]) {
         &words[1..]
     } else {
         words
     };
-    let (mut names, mut nodes) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut nodes = Vec::new();
     for word in words {
         let name = word
             .split_once('/')
@@ -399,7 +398,8 @@ fn read_cluster(
         );
         files.push("-".into());
     }
-    let (sources, strategies) = (sources(&files)?, registry.specs());
+    let sources = sources(&files)?;
+    let strategies = registry.specs();
     ensure!(
         sources.iter().any(|source| !source.text.trim().is_empty()),
         "the input is empty; {hint}"

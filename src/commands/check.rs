@@ -141,11 +141,9 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         false_alarms,
     };
     let schedules = random.unwrap_or(Settings::SCHEDULES);
-    let (registry, control, overrides) = (
-        registry(),
-        Control::default(),
-        Overrides::from(arguments.changes),
-    );
+    let registry = registry();
+    let control = Control::default();
+    let overrides = Overrides::from(arguments.changes);
     let plans = load_runnable(&arguments.files, &overrides)?;
     let is_same = |plan: &Plan, other: &Plan| screen::strategy(plan) == screen::strategy(other);
     refuse_clashes(&plans, is_same, " and have the same strategy")?;
@@ -168,7 +166,9 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     for (file, plan) in &plans {
         let progress = ProgressLine::new();
         progress.begin(plan.name.clone());
-        let (line, started, memory_before) = (progress.clone(), Instant::now(), peak_memory());
+        let line = progress.clone();
+        let started = Instant::now();
+        let memory_before = peak_memory();
         let listener = Arc::new(move |explored: &Explored| {
             line.update(|label| describe(label, explored, (states, schedules), started.elapsed()));
         });
@@ -182,13 +182,12 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         progress.end();
         let seconds = started.elapsed().as_secs_f64();
         // The peak tells nothing about a check that needed less than an earlier one.
-        let (peak, found) = (peak_memory(), checked.explored.states);
+        let peak = peak_memory();
+        let found = checked.explored.states;
         let is_measured = peak > memory_before && found >= MEASURED_STATES_MIN;
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
-        let (saved, options) = (
-            &save(&arguments.output, plan, checked)?,
-            &shell::options(&overrides),
-        );
+        let saved = &save(&arguments.output, plan, checked)?;
+        let options = &shell::options(&overrides);
         let screen = Screen {
             file,
             options,
@@ -275,7 +274,8 @@ fn save(output: &Path, plan: &Plan, checked: &Checked) -> Result<Vec<PathBuf>, F
             "check-{}{ending}.yaml",
             in_a_name(screen::strategy(plan))
         ));
-        let (finding, deliveries) = (checked.finding.name(), schedule.deliveries());
+        let finding = checked.finding.name();
+        let deliveries = schedule.deliveries();
         let replay =
             "\nTo replay it, use the options of the check: huddle run SCENARIO --schedule FILE";
         let replay = only_if(plan.mobility().is_none(), replay);

@@ -318,9 +318,11 @@ impl Arguments {
             &pipeline.registry,
             Some(limit(self.exact_limit, 60)),
         )?;
-        let (study, plan) = (&runner.study, &runner.first);
+        let study = &runner.study;
+        let plan = &runner.first;
         last_seed(plan.run.seed, study.runs_each())?;
-        let (count, variants) = (study.runs(), study.variants());
+        let count = study.runs();
+        let variants = study.variants();
         pipeline.progress.count(&study.name, 0, count);
         // All variants take turns, so that an interrupted comparison is about all of them.
         let number = |turn: u64| turn % variants * study.runs_each() + turn / variants;
@@ -385,7 +387,8 @@ impl Arguments {
         } else {
             ("seed", study.seeds)
         };
-        let (first, last) = (plan.run.seed, plan.run.seed + (count - 1));
+        let first = plan.run.seed;
+        let last = plan.run.seed + (count - 1);
         let seeds = only_if(
             has_several && study.seeds > 1,
             format!("-{}seeds", study.seeds),
@@ -418,23 +421,23 @@ impl Arguments {
 
 /// Records the first run of the first two variants, and shows them side by side, unless they are cut short.
 fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(), Failure> {
-    let (study, scratch) = (&runner.study, tempfile::tempdir_in(folder)?);
+    let study = &runner.study;
+    let scratch = tempfile::tempdir_in(folder)?;
     let compared = |variant: u64| -> Result<Compared, Failure> {
         let mut plan = runner.plan(variant)?;
-        (plan.variant, plan.expect) = (format!("variant{variant}"), Expectations::default());
+        plan.variant = format!("variant{variant}");
+        plan.expect = Expectations::default();
         let recorder = Recorder::new(
             &pipeline.registry,
             &pipeline.control,
             scratch.path(),
             RecordLevel::Metrics,
         );
-        let (recorder, seed) = (
-            Recorder {
-                charts: false,
-                ..recorder
-            },
-            plan.run.seed,
-        );
+        let recorder = Recorder {
+            charts: false,
+            ..recorder
+        };
+        let seed = plan.run.seed;
         let saved = recorder
             .run(&plan, seed, &Arc::new(Judge::new(&plan)))?
             .save(&plan, seed)?;
@@ -493,7 +496,8 @@ mod tests {
     fn folder_names_are_safe_and_short_and_differ_if_the_variants_do() {
         let name = |names: &[&str]| for_a_folder(&names.join("-"));
         assert_eq!(name(&["coalition", "classic"]), "coalition-classic");
-        let (one, other) = (name(&["repair:noise=0.1"]), name(&["repair_noise=0.1"]));
+        let one = name(&["repair:noise=0.1"]);
+        let other = name(&["repair_noise=0.1"]);
         assert!(
             one.starts_with("repair_noise=0.1-") && one != other,
             "{one}"

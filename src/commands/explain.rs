@@ -144,7 +144,8 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     } else {
         named
     };
-    let (begun, mut has_warned) = (Instant::now(), false);
+    let begun = Instant::now();
+    let mut has_warned = false;
     for (done, request) in (1..).zip(&requests) {
         console.result(&write(&explainer.explain(*request)))?;
         let left = begun.elapsed() / done * (requests.len() as u32 - done);

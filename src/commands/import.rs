@@ -66,7 +66,8 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
     } else {
         Vec::new()
     };
-    let (is_cluster, strategies) = (sources.iter().any(Source::has_objects), registry().specs());
+    let is_cluster = sources.iter().any(Source::has_objects);
+    let strategies = registry().specs();
     let name = output.checked_name(if is_cluster {
         "cluster"
     } else {

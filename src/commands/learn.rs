@@ -148,7 +148,8 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
             file.display()
         );
     };
-    let (name, container) = (&plan.name, &plan.instance.container);
+    let name = &plan.name;
+    let container = &plan.instance.container;
     let untrained = Learned::untrained(workload);
     let (start, before) = match from
         .as_ref()
@@ -159,7 +160,8 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         None => (("untrained", untrained.clone()), 0),
     };
     let base = start.1.clone().completed_by(untrained);
-    let (pipeline, training) = (&Pipeline::start(false)?, &Training::new(&plan, base, seed));
+    let pipeline = &Pipeline::start(false)?;
+    let training = &Training::new(&plan, base, seed);
     let trainer = Trainer {
         training,
         pipeline,
@@ -173,11 +175,10 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         console::message("the first round was not over, so there is nothing to save\n");
         return Ok(Exit::Interrupted);
     };
-    let (table, nodes) = (
-        training.table(&settings),
-        learned::largest(workload, container),
-    );
-    let (scenario, reward) = (name.clone(), reward_in_words(&plan));
+    let table = training.table(&settings);
+    let nodes = learned::largest(workload, container);
+    let scenario = name.clone();
+    let reward = reward_in_words(&plan);
     let mut text = format!(
         "{name}: {} episodes in {seconds:.0} s\n  reward      {reward}\n",
         count(episodes)
@@ -188,7 +189,8 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         .filter(|job| job.arrives <= plan.run.until.time)
         .count();
     if seen < jobs.len() {
-        let (seen, all) = (count(seen as u64), counted(jobs.len() as u64, "job"));
+        let seen = count(seen as u64);
+        let all = counted(jobs.len() as u64, "job");
         text += &format!(
             "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have arrived\n"
         );
@@ -244,11 +246,10 @@ impl Trainer<'_> {
         shows_progress: bool,
     ) -> Result<(Vec<f64>, Vec<Round>), Failure> {
         let pairs = (TRIES / 2).min(episodes / 8).max(2);
-        let (all_rounds, start) = (
-            (episodes / (2 * pairs)).max(1),
-            vec![0.0; self.training.settings()],
-        );
-        let (mut best, mut rounds) = ((f64::MIN, start.clone()), Vec::new());
+        let all_rounds = (episodes / (2 * pairs)).max(1);
+        let start = vec![0.0; self.training.settings()];
+        let mut best = (f64::MIN, start.clone());
+        let mut rounds = Vec::new();
         for settings in self.training.starts() {
             self.keep_better(&mut best, &settings)?;
         }
@@ -318,7 +319,8 @@ impl Trainer<'_> {
 
     /// The rewards of episodes, each with a rule and the number of its draw of jobs. After an interrupt, some are missing.
     fn rewards(&self, episodes: impl Iterator<Item = (Rule, u64)>) -> Result<Vec<f64>, Failure> {
-        let (episodes, mut rewards) = (episodes.collect_vec(), Vec::new());
+        let episodes = episodes.collect_vec();
+        let mut rewards = Vec::new();
         let episode = |number| {
             let (rule, draw) = episodes[number as usize].clone();
             Ok(self.training.episode(rule, draw, &self.pipeline.control)?)

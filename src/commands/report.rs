@@ -49,10 +49,8 @@ pub struct Arguments {
 /// Writes the page of one run or of several, and opens it if requested.
 pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments { runs, output } = arguments;
-    let (given, hint) = (
-        runs.len(),
-        "to summarise many runs, use huddle compare or huddle sweep",
-    );
+    let given = runs.len();
+    let hint = "to summarise many runs, use huddle compare or huddle sweep";
     ensure!(
         given <= RUNS_MAX,
         "one page can compare {RUNS_MAX} runs, not {given}; {hint}"
@@ -98,7 +96,8 @@ fn common_folder(runs: &[PathBuf], has_output: bool) -> Result<(PathBuf, Vec<Str
             .ok()?
     };
     let Some(folder) = above(1).or_else(|| above(2)) else {
-        let (one, other) = (runs[0].display(), runs[1].display());
+        let one = runs[0].display();
+        let other = runs[1].display();
         ensure!(
             has_output,
             "{one} and {other} are in different folders; name a file for the page with --output"

@@ -175,8 +175,10 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
     };
     if let Some(scratch) = team.as_ref().and_then(|team| team.scratch.as_ref()) {
         // All processes know the outcome, and process 0 records it.
-        (arguments.results.output, arguments.results.no_charts) = (scratch.path().to_owned(), true);
-        (arguments.record, console.is_muted) = (Some(RecordLevel::Summary), true);
+        arguments.results.output = scratch.path().to_owned();
+        arguments.results.no_charts = true;
+        arguments.record = Some(RecordLevel::Summary);
+        console.is_muted = true;
     }
     let session = Session {
         arguments: &arguments,
@@ -212,9 +214,11 @@ impl Session<'_> {
             results: options,
             ..
         } = self.arguments;
-        let (progress, printing) = (&self.pipeline.progress, console.printing(options.format));
+        let progress = &self.pipeline.progress;
+        let printing = console.printing(options.format);
         let level = record.unwrap_or_else(|| default_level(&mut plan));
-        let (first, count) = (plan.run.seed, u64::from(plan.run.repeat.max(1)));
+        let first = plan.run.seed;
+        let count = u64::from(plan.run.repeat.max(1));
         let last = last_seed(first, count)?;
         let label = if count > 1 {
             plan.name.clone()
@@ -223,8 +227,11 @@ impl Session<'_> {
         };
         progress.count(&label, 0, count);
         let judge = Arc::new(Judge::new(&plan).until(self.pipeline.control.cancel_flag()));
-        let (mut repetition, mut courses) = (Repetition::new(&plan, count), BTreeMap::new());
-        let (mut runs, mut met, mut is_sound) = (0, 0, true);
+        let mut repetition = Repetition::new(&plan, count);
+        let mut courses = BTreeMap::new();
+        let mut runs = 0;
+        let mut met = 0;
+        let mut is_sound = true;
         let work = |number| {
             let record =
                 |control: &Control| self.record(&plan, first + number, level, &judge, control);
@@ -329,7 +336,8 @@ fn read_schedule(file: &Path, plans: &mut [(PathBuf, Plan)]) -> Result<(Replay, 
         "--schedule replays the bidding on a request, but no jobs or elections"
     );
     // The schedule takes the place of seeds and of the runtime.
-    (plan.run.runtime, plan.run.repeat) = (RuntimeKind::Virtual, 1);
+    plan.run.runtime = RuntimeKind::Virtual;
+    plan.run.repeat = 1;
     let shown = file.display().to_string();
     let text = source::read_text(file).map_err(|found| {
         Failure::Input(format!(

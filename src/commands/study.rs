@@ -89,10 +89,8 @@ fn screen(results: &Results, folder: &str) -> String {
         .take(SENTENCES_MAX)
         .map(|contrast| contrast.sentence());
     let facts = summary.problem.iter().flat_map(|problem| {
-        let (best, none) = (
-            problem.optimum.as_ref().map(optimum),
-            problem.conflict.as_ref().map(conflict),
-        );
+        let best = problem.optimum.as_ref().map(optimum);
+        let none = problem.conflict.as_ref().map(conflict);
         chain![best, none, problem.candidates.as_ref().map(candidates)]
     });
     let told = facts
@@ -128,10 +126,8 @@ fn heading(summary: &StudySummary) -> String {
         interrupted > 0,
         format!("; interrupted before {} more had ended", count(interrupted)),
     );
-    let (name, runs) = (
-        styled_name(STRONG, &summary.name),
-        counted(summary.runs, "run"),
-    );
+    let name = styled_name(STRONG, &summary.name);
+    let runs = counted(summary.runs, "run");
     format!(
         "{name}: {runs}{variants}{problems} from seed {}; {}{cut}",
         about.first_seed, about.runtime
@@ -233,7 +229,8 @@ fn tables(study: &Study, variants: &[VariantSummary]) -> String {
             .unwrap_or(0)
             + 2
     };
-    let (mut tables, mut room) = (Vec::<Vec<Vec<String>>>::new(), 0);
+    let mut tables = Vec::<Vec<Vec<String>>>::new();
+    let mut room = 0;
     for (_, key, metric) in study.main_metrics() {
         if !variants.iter().any(|variant| is_shown(variant, key)) {
             continue;
@@ -340,7 +337,8 @@ fn outcome(outcome: &OutcomeCount, all: u64) -> String {
 }
 
 fn notes(summary: &StudySummary, folder: &str) -> String {
-    let (mut rows, variants) = (Rows::default(), &summary.variants);
+    let mut rows = Rows::default();
+    let variants = &summary.variants;
     for (number, variant) in variants
         .iter()
         .enumerate()

@@ -119,7 +119,8 @@ const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 
 fn shard(text: &str) -> Result<Shard, String> {
     let parts = text.split_once('/').and_then(|(part, of)| {
-        let (part, of): (u32, u32) = (part.trim().parse().ok()?, of.trim().parse().ok()?);
+        let part: u32 = part.trim().parse().ok()?;
+        let of: u32 = of.trim().parse().ok()?;
         ((1..=of).contains(&part) && of <= 10_000).then_some(Shard {
             index: part - 1,
             of,
@@ -153,10 +154,8 @@ impl Arguments {
             .iter()
             .filter_map(|factor| factor.field.rsplit('.').next())
             .join("-");
-        let (stem, seed) = (
-            self.file.file_stem().unwrap_or_default().display(),
-            self.design_seed,
-        );
+        let stem = self.file.file_stem().unwrap_or_default().display();
+        let seed = self.design_seed;
         Study {
             name: format!("{stem}-by-{}", keys.replace(['[', ']', '/'], "")),
             scenarios: vec![self.file.clone()],
@@ -180,7 +179,8 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         results,
         ..
     } = arguments;
-    let (registry, shard) = (registry(), arguments.shard.unwrap_or(Shard::WHOLE));
+    let registry = registry();
+    let shard = arguments.shard.unwrap_or(Shard::WHOLE);
     let varied_by = if arguments.vary.is_empty() {
         "vary"
     } else {
@@ -197,7 +197,9 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         &[("--exact-limit", exact_limit.is_some())],
         NO_OPTIMUM,
     )?;
-    let (study, part, parts) = (&runner.study, shard.index + 1, shard.of);
+    let study = &runner.study;
+    let part = shard.index + 1;
+    let parts = shard.of;
     // Creates the folder of the study, and checks its name as for the results.
     let name = format!(
         "journal{}",
@@ -226,7 +228,8 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     };
     let (mut journal, todo) = open(&folder, &heading)?;
     if is_older && todo.done() > 0 {
-        let (runs, path) = (counted(todo.done(), "run"), console::printable_path(&path));
+        let runs = counted(todo.done(), "run");
+        let path = console::printable_path(&path);
         console::message(&format!(
             "notice: {path} has {runs} of an earlier build of this program; --fresh starts again\n"
         ));
@@ -238,10 +241,8 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         arguments.parallel,
         console.shows_progress(),
     );
-    let (done, all) = (
-        done.map_err(|failure| failure.keep_schedule(&results.output))?,
-        todo.done() + todo.missing(),
-    );
+    let done = done.map_err(|failure| failure.keep_schedule(&results.output))?;
+    let all = todo.done() + todo.missing();
     if done < all {
         let runs = format!("{} of {} runs", count(done), count(all));
         let without = only_if(arguments.fresh, " without --fresh".to_owned());
@@ -285,11 +286,9 @@ fn run(
     parallel: Option<u32>,
     shows_progress: bool,
 ) -> Result<u64, Failure> {
-    let (pipeline, journal, caller) = (
-        Pipeline::start(false)?,
-        Mutex::new(journal),
-        Caller::current(),
-    );
+    let pipeline = Pipeline::start(false)?;
+    let journal = Mutex::new(journal);
+    let caller = Caller::current();
     let all = todo.done() + todo.missing();
     let is_shown = shows_progress && caller.is_none();
     let bar = if is_shown {

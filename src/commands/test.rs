@@ -93,7 +93,8 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
         format,
         changes,
     } = arguments;
-    let (started, overrides) = (Instant::now(), Overrides::from(changes));
+    let started = Instant::now();
+    let overrides = Overrides::from(changes);
     ensure!(
         !bless || !is_set(std::env::var_os("CI").as_deref()),
         "--bless changes scenarios, which continuous integration must not do (the environment variable CI is set); \
@@ -112,7 +113,9 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
     if !console.shows_progress() {
         lines.set_draw_target(ProgressDrawTarget::hidden());
     }
-    let (printing, has_failed, mut printed) = (console.printing(format), AtomicBool::new(false), 0);
+    let printing = console.printing(format);
+    let has_failed = AtomicBool::new(false);
+    let mut printed = 0;
     let mut print = |cases: &[Case], is_over: bool| -> Result<(), Failure> {
         for case in cases[printed..]
             .iter()
@@ -226,11 +229,9 @@ impl Run<'_> {
             number,
             ..
         } = *self;
-        let (started, seed, all) = (
-            Instant::now(),
-            plan.run.seed + number,
-            plan.run.repeat.into(),
-        );
+        let started = Instant::now();
+        let seed = plan.run.seed + number;
+        let all = plan.run.repeat.into();
         let label = plan.name.clone()
             + &only_if(
                 all > 1,

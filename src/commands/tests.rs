@@ -49,7 +49,9 @@ fn commands(text: &str) -> Vec<String> {
 
 /// Splits a command like a shell, up to a comment, a redirection or the next command.
 fn words(command: &str) -> Vec<String> {
-    let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
+    let mut words = Vec::new();
+    let mut word = String::new();
+    let mut quote = None;
     for letter in command.chars() {
         match (quote, letter) {
             (Some(open), _) if open == letter => quote = None,

@@ -38,8 +38,10 @@ pub struct Arguments {
 
 /// Checks every file, and prints the result of each.
 pub fn validate(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
-    let (registry, overrides) = (registry(), arguments.changes.into());
-    let (printing, mut exit) = (console.printing(arguments.format), Exit::Done);
+    let registry = registry();
+    let overrides = arguments.changes.into();
+    let printing = console.printing(arguments.format);
+    let mut exit = Exit::Done;
     for file in &arguments.files {
         let plan = load(file, &overrides, &registry)
             .and_then(|plan| refusal(file, &plan, &overrides).map_or(Ok(plan), Err))
@@ -81,18 +83,16 @@ fn work(plan: &Plan) -> String {
 
 /// A valid scenario in one line, and its notices.
 fn describe(file: &Path, plan: &Plan, printing: Printing) -> String {
-    let (Plan { name, notices, .. }, container) = (plan, &plan.instance.container);
-    let (file, strategy, runtime) = (
-        file.display().to_string(),
-        &plan.bidding.strategy,
-        plan.run.runtime.name(),
-    );
-    let (nodes, edges, shortcuts) = (
-        container.len(),
-        container.edges().len(),
-        container.shortcuts().count(),
-    );
-    let (components, requests) = (container.components().len(), plan.instance.request.len());
+    let Plan { name, notices, .. } = plan;
+    let container = &plan.instance.container;
+    let file = file.display().to_string();
+    let strategy = &plan.bidding.strategy;
+    let runtime = plan.run.runtime.name();
+    let nodes = container.len();
+    let edges = container.edges().len();
+    let shortcuts = container.shortcuts().count();
+    let components = container.components().len();
+    let requests = plan.instance.request.len();
     if printing == Printing::Json {
         return json_line(&json!({
             "file": file, "ok": true, "scenario": name, "strategy": strategy, "runtime": runtime,

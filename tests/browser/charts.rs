@@ -10,10 +10,8 @@ pub fn over(tab: &mut Tab, lane: &str, share: f64) -> (f64, f64) {
 
 /// Drags over the first chart, from one share of its time to another.
 pub fn drag(tab: &mut Tab, from: f64, to: f64) {
-    let (from, to) = (
-        over(tab, "#charts .lane", from),
-        over(tab, "#charts .lane", to),
-    );
+    let from = over(tab, "#charts .lane", from);
+    let to = over(tab, "#charts .lane", to);
     tab.drag(from, to);
 }
 

@@ -47,10 +47,8 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
     let run = Run::of(FULL, "");
     let mut tab = browser.open(&run.page());
     tab.complains_of_nothing();
-    let (summary, table) = (
-        run.summary(),
-        fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written"),
-    );
+    let summary = run.summary();
+    let table = fs::read_to_string(run.folder.join("jobs.csv")).expect("it is written");
     let end = summary["ended_at_ms"].as_f64().expect("a number");
     let replay: serde_json::Value =
         serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
@@ -89,10 +87,8 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
             "at {share}"
         );
         assert_eq!(told[1].0, refused.to_string(), "at {share}: {told:?}");
-        let (details, arrived) = (
-            tab.text("#inspector"),
-            jobs.iter().filter(|job| job.0 <= at).count(),
-        );
+        let details = tab.text("#inspector");
+        let arrived = jobs.iter().filter(|job| job.0 <= at).count();
         let waiting = arrived - running - refused;
         for (name, count) in [
             ("arrived", arrived),

@@ -48,7 +48,8 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
             .iter()
             .all(|name| bars(&mut tab).contains(name))
     );
-    let (from, to) = (over(&mut tab, HEAT, 0.01), over(&mut tab, HEAT, 0.45));
+    let from = over(&mut tab, HEAT, 0.01);
+    let to = over(&mut tab, HEAT, 0.45);
     tab.drag(from, to);
     assert!(
         !bars(&mut tab).contains("late") && told(&mut tab).contains("5 samples"),

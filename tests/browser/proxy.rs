@@ -22,7 +22,8 @@ impl Proxy {
             .expect("it has an address")
             .to_string();
         let open: Arc<Mutex<Vec<TcpStream>>> = Arc::default();
-        let (kept, server) = (Arc::clone(&open), server.to_owned());
+        let kept = Arc::clone(&open);
+        let server = server.to_owned();
         thread::spawn(move || {
             for near in listener.incoming().map_while(Result::ok) {
                 let Ok(far) = TcpStream::connect(&server) else {
@@ -32,7 +33,8 @@ impl Proxy {
                 kept.lock()
                     .extend([near.try_clone().unwrap(), far.try_clone().unwrap()]);
                 for (from, to) in [(&near, &far), (&far, &near)] {
-                    let (mut from, mut to) = (from.try_clone().unwrap(), to.try_clone().unwrap());
+                    let mut from = from.try_clone().unwrap();
+                    let mut to = to.try_clone().unwrap();
                     thread::spawn(move || {
                         let _ = io::copy(&mut from, &mut to);
                         let _ = to.shutdown(Shutdown::Both);

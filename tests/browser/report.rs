@@ -119,7 +119,8 @@ fn steps_go_through_every_reassignment_to_the_stitching_of_the_summary() {
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     tab.press("Home");
-    let (mut seen, mut steps) = (Vec::new(), 0);
+    let mut seen = Vec::new();
+    let mut steps = 0;
     while seen.last() != Some(&stitching(run)) || steps < 3 {
         tab.press("Shift+ArrowRight");
         let now = held(&mut tab);
@@ -270,9 +271,11 @@ fn charts_zoom_together_and_a_click_on_one_goes_there() {
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
     assert_eq!(tab.text("#window"), "the whole run");
-    let (clock, seen) = (tab.text("#clock"), times(&mut tab));
+    let clock = tab.text("#clock");
+    let seen = times(&mut tab);
     drag(&mut tab, 0.3, 0.5);
-    let (window, zoomed) = (tab.text("#window"), times(&mut tab));
+    let window = tab.text("#window");
+    let zoomed = times(&mut tab);
     assert!(window.contains(" to "), "{window}");
     assert!(
         zoomed
@@ -745,7 +748,8 @@ fn charts_and_the_graph_have_accurate_labels() {
             })
             .collect()
     };
-    let (figures, images) = (named("figure"), named("image"));
+    let figures = named("figure");
+    let images = named("image");
     assert!(
         figures.len() == 7 && images.len() == 8,
         "{figures:?} {images:?}"

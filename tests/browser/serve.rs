@@ -192,7 +192,8 @@ fn a_chart_of_a_served_report_can_be_saved() {
         json!({"behavior": "allow", "downloadPath": saved}),
     );
     tab.click("#charts figure button");
-    let (file, begun) = (saved.join("Agreement.svg"), Instant::now());
+    let file = saved.join("Agreement.svg");
+    let begun = Instant::now();
     while !file.exists() {
         assert!(
             begun.elapsed() < Duration::from_secs(60),

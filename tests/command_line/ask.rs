@@ -885,11 +885,9 @@ fn answers_say_which_nodes_are_not_tried_and_when_the_control_plane_loses_its_ma
 #[test]
 fn answers_say_what_they_leave_out_about_a_daemon_set() {
     let pending = |amount: &str, topology: &str| {
-        let (labels, mut near, mut agent) = (
-            serde_json::json!({"app": "agent"}),
-            cores("1"),
-            cores(amount),
-        );
+        let labels = serde_json::json!({"app": "agent"});
+        let mut near = cores("1");
+        let mut agent = cores(amount);
         near["affinity"]["podAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] = serde_json::json!([{"labelSelector": {"matchLabels": labels}, "topologyKey": topology}]);
         agent["nodeSelector"] = serde_json::json!({"kubernetes.io/hostname": "a-0"});
         let mut cluster =
@@ -899,7 +897,8 @@ fn answers_say_what_they_leave_out_about_a_daemon_set() {
         cluster.items[2]["kind"] = "DaemonSet".into();
         cluster.place().run("ask pending -f cluster.json").output
     };
-    let (host, zone) = ("kubernetes.io/hostname", "topology.kubernetes.io/zone");
+    let host = "kubernetes.io/hostname";
+    let zone = "topology.kubernetes.io/zone";
     assert!(
         !pending("1", host).contains("cluster.json:"),
         "{}",
@@ -945,8 +944,8 @@ fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours
         let mut spec = spreading(policy);
         // This one never binds.
         let mut of_hosts = spreading("Ignore")["topologySpreadConstraints"][0].take();
-        (of_hosts["topologyKey"], of_hosts["maxSkew"]) =
-            ("kubernetes.io/hostname".into(), 5.into());
+        of_hosts["topologyKey"] = "kubernetes.io/hostname".into();
+        of_hosts["maxSkew"] = 5.into();
         spec["topologySpreadConstraints"]
             .as_array_mut()
             .expect("a list")
@@ -964,7 +963,8 @@ fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours
 #[test]
 fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
     let mut large = cores("4");
-    (large["priority"], large["preemptionPolicy"]) = (5.into(), "Never".into());
+    large["priority"] = 5.into();
+    large["preemptionPolicy"] = "Never".into();
     let cluster = Cluster::with(&["a"], 2)
         .deploy("one", cores("4"), &["a-0"])
         .deploy("two", cores("2"), &["a-1"]);
@@ -1049,7 +1049,8 @@ fn changes_name_other_nodes_that_can_go_and_other_workloads_that_go_down() {
             .deploy(name, cores("1"), &[node])
             .place()
     };
-    let (before, now) = (with("web", "a-0"), with("pay", "a-1"));
+    let before = with("web", "a-0");
+    let now = with("pay", "a-1");
     for (question, line) in [
         ("shrink", "node a-0 can go now"),
         ("upgrade", "deployment/pay -n shop, always up absent → 0"),
@@ -1191,10 +1192,8 @@ fn what_shrink_finds_also_holds_if_the_objects_come_in_another_order() {
     let cluster = |turn: usize| {
         let mut cluster = Cluster::with(&["a"], 30);
         for number in (0..60).map(|number| (number * turn) % 60) {
-            let (spec, node) = (
-                cores(&format!("{}m", 200 + number * 731 % 1700)),
-                format!("a-{}", number / 2),
-            );
+            let spec = cores(&format!("{}m", 200 + number * 731 % 1700));
+            let node = format!("a-{}", number / 2);
             cluster = cluster.deploy(&format!("app{}", number * turn % 60), spec, &[&node]);
         }
         cluster.place()

@@ -223,7 +223,8 @@ fn a_column_of_a_trace_that_seems_to_name_entities_is_pointed_out() {
 #[test]
 fn beats_do_not_pile_up_on_a_slow_link() {
     // The hub tells `far` of twelve leaders, which takes longer than the time between two beats.
-    let (mut nodes, mut edges) = (String::new(), String::new());
+    let mut nodes = String::new();
+    let mut edges = String::new();
     for arm in 0..12 {
         nodes += &format!(
             "m{arm}: {{x: 0, y: 10, w: 0}}, l{arm}: {{x: -100, y: 0, w: {}}}, ",

@@ -227,7 +227,8 @@ fn runs_that_have_not_begun_count_as_missing_and_replace_no_earlier_study() {
             let printed = std::fs::read_to_string(output).unwrap();
             serde_json::from_str::<serde_json::Value>(printed.lines().last().unwrap()).unwrap()
         };
-        let (first, second) = (interrupted(), interrupted());
+        let first = interrupted();
+        let second = interrupted();
         let runs = |key: &str| first["study"][key].as_u64().unwrap();
         assert_eq!(runs("runs") + runs("interrupted"), 100_000, "{command}");
         assert!(

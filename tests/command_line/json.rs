@@ -141,8 +141,11 @@ fn validate_gives_one_object_per_good_file_and_per_finding() {
         .iter()
         .map(|line| (&line["file"], &line["ok"], &line["line"], &line["field"]))
         .collect();
-    let (bad, two) = (&"bad.yaml".into(), &"two.yaml".into());
-    let (no, yes, null) = (&false.into(), &true.into(), &serde_json::Value::Null);
+    let bad = &"bad.yaml".into();
+    let two = &"two.yaml".into();
+    let no = &false.into();
+    let yes = &true.into();
+    let null = &serde_json::Value::Null;
     assert_eq!(
         told,
         [

@@ -43,10 +43,8 @@ fn nodes_that_bid_by_the_table_beside_the_scenario_earn_more_than_those_that_tak
         "the same seed gives the same table"
     );
     assert!(place.path("room-reward.png").exists());
-    let (learned, all) = (
-        earned(&place, "{learned: room.json}"),
-        earned(&place, "best_fit"),
-    );
+    let learned = earned(&place, "{learned: room.json}");
+    let all = earned(&place, "best_fit");
     assert!(
         learned > 1.1 * all,
         "{learned} is earned, and {all} with every job that fits"

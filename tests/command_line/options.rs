@@ -180,7 +180,8 @@ impl Kind {
 
     /// Runs command lines that are separated by `;` in a new folder, and returns what the last one did.
     fn did(&self, lines: &str) -> Done {
-        let (place, lines) = (self.place(), lines.replace("NODE", &self.node));
+        let place = self.place();
+        let lines = lines.replace("NODE", &self.node);
         // Without a `PATH`, no browser opens, and `--open` says so.
         let run = |line| Ended::from(place.huddle(line).env("PATH", "").output().unwrap());
         let Ended {
@@ -340,14 +341,16 @@ fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
         options(command),
         "the table and the help of `{command}`"
     );
-    let (mut known, mut wrong) = (BTreeMap::new(), Vec::new());
+    let mut known = BTreeMap::new();
+    let mut wrong = Vec::new();
     for &(row, effect) in table {
         let (given, option) = split(row);
         let line = match given.rsplit_once(';') {
             Some((before, given)) => format!("{before}; {command} {given}"),
             None => format!("{command} {given}"),
         };
-        let (mut changed, mut kept) = (Vec::new(), Vec::new());
+        let mut changed = Vec::new();
+        let mut kept = Vec::new();
         for kind in kinds {
             let what = format!("{}: {line} {option}", kind.name);
             let with = kind.did(&format!("{line} {option}"));
@@ -722,10 +725,8 @@ fn options_of_commands_that_read_a_run() {
 #[test]
 fn options_of_figure() {
     let chart = "run s.yaml --record summary; output/s/seed0-coalition-virtual/stitching.svg";
-    let (title, metric) = (
-        format!("{chart} +--no-title"),
-        format!("{chart} +--metric messages"),
-    );
+    let title = format!("{chart} +--no-title");
+    let metric = format!("{chart} +--metric messages");
     let table = [
         ("swept/s/sweep/study.json +--width 90mm", Changes),
         ("swept/s/sweep/study.json +--metric bytes", Changes),

@@ -228,10 +228,8 @@ fn options_choose_the_recording_level_and_the_charts() {
 fn events_of_a_large_container_are_not_recorded_by_default() {
     let large = TWO_GROUPS.replace("seed: 42", "seed: 42, until: {messages: 100}");
     let nodes = "container:\n  generate: {topology: ring, nodes: 20001}\n  attributes: {type: {cycle: [a, b]}, group: {constant: g}, rank: {constant: 3}}\n";
-    let (start, end) = (
-        large.find("container:").unwrap(),
-        large.find("request:").unwrap(),
-    );
+    let start = large.find("container:").unwrap();
+    let end = large.find("request:").unwrap();
     let large = format!(
         "{}{nodes}{}",
         &large[..start],
@@ -278,7 +276,8 @@ fn events_can_be_recorded_for_some_nodes_which_the_summary_names() {
         let is_of_a_message = ["sent", "delivered"].contains(&fields[2]);
         fields[0] == "time_ns" || fields[1] == position || is_of_a_message && fields[3] == position
     };
-    let (all, some) = (rows("all"), rows("some"));
+    let all = rows("all");
+    let some = rows("some");
     assert_eq!(
         some,
         all.iter()

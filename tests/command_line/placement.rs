@@ -150,10 +150,8 @@ pub fn two_nodes(jobs: &str, rest: &str) -> String {
 
 #[test]
 fn a_job_does_not_hold_up_the_one_that_it_must_run_beside() {
-    let (web, cache) = (
-        "web: {demand: {cpu: 1}}",
-        "cache: {demand: {cpu: 1}, priority: 1, where: [{same: {jobs: [web]}}]}",
-    );
+    let web = "web: {demand: {cpu: 1}}";
+    let cache = "cache: {demand: {cpu: 1}, priority: 1, where: [{same: {jobs: [web]}}]}";
     let options = "--strategy central --set workload.when_full=wait";
     let after_a_crash = on_two_nodes(
         &format!("{web}, {cache}"),

@@ -294,7 +294,8 @@ bidding: {strategy: contract_net}
     let place = Place::with(&[("led.yaml", scenario)]);
     assert_eq!(place.run("run led.yaml --no-charts -o alone").error, "");
     let command = "run led.yaml --no-charts --processes 1 --checkpoint 1ms";
-    let (mut running, begun) = (start(&place, command), Instant::now());
+    let mut running = start(&place, command);
+    let begun = Instant::now();
     // The election takes a few turns, so a long log is that of the jobs.
     let all = place.path("output/led/seed0-contract_net-virtual.checkpoint");
     let is_long =
@@ -371,7 +372,8 @@ fn only_the_build_that_saved_a_run_resumes_it_and_only_from_undamaged_files() {
     // One process leaves no children that could change its files while they are copied.
     let command =
         format!("run {scenario} --record summary --no-charts --processes 1 --checkpoint 10ms");
-    let (mut running, begun) = (start(&place, &command), Instant::now());
+    let mut running = start(&place, &command);
+    let begun = Instant::now();
     let all = |output: &str| {
         place
             .path(output)
@@ -667,10 +669,8 @@ fn an_interrupt_between_two_runs_loses_no_process() {
         let (place, _) = place(2);
         let arguments =
             "run -q --no-charts --repeat 100000 two-groups.yaml --hosts hosts --process";
-        let (other, first) = (
-            start(&place, &format!("{arguments} 1")),
-            start(&place, &format!("{arguments} 0")),
-        );
+        let other = start(&place, &format!("{arguments} 1"));
+        let first = start(&place, &format!("{arguments} 0"));
         let begun = Instant::now();
         while fs::read_dir(place.path("output/two-groups")).map_or(0, Iterator::count) < 9
             && begun.elapsed() < SECONDS

@@ -59,7 +59,8 @@ fn files_of_another_run_are_refused() {
             let ended = place.run(&format!("run --no-charts --format json {scenario} {more}"));
             ended.json_lines()[0]["output"].as_str().unwrap().to_owned()
         };
-        let (own, other) = (folder("-o own"), folder(&format!("-o other --set {other}")));
+        let own = folder("-o own");
+        let other = folder(&format!("-o other --set {other}"));
         fs::copy(place.path(&other).join(file), place.path(&own).join(file)).unwrap();
         let ended = place.run(&format!("report {own}"));
         assert!(

@@ -76,10 +76,8 @@ fn all_runs_are_listed_newest_first_and_broken_ones_with_a_reason() {
         "{}",
     )
     .unwrap();
-    let (old, deep) = (
-        "two-groups/seed42-coalition-virtual",
-        "a/b/shortfall/seed0-coalition-virtual",
-    );
+    let old = "two-groups/seed42-coalition-virtual";
+    let deep = "a/b/shortfall/seed0-coalition-virtual";
     let new = "two-groups/seed7-coalition-virtual";
     for (run, hours) in [(old, 3), (deep, 2), (new, 1), ("broken/run", 4)] {
         age(&place, &format!("output/{run}"), hours);
@@ -282,7 +280,8 @@ fn a_run_from_the_page_writes_the_same_bytes_as_huddle_run() {
         "two-groups/seed7-coalition-virtual"
     );
     place.run("run --seed 7 two.yaml");
-    let (served, alone) = (place.path("served"), place.path("output"));
+    let served = place.path("served");
+    let alone = place.path("output");
     let files = files_below(&served);
     assert_eq!(files, files_below(&alone));
     assert!(files.len() > 10, "{files:?}");
@@ -368,7 +367,8 @@ fn a_slow_browser_receives_the_latest_state_next() {
     let place = Place::with(&[("long.yaml", LONG)]);
     let serving = Serving::of(&place, "--scenario long.yaml");
     let run = serving.start(&json!({"scenario": "long.yaml"}));
-    let (mut slow, mut quick) = (serving.follow(&run), serving.follow(&run));
+    let mut slow = serving.follow(&run);
+    let mut quick = serving.follow(&run);
     slow.next();
     let sent = |message: Json| message["now"]["sent"].as_u64().unwrap();
     let latest = sent((0..20).map(|_| quick.next()).last().unwrap());
@@ -488,10 +488,8 @@ fn malformed_requests_are_answered_with_an_explanation() {
     );
     let report = "/report?run=two-groups/seed42-coalition-virtual";
     for path in ["/", "/runs", report, "/live?run=1"] {
-        let (head, whole) = (
-            serving.request("HEAD", path, &[("Host", &serving.host)], ""),
-            serving.get(path),
-        );
+        let head = serving.request("HEAD", path, &[("Host", &serving.host)], "");
+        let whole = serving.get(path);
         assert_eq!((head.status, whole.status), (200, 200), "{path}");
         assert!(head.body.is_empty() && !whole.body.is_empty(), "{path}");
     }

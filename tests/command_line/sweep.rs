@@ -221,7 +221,8 @@ container: {file: ../graphs/a.csv, attributes: {type: {constant: a}}}
 request: {nodes: {x: {type: t}}}
 mapping: {t: a}
 ";
-    let (pair, path) = ("source,target\nA,B\n", "source,target\nA,B\nB,C\n");
+    let pair = "source,target\nA,B\n";
+    let path = "source,target\nA,B\nB,C\n";
     let place = Place::with(&[]);
     for folder in ["graphs", "scenarios"] {
         std::fs::create_dir(place.path(folder)).unwrap();

@@ -87,7 +87,8 @@ fn the_screen_of_repeated_runs_with_a_required_share() {
 fn exit_codes_distinguish_passed_failed_and_untested() {
     let place = mixed();
     // Whether the command as a whole went wrong, told on standard error, or a scenario did, told among the results.
-    let (whole, scenario) = (true, false);
+    let whole = true;
+    let scenario = false;
     for (arguments, code, wrong) in [
         ("test a-good.yaml", 0, scenario),
         ("test a-good.yaml d-none.yaml", 0, scenario),

@@ -133,7 +133,8 @@ fn every_picture_is_there_with_its_commands_and_no_other_lies_beside_them() {
             );
         }
     }
-    let (mut there, mut bytes) = (BTreeSet::new(), 0);
+    let mut there = BTreeSet::new();
+    let mut bytes = 0;
     for entry in fs::read_dir(workspace().join("docs/gallery")).expect("the folder is there") {
         let entry = entry.expect("the folder can be read");
         there.insert(format!("gallery/{}", entry.file_name().to_string_lossy()));

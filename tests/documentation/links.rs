@@ -10,7 +10,8 @@ fn every_link_leads_to_a_file_and_every_anchor_to_a_heading() {
     pages.extend(
         ["README.md", "ARCHITECTURE.md", "CHANGELOG.md"].map(|page| workspace().join(page)),
     );
-    let (mut followed, mut broken) = (0, Vec::new());
+    let mut followed = 0;
+    let mut broken = Vec::new();
     for page in pages.iter().map(|path| Page::read(path)) {
         for link in page.links() {
             followed += 1;

@@ -558,7 +558,8 @@ impl ContractNet {
         seed: u64,
         reliability: Option<Reliability>,
     ) -> Self {
-        let (workload, arrivals) = (&workload.with_counts(), Arrivals::new(&jobs));
+        let workload = &workload.with_counts();
+        let arrivals = Arrivals::new(&jobs);
         let problem = |instance: &Arc<Instance>| Problem {
             instance: Arc::clone(instance),
             scorer: Scorer::new(workload, instance, seed),
@@ -865,7 +866,9 @@ impl ContractNet {
 
     /// What a node bids on the items of a job.
     fn own_bids(&self, node: &Node, job: u32) -> Bids {
-        let (id, room, scorer) = (node.id, &node.room, self.scorer(node.problem));
+        let id = node.id;
+        let room = &node.room;
+        let scorer = self.scorer(node.problem);
         let kind = self.job(job).kind as usize;
         let shape = &self.shapes[kind];
         let is_alone = self.workload.kinds[kind].demands.len() == 1;

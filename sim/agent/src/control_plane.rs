@@ -882,7 +882,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if number <= way.1 || self.net.servers[usize::from(server)] == self.node.id {
             return;
         }
-        let (is_first, has_restarted) = (way.0.is_none(), number / BEACONS > way.1 / BEACONS);
+        let is_first = way.0.is_none();
+        let has_restarted = number / BEACONS > way.1 / BEACONS;
         *way = (Some(from), number);
         self.spread_beacon(Some(from), (server, term, number));
         if has_restarted {
@@ -912,8 +913,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let is_back =
             self.node.leader == Some(server) && term == self.node.term && self.is_cut_off();
         if term > self.node.term || is_back {
-            (self.node.term, self.node.leader, self.node.unanswered_since) =
-                (term, Some(server), self.now);
+            self.node.term = term;
+            self.node.leader = Some(server);
+            self.node.unanswered_since = self.now;
             self.report(false);
         } else if self.node.leader == Some(server) && term < self.node.term {
             self.node.leader = None;

@@ -345,10 +345,8 @@ impl Strategy for Election {
         }
         match input {
             Input::Message { neighbour, message } if !elector.is_old(neighbour, &message) => {
-                let (heard, news) = (
-                    &mut elector.heard[neighbour],
-                    (!message.leaves).then_some(message),
-                );
+                let heard = &mut elector.heard[neighbour];
+                let news = (!message.leaves).then_some(message);
                 elector
                     .mentions
                     .replace(heard.as_ref().map(|(old, _)| old), news.as_ref());

@@ -86,7 +86,8 @@ impl Listener {
 
     /// Whom an entity obeys. `clusters` begin at 0.
     pub fn obey(&self, entity: &Entity, clusters: &[Clusters]) -> Vec<Term> {
-        let (better, terms) = (Better::new(), Vec::new());
+        let better = Better::new();
+        let terms = Vec::new();
         let mut traveller = Traveller {
             all: self,
             own: None,
@@ -95,7 +96,8 @@ impl Listener {
             rests_until: 0.0,
             terms,
         };
-        let (mut now, mut steps_now) = (0, 0);
+        let mut now = 0;
+        let mut steps_now = 0;
         for [from, to] in entity.legs() {
             if from.at > now {
                 traveller.lose_leader(now);
@@ -262,7 +264,8 @@ impl Traveller<'_> {
         leader_of: &[Option<ContainerId>],
         own: Member,
     ) -> f64 {
-        let (range, leader) = (self.all.rule.range, own.leader);
+        let range = self.all.rule.range;
+        let leader = own.leader;
         let known = Some(own).filter(|own| leader_of[own.node.index()] == Some(leader));
         let Some(own) = known.or_else(|| {
             self.all
@@ -333,7 +336,8 @@ impl Traveller<'_> {
         start: f64,
         length: f64,
     ) -> SmallVec<[(f64, ContainerId); 4]> {
-        let (before, mut triggers) = (std::mem::take(&mut self.better), SmallVec::new());
+        let before = std::mem::take(&mut self.better);
+        let mut triggers = SmallVec::new();
         for (leader, (from, to)) in ahead {
             let before = before
                 .iter()

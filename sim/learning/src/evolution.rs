@@ -31,7 +31,8 @@ pub struct Evolution {
 impl Evolution {
     /// Tries so many pairs of settings in each round; at least 2.
     pub fn new(settings: usize, pairs: usize, seed: u64) -> Self {
-        let (centre, deviations) = (vec![0.0; settings], vec![1.0; settings]);
+        let centre = vec![0.0; settings];
+        let deviations = vec![1.0; settings];
         Self {
             seed,
             round: 0,

@@ -88,11 +88,12 @@ impl Face {
 
     /// The glyphs of a text, each with its left and its right end in points from the start.
     pub fn glyphs(self, text: &str) -> impl Iterator<Item = (GlyphId, f64, f64)> {
-        let (font, mut previous, mut right) = (self.font(), None, 0.0);
+        let font = self.font();
+        let mut previous = None;
+        let mut right = 0.0;
         text.chars().map(move |letter| {
-            let (glyph, points) = (font.glyph_id(letter), |units| {
-                f64::from(units) / UNITS_PER_EM * self.size
-            });
+            let glyph = font.glyph_id(letter);
+            let points = |units| f64::from(units) / UNITS_PER_EM * self.size;
             let kerning = previous
                 .replace(glyph)
                 .map_or(0.0, |before| font.kern_unscaled(before, glyph));
@@ -120,7 +121,8 @@ impl Face {
 
     /// The area that a text takes at a place.
     pub fn area(self, text: &str, at: Point) -> Area {
-        let (width, top) = (self.width(text), at.y - self.size * (ASCENT - MIDDLE));
+        let width = self.width(text);
+        let top = at.y - self.size * (ASCENT - MIDDLE);
         Area::new(
             at.x - width * self.anchor,
             top,

@@ -153,7 +153,8 @@ impl Area {
         if is_apart_across || from.y.max(to.y) < self.top || from.y.min(to.y) > self.bottom {
             return false;
         }
-        let (way, centre) = (to - from, self.centre() - from);
+        let way = to - from;
+        let centre = self.centre() - from;
         let reach = (way.x.abs() * self.height() + way.y.abs() * self.width()) / 2.0;
         (way.x * centre.y - way.y * centre.x).abs() <= reach
     }

@@ -38,18 +38,17 @@ pub type PaintError = Box<dyn std::error::Error + Send + Sync>;
 /// # Errors
 /// When the backend refuses a mark.
 pub fn svg(scene: &Scene) -> Result<String, PaintError> {
-    let (mut document, (wide, high)) = (String::new(), size(scene));
+    let mut document = String::new();
+    let (wide, high) = size(scene);
     paint(
         scene,
         1,
         SVGBackend::with_string(&mut document, (wide, high)),
     )?;
     let body = document.split_once('>').map_or("", |(_, body)| body);
-    let (width, height, heading) = (
-        scene.width,
-        scene.height.ceil(),
-        (scene.heading * SCALE) as u32,
-    );
+    let width = scene.width;
+    let height = scene.height.ceil();
+    let heading = (scene.heading * SCALE) as u32;
     let title = font::clean(&scene.title)
         .replace('&', "&amp;")
         .replace('<', "&lt;")
@@ -198,7 +197,8 @@ fn is_upright(piece: &[Point]) -> bool {
 
 /// Cuts a line where it turns back, since plotters draws the corner of a sharp turn into a bitmap as a long spike.
 fn without_sharp_turns(places: &[BackendCoord]) -> Vec<&[BackendCoord]> {
-    let (mut pieces, mut first) = (Vec::new(), 0);
+    let mut pieces = Vec::new();
+    let mut first = 0;
     for (before, corner) in places.windows(3).enumerate() {
         let [(x0, y0), (x1, y1), (x2, y2)] = [corner[0], corner[1], corner[2]];
         if (x1 - x0) * (x2 - x1) + (y1 - y0) * (y2 - y1) < 0 {
@@ -256,7 +256,9 @@ impl BackendTextStyle for Face {
         (left, top): BackendCoord,
         mut draw: DrawFunc,
     ) -> Result<Result<(), E>, Infallible> {
-        let (font, color, mut drawn) = (self.font(), self.color.to_backend_color(), Ok(()));
+        let font = self.font();
+        let color = self.color.to_backend_color();
+        let mut drawn = Ok(());
         // The scale of a glyph is the distance from the lowest descender to the highest ascender, not an em.
         let scale = (self.size / UNITS_PER_EM) as f32 * font.height_unscaled();
         for (glyph, pen, _) in self.glyphs(text) {
@@ -266,7 +268,8 @@ impl BackendTextStyle for Face {
                 continue;
             };
             let corner = outline.px_bounds().min;
-            let (left, top) = (left + corner.x as i32, top + corner.y as i32);
+            let left = left + corner.x as i32;
+            let top = top + corner.y as i32;
             outline.draw(|x, y, cover| {
                 if cover > 0.0 && drawn.is_ok() {
                     let alpha = color.alpha * f64::from(cover.min(1.0));
@@ -292,7 +295,8 @@ mod tests {
         large[33 * CHANNELS] = 110;
         large[(70 + 69) * CHANNELS + 2] = 230;
         let mut small = [10, 20, 30].repeat(35);
-        (small[16 * CHANNELS], small[34 * CHANNELS + 2]) = (35, 80);
+        small[16 * CHANNELS] = 35;
+        small[34 * CHANNELS + 2] = 80;
         assert_eq!(halved(&large, 70 * CHANNELS), small);
     }
 

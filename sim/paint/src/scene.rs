@@ -106,7 +106,8 @@ impl Scene {
 
     /// Draws a straight line of dashes of this length.
     pub fn dashes(&mut self, [from, to]: [Point; 2], dash: f64, width: f64, color: Color) {
-        let (length, pitch) = ((to - from).length(), dash + 3.0);
+        let length = (to - from).length();
+        let pitch = dash + 3.0;
         for start in
             (0..(length / pitch).ceil().min(5_000.0) as usize).map(|dash| dash as f64 * pitch)
         {

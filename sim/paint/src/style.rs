@@ -100,11 +100,9 @@ pub fn sequential(value: f64, (low, high): (f64, f64)) -> Color {
     };
     let along = share.clamp(0.0, 1.0) * (VIRIDIS.len() - 1) as f64;
     let below = (along as usize).min(VIRIDIS.len() - 2);
-    let (from, to, rest) = (
-        rgb(VIRIDIS[below]),
-        rgb(VIRIDIS[below + 1]),
-        along - below as f64,
-    );
+    let from = rgb(VIRIDIS[below]);
+    let to = rgb(VIRIDIS[below + 1]);
+    let rest = along - below as f64;
     let mix = |from: u8, to: u8| {
         (f64::from(from) + (f64::from(to) - f64::from(from)) * rest).round() as u8
     };
@@ -198,7 +196,8 @@ mod tests {
         for (name, by) in &SEEN {
             for (position, one) in KINDS.iter().enumerate() {
                 for other in &KINDS[..position] {
-                    let (one, other) = (seen(*one, by), seen(*other, by));
+                    let one = seen(*one, by);
+                    let other = seen(*other, by);
                     let parts = one
                         .iter()
                         .zip(other)

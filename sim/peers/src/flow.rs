@@ -50,11 +50,13 @@ pub fn carry(
         Allocator::Tcp(builder.build()),
         Some(Instant::now()),
     );
-    let (own, count) = (worker.index(), worker.peers());
+    let own = worker.index();
+    let count = worker.peers();
     // Others are at most one call ahead: even and odd calls have an inbox each.
     let inboxes = Rc::new(RefCell::new([(); 2].map(|()| vec![Vec::new(); count])));
     let frontier = Rc::new(Cell::new(0));
-    let (filled, passed) = (Rc::clone(&inboxes), Rc::clone(&frontier));
+    let filled = Rc::clone(&inboxes);
+    let passed = Rc::clone(&frontier);
     let mut input = worker.dataflow::<u64, _, _>(|scope| {
         let (input, pieces) = scope.new_input::<Vec<Piece>>();
         let to_receiver = Exchange::new(|piece: &Piece| piece.receiver as u64);

@@ -73,7 +73,8 @@ impl Carrier {
     /// awake at first, for as long as the process has worked since the last answer. Other threads can use the core meanwhile. That saves
     /// about a sixth of a run of 10,000 to 50,000 nodes in two processes. Much larger runs gain nothing.
     fn receive(&mut self) -> Result<Option<Exchanged>, RecvTimeoutError> {
-        let (began, worked) = (Instant::now(), self.answered.elapsed().min(POLLING_MAX));
+        let began = Instant::now();
+        let worked = self.answered.elapsed().min(POLLING_MAX);
         let mut answer = None;
         while answer.is_none() && self.answered <= began && began.elapsed() < worked {
             let yielded = Instant::now();

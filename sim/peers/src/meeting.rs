@@ -173,10 +173,8 @@ impl Meeting<'_> {
         listener: &TcpListener,
         sockets: &mut Sockets,
     ) -> io::Result<Vec<u16>> {
-        let (until, mut ports) = (
-            self.wait.map(|wait| Instant::now() + wait),
-            vec![0; sockets.len()],
-        );
+        let until = self.wait.map(|wait| Instant::now() + wait);
+        let mut ports = vec![0; sockets.len()];
         for _ in 1..sockets.len() {
             let Some((socket, greeting)) =
                 self.next_caller::<Greeting>(listener, sockets, until)?
@@ -192,14 +190,16 @@ impl Meeting<'_> {
                 )));
             };
             send(&socket, &Answer::Wait)?;
-            let (number, difference) = (greeting.process, self.difference(&greeting));
+            let number = greeting.process;
+            let difference = self.difference(&greeting);
             if number == 0 || sockets.get(number).is_none_or(Option::is_some) {
                 // It is told here, since it has no place among the others.
                 let why = format!("two processes have the number {number}");
                 let _ = send(&socket, &Answer::End { why: why.clone() });
                 return Err(io::Error::other(difference.unwrap_or(why)));
             }
-            (ports[number], sockets[number]) = (greeting.port, Some((socket, self.name(number))));
+            ports[number] = greeting.port;
+            sockets[number] = Some((socket, self.name(number)));
             difference.map_or(Ok(()), |difference| Err(io::Error::other(difference)))?;
         }
         Ok(ports)

@@ -54,7 +54,8 @@ fn bytes(call: usize, from: usize, to: usize) -> Vec<u8> {
 #[test]
 fn every_process_gets_what_the_others_gave_to_it_in_the_same_call() {
     let said = together(3, |connection| {
-        let (own, count) = (connection.own(), connection.count());
+        let own = connection.own();
+        let count = connection.count();
         for call in 0..200 {
             let got = connection
                 .exchange((0..count).map(|to| bytes(call, own, to)).collect())

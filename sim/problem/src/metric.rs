@@ -307,8 +307,12 @@ pub fn about_group(key: &str) -> &'static str {
 }
 
 const fn metric(key: Text, name: Text, unit: Unit, better: Better, about: Text) -> Metric {
-    let (section, is_main, is_of_valid) = (Section::Request, false, false);
-    let (absent, gap, computed) = (None, None, None);
+    let section = Section::Request;
+    let is_main = false;
+    let is_of_valid = false;
+    let absent = None;
+    let gap = None;
+    let computed = None;
     let bounds = match unit {
         Share => (0.0, 1.0),
         Credits => (f64::NEG_INFINITY, f64::INFINITY),

@@ -179,7 +179,8 @@ pub struct Mobility {
 impl Mobility {
     /// What nodes elect each other for, as a request with one node. The plan's instance has this request.
     pub fn role() -> Request {
-        let (name, kind) = ("leader".into(), Value::text("leader"));
+        let name = "leader".into();
+        let kind = Value::text("leader");
         let role = RequestNode {
             name,
             kind,

@@ -119,7 +119,8 @@ pub fn in_groups<T: Copy>(
     let Some((_, first)) = values.clone().next() else {
         return (starts, Vec::new());
     };
-    let (mut sorted, mut next) = (vec![first; starts[count] as usize], starts.clone());
+    let mut sorted = vec![first; starts[count] as usize];
+    let mut next = starts.clone();
     // Where a value is written depends on what is read just before. The module `prefetch` says why that is slow.
     let mut ahead = values.clone().skip(AHEAD);
     values.for_each(|(group, value)| {

@@ -142,7 +142,8 @@ pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Tr
              message,
              hint,
          }| {
-            let (line, field) = (reader.lines, String::new());
+            let line = reader.lines;
+            let field = String::new();
             let place = column.map(|column| TextPosition { line, column });
             let finding = Finding {
                 file: file.to_owned(),
@@ -239,7 +240,8 @@ impl Reader {
             };
         let mut size = 0;
         while let bytes @ 1.. = read_line(&mut source, line).map_err(refused)? {
-            (self.lines, size) = (self.lines + 1, size + bytes as u64);
+            self.lines = self.lines + 1;
+            size = size + bytes as u64;
             if size > TRACE_BYTES_MAX {
                 return Err(Mistake::of_line(
                     format!("the trace has more than {TRACE_BYTES_MAX} bytes"),
@@ -372,10 +374,8 @@ impl Reader {
         let rest = later
             .find(|later| later.get(..ADDRESS_WIDTH).is_some_and(is_address))
             .unwrap_or(rest);
-        let (process, inline) = (
-            process.replace(' ', "_"),
-            Frame::parse(rest).map_or(Vec::new(), Frame::names),
-        );
+        let process = process.replace(' ', "_");
+        let inline = Frame::parse(rest).map_or(Vec::new(), Frame::names);
         self.open = Some(OpenEvent {
             process,
             may_idle,
@@ -512,8 +512,9 @@ impl<'a> Header<'a> {
                 hint: "a time is like `5076.100000`".to_owned(),
             })
         });
-        let (mut process, mut thread, mut period) =
-            (part("process"), part("thread"), part("period"));
+        let mut process = part("process");
+        let mut thread = part("thread");
+        let mut period = part("period");
         // A single number without a time is a thread or a period. Only its width tells them apart.
         let end = |name| found.name(name).map_or(0, |part| part.end());
         let column = line.get(end("process")..end("thread")).unwrap_or_default();
@@ -526,13 +527,12 @@ impl<'a> Header<'a> {
             && !line[name.end()..last.end()].contains(['/', '['])
         {
             // The name ends in a number, such as `worker 1`.
-            (process, thread) = (
-                &line[name.start()..end("thread")],
-                std::mem::take(&mut period),
-            );
+            process = &line[name.start()..end("thread")];
+            thread = std::mem::take(&mut period);
         }
         // Without an event between them, the same goes for a period and an address that has no letters.
-        let (event, mut rest) = (part("event"), part("rest"));
+        let event = part("event");
+        let mut rest = part("rest");
         if at.is_some() && event.is_empty() && end("period") > end("time") + ADDRESS_WIDTH {
             (period, rest) = ("", &line[end("period") - period.len()..]);
         }

@@ -227,7 +227,9 @@ fn cells(Event { at, node, kind }: &Event) -> [Cell; 11] {
         StateChanged { fingerprint: state } => fingerprint = Cell::Whole(state),
         _ => {}
     }
-    let (at, node, kind) = (Cell::Whole(*at), whole(node.0), Cell::Word(kind.name()));
+    let at = Cell::Whole(*at);
+    let node = whole(node.0);
+    let kind = Cell::Word(kind.name());
     [
         at,
         node,

@@ -75,7 +75,8 @@ pub fn open_regular(path: &Path, most: u64) -> io::Result<File> {
         return refuse("it is not a regular file".to_owned());
     }
     if metadata.len() > most {
-        let (found, most) = (metadata.len().div_ceil(1 << 20), most >> 20);
+        let found = metadata.len().div_ceil(1 << 20);
+        let most = most >> 20;
         return refuse(format!(
             "it is too large: {found} MiB, at most {most} MiB are read"
         ));

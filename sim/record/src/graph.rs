@@ -98,7 +98,8 @@ impl GraphRecord {
 
     /// The notice to the user if the graph is too large to be recorded.
     pub fn notice(nodes: usize) -> Option<String> {
-        let (file, most) = (Self::FILE_NAME, Self::MOST_NODES);
+        let file = Self::FILE_NAME;
+        let most = Self::MOST_NODES;
         (nodes > most).then(|| {
             format!(
                 "{file} is left out: the container has {nodes} nodes, at most {most} are recorded"
@@ -120,7 +121,8 @@ impl GraphRecord {
 
     /// Why these are not the graphs of a run with so many nodes, or the first edge that names a missing node.
     fn damage(&self, nodes: usize, requests: usize) -> Option<String> {
-        let (container, request) = (self.container.len(), self.request.len());
+        let container = self.container.len();
+        let request = self.request.len();
         if (container, request) != (nodes, requests) {
             return Some(format!(
                 "it has {container} container and {request} request nodes, the run had {nodes} and {requests}"

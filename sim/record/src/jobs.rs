@@ -150,7 +150,8 @@ impl JobsSummary {
             "host"
         };
         let Quantiles { median, p99, .. } = self.time_to_place_ms?;
-        let (median, p99) = (time(median), time(p99));
+        let median = time(median);
+        let p99 = time(p99);
         let which = if self.counts.refused > 0 {
             "accepted "
         } else {
@@ -231,18 +232,19 @@ impl JobsRecording {
     /// When a file is missing or damaged; the error names it.
     pub(super) fn read(folder: &Path, run: &Summary) -> Result<Self, ReadError> {
         let summary = run.jobs();
-        let (mut recording, path) = (Self::default(), folder.join(LOAD_FILE_NAME));
+        let mut recording = Self::default();
+        let path = folder.join(LOAD_FILE_NAME);
         if !path.exists() {
             return Ok(recording);
         }
         let resources = summary.allocated.len();
         read_csv(&path, |row| {
-            let (at_ms, arrived) = (row.finite(0)?, row.finite(1)?);
-            let (running, waiting) = (row.finite(2)?, row.finite(3)?);
-            let (requested, allocated) = (
-                row.numbers(4, resources)?,
-                row.numbers(4 + resources, resources)?,
-            );
+            let at_ms = row.finite(0)?;
+            let arrived = row.finite(1)?;
+            let running = row.finite(2)?;
+            let waiting = row.finite(3)?;
+            let requested = row.numbers(4, resources)?;
+            let allocated = row.numbers(4 + resources, resources)?;
             let means = row.numbers(4 + 2 * resources, resources + 2)?;
             recording.course.push(LoadRecord {
                 at_ms,

@@ -18,7 +18,8 @@ impl Recording {
     /// The first file that cannot be read, is damaged, or belongs to another run.
     pub fn read(folder: &Path) -> Result<Self, ReadError> {
         let mut recording = Self::read_outline(folder)?;
-        let (summary, graph) = (&recording.summary, recording.graph.as_ref());
+        let summary = &recording.summary;
+        let graph = recording.graph.as_ref();
         let has_request = !summary.has_jobs();
         let mut bids = BidSelection::new(
             summary.nodes,

@@ -329,7 +329,8 @@ impl Change {
 
 impl std::fmt::Display for Disturbance {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (who, links) = (self.node.as_deref().unwrap_or_default(), self.links);
+        let who = self.node.as_deref().unwrap_or_default();
+        let links = self.links;
         match self.what {
             Change::Crashes => write!(formatter, "{who} crashes"),
             Change::Leaves => write!(formatter, "{who} leaves"),

@@ -47,7 +47,8 @@ pub fn write_timeline(folder: &Path, instance: &Instance, course: &Course) -> io
     columns.whole("bytes", |sample| sample.bytes);
     columns.whole("in_flight_max", |sample| sample.in_flight);
     for request in instance.request.ids() {
-        let (name, position) = (instance.request.name(request), request.index());
+        let name = instance.request.name(request);
+        let position = request.index();
         columns.text(&format!("holder[{name}]"), move |sample| {
             sample
                 .holders
@@ -109,10 +110,8 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestCour
     if !table.header.iter().take(COLUMNS.len()).eq(COLUMNS) {
         return Err(format!("its first columns are not {}", COLUMNS.join(", ")).into());
     }
-    let (found, wanted) = (
-        table.header.len() - COLUMNS.len(),
-        requests.saturating_mul(2),
-    );
+    let found = table.header.len() - COLUMNS.len();
+    let wanted = requests.saturating_mul(2);
     if found != wanted {
         return Err(format!("it has {found} columns of request nodes, not {wanted}").into());
     }

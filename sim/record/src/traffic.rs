@@ -32,11 +32,9 @@ pub struct TrafficSelection {
 impl TrafficSelection {
     /// An empty selection of at most so many messages and changes, for a run with this number of container nodes.
     pub fn new(nodes: usize, messages: usize, changes: usize) -> Self {
-        let (flights, states, statuses) = (
-            Thinned::new(messages),
-            Thinned::new(changes),
-            Thinned::new(changes),
-        );
+        let flights = Thinned::new(messages);
+        let states = Thinned::new(changes);
+        let statuses = Thinned::new(changes);
         Self {
             nodes,
             flights,
@@ -60,10 +58,13 @@ impl TrafficSelection {
             }
         };
         let peer = || known(row.peer.ok_or("a message without sender or receiver")?);
-        let (at, node, bytes) = (row.at, known(row.node)?, row.bytes);
+        let at = row.at;
+        let node = known(row.node)?;
+        let bytes = row.bytes;
         match row.kind {
             "sent" => {
-                let (number, to) = (self.flights.total(), peer()?);
+                let number = self.flights.total();
+                let to = peer()?;
                 let kept = self.flights.push((
                     number,
                     Flight {
@@ -143,7 +144,8 @@ mod tests {
     use super::*;
 
     fn row(at: u64, node: u32, kind: &'static str, peer: u32, bytes: u32) -> EventRow {
-        let (peer, bytes) = (Some(peer), Some(bytes));
+        let peer = Some(peer);
+        let bytes = Some(bytes);
         EventRow {
             at,
             node,

@@ -37,7 +37,8 @@ impl Adjacency {
         let starts = starts
             .iter()
             .filter(|start| !replace(&mut reached[**start], true));
-        let (mut found, mut next) = (Vec::from_iter(starts.map(|start| (*start, *start))), 0);
+        let mut found = Vec::from_iter(starts.map(|start| (*start, *start)));
+        let mut next = 0;
         while let Some((node, _)) = found.get(next).copied() {
             for target in &self.0[node] {
                 if !replace(&mut reached[*target], true) {

@@ -48,14 +48,16 @@ impl Axis {
     /// A linear axis over all finite values. An empty range is widened.
     pub fn over(values: impl IntoIterator<Item = f64>) -> Self {
         let (low, high) = range(values).unwrap_or((0.0, 1.0));
-        let (low, high) = (low.clamp(-1e300, 1e300), high.clamp(-1e300, 1e300));
+        let low = low.clamp(-1e300, 1e300);
+        let high = high.clamp(-1e300, 1e300);
         let is_empty = high - low < low.abs().max(high.abs()).max(1.0) * 1e-9;
         let wider = match low.abs() {
             _ if !is_empty => 0.0,
             ..1e-9 => 1.0,
             size => size / 2.0,
         };
-        let (low, high) = (low - wider, high + wider);
+        let low = low - wider;
+        let high = high + wider;
         Self {
             low,
             high,
@@ -85,7 +87,8 @@ impl Axis {
         let [low, high] =
             [exponents.0, exponents.1].map(|end| end.clamp(-MOST_EXPONENT, MOST_EXPONENT));
         // Ignore rounding errors of powers of ten.
-        let (low, high) = ((low + 1e-9).floor(), (high - 1e-9).ceil());
+        let low = (low + 1e-9).floor();
+        let high = (high - 1e-9).ceil();
         Self {
             scale: Scale::Logarithmic,
             ..Self::over([low, high.max(low + 1.0)])

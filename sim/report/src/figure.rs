@@ -68,7 +68,8 @@ impl Figure {
             .ok_or_else(|| FigureError::Foreign("it has no size".to_owned()))?;
         let top = if with_title { 0.0 } else { heading };
         let scale = width_mm * UNITS_PER_MM / wide;
-        let (width, height) = ((wide * scale) as f32, ((high - top) * scale) as f32);
+        let width = (wide * scale) as f32;
+        let height = ((high - top) * scale) as f32;
         let mut page = Page {
             content: Content::new(),
             opacities: BTreeSet::new(),
@@ -148,7 +149,8 @@ impl Page {
                     .fill_nonzero();
             }
             "circle" => {
-                let (centre, radius) = (point(get("cx")?, get("cy")?), get("r")?);
+                let centre = point(get("cx")?, get("cy")?);
+                let radius = get("r")?;
                 let ways = [(1.0, 0.0), (0.0, 1.0), (-1.0, 0.0), (0.0, -1.0)]
                     .map(|(x, y)| point(x, y) * radius);
                 let quarters =
@@ -267,10 +269,8 @@ impl Page {
                 .resources();
             let mut states = resources.ext_g_states();
             for opacity in self.opacities {
-                let (state, share) = (
-                    states.insert(Name(opacity_name(opacity).as_bytes())),
-                    opacity as f32 / 1e3,
-                );
+                let state = states.insert(Name(opacity_name(opacity).as_bytes()));
+                let share = opacity as f32 / 1e3;
                 state
                     .start::<ExtGraphicsState<'_>>()
                     .non_stroking_alpha(share)

@@ -52,12 +52,11 @@ pub fn of(nodes: &[&GraphNode], edges: &[Edge], aspect: f64, seed: u64) -> Layou
 /// Lays out a graph by forces. `edges` may have self-loops and parallel edges. `aspect` is the preferred ratio of width to height; `seed`
 /// breaks symmetries.
 pub fn arrange(nodes: usize, edges: &[Edge], aspect: f64, seed: u64) -> Layout {
-    let (graph, mut reached, mut number) = (
-        Adjacency::of(nodes, edges),
-        vec![false; nodes],
-        vec![0; nodes],
-    );
-    let (mut blocks, mut isolated) = (Vec::new(), Vec::new());
+    let graph = Adjacency::of(nodes, edges);
+    let mut reached = vec![false; nodes];
+    let mut number = vec![0; nodes];
+    let mut blocks = Vec::new();
+    let mut isolated = Vec::new();
     for start in 0..nodes {
         let component: Vec<usize> = graph
             .search(&[start], &mut reached)
@@ -94,9 +93,13 @@ fn upright(places: Vec<Point>) -> Vec<Point> {
         .iter()
         .fold(Point::default(), |sum, place| sum + *place)
         * (1.0 / places.len() as f64);
-    let (mut xx, mut xy, mut yy) = (0.0, 0.0, 0.0);
+    let mut xx = 0.0;
+    let mut xy = 0.0;
+    let mut yy = 0.0;
     for Point { x, y } in places.iter().map(|place| *place - mean) {
-        (xx, xy, yy) = (xx + x * x, xy + x * y, yy + y * y);
+        xx = xx + x * x;
+        xy = xy + x * y;
+        yy = yy + y * y;
     }
     // The larger eigenvector of the covariance matrix [[xx, xy], [xy, yy]].
     let larger = (xx + yy) / 2.0 + ((xx - yy) * (xx - yy) / 4.0 + xy * xy).sqrt();
@@ -130,7 +133,8 @@ fn side_by_side(nodes: usize, mut blocks: Vec<(Vec<usize>, Layout)>, aspect: f64
         .sum();
     let widest = greatest(blocks.iter().map(|(_, block)| block.width));
     let in_rows = |factor: f64| {
-        let (mut all, mut corner) = (Layout::default(), Point::default());
+        let mut all = Layout::default();
+        let mut corner = Point::default();
         all.places.resize(nodes, corner);
         for (members, block) in &blocks {
             if corner.x > 0.0

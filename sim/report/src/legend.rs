@@ -58,7 +58,8 @@ pub fn scale_width([low, high]: &[String; 2]) -> f64 {
 
 /// Draws that scale into the right end of an area.
 pub fn draw_scale(scene: &mut Scene, area: Area, [low, high]: &[String; 2]) {
-    let (y, right) = (area.centre().y, area.right - NOTE.width(high) - 6.0);
+    let y = area.centre().y;
+    let right = area.right - NOTE.width(high) - 6.0;
     for (step, color) in style::sequential_steps(BAR as usize / 2).enumerate() {
         let left = right - BAR + 2.0 * step as f64;
         // Reaches slightly under the next step, as viewers that smooth edges would otherwise show seams.

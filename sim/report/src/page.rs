@@ -125,7 +125,9 @@ fn metrics(summary: &Summary) -> Vec<Value> {
     let all = metric::read(&values);
     let described = |(key, value): (&String, &Option<f64>)| {
         let metric = metric::find(key)?;
-        let (name, unit, about) = (metric.label(key), metric.unit.sign(), metric.about);
+        let name = metric.label(key);
+        let unit = metric.unit.sign();
+        let about = metric.about;
         let is_open = metric::waiting_jobs(key)
             .iter()
             .any(|jobs| all.get(jobs) > Some(&Some(0.0)));
@@ -185,7 +187,8 @@ pub fn live(recording: &Recording, live: &Live<'_, impl Serialize>) -> String {
 }
 
 fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str) -> String {
-    let (summary, has_jobs) = (&recording.summary, recording.summary.has_jobs());
+    let summary = &recording.summary;
+    let has_jobs = recording.summary.has_jobs();
     let data = Data {
         summary: Summary {
             measured: Measured::default(),
@@ -205,7 +208,8 @@ fn of_run(recording: &Recording, live: &Live<'_, impl Serialize>, connect: &str)
         jobs: has_jobs.then(|| jobs::Data::of(recording)),
         more: &live.data,
     };
-    let (time, frame) = (include_str!("page/time.js"), include_str!("page/frame.js"));
+    let time = include_str!("page/time.js");
+    let frame = include_str!("page/frame.js");
     let viewer = if has_jobs {
         &OF_JOBS[..]
     } else {
@@ -261,10 +265,8 @@ fn composed(sheet: &Sheet<'_>, data: &impl Serialize, connect: &str) -> String {
         .replace('<', "\\u003c")
         .replace('>', "\\u003e")
         .replace('&', "\\u0026");
-    let (style, script) = (
-        [STYLE, sheet.style].concat(),
-        [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n"),
-    );
+    let style = [STYLE, sheet.style].concat();
+    let script = [&SHARED_SCRIPTS, sheet.scripts].concat().join("\n");
     let head = format!(
         include_str!("page/head.html"),
         connect = connect,

@@ -70,7 +70,8 @@ impl Plot {
 
     /// Draws the axis below the plot, with its labels and its title. Returns where they end.
     pub fn draw_axis_below(&self, scene: &mut Scene) -> f64 {
-        let (Self { area, across, .. }, face) = (self, NOTE.centred());
+        let Self { area, across, .. } = self;
+        let face = NOTE.centred();
         scene.line(
             [
                 point(area.left, area.bottom),
@@ -86,7 +87,8 @@ impl Plot {
             .into_iter()
             .zip((0..rows).cycle())
         {
-            let (x, half) = (self.x(value), face.width(&label) / 2.0);
+            let x = self.x(value);
+            let half = face.width(&label) / 2.0;
             if matches!(
                 across.scale,
                 Scale::Linear | Scale::Counts | Scale::Logarithmic

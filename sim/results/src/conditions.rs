@@ -47,7 +47,8 @@ fn attribute(
     let Some(holder) = stitching.get(condition.node) else {
         return (None, "it is not stitched".to_owned());
     };
-    let (name, attribute) = (instance.container.name(holder), &condition.attribute);
+    let name = instance.container.name(holder);
+    let attribute = &condition.attribute;
     let value = instance.container.attribute(holder, attribute);
     let mut message = match value {
         Some(value) => format!("{name} has {attribute} {value}"),
@@ -142,7 +143,8 @@ mod tests {
 
     #[test]
     fn a_soft_condition_is_not_called_met_just_because_it_allows_every_node() {
-        let (test, enforce) = (Test::Eq(Value::text("other")), Enforce::Soft(Credits::ONE));
+        let test = Test::Eq(Value::text("other"));
+        let enforce = Enforce::Soft(Credits::ONE);
         let condition = AttributeCondition {
             node: RequestId(0),
             attribute: "type".to_owned(),

@@ -299,9 +299,11 @@ impl<'a> Explainer<'a> {
         });
         let told = told.filter(|(_, at)| crate::milliseconds(*at) <= recording.summary.ended_at_ms);
         let changed_ms = told.min().map_or(0.0, |(_, at)| crate::milliseconds(at));
-        let (container, found) = (&instance.container, recording.summary.request());
+        let container = &instance.container;
+        let found = recording.summary.request();
         let other_plan = |what: String| ExplainError::OtherPlan(format!("it has {what}"));
-        let (nodes, ran) = (container.len(), recording.summary.nodes);
+        let nodes = container.len();
+        let ran = recording.summary.nodes;
         if nodes != ran {
             return Err(other_plan(format!(
                 "{nodes} container nodes, the run had {ran}"
@@ -323,7 +325,8 @@ impl<'a> Explainer<'a> {
                 .ok_or_else(|| other_plan("other request nodes".into()))?;
             stitching.set(request, Some(*node_of(node)?));
         }
-        let (welfare, ran) = (instance.welfare(&stitching).to_f64(), found.welfare);
+        let welfare = instance.welfare(&stitching).to_f64();
+        let ran = found.welfare;
         if (welfare - ran).abs() > ran.abs() * 1e-12 {
             return Err(other_plan(format!(
                 "credits that give a welfare of {welfare}, the run had {ran}"
@@ -343,7 +346,8 @@ impl<'a> Explainer<'a> {
         let component = member
             .and_then(|member| container.component_of(member))
             .unwrap_or(0);
-        let (is_valid, boosts) = (instance.is_valid(&stitching), auction::boosts(plan));
+        let is_valid = instance.is_valid(&stitching);
+        let boosts = auction::boosts(plan);
         Ok(Self {
             recording,
             instance,
@@ -482,7 +486,8 @@ impl<'a> Explainer<'a> {
         let alternative = (rank < self.settings.alternatives)
             .then(|| self.best_with(request, node))
             .flatten();
-        let (why, valid) = (self.why(request, node, &swap, alternative), swap.is_valid());
+        let why = self.why(request, node, &swap, alternative);
+        let valid = swap.is_valid();
         let Holder {
             node,
             credits,
@@ -490,7 +495,9 @@ impl<'a> Explainer<'a> {
             boost,
         } = self.holder(request, node);
         let bids_recorded = auction::are_recorded(self.recording, &node);
-        let (breaks, mends, gain) = (swap.breaks, swap.mends, swap.gain.map(Credits::to_f64));
+        let breaks = swap.breaks;
+        let mends = swap.mends;
+        let gain = swap.gain.map(Credits::to_f64);
         Rival {
             node,
             credits,

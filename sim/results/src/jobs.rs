@@ -68,7 +68,8 @@ pub fn summarise(
     messages: u64,
     bytes: u64,
 ) -> JobsSummary {
-    let (workload, container) = (workload(plan), &plan.instance.container);
+    let workload = workload(plan);
+    let container = &plan.instance.container;
     let states = || outcome.jobs.iter().map(|job| job.state);
     let [no_room, too_large, entry_down] =
         [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
@@ -138,7 +139,8 @@ pub fn summarise(
 
 /// Whether a run of jobs has ended as a recorded one did, as far as the recording tells.
 pub fn repeats(recorded: &Recording, plan: &Plan, outcome: &Outcome) -> bool {
-    let (summary, jobs) = (&recorded.summary, &recorded.jobs.replay.jobs);
+    let summary = &recorded.summary;
+    let jobs = &recorded.jobs.replay.jobs;
     let again = summarise(
         plan,
         summary.seed,
@@ -196,7 +198,8 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
         )
     });
     let stuck = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
-        let (name, waiting) = (&framework.name, counts(found.jobs.iter().map(|job| job.state)).waiting);
+        let name = &framework.name;
+let waiting = counts(found.jobs.iter().map(|job| job.state)).waiting;
         (waiting > 0 && verdict == Verdict::Completed).then(|| {
             let waiting = counted(waiting, "job");
             format!("{name} has given up on {waiting}: for at least a day, it did not have the hosts to start one.")
@@ -489,10 +492,8 @@ pub fn write(
         frameworks::write(folder, plan.frameworks(), outcome)?;
     }
     // These two are on one line, since nobody reads them but the page.
-    let (replay, auctions) = (
-        replay::replay(plan, summary.seed, outcome),
-        auctions::records(plan, outcome),
-    );
+    let replay = replay::replay(plan, summary.seed, outcome);
+    let auctions = auctions::records(plan, outcome);
     if !auctions.is_empty() {
         write_file(&folder.join(AuctionRecord::FILE_NAME), |file| {
             Ok(serde_json::to_writer(file, &auctions)?)
@@ -504,11 +505,9 @@ pub fn write(
 }
 
 fn write_jobs(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
-    let (jobs, starts, container) = (
-        &outcome.jobs,
-        first_starts(outcome),
-        &plan.instance.container,
-    );
+    let jobs = &outcome.jobs;
+    let starts = first_starts(outcome);
+    let container = &plan.instance.container;
     let mut columns = Columns::<usize>::new();
     columns.whole("job", |&job| job as u64);
     columns.text("kind", |&job| {
@@ -594,7 +593,8 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
 }
 
 fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {
-    let (resources, container) = (&workload(plan).resources, &plan.instance.container);
+    let resources = &workload(plan).resources;
+    let container = &plan.instance.container;
     let most = &outcome.most_amounts(workload(plan), &plan.instance.container);
     let mut columns = Columns::<ContainerId>::new();
     columns.text("node", |node| container.name(*node));

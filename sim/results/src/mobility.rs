@@ -108,7 +108,8 @@ fn moment(mobility: &Mobility, outcome: &MobilityOutcome) -> Nanos {
         .hand_offs(&mobility.entities)
         .into_iter()
         .map(|hand_off| hand_off.at);
-    let (middle, mut times) = (times.len() / 2, times.sorted_unstable());
+    let middle = times.len() / 2;
+    let mut times = times.sorted_unstable();
     times.nth(middle).unwrap_or(mobility.ends() / 2)
 }
 
@@ -119,7 +120,8 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
         .iter()
         .flat_map(|clusters| clusters.leader_of.iter().flatten());
     leaders.for_each(|leader| leads[leader.index()] = true);
-    let (mut nodes, mut position) = (Vec::new(), vec![None; container.len()]);
+    let mut nodes = Vec::new();
+    let mut position = vec![None; container.len()];
     for (node, place) in container.nodes().zip(&mobility.places) {
         if place.is_some() || leads[node.index()] {
             position[node.index()] = Some(nodes.len());
@@ -213,7 +215,8 @@ fn leaders_over_time(
     outcome: &MobilityOutcome,
     position: &[Option<usize>],
 ) -> Vec<(u64, u32, Option<u32>)> {
-    let (mut known, mut changes) = (vec![None; position.len()], Vec::new());
+    let mut known = vec![None; position.len()];
+    let mut changes = Vec::new();
     for Clusters { from, leader_of } in &outcome.clusters {
         for (node, leader) in leader_of.iter().enumerate() {
             let (Some(place), true) = (position[node], known[node] != *leader) else {

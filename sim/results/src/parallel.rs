@@ -31,9 +31,12 @@ pub fn in_order<T: Send>(
     let numbers = Mutex::new(0..count);
     std::thread::scope(|scope| {
         for queue in std::iter::repeat_n(queue, threads) {
-            let (numbers, stopped, work) = (&numbers, &stopped, &work);
+            let numbers = &numbers;
+            let stopped = &stopped;
+            let work = &work;
             let next = move || {
-                let (mut numbers, (sender, result)) = (numbers.lock(), mpsc::sync_channel(1));
+                let mut numbers = numbers.lock();
+                let (sender, result) = mpsc::sync_channel(1);
                 let number = numbers.next()?;
                 (queue.send(result).is_ok() && !stopped()).then_some((number, sender))
             };

@@ -130,7 +130,9 @@ impl Properties {
 
     fn claim_without_bid(&self) -> Option<String> {
         let (&(holder, request, credits), &node) = self.unfounded.first_key_value()?;
-        let (node, holder, request) = (self.node(node), self.node(holder), self.request(request));
+        let node = self.node(node);
+        let holder = self.node(holder);
+        let request = self.request(request);
         Some(format!(
             "node {node} names {holder} for {request} with {credits} credits, which {holder} never bid"
         ))
@@ -139,7 +141,8 @@ impl Properties {
     /// What contradicts the end of the run.
     fn false_silence(&self, outcome: &Outcome) -> Option<String> {
         if let Some(((from, to), count)) = self.in_flight.iter().find(|(_, count)| **count != 0) {
-            let (from, to) = (self.node(*from), self.node(*to));
+            let from = self.node(*from);
+            let to = self.node(*to);
             return Some(format!(
                 "from node {from} to {to}, {count} more messages were sent than arrived or were lost"
             ));
@@ -150,7 +153,8 @@ impl Properties {
                 self.sent, outcome.messages
             ));
         }
-        let (latest, end) = (self.latest, outcome.request().quiescent_at?);
+        let latest = self.latest;
+        let end = outcome.request().quiescent_at?;
         (latest > end).then(|| {
             format!("something happened at {latest} ns, but the run was quiescent at {end} ns")
         })
@@ -165,7 +169,8 @@ impl Properties {
                 .filter_map(|node| Some((node, self.fingerprints[node.index()]?)));
             let (first, state) = states.next()?;
             let (other, _) = states.find(|(_, other)| *other != state)?;
-            let (first, other) = (self.node(*first), self.node(*other));
+            let first = self.node(*first);
+            let other = self.node(*other);
             Some(format!(
                 "nodes {first} and {other} of one component have different shared states"
             ))
@@ -179,7 +184,8 @@ impl Properties {
             .insert((node, request), version)
             .filter(|old| *old >= version)
         {
-            let (node, request) = (self.node(node), self.request(request));
+            let node = self.node(node);
+            let request = self.request(request);
             self.fallen.get_or_insert(format!(
                 "node {node} bids on {request} with version {version:?} after {before:?}"
             ));

@@ -178,15 +178,17 @@ impl<'a> Cluster<'a> {
                     .to_owned(),
             );
         }
-        (plan.bidding, plan.network, plan.faults) =
-            (Bidding::of_jobs(), Network::default(), Faults::default());
+        plan.bidding = Bidding::of_jobs();
+        plan.network = Network::default();
+        plan.faults = Faults::default();
         plan.run.runtime = RuntimeKind::Virtual;
         plan.run.until = Limits {
             time: Nanos::MAX,
             ..Limits::default()
         };
         let workload = plan.workload_mut();
-        (workload.when_full, workload.overtaking) = (WhenFull::Wait, true);
+        workload.when_full = WhenFull::Wait;
+        workload.overtaking = true;
         let directory = Arc::new(directory);
         let mut moments = moment::fullest(jobs, plan).into_iter().map(
             |Moment {
@@ -203,8 +205,9 @@ impl<'a> Cluster<'a> {
                         ..job
                     })
                     .collect();
-                let (directory, other_moments, starts) =
-                    (directory.clone(), Vec::new(), Mutex::default());
+                let directory = directory.clone();
+                let other_moments = Vec::new();
+                let starts = Mutex::default();
                 Self {
                     control,
                     directory,
@@ -375,7 +378,8 @@ impl<'a> Cluster<'a> {
             };
             jobs.extend(std::iter::repeat_n(more, copies as usize));
         }
-        (workload.drawn, workload.draws_ties) = (Some(jobs.into()), variant.order > 0);
+        workload.drawn = Some(jobs.into());
+        workload.draws_ties = variant.order > 0;
         plan
     }
 
@@ -397,7 +401,8 @@ impl<'a> Cluster<'a> {
         if variant.lost().is_empty() {
             return Ok(None);
         }
-        let (key, awaited) = ((variant.order, variant.keeps_nodes), self.awaited(variant));
+        let key = (variant.order, variant.keeps_nodes);
+        let awaited = self.awaited(variant);
         let last = self
             .starts
             .lock()
@@ -589,7 +594,8 @@ impl<'a> Cluster<'a> {
 
     /// How many copies each kind has, and for each job which copy of its kind it is.
     fn copies(&self, outcome: &JobsOutcome) -> (Vec<usize>, Vec<usize>) {
-        let (mut copies, mut numbers) = (vec![0; self.workload().kinds.len()], Vec::new());
+        let mut copies = vec![0; self.workload().kinds.len()];
+        let mut numbers = Vec::new();
         for record in &outcome.jobs {
             let copies = &mut copies[record.job.kind as usize];
             numbers.push(*copies);
@@ -651,7 +657,8 @@ impl<'a> Cluster<'a> {
         let mut groups: IndexMap<(String, String), Group> = IndexMap::new();
         for (kind, jobs) in by_kind.into_iter().sorted() {
             // All jobs of a kind have the same trouble.
-            let (owner, refusal) = (self.owner(kind), outcome.refusal(jobs[0]));
+            let owner = self.owner(kind);
+            let refusal = outcome.refusal(jobs[0]);
             let why = refusal.map(ToString::to_string).unwrap_or_default();
             let of_owner = (0..kinds).filter(|other| self.owner(*other).is(owner));
             let group = groups

@@ -103,7 +103,8 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
         recording.jobs.replay.stage = jobs::stage(plan, seed);
         return recording;
     }
-    let (request, section) = (&plan.instance.request, recording.summary.request_mut());
+    let request = &plan.instance.request;
+    let section = recording.summary.request_mut();
     section.auction = plan.bidding.auction.name().to_owned();
     section.request_nodes = request.len();
     let course = |id| RequestCourse {
@@ -142,7 +143,8 @@ fn planned(plan: &Plan, seed: u64, until: Nanos) -> Summary {
 }
 
 fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> RequestSummary {
-    let (instance, links) = (&*outcome.problem, outcome.problem.container.link_pairs());
+    let instance = &*outcome.problem;
+    let links = outcome.problem.container.link_pairs();
     let headline = outcome
         .headline_component()
         .map(|part| part.stitching.clone());

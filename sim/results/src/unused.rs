@@ -11,22 +11,19 @@ use itertools::Itertools;
 
 /// One sentence that names all such settings, if there are any.
 pub(crate) fn notice(plan: &Plan) -> Option<String> {
-    let (
-        Bidding {
-            strategy,
-            parameters,
-            auction,
-            gossip_interval,
-            ..
-        },
-        workload,
-    ) = (&plan.bidding, plan.workload());
-    let (is_net, is_routing) = (
-        *strategy == ContractNet::spec().name,
-        strategy == QRouting::NAME,
-    );
+    let Bidding {
+        strategy,
+        parameters,
+        auction,
+        gossip_interval,
+        ..
+    } = &plan.bidding;
+    let workload = plan.workload();
+    let is_net = *strategy == ContractNet::spec().name;
+    let is_routing = strategy == QRouting::NAME;
     let is_central = *strategy == central::spec().name;
-    let (network, impairment) = (&plan.network, &plan.network.impairment);
+    let network = &plan.network;
+    let impairment = &plan.network.impairment;
     // Entities and conditions on latencies need a network, even if jobs do not.
     let needs_network = plan.mobility().is_some() || plan.instance.container.has_latencies();
     let has_network = network.injected

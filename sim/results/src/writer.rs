@@ -78,7 +78,8 @@ impl RunWriter {
         outcome: &Outcome,
         mut summary: Summary,
     ) -> io::Result<Summary> {
-        let (folder, container) = (&self.folder, &plan.instance.container);
+        let folder = &self.folder;
+        let container = &plan.instance.container;
         self.events.map(EventLog::finish).transpose()?;
         if let Some(properties) = self.properties {
             summary.properties = properties.verdicts(outcome);

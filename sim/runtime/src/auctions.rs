@@ -449,7 +449,8 @@ impl<W> Outside<'_, W> {
 
 impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
     fn send(&mut self, neighbour: u16, message: M) {
-        let (neighbour, message) = (usize::from(neighbour), message.into());
+        let neighbour = usize::from(neighbour);
+        let message = message.into();
         if let Some(remark) = self
             .auctions
             .trace

@@ -544,7 +544,8 @@ impl Central {
 
     /// Tells a framework whether its host has a node.
     fn tell(&mut self, host: usize) {
-        let (now, record) = (self.job_tracker.load.at, &self.job_tracker.jobs[host]);
+        let now = self.job_tracker.load.at;
+        let record = &self.job_tracker.jobs[host];
         let Some(scheduler) = &mut self.schedulers[record.job.kind as usize] else {
             return;
         };
@@ -573,10 +574,8 @@ impl Central {
         self.give_back(host);
         self.job_tracker.interrupt(host);
         self.job_tracker.refused(host, JobState::Lost);
-        let (kind, why) = (
-            self.kind_of(host),
-            "they went down together with their framework".to_owned(),
-        );
+        let kind = self.kind_of(host);
+        let why = "they went down together with their framework".to_owned();
         self.refusals[kind].get_or_insert(Refusal {
             held: Some(why),
             ..Refusal::default()
@@ -795,10 +794,8 @@ impl Central {
     /// Finds the best nodes for a job, and takes what it needs from them.
     fn find(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if self.workload.kinds[kind].demands.len() == 1 {
-            let (most, ties) = (
-                self.scorer.affinities().most_compared(self.rooms.len()),
-                self.ties(job),
-            );
+            let most = self.scorer.affinities().most_compared(self.rooms.len());
+            let ties = self.ties(job);
             // With a slice here and `points` inlined, the trained build takes a tenth less time for `huddle ask shrink`.
             let is_up = &self.is_up[..];
             let is_up = move |node: ContainerId| is_up[node.index()];
@@ -858,7 +855,8 @@ impl Central {
 
     /// Gives back what a job has.
     fn give_back(&mut self, job: usize) {
-        let (kind, places) = (self.kind_of(job), self.job_tracker.jobs[job].places.clone());
+        let kind = self.kind_of(job);
+        let places = self.job_tracker.jobs[job].places.clone();
         self.running[kind] -= 1;
         if let Some(end) = self.planned_end(job) {
             self.expected_ends.remove(&end);

@@ -87,7 +87,8 @@ impl Checkpoints {
         for other in own.iter().filter(|other| Some(**other) != number) {
             fs::remove_file(state_file(folder, *other))?;
         }
-        let (mut log, mut replay) = (Log::new(Some(folder.join(LOG))), None);
+        let mut log = Log::new(Some(folder.join(LOG)));
+        let mut replay = None;
         if let Some(length) = length {
             log.resume(length)?;
             replay = Some(log.entries()?);
@@ -160,7 +161,8 @@ impl Checkpoints {
     /// Saves a state that consists of these entries. The state before stays until all processes have this one.
     pub(crate) fn save(&self, mut entries: impl Iterator<Item = Vec<u8>>) -> io::Result<()> {
         let progress = &mut *self.progress.lock();
-        let (started, number) = (Instant::now(), progress.number + 1);
+        let started = Instant::now();
+        let number = progress.number + 1;
         let unfinished = self.folder.join("unfinished");
         let mut state = Log::new(Some(unfinished.clone()));
         state.add(&write(&progress.log.save()?))?;
@@ -172,7 +174,8 @@ impl Checkpoints {
             let _ = fs::remove_file(state_file(&self.folder, former));
         }
         progress.number = number;
-        (progress.saved, progress.took) = (Instant::now(), started.elapsed());
+        progress.saved = Instant::now();
+        progress.took = started.elapsed();
         Ok(())
     }
 }

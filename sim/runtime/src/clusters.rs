@@ -109,7 +109,8 @@ pub fn run(
 fn restless(faults: &[Nanos], margin: Nanos) -> Vec<(Nanos, Nanos)> {
     let mut spans: Vec<(Nanos, Nanos)> = Vec::new();
     for at in faults {
-        let (from, to) = (at.saturating_sub(margin), at + margin);
+        let from = at.saturating_sub(margin);
+        let to = at + margin;
         match spans.last_mut() {
             Some(last) if from <= last.1 => last.1 = to,
             _ => spans.push((from, to)),

@@ -185,7 +185,8 @@ impl Control {
     /// Shows the run to its follower, which may hold it here.
     pub(crate) fn pass(&self, place: PausePoint, at: Nanos, tracker: &Tracker, traffic: Traffic) {
         if let Some(follower) = &self.follower {
-            let (holders, is_cancelled) = (tracker.holders(), || self.is_cancelled());
+            let holders = tracker.holders();
+            let is_cancelled = || self.is_cancelled();
             follower.pass(place, at, holders, is_cancelled, || {
                 tracker.glimpse(at, traffic)
             });

@@ -94,13 +94,15 @@ impl<T: State> Course<T> {
 
     /// At most `most` earlier states and the present one, each with its means.
     pub fn rows(&self, now: &T, most: usize) -> Vec<T> {
-        let (at_start, later) = (self.at_start.items(), &self.samples);
+        let at_start = self.at_start.items();
+        let later = &self.samples;
         let mut samples = Vec::from_iter(some_of(
             at_start,
             most.saturating_sub(later.len()).max(most / 4),
         ));
         samples.pop_if(|last| later.first() == Some(*last));
-        let (mut later, mut span) = (Vec::from_iter(later), self.span);
+        let mut later = Vec::from_iter(later);
+        let mut span = self.span;
         while later.len() > most - samples.len() {
             span = thin(&mut later, span, |(state, _)| state.at());
         }

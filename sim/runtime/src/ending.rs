@@ -29,7 +29,8 @@ impl Ending {
         backlog: Nanos,
         plan: &Plan,
     ) -> impl Iterator<Item = String> {
-        let (most, is_cut_short) = (plan.run.until.messages, self == Self::Limit);
+        let most = plan.run.until.messages;
+        let is_cut_short = self == Self::Limit;
         let limit = match traffic.delivered >= most {
             true => Some(stopped_at(&counted(most, "message"), "messages")),
             false => plan.jobs().is_none().then(|| time_is_up(plan)),

@@ -34,7 +34,8 @@ impl AgentFailure {
         steps: Option<Vec<Step>>,
     ) -> io::Error {
         let container = &plan.instance.container;
-        let (scenario, strategy) = (plan.name.clone(), plan.bidding.strategy.clone());
+        let scenario = plan.name.clone();
+        let strategy = plan.bidding.strategy.clone();
         let node = container.name(node).to_owned();
         let remark = format!(
             "`{node}` fails in the last step. To replay it: huddle run SCENARIO --schedule FILE"

@@ -177,7 +177,8 @@ impl Follower {
     /// Limits the simulated time that passes per second; `None` removes the limit.
     pub fn set_pace(&self, pace: Option<Nanos>) {
         let mut steering = self.steering.lock();
-        (steering.pace, steering.since) = (pace, None);
+        steering.pace = pace;
+        steering.since = None;
         self.steered.notify_all();
     }
 
@@ -194,7 +195,8 @@ impl Follower {
 
     fn ask(&self, mode: Mode) {
         let mut steering = self.steering.lock();
-        (steering.mode, steering.since) = (mode, None);
+        steering.mode = mode;
+        steering.since = None;
         self.steered.notify_all();
     }
 
@@ -322,12 +324,14 @@ impl Follower {
         is_cancelled: &impl Fn() -> bool,
         show: impl FnOnce(Nanos),
     ) -> Nanos {
-        let (mut steering, mut show) = (self.steering.lock(), Some(show));
+        let mut steering = self.steering.lock();
+        let mut show = Some(show);
         let mut reached = at;
         while place != PausePoint::Unstoppable
             && let (Mode::Running, Some(pace)) = (steering.mode, steering.pace)
         {
-            let (passed, waited) = (steering.passed, steering.waited);
+            let passed = steering.passed;
+            let waited = steering.waited;
             let (since, from) = *steering
                 .since
                 .get_or_insert_with(|| (Instant::now(), passed.max(waited)));
@@ -343,7 +347,8 @@ impl Follower {
             }
             if steering.mode == Mode::Held {
                 let paced = (since.elapsed().as_secs_f64() * pace as f64) as Nanos;
-                (reached, steering.waited) = (passed, from.saturating_add(paced).min(at));
+                reached = passed;
+                steering.waited = from.saturating_add(paced).min(at);
             }
         }
         steering.passed = reached;

@@ -89,7 +89,8 @@ impl JobTracker {
 
     /// Follows these faults, too, and lists all reservations.
     pub fn expect_faults(&mut self, schedule: &FaultTimeline) {
-        let (mut changes, mut memory_losses) = (VecDeque::new(), FxHashSet::default());
+        let mut changes = VecDeque::new();
+        let mut memory_losses = FxHashSet::default();
         for (position, &NodeStep { at, node, step }) in schedule.steps().iter().enumerate() {
             if let Step::ProblemChanged(problem) = step {
                 changes.push_back((at, node, problem));
@@ -269,7 +270,8 @@ impl JobTracker {
 
     /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even if a later copy still runs beyond a partition.
     fn lost_room_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
-        let (runs, now) = (self.jobs[job].job.runs, self.load.at);
+        let runs = self.jobs[job].job.runs;
+        let now = self.load.at;
         let is_due =
             |stay: &Stay| runs.is_some_and(|runs| stay.started.saturating_add(runs) <= now);
         let was_whole = |stay: &Stay| {
@@ -404,7 +406,8 @@ impl JobTracker {
             faults
                 .open
                 .insert((job as u32, node), faults.reservations.len());
-            let (job, tasks) = (job as u32, tasks.into_vec());
+            let job = job as u32;
+            let tasks = tasks.into_vec();
             return faults.reservations.push(Reservation {
                 job,
                 node,
@@ -491,12 +494,14 @@ impl JobTracker {
             .get(&(job as u32))
             .map(|position| &mut self.interrupted[*position]);
         if let Some(stay) = last.filter(|stay| stay.next.is_empty()) {
-            (stay.settled, stay.next) = (Some(now), places.clone());
+            stay.settled = Some(now);
+            stay.next = places.clone();
         }
         let record = &mut self.jobs[job];
         record.state = JobState::Running;
         // It may have been refused on the other side of a partition.
-        (record.started, record.ended) = (Some(now), None);
+        record.started = Some(now);
+        record.ended = None;
         record.turns = self.starts..self.starts + 1;
         self.starts += 1;
         record.places = places;
@@ -634,7 +639,8 @@ impl JobTracker {
                 .zip(next)
                 .position(|(from, to)| from.node != to.node)
                 .unwrap_or(0);
-            let (from, to) = (places[task].node, next.get(task).map(|place| place.node));
+            let from = places[task].node;
+            let to = next.get(task).map(|place| place.node);
             seen.moves.push(Move {
                 job: *job,
                 lost: *lost,

@@ -242,8 +242,10 @@ impl Actors {
 
     /// An agent that cannot be created ends the run.
     fn begin(&self, arbiters: &[ArbiterHandle]) {
-        let (run, container) = (&self.run, self.run.environment.container());
-        let (mut actors, mut reminders) = (Vec::with_capacity(container.len()), Vec::new());
+        let run = &self.run;
+        let container = self.run.environment.container();
+        let mut actors = Vec::with_capacity(container.len());
+        let mut reminders = Vec::new();
         for (node, agenda) in container.nodes().zip(run.agendas()) {
             reminders.extend(agenda.iter().map(|(at, _)| (node, *at)));
             let Some(actor) = run.guard(node, || Node::new(run, node, agenda)) else {

@@ -40,7 +40,8 @@ impl Log {
         {
             return Err(damaged(path));
         }
-        (self.written, self.held) = (length, Vec::new());
+        self.written = length;
+        self.held = Vec::new();
         Ok(())
     }
 
@@ -116,7 +117,8 @@ impl Entries {
     /// # Errors
     /// If there is none, or the file is damaged.
     pub fn read(&mut self) -> io::Result<Vec<u8>> {
-        let (mut length, mut checksum) = ([0; 8], [0; 4]);
+        let mut length = [0; 8];
+        let mut checksum = [0; 4];
         self.left = self
             .left
             .checked_sub(HEAD)
@@ -140,10 +142,8 @@ impl Entries {
 
 fn damaged(path: &Path) -> io::Error {
     // Each process has a folder of its own in that of the checkpoints, and they can only start over together.
-    let (file, folder) = (
-        path.display(),
-        path.ancestors().nth(2).unwrap_or(path).display(),
-    );
+    let file = path.display();
+    let folder = path.ancestors().nth(2).unwrap_or(path).display();
     let message = format!(
         "{file} is missing or damaged; to start the run over, remove {folder} on all machines"
     );

@@ -364,7 +364,8 @@ impl<S: Insight> Nodes<S> {
             } => {
                 self.report.traffic.deliver(hops, &mut state.hops);
                 if environment.observes(node) || environment.observes(from) {
-                    let (bytes, topic) = (strategy.wire_bytes(&message), strategy.topic(&message));
+                    let bytes = strategy.wire_bytes(&message);
+                    let topic = strategy.topic(&message);
                     self.report.note(
                         environment,
                         now,
@@ -458,7 +459,8 @@ impl<S: Insight> Nodes<S> {
                     state.incarnation += 1;
                     *agent = strategy.agent(node, state.incarnation);
                 }
-                let (incarnation, timers) = (state.incarnation, self.stashed.remove(&node));
+                let incarnation = state.incarnation;
+                let timers = self.stashed.remove(&node);
                 self.report.changes.push((
                     now,
                     node,
@@ -493,15 +495,13 @@ impl<S: Insight> Nodes<S> {
         key: Key,
         input: Input<S::Message>,
     ) {
-        let (
-            Key {
-                at: now,
-                receiver: node,
-                slot,
-                ..
-            },
-            index,
-        ) = (key, self.index(key.slot));
+        let Key {
+            at: now,
+            receiver: node,
+            slot,
+            ..
+        } = key;
+        let index = self.index(key.slot);
         let Self {
             nodes,
             links,
@@ -586,10 +586,8 @@ struct Outbox<'a, S: Insight> {
 
 impl<S: Insight> World<S::Message> for Outbox<'_, S> {
     fn send(&mut self, neighbour: usize, message: S::Message) {
-        let (link, bytes) = (
-            self.state.first_link + neighbour as u32,
-            self.strategy.wire_bytes(&message),
-        );
+        let link = self.state.first_link + neighbour as u32;
+        let bytes = self.strategy.wire_bytes(&message);
         let (used, [original, copy]) = self.links.send(
             self.environment,
             self.report,

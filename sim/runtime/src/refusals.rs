@@ -31,7 +31,8 @@ pub fn refusals(
 ) -> Vec<Option<Refusal>> {
     let workload = plan.workload().expect("the plan has a workload");
     let mut has_no_place = vec![false; workload.kinds.len()];
-    let (mut waits, mut found_no_room) = (has_no_place.clone(), has_no_place.clone());
+    let mut waits = has_no_place.clone();
+    let mut found_no_room = has_no_place.clone();
     for JobRecord { job, state, .. } in &outcome.jobs {
         has_no_place[job.kind as usize] |= !matches!(state, JobState::Running | JobState::Finished);
         waits[job.kind as usize] |= *state == JobState::Waiting;

@@ -179,11 +179,10 @@ impl Registry {
 
     /// Why the strategy of a plan cannot place its jobs, if it has any: the field of the scenario to change, and a message.
     pub fn refusal(plan: &Plan) -> Option<(&'static str, String)> {
-        let (workload, name) = (plan.workload()?, &plan.bidding.strategy);
-        let (plans_ahead, is_live) = (
-            workload.when_full == WhenFull::Backfill,
-            plan.run.runtime == RuntimeKind::Live,
-        );
+        let workload = plan.workload()?;
+        let name = &plan.bidding.strategy;
+        let plans_ahead = workload.when_full == WhenFull::Backfill;
+        let is_live = plan.run.runtime == RuntimeKind::Live;
         let [runtime, strategy, when_full] =
             ["run.runtime", "bidding.strategy", "workload.when_full"];
         let container = &plan.instance.container;

@@ -146,7 +146,8 @@ impl Step {
 
     /// What happens, for people.
     pub(crate) fn in_words(self, container: &Container) -> String {
-        let ((name, other), number) = (self.names(container), self.kind.number());
+        let (name, other) = self.names(container);
+        let number = self.kind.number();
         match self.kind {
             StepKind::Start => format!("{name} starts"),
             StepKind::Timer(_) => format!("{name}'s timer {number} expires"),
@@ -192,7 +193,8 @@ pub struct Replay {
 impl Replay {
     /// A schedule for a plan.
     pub fn new(plan: &Plan, steps: Vec<Step>, rounds: Vec<usize>, story: Vec<String>) -> Self {
-        let (scenario, strategy) = (plan.name.clone(), plan.bidding.strategy.clone());
+        let scenario = plan.name.clone();
+        let strategy = plan.bidding.strategy.clone();
         Self {
             scenario,
             strategy,

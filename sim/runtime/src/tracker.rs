@@ -145,8 +145,9 @@ impl Tracker {
         let bound =
             (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
         let mut nodes = vec![TrackedNode::default(); instance.container.len()];
-        let (mut views, mut sizes, empty) =
-            (Views::new(instance), Vec::new(), empty_view(instance));
+        let mut views = Views::new(instance);
+        let mut sizes = Vec::new();
+        let empty = empty_view(instance);
         for (component, members) in (0..).zip(judged.all()) {
             let mut size = 0;
             for node in members {
@@ -228,8 +229,9 @@ impl Tracker {
         match change {
             ViewChange::State(fingerprint) if is_up => {
                 let tracked = &mut self.nodes[node.index()];
-                (tracked.fingerprint, tracked.changed_at, tracked.is_changed) =
-                    (fingerprint, at, true);
+                tracked.fingerprint = fingerprint;
+                tracked.changed_at = at;
+                tracked.is_changed = true;
                 if !is_changed {
                     self.list(node);
                 }
@@ -295,10 +297,8 @@ impl Tracker {
     fn set_view(&mut self, node: ContainerId, view: Option<Arc<Decision>>) -> bool {
         let tracked = &mut self.nodes[node.index()];
         let before = std::mem::replace(&mut tracked.view, view);
-        let (before, after) = (
-            before.as_ref().map(|view| &view.stitching),
-            tracked.stitching(),
-        );
+        let before = before.as_ref().map(|view| &view.stitching);
+        let after = tracked.stitching();
         let is_changed = before != after;
         if is_changed && tracked.is_watched {
             self.holders.replace(before, after);
@@ -351,7 +351,8 @@ impl Tracker {
             .filter(|(view, _)| view.stitching.stitched() > 0)
             .map(|(_, count)| count)
             .sum();
-        let (live, holders) = (self.live, self.holders().to_vec());
+        let live = self.live;
+        let holders = self.holders().to_vec();
         Glimpse {
             at,
             live,
@@ -405,7 +406,8 @@ impl Tracker {
             .chain(self.changed_unwatched.drain(..))
             .map(state)
             .collect();
-        let (mut spent, costly_before) = (0, self.costly);
+        let mut spent = 0;
+        let costly_before = self.costly;
         for (position, &ChangedState { node, fingerprint }) in states.iter().enumerate() {
             if !self.decisions.contains_key(&fingerprint) {
                 if spent > steps {
@@ -420,11 +422,10 @@ impl Tracker {
                 self.costly += u32::from(decision.steps >= SAMPLE_STEPS);
                 self.decisions.insert(fingerprint, Arc::new(decision));
             }
-            let (decision, tracked) = (
-                Arc::clone(&self.decisions[&fingerprint]),
-                &mut self.nodes[node.index()],
-            );
-            (tracked.is_unsure, tracked.is_changed) = (decision.budget_exhausted, false);
+            let decision = Arc::clone(&self.decisions[&fingerprint]);
+            let tracked = &mut self.nodes[node.index()];
+            tracked.is_unsure = decision.budget_exhausted;
+            tracked.is_changed = false;
             if self.set_view(node, Some(decision)) {
                 self.last_view_change = self
                     .last_view_change
@@ -490,7 +491,8 @@ impl Tracker {
         });
         let mut course = self.samples.course();
         if let Some(last) = course.samples.last_mut().filter(|_| self.covers_unwatched) {
-            (last.agreement, course.watched) = (agreement, Some(self.live as usize));
+            last.agreement = agreement;
+            course.watched = Some(self.live as usize);
         }
         let is_any_left = !components.is_empty() || self.nodes.is_empty();
         let verdict = match ending {

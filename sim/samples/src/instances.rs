@@ -260,7 +260,8 @@ impl Limits {
             // In steps of a twentieth, so that rests can be filled exactly.
             let mut part = |most: u64| source.random_range(0..=most) * WHOLE / 20;
             for node in &mut instance.request.nodes {
-                let (cpu, gpu) = (part(80), part(40));
+                let cpu = part(80);
+                let gpu = part(40);
                 node.demand = Demand::from_slice(&[
                     cpu,
                     if gpu < WHOLE {

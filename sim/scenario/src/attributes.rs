@@ -239,10 +239,8 @@ mod tests {
     #[test]
     fn an_attribute_changes_no_other_and_differs_from_another_of_the_same_overlay() {
         let drawn = Overlay::UniformInt(0, 1_000_000);
-        let (alone, both) = (
-            overlaid(&[("cpu", &drawn)]),
-            overlaid(&[("rank", &drawn), ("cpu", &drawn)]),
-        );
+        let alone = overlaid(&[("cpu", &drawn)]);
+        let both = overlaid(&[("rank", &drawn), ("cpu", &drawn)]);
         assert_eq!(alone.column("cpu"), both.column("cpu"));
         assert_ne!(both.column("rank"), both.column("cpu"));
     }

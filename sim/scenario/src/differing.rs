@@ -190,10 +190,8 @@ mod tests {
 
     #[test]
     fn invalid_yaml_is_reported_with_its_file_and_line() {
-        let (one, other) = (
-            Path::new("one/scenario.yaml"),
-            Path::new("other/scenario.yaml"),
-        );
+        let one = Path::new("one/scenario.yaml");
+        let other = Path::new("other/scenario.yaml");
         let error = differing(&[(one, "a: 1"), (other, "b: 1\na: [1")]).unwrap_err();
         assert!(
             error.render(false).contains("other/scenario.yaml:"),

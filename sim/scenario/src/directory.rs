@@ -197,7 +197,8 @@ impl Directory {
             let (gone, left): (Vec<&usize>, Vec<_>) = ready.partition(|node| lost.contains(node));
             !gone.is_empty() && left.len() < needed
         };
-        let (servers, etcd) = (with(&SERVER_ROLES), with(&[ETCD]));
+        let servers = with(&SERVER_ROLES);
+        let etcd = with(&[ETCD]);
         let members = if etcd.is_empty() { &servers } else { &etcd };
         let majority = fails(members, members.len() / 2 + 1).then_some("majority");
         majority.or(fails(&servers, 1).then_some("API server"))
@@ -258,10 +259,8 @@ impl Directory {
         if name == "default" || self.namespaces.contains(name) {
             return Ok(());
         }
-        let (hint, empty) = (
-            advice(name, self.namespaces.iter()),
-            "if it is empty, add `namespaces` to `kubectl get`",
-        );
+        let hint = advice(name, self.namespaces.iter());
+        let empty = "if it is empty, add `namespaces` to `kubectl get`";
         Err(format!(
             "nothing is in the namespace {}{hint}; {empty}",
             quoted(name)

@@ -203,8 +203,9 @@ fn plant(
     container: &Container,
     candidates: &[Vec<ContainerId>],
 ) -> Option<Stitching> {
-    let (mut plant, mut taken, mut full) =
-        (Stitching::empty(candidates.len()), Vec::new(), Vec::new());
+    let mut plant = Stitching::empty(candidates.len());
+    let mut taken = Vec::new();
+    let mut full = Vec::new();
     for (position, fitting) in candidates.iter().enumerate() {
         let fitting: Vec<ContainerId> = fitting
             .iter()
@@ -244,25 +245,21 @@ fn write(
     drawn: &DrawnContainer,
     problem: &Problem,
 ) -> String {
-    let (
-        Problem {
-            request,
-            conditions,
-            plant,
-        },
-        DrawnContainer {
-            topology,
-            attributes,
-            container,
-        },
-    ) = (problem, drawn);
-    let (name, seed, requests, nodes, count) = (
-        writing::name(name),
-        recipe.seed,
-        recipe.requests,
-        container.len(),
-        conditions.len(),
-    );
+    let Problem {
+        request,
+        conditions,
+        plant,
+    } = problem;
+    let DrawnContainer {
+        topology,
+        attributes,
+        container,
+    } = drawn;
+    let name = writing::name(name);
+    let seed = recipe.seed;
+    let requests = recipe.requests;
+    let nodes = container.len();
+    let count = conditions.len();
     let promise = match plant {
         None => "Nothing promises that it has a complete stitching.",
         Some(_) => "It has a complete valid stitching; one is at the end. Others may be better.",

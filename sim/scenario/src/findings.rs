@@ -129,8 +129,8 @@ impl<'t> Findings<'t> {
 
     /// A place in words, for messages that refer to another place of the same text.
     pub fn place(&self, mark: Mark) -> String {
-        let (TextPosition { line, column }, (name, is_file)) =
-            (mark.place(), &self.origins[mark.origin as usize]);
+        let TextPosition { line, column } = mark.place();
+        let (name, is_file) = &self.origins[mark.origin as usize];
         if *is_file {
             format!("line {line}, column {column}")
         } else {

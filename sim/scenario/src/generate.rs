@@ -113,7 +113,8 @@ pub fn generate_named(
     topology
         .check_within(unlimited)
         .expect("a topology is checked before it is made");
-    let (count, mut builder) = (topology.nodes() as u32, ContainerBuilder::default());
+    let count = topology.nodes() as u32;
+    let mut builder = ContainerBuilder::default();
     match *topology {
         _ if !names.is_empty() => names.iter().for_each(|name| _ = builder.node(name)),
         Topology::FatTree { k } => {

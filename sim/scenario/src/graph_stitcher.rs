@@ -73,7 +73,8 @@ pub fn adopt(
     name: &str,
     strategies: &[StrategySpec],
 ) -> Result<Adopted, Diagnostics> {
-    let (mut found, mut notices) = (Vec::new(), Vec::new());
+    let mut found = Vec::new();
+    let mut notices = Vec::new();
     let [container, graph] = [&files.container, &files.request].map(|path| {
         // Files of no known extension are read as JSON, which the tool takes.
         let format = Format::from_extension(path).or(Some(Format::NodeLinkJson));
@@ -145,10 +146,8 @@ pub fn parse_conditions(
 ) -> Result<Vec<Condition>, Vec<Finding>> {
     let findings = Findings::of_files([file.to_owned()]);
     let section = |text: String, key| crate::tree::parse(&text, 0).ok()?.get(key).cloned();
-    let (nodes, mapping) = (
-        section(writing::request(request), "request"),
-        section(writing::mapping(request), "mapping"),
-    );
+    let nodes = section(writing::request(request), "request");
+    let mapping = section(writing::mapping(request), "mapping");
     let document = document(nodes, mapping, conditions::read(text, 0, &findings));
     let problem = read_problem(&document, Some(&container.clone().into()), &findings);
     let (found, _) = findings.finish();
@@ -250,7 +249,8 @@ fn node_marks(text: &str) -> Option<HashMap<String, Mark>> {
 
 /// Notices on what the request and the mapping have and a scenario has not.
 fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node) -> Vec<String> {
-    let (file, mut notices) = (files.request.display(), Vec::new());
+    let file = files.request.display();
+    let mut notices = Vec::new();
     for name in graph
         .attributes()
         .filter(|name| *name != TYPE_ATTRIBUTE)
@@ -275,7 +275,8 @@ fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node)
             .any(|node| node.kind.to_string() == kind.text)
     };
     for (kind, _) in kinds.iter().filter(|(kind, _)| !is_asked(kind)) {
-        let (file, kind) = (files.mapping.display(), quoted(&kind.text));
+        let file = files.mapping.display();
+        let kind = quoted(&kind.text);
         notices.push(format!(
             "{file}: the type {kind} is left out: no request node is of it"
         ));
@@ -315,14 +316,10 @@ fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<Strin
          `enforce: soft` beside `value` would do the same."
     );
     let conditions = writing::conditions(&comment, &instance.request, &instance.conditions);
-    let (request, mapping) = (
-        writing::request(&instance.request),
-        writing::mapping(&instance.request),
-    );
-    let (changes, title) = (
-        writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice))),
-        writing::name(name),
-    );
+    let request = writing::request(&instance.request);
+    let mapping = writing::mapping(&instance.request);
+    let changes = writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice)));
+    let title = writing::name(name);
     format!(
         "# Made by `huddle import` of files of graph_stitcher (github.com/tmetsch/graph_stitcher).\n\
          # Run it:   huddle run {name}.yaml\n\

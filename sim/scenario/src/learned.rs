@@ -168,10 +168,8 @@ fn parse(
             "the table has version {version}, expected {VERSION}"
         ));
     }
-    let (trained, nodes) = (
-        format!("the table was trained on `{}`", trained_on.scenario),
-        largest(workload, container),
-    );
+    let trained = format!("the table was trained on `{}`", trained_on.scenario);
+    let nodes = largest(workload, container);
     if trained_on.nodes != nodes {
         let [there, here] = [&trained_on.nodes, &nodes].map(|amounts| {
             amounts
@@ -205,7 +203,8 @@ fn parse(
             worth: row.worth,
         })
     });
-    let (rows, shares) = (rows.collect_vec(), workload.importance());
+    let rows = rows.collect_vec();
+    let shares = workload.importance();
     let tasks = rows
         .iter()
         .map(|row| (row.kind as usize, row.task))
@@ -214,7 +213,8 @@ fn parse(
         sum + shares[kind] / workload.kinds[kind].demands.len() as f64
     });
     if known < KNOWN_LEAST {
-        let (known, least) = ((known * 100.0).floor(), KNOWN_LEAST * 100.0);
+        let known = (known * 100.0).floor();
+        let least = KNOWN_LEAST * 100.0;
         let jobs = if workload.has_worth() {
             "the worth of all jobs"
         } else {

@@ -90,7 +90,8 @@ pub fn load_text(
     let mut root = tree::parse(text, 0).map_err(|error| unparsed(file, text, error))?;
     overrides::apply(&mut root, &edits, strategies, &findings);
     let plan = schema::read(&root, strategies, &findings);
-    let (folder, files) = (findings.folder().to_owned(), findings.files.take());
+    let folder = findings.folder().to_owned();
+    let files = findings.files.take();
     let (found, notices) = findings.finish();
     let plan = plan.ok_or_else(|| located(found, file, text))?;
     let source = recorded::write(text, root, &edits, &folder, &plan.instance.container).into();
@@ -110,10 +111,8 @@ pub fn refuse(
     strategies: &[StrategySpec],
     (field, message): (&str, String),
 ) -> Diagnostics {
-    let (text, edits) = (
-        source::read_text(file).unwrap_or_default(),
-        overrides.edits(),
-    );
+    let text = source::read_text(file).unwrap_or_default();
+    let edits = overrides.edits();
     let findings = Findings::new(file, &text, edits.iter().map(|edit| edit.label.clone()));
     let mark = tree::parse(&text, 0).ok().and_then(|mut root| {
         overrides::apply(&mut root, &edits, strategies, &findings);

@@ -34,7 +34,8 @@ pub fn notice(instance: &Instance) -> Option<String> {
     } else {
         String::new()
     };
-    let (limit, named) = (Credits::LIMIT, named.join(", "));
+    let limit = Credits::LIMIT;
+    let named = named.join(", ");
     Some(format!(
         "credits that are not finite or beyond ±{limit} make no bid{some}: {named}{more}"
     ))

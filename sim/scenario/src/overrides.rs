@@ -190,7 +190,8 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
             );
         }
         // It is easy to write a nested mapping, and to expect that it changes only the keys that it has.
-        let (after, section) = (keys(root), &edit.path);
+        let after = keys(root);
+        let section = &edit.path;
         if let Some((gone, new)) = before
             .iter()
             .find(|key| !after.contains(key))
@@ -450,7 +451,8 @@ enum Segment<'p> {
 
 /// The segments of a path; `None` if it is malformed. A key in double quotes may hold dots and brackets.
 fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
-    let (mut segments, mut rest) = (Vec::new(), Some(path));
+    let mut segments = Vec::new();
+    let mut rest = Some(path);
     while let Some(text) = rest {
         let (key, behind) = match text.strip_prefix('"') {
             Some(text) => text.split_once('"')?,

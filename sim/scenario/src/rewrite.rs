@@ -88,7 +88,8 @@ pub fn rewrite(text: &str, changes: &[Change]) -> Result<String, RewriteError> {
         .strip_prefix('\u{feff}')
         .map_or(("", text), |rest| ("\u{feff}", rest));
     let unreadable = |error: SyntaxError| RewriteError::Unreadable(error.message);
-    let (mut new, mut root) = (old.to_owned(), tree::parse(old, 0).map_err(unreadable)?);
+    let mut new = old.to_owned();
+    let mut root = tree::parse(old, 0).map_err(unreadable)?;
     // The layout is read again for each change, since the one before may have moved things.
     for change in changes {
         let before = root.get("expect").cloned();

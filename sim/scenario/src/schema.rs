@@ -169,7 +169,8 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     }
     let at = at.fields(&SCENARIO)?;
     at.required("version", read_version);
-    let (name, description) = (at.required("name", read_name), at.field("description"));
+    let name = at.required("name", read_name);
+    let description = at.field("description");
     let run: RunSettings = at.field("run").unwrap_or_default();
     let mapping = at.optional("mapping", request::read_mapping);
     let built = at.required("container", |at| container::read(at, run.seed));
@@ -268,14 +269,16 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     }
     .optional("expect", |at| expect::read(at, subject))
     .unwrap_or_default();
-    let (conditions, request) = (event::in_force(&problem), problem.request);
+    let conditions = event::in_force(&problem);
+    let request = problem.request;
     at.optional("network", |at| {
         network::check_latencies(at, &plan.network, &problem.conditions)
     });
     credits
         .iter()
         .for_each(|formula| unused::notice_base(&at, formula, &request, &conditions));
-    let (container, resources) = (Container::default(), at.resources?.to_vec());
+    let container = Container::default();
+    let resources = at.resources?.to_vec();
     let instance = Arc::new(Instance {
         container,
         request,

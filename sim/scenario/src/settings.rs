@@ -60,7 +60,8 @@ pub fn of_strategy(
     }
     keys.push(entry("strategy", vec![entry(&spec.name, parameters)]));
     let (_, document) = entry("", vec![entry("bidding", keys)]);
-    let (nodes, strategies) = (Some(container.names()), std::slice::from_ref(spec));
+    let nodes = Some(container.names());
+    let strategies = std::slice::from_ref(spec);
     let at = At {
         form: FORM,
         nodes,
@@ -78,11 +79,9 @@ pub fn of_strategy(
                 false => &bidding,
             },
         );
-    let (auction, gossip_interval, start) = (
-        auction.auction,
-        interval.gossip_interval,
-        start.start.clone(),
-    );
+    let auction = auction.auction;
+    let gossip_interval = interval.gossip_interval;
+    let start = start.start.clone();
     let parameters = bidding
         .parameters
         .into_iter()

@@ -102,7 +102,8 @@ pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize
             reason.to_owned(),
         );
     }
-    let (position, reason) = (error.pos(), error.to_string());
+    let position = error.pos();
+    let reason = error.to_string();
     let reason = reason
         .strip_suffix(&format!(" at {position}"))
         .unwrap_or(&reason);

@@ -115,7 +115,8 @@ pub enum Finding {
 /// A step is a step of [`exact`], or one choice for a hitting set.
 pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let demands = demands(instance);
-    let (mut lifting, corrections) = (Lifting::new(instance), HittingSet::new(demands.len()));
+    let mut lifting = Lifting::new(instance);
+    let corrections = HittingSet::new(demands.len());
     let is_monotone = lifting.is_monotone();
     let has_corrections = is_monotone && demands.len() <= MOST_CORRECTED;
     let mut search = ConflictSearch {

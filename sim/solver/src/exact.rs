@@ -41,13 +41,11 @@ pub fn solve(instance: &Instance, limits: Limits) -> Solved {
                 &mut Meter::new(Limits::NONE),
             );
             let mut stitching = Stitching::empty(instance.request.len());
-            let (mut bound, mut proof) = (
-                Bound {
-                    stitched: 0,
-                    welfare: Credits::ZERO,
-                },
-                Proof::Lowest,
-            );
+            let mut bound = Bound {
+                stitched: 0,
+                welfare: Credits::ZERO,
+            };
+            let mut proof = Proof::Lowest;
             for program in compile::compile(instance, nodes) {
                 let (choice, most, proven) = solve_program(&program, &start, meter);
                 program.stitch(&choice, &mut stitching);
@@ -240,7 +238,8 @@ fn complete_part(instance: &Instance, nodes: &[ContainerId], meter: &mut Meter) 
     {
         return Completion::Impossible;
     }
-    let (mut stitching, mut known) = (Stitching::empty(instance.request.len()), true);
+    let mut stitching = Stitching::empty(instance.request.len());
+    let mut known = true;
     for program in &programs {
         let may_rest = program.items.iter().map(|item| !is_wanted(item)).collect();
         let all: i64 = program

@@ -85,7 +85,8 @@ pub fn candidates(instance: &Instance) -> impl Iterator<Item = Candidate> {
         .flat_map(Itertools::multi_cartesian_product)
         .map(Stitching::from)
         .map(|stitching| {
-            let (welfare, is_valid) = (instance.welfare(&stitching), instance.is_valid(&stitching));
+            let welfare = instance.welfare(&stitching);
+            let is_valid = instance.is_valid(&stitching);
             let mut validators = instance.validators.iter();
             let passes = is_valid
                 && validators.all(|it| it.broken_by(&stitching, &instance.container).is_none());

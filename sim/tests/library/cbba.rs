@@ -156,7 +156,8 @@ fn every_message_order_ends_in_the_sequential_greedy_assignment() {
 
 #[test]
 fn welfare_is_at_least_half_of_the_highest_if_no_bid_is_negative() {
-    let (mut judged, mut less) = (0, 0);
+    let mut judged = 0;
+    let mut less = 0;
     let mix = Mix {
         nodes: 4..=7,
         requests: 3..=4,

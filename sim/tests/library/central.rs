@@ -46,7 +46,8 @@ fn a_snapshot_that_loses_nodes_ends_as_a_whole_run_in_which_they_crash() -> std:
                 high: {demand: {cpu: 3}, priority: 5}";
     for when_full in ["refuse", "wait", "wait, overtaking: true", "backfill"] {
         let plan = |events: &str| plan_of_text("small", &scenario([4, 5], when_full, jobs, events));
-        let (quiet, control) = (plan(""), Control::default());
+        let quiet = plan("");
+        let control = Control::default();
         let snapshot = Snapshot::new(&quiet, 1, &control)?;
         for names in [&["a"][..], &["b", "a"], &["b"]] {
             let events = Vec::from_iter(
@@ -292,10 +293,8 @@ fn jobs_that_have_lost_their_node_are_served_by_priority_and_then_in_the_order_o
             ["waiting", "b at 5 s"]
         );
     }
-    let (jobs, events) = (
-        "first: {demand: {cpu: 1}, running: [a]}, second: {demand: {cpu: 1}, running: [b]}",
-        "{at: 5s, crash: a, lasts: 5s}, {at: 6s, crash: b}",
-    );
+    let jobs = "first: {demand: {cpu: 1}, running: [a]}, second: {demand: {cpu: 1}, running: [b]}";
+    let events = "{at: 5s, crash: a, lasts: 5s}, {at: 6s, crash: b}";
     assert_eq!(
         run(&scenario([1, 1], "wait", jobs, events)).1,
         ["a at 10 s", "waiting"]

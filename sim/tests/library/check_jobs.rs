@@ -99,7 +99,8 @@ fn two_jobs_on_three_nodes_are_placed_whole_or_not_at_all_in_every_order_of_mess
 #[test]
 fn a_job_may_wait_for_ever_in_a_full_cluster_if_the_workload_says_so() {
     let mut plan = plan(container(2, &[(0, 1)]), 1, 3);
-    (plan.workload_mut().when_full, plan.workload_mut().lifetime) = (WhenFull::Wait, None);
+    plan.workload_mut().when_full = WhenFull::Wait;
+    plan.workload_mut().lifetime = None;
     let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
     assert_eq!(checked.expect("it can be checked").finding, Finding::Holds);
 }

@@ -214,7 +214,9 @@ impl Observer for Views {
 
 #[test]
 fn reassignments_and_convergence_time_match_the_events_of_the_run() {
-    let (mut long, mut converged, mut faulty) = (0, 0, 0);
+    let mut long = 0;
+    let mut converged = 0;
+    let mut faulty = 0;
     for seed in 0..instances_tried() * 2 {
         let instance = instances::feasible(seed, &Mix::small());
         for (strategy, order) in [("classic", 0), ("classic", 1), ("classic", 2), ("cbba", 1)] {

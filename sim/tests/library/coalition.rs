@@ -65,7 +65,8 @@ fn run(plan: &Plan, order: u64, case: &str) -> Outcome {
 }
 
 fn check(seed: u64, instance: &Instance, orders: u64) {
-    let (best, registry) = (exhaustive::best(instance), huddle_sim::Registry::default());
+    let best = exhaustive::best(instance);
+    let registry = huddle_sim::Registry::default();
     for order in 0..orders {
         let case = format!("seed {seed}, order {order}");
         let plan = plan(instance.clone(), order);
@@ -220,7 +221,8 @@ fn check_join(seed: u64, instance: Instance) {
             .collect()
     };
     let (left, right) = nodes.split_at(nodes.len() / 2);
-    let (left, right) = (select(bids(left)), select(bids(right)));
+    let left = select(bids(left));
+    let right = select(bids(right));
     let merged = select([left.clone(), right.clone()].concat());
     assert_eq!(
         merged,
@@ -308,7 +310,8 @@ fn a_set_admits_exactly_the_bids_that_would_change_it() {
         let (strategy, thirds) = thirds(seed);
         let problem = strategy.problem();
         for (own, theirs) in [(0, 1), (1, 2), (2, 0)] {
-            let (own, theirs) = (&thirds[own], &thirds[theirs]);
+            let own = &thirds[own];
+            let theirs = &thirds[theirs];
             let changes = |bid: &BidId| {
                 let with_it = [own.ids(), &[*bid]].concat();
                 Retained::select(problem, with_it).ids() != own.ids()
@@ -405,7 +408,8 @@ fn numbered(letter: char, count: u32) -> Vec<String> {
 /// A container of hosts, in which all request nodes must be on different nodes in different racks. They differ only in
 /// the threshold by which they rank the attribute `free`, so all prefer the same nodes.
 fn one_per_rack(nodes: u32, racks: u32, requests: u32) -> Instance {
-    let (hosts, tasks) = (numbered('n', nodes), numbered('x', requests));
+    let hosts = numbered('n', nodes);
+    let tasks = numbered('x', requests);
     let mut sketch = Sketch::default();
     for (position, host) in (0..).zip(&hosts) {
         let rack = Value::from(i64::from(position % racks));
@@ -436,7 +440,9 @@ fn free(position: u32) -> f64 {
 
 #[test]
 fn twelve_request_nodes_on_different_nodes_and_racks_are_stitched_within_seconds() {
-    let (nodes, racks, requests) = (60, 20, 12);
+    let nodes = 60;
+    let racks = 20;
+    let requests = 12;
     let began = std::time::Instant::now();
     let outcome = run(
         &plan(one_per_rack(nodes, racks, requests), 0),
@@ -466,7 +472,8 @@ fn twelve_request_nodes_on_different_nodes_and_racks_are_stitched_within_seconds
 
 /// A path of hosts in one rack, all with equal credits. The request nodes share the rack and must be on different nodes.
 fn one_rack(nodes: u32, requests: u32) -> Instance {
-    let (hosts, tasks) = (numbered('n', nodes), numbered('x', requests));
+    let hosts = numbered('n', nodes);
+    let tasks = numbered('x', requests);
     let [hosts, tasks] =
         [&hosts, &tasks].map(|names| names.iter().map(String::as_str).collect::<Vec<_>>());
     let rack = [("rack", Value::text("r"))];
@@ -512,7 +519,8 @@ fn an_exhausted_ceiling_budget_is_reported_and_the_stitching_is_still_the_best()
         share: 4,
         nshare: 2,
     };
-    let (mut exhausted, mut kept) = (0, 0);
+    let mut exhausted = 0;
+    let mut kept = 0;
     for seed in 0..from_environment("HUDDLE_INSTANCES", 300) {
         let mix = if seed % 2 == 0 {
             Mix::everything()

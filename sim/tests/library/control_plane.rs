@@ -233,7 +233,8 @@ fn what_arrives_beyond_a_partition_waits_until_the_scheduler_can_be_reached() {
         Fault::Partition(cut.to_vec()),
         Some(100 * SECOND),
     );
-    let (mut here, mut there) = (0, 0);
+    let mut here = 0;
+    let mut there = 0;
     for record in run(&plan, 1).jobs {
         let arrives = record.job.arrives;
         if !(51 * SECOND..140 * SECOND).contains(&arrives) {
@@ -756,7 +757,8 @@ fn jobs_of_time_0_are_not_refused_before_all_nodes_have_reported() {
     let mut plan = plan(&["n0"], 24);
     let workload = plan.workload().expect("there is one");
     let kinds = vec![Kind::single("web", [WHOLE])];
-    let (arrivals, when_full) = (Some(Distribution::Constant(0)), WhenFull::Refuse);
+    let arrivals = Some(Distribution::Constant(0));
+    let when_full = WhenFull::Refuse;
     plan.work = Workload {
         kinds,
         arrivals,
@@ -796,7 +798,8 @@ fn a_node_that_is_cut_off_sends_no_more_as_the_cut_gets_longer() {
         assert!(outcome.into_jobs().jobs.iter().all(is_placed));
         bytes
     };
-    let (short, long) = (sent(1_000), sent(4_000));
+    let short = sent(1_000);
+    let long = sent(4_000);
     assert!(
         long < 4 * short,
         "{short} bytes, and {long} in four times as long a cut"
@@ -807,10 +810,8 @@ fn a_node_that_is_cut_off_sends_no_more_as_the_cut_gets_longer() {
 fn a_burst_of_jobs_reaches_the_scheduler_without_any_timer() {
     let mut plan = plan(&["n0", "n1", "n2"], 3_000);
     let workload = Workload::clone(plan.workload().expect("it has jobs"));
-    let (kinds, arrivals) = (
-        vec![Kind::single("web", [1])],
-        Some(Distribution::Constant(1)),
-    );
+    let kinds = vec![Kind::single("web", [1])];
+    let arrivals = Some(Distribution::Constant(1));
     plan.work = Workload {
         kinds,
         arrivals,

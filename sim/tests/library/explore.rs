@@ -110,7 +110,8 @@ fn coalition_is_proven_to_find_the_best_stitching_which_random_schedules_confirm
 
 #[test]
 fn pruning_changes_the_number_of_states_but_no_finding() {
-    let (mut compared, mut refuted) = (0, 0);
+    let mut compared = 0;
+    let mut refuted = 0;
     for strategy in ["coalition", "classic"] {
         for seed in 0..10 {
             let mut plan = tiny(seed, 3, strategy);
@@ -341,7 +342,8 @@ fn coalition_is_proven_to_meet_expectations_although_a_message_is_lost() {
 
 #[test]
 fn after_a_crash_the_remaining_nodes_find_their_best_stitching() {
-    let (mut proven, mut judged) = (0, 0);
+    let mut proven = 0;
+    let mut judged = 0;
     for seed in 0..10 {
         let plan = tiny(seed, 3, "coalition");
         let settings = Settings {

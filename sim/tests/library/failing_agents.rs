@@ -113,7 +113,8 @@ fn failure(run: std::io::Result<huddle_sim::outcome::Outcome>) -> AgentFailure {
 
 #[test]
 fn a_run_ends_when_an_agent_fails_and_its_schedule_leads_there_again() {
-    let (registry, plan) = (registry(), plan());
+    let registry = registry();
+    let plan = plan();
     let failed = failure(registry.run(&plan, 1, None, &Control::default()));
     assert_eq!(
         (&*failed.reason, &*failed.strategy),
@@ -134,7 +135,8 @@ fn a_live_run_ends_when_an_agent_fails() {
 
 #[test]
 fn a_check_finds_the_way_to_a_failure_in_the_graph_and_at_random() {
-    let (registry, plan) = (registry(), plan());
+    let registry = registry();
+    let plan = plan();
     for states in [Settings::STATES, 1] {
         let settings = Settings {
             states,
@@ -155,13 +157,15 @@ fn a_check_finds_the_way_to_a_failure_in_the_graph_and_at_random() {
 
 #[test]
 fn a_strategy_that_describes_only_its_agents_still_tells_messages_apart() {
-    let (strategy, id) = (Counting(plan().instance), ContainerId(0));
+    let strategy = Counting(plan().instance);
+    let id = ContainerId(0);
     let described = |message: u64| {
         let [mut effect, mut content] = [(); 2].map(|()| Description::default());
         strategy.describe_message((id, &strategy.agent(id, 0)), 0, &message, &mut effect);
         strategy.describe_content((ContainerId(1), id), &message, &mut content);
         [effect.exact(), content.exact()]
     };
-    let (one, other) = (described(1), described(2));
+    let one = described(1);
+    let other = described(2);
     assert!(one == described(1) && one[0] != other[0] && one[1] != other[1]);
 }

@@ -101,7 +101,8 @@ fn the_live_runtime_finds_the_best_stitching_despite_losses_and_crashes() {
             fault: Fault::Crash(node),
             lasts: Some(lasts),
         };
-        let (first, second) = (ContainerId(0), ContainerId(3));
+        let first = ContainerId(0);
+        let second = ContainerId(3);
         plan.faults.events = vec![
             crash(20 * MILLISECOND, first, 400 * MILLISECOND),
             crash(100 * MILLISECOND, second, 30 * MILLISECOND),

@@ -83,7 +83,8 @@ impl Followed {
     fn begin(plan: &Plan) -> Self {
         let (follower, told) = follower(true);
         let control = Control::followed(Arc::clone(&follower));
-        let (plan, handle) = (plan.clone(), control.clone());
+        let plan = plan.clone();
+        let handle = control.clone();
         let (end, ended) = channel();
         thread::spawn(move || {
             let _ = end.send(run(&plan, &handle));

@@ -247,7 +247,8 @@ bidding: {{strategy: {strategy}}}
 
 #[test]
 fn no_host_stays_reserved_whichever_nodes_and_entries_fail() {
-    let (mut lost, mut interrupted) = (0, 0);
+    let mut lost = 0;
+    let mut interrupted = 0;
     for strategy in ["central", "contract_net"] {
         for seed in 0..80 {
             let mut dice = Dice {
@@ -433,17 +434,19 @@ frameworks:
     });
     let mut changes: Vec<(Nanos, i32, i32)> = changes.collect();
     changes.sort_unstable();
-    let (mut waiting, mut running, mut sum, mut time) = (0, 0, 0.0, 0.0);
+    let mut waiting = 0;
+    let mut running = 0;
+    let mut sum = 0.0;
+    let mut time = 0.0;
     for pair in changes.windows(2) {
-        (waiting, running) = (waiting + pair[0].1, running + pair[0].2);
+        waiting = waiting + pair[0].1;
+        running = running + pair[0].2;
         let passed = pair[1]
             .0
             .saturating_sub(pair[0].0.max(outcome.ended_at / 4 * 3)) as f64;
         if waiting > 0 {
-            (sum, time) = (
-                sum + passed * f64::from(running) / f64::from(waiting),
-                time + passed,
-            );
+            sum = sum + passed * f64::from(running) / f64::from(waiting);
+            time = time + passed;
         }
     }
     assert!(
@@ -455,7 +458,9 @@ frameworks:
 
 /// When jobs start that are served in order on so many hosts: the shortest program that can say so.
 fn in_order(jobs: &[(Nanos, Nanos, u32)], hosts: u32) -> Vec<Nanos> {
-    let (mut free, mut now, mut ends) = (hosts, 0, BinaryHeap::new());
+    let mut free = hosts;
+    let mut now = 0;
+    let mut ends = BinaryHeap::new();
     let start = |(arrives, runs, needs): &(Nanos, Nanos, u32)| {
         now = now.max(*arrives);
         while let Some(std::cmp::Reverse((end, given_back))) = ends.peek().copied()

@@ -374,7 +374,8 @@ fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
 /// some. Written apart from the scheduler, for processors that are all alike.
 fn easy(jobs: &[(u64, u64, u64, u64)], processors: u64) -> Vec<u64> {
     let mut starts = vec![u64::MAX; jobs.len()];
-    let (mut queue, mut running): (Vec<usize>, Vec<usize>) = (Vec::new(), Vec::new());
+    let mut queue: Vec<usize> = Vec::new();
+    let mut running: Vec<usize> = Vec::new();
     for now in 0.. {
         running.retain(|job| starts[*job] + jobs[*job].2 > now);
         // Those that end at this second have made room, and then those that come are looked at one after the other.

@@ -32,7 +32,8 @@ fn container(dice: &mut Dice, nodes: usize) -> Container {
         }
     }
     for _ in 0..nodes {
-        let (one, other) = (dice.below(nodes), dice.below(nodes));
+        let one = dice.below(nodes);
+        let other = dice.below(nodes);
         if one != other {
             builder.undirected(ContainerId::at(one), ContainerId::at(other));
         }
@@ -174,7 +175,8 @@ fn nodes_that_forget_auctions_early_do_the_same_as_nodes_that_remember_them() {
     ];
     for seed in 0..100 {
         let mut dice = Dice { seed, thrown: 0 };
-        let (nodes, reach) = (2 + dice.below(30), 1 + dice.below(5) as i64);
+        let nodes = 2 + dice.below(30);
+        let reach = 1 + dice.below(5) as i64;
         let job = Kind::single("job", [WHOLE]);
         let mut early = plan(
             container(&mut dice, nodes),
@@ -218,7 +220,8 @@ fn kind(dice: &mut Dice) -> Kind {
         .map(|_| [dice.below(3) as u64 * WHOLE].into_iter().collect())
         .collect();
     for _ in 0..dice.below(3) {
-        let (one, other) = (dice.below(parts), dice.below(parts));
+        let one = dice.below(parts);
+        let other = dice.below(parts);
         if one == other {
             continue;
         }
@@ -243,7 +246,8 @@ fn kind(dice: &mut Dice) -> Kind {
 
 /// The most credits of a placement of all parts, by trying every combination of nodes.
 fn most_credits(container: &Container, kind: &Kind) -> Option<i64> {
-    let (nodes, parts) = (container.len(), kind.demands.len());
+    let nodes = container.len();
+    let parts = kind.demands.len();
     let fits = |chosen: &[ContainerId]| {
         let has_room = container.nodes().all(|node| {
             let wanted = chosen
@@ -266,7 +270,8 @@ fn most_credits(container: &Container, kind: &Kind) -> Option<i64> {
                 else {
                     return true;
                 };
-                let (one, other) = (nodes[0], nodes[1]);
+                let one = nodes[0];
+                let other = nodes[1];
                 match composition {
                     Composition::Same => chosen[one.index()] == chosen[other.index()],
                     Composition::Diff => chosen[one.index()] != chosen[other.index()],
@@ -299,7 +304,8 @@ fn jobs_of_several_parts_get_the_best_nodes_that_meet_all_conditions_or_none() {
             thrown: 1 << 20,
         };
         let nodes = 1 + dice.below(6);
-        let (container, kind) = (container(&mut dice, nodes), kind(&mut dice));
+        let container = container(&mut dice, nodes);
+        let kind = kind(&mut dice);
         let best = most_credits(&container, &kind);
         for strategy in ["central", "contract_net"] {
             let plan = plan(container.clone(), vec![kind.clone()], 1, strategy, 6);
@@ -319,7 +325,8 @@ fn jobs_of_several_parts_get_the_best_nodes_that_meet_all_conditions_or_none() {
 
 #[test]
 fn jobs_that_want_the_same_room_at_once_never_get_more_than_there_is_and_leave_nothing_behind() {
-    let (mut refused, mut finished) = (0, 0);
+    let mut refused = 0;
+    let mut finished = 0;
     for seed in 0..200 {
         let mut dice = Dice {
             seed,
@@ -406,7 +413,8 @@ fn schedules() -> u64 {
 
 #[test]
 fn crashes_and_lost_messages_break_no_promise() {
-    let (mut interrupted, mut finished) = (0, 0);
+    let mut interrupted = 0;
+    let mut finished = 0;
     for seed in 0..schedules() {
         let mut dice = Dice {
             seed,

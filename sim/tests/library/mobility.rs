@@ -176,12 +176,11 @@ fn the_straight_drive_is_handed_off_at_280_58_metres_or_300_43_in_free_space() {
 fn hand_offs_between_two_masts_come_where_the_formula_says() {
     for number in 0..500 {
         let between = |which: u64, low: f64, high: f64| low + random(number, which) * (high - low);
-        let (distance, speed) = (between(0, 100.0, 5_000.0), between(1, 1.0, 60.0));
-        let (exponent, hysteresis, trigger) = (
-            between(2, 2.0, 5.0),
-            between(3, 0.0, 6.0),
-            between(4, 0.0, 1.0),
-        );
+        let distance = between(0, 100.0, 5_000.0);
+        let speed = between(1, 1.0, 60.0);
+        let exponent = between(2, 2.0, 5.0);
+        let hysteresis = between(3, 0.0, 6.0);
+        let trigger = between(4, 0.0, 1.0);
         let ratio = 10_f64.powf(hysteresis / (10.0 * exponent));
         let expected = distance * ratio / (1.0 + ratio) + speed * trigger;
         let car = entity(&[
@@ -246,7 +245,8 @@ fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
 #[test]
 fn hand_offs_are_those_that_small_steps_find() {
     const STEP: f64 = 0.001;
-    let (mut compared, mut lost) = (0, 0);
+    let mut compared = 0;
+    let mut lost = 0;
     for number in 0..120 {
         let between =
             |which: u64, low: f64, high: f64| low + random(1_000 + number, which) * (high - low);
@@ -298,7 +298,10 @@ fn hand_offs_are_those_that_small_steps_find() {
             Signal::PathLoss(exponent) => 10.0 * exponent * distance.log10(),
         };
         let mut better_since: [Option<f64>; 3] = [None; 3];
-        let (mut leader, mut last, mut rests, mut found) = (None, None, 0.0, Vec::new());
+        let mut leader = None;
+        let mut last = None;
+        let mut rests = 0.0;
+        let mut found = Vec::new();
         let end = stops[4].0;
         for step in 0.. {
             let now = step as f64 * STEP;
@@ -321,7 +324,8 @@ fn hand_offs_are_those_that_small_steps_find() {
                 if new != leader {
                     found.push((now, new));
                 }
-                (leader, better_since) = (new, [None; 3]);
+                leader = new;
+                better_since = [None; 3];
                 if new.is_some() && last.replace(new).is_some_and(|last| last != new) {
                     rests = now + rule.rest as f64 / 1e9;
                 }
@@ -341,7 +345,9 @@ fn hand_offs_are_those_that_small_steps_find() {
                 }
             }
             if next.is_some() {
-                (leader, better_since, rests) = (next, [None; 3], now + rule.rest as f64 / 1e9);
+                leader = next;
+                better_since = [None; 3];
+                rests = now + rule.rest as f64 / 1e9;
                 last = Some(next);
                 found.push((now, next));
             }
@@ -381,7 +387,8 @@ fn hand_offs_are_those_that_small_steps_find() {
 
 #[test]
 fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a_cluster() {
-    let (mut relayed, mut alone) = (0, 0);
+    let mut relayed = 0;
+    let mut alone = 0;
     for seed in 0..40 {
         let between = |which: u64, high: f64| random(2_000 + seed, which) * high;
         let places: Vec<Point> = (0..3)
@@ -403,7 +410,8 @@ fn an_entity_out_of_range_has_a_leader_exactly_while_another_one_near_it_hears_a
             })
             .collect();
         let mut rule = rule(Signal::Distance, 0.0);
-        (rule.range, rule.relay) = (400.0, Some(300.0));
+        rule.range = 400.0;
+        rule.relay = Some(300.0);
         let container = nodes(3);
         let leaders = all(&container);
         let terms = run(
@@ -514,7 +522,8 @@ fn elected(container: Container, hops: u8) -> Plan {
 fn the_nodes_elect_the_leaders_that_the_definition_names() {
     for seed in 0..200 {
         let count = 2 + (random(seed, 99) * 60.0) as usize;
-        let (container, hops) = (graph(seed, count), 1 + seed as u8 % 4);
+        let container = graph(seed, count);
+        let hops = 1 + seed as u8 % 4;
         let expected = by_definition(&container, hops.into());
         let outcome = run(&elected(container, hops), seed);
         let [Clusters { leader_of, .. }] = outcome.clusters.as_slice() else {
@@ -531,7 +540,8 @@ fn the_nodes_elect_the_leaders_that_the_definition_names() {
 fn two_time_outs_after_a_partition_heals_each_cluster_has_one_leader() {
     for seed in 0..60 {
         let count = 4 + (random(seed, 99) * 30.0) as usize;
-        let (container, hops) = (graph(seed, count), 1 + seed as u8 % 3);
+        let container = graph(seed, count);
+        let hops = 1 + seed as u8 % 3;
         let expected = by_definition(&container, hops.into());
         let mut plan = elected(container, hops);
         plan.network.impairment.loss = if seed % 2 == 0 { 0.0 } else { 0.05 };
@@ -744,10 +754,8 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
             figures["hand_offs"].as_u64().expect("a number")
         );
         let close = |one: Option<f64>, other: &str| {
-            let (one, other) = (
-                one.expect("a number"),
-                figures[other].as_f64().expect("a number"),
-            );
+            let one = one.expect("a number");
+            let other = figures[other].as_f64().expect("a number");
             assert!(
                 (one - other).abs() < 1e-9 * other.max(1.0),
                 "{hysteresis} m: {one}, not {other}"
@@ -1340,7 +1348,8 @@ fn an_entity_rests_after_a_change_also_if_it_had_lost_its_leader() {
 fn entities_that_cross_all_borders_within_a_nanosecond_arrive() {
     let places: Vec<Point> = (0..50).map(|site| point(f64::from(site), 0.0)).collect();
     for range in [f64::INFINITY, 3.0] {
-        let (far, container) = (1e12, nodes(places.len()));
+        let far = 1e12;
+        let container = nodes(places.len());
         let car = entity(&[
             (0.0, point(-far, 0.0)),
             (1e-6, point(far, 0.0)),

@@ -495,7 +495,8 @@ fn random_scenario(seed: u64, strategy: &str) -> String {
         )
     };
     let kinds = format!("a: {}, b: {}", kind(), kind());
-    let (rate, jobs) = ([1.0, 0.2, 0.02][dice.below(3)], 1 + dice.below(12));
+    let rate = [1.0, 0.2, 0.02][dice.below(3)];
+    let jobs = 1 + dice.below(12);
     let events = (0..=dice.below(3)).map(|_| {
         let fault = ["partition", "partition", "crash", "drain"][dice.below(4)];
         let lasts = [

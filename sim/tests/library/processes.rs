@@ -203,7 +203,8 @@ fn compare_stopped(plan: &Plan, name: &str) {
         })
     };
     let mut attempts = (2..).map(|number| attempt(number * number * 4));
-    let (mut stops, mut ends) = (0, Vec::new());
+    let mut stops = 0;
+    let mut ends = Vec::new();
     while ends.len() < 2 {
         ends = attempts
             .next()

@@ -88,7 +88,8 @@ fn original(folder: &Path) -> String {
             std::fs::read_to_string(folder.join(name)).expect("the original's file can be read");
         serde_json::from_str(&text).expect("the original's file is JSON")
     };
-    let (request, mapping) = (read("request.json"), read("stitch.json"));
+    let request = read("request.json");
+    let mapping = read("stitch.json");
     let mut text = String::from("version: 1\nname: original\nrequest:\n  nodes:\n");
     for node in request["nodes"].as_array().expect("nodes") {
         writeln!(text, "    {}: {{type: {}}}", node["id"], node["type"])

@@ -336,10 +336,12 @@ fn may_run(
 
 #[test]
 fn every_job_starts_where_the_rules_allow_it_and_is_refused_only_where_none_do() {
-    let (mut started, mut refused) = (0, 0);
+    let mut started = 0;
+    let mut refused = 0;
     for seed in 0..400 {
         let mut dice = Dice(seed);
-        let (nodes, zone_count) = (3 + dice.below(8), 1 + dice.below(4));
+        let nodes = 3 + dice.below(8);
+        let zone_count = 1 + dice.below(4);
         let container = container(nodes, zone_count, 1 + dice.below(3));
         let kind_count = 1 + dice.below(3);
         let kinds: Vec<Kind> = (0..kind_count)
@@ -516,7 +518,8 @@ fn when_a_zone_is_lost_with_the_home_of_its_jobs_only_those_that_ran_there_move(
 
 #[test]
 fn related_jobs_keep_their_promises_when_nodes_come_and_go() {
-    let (mut moved, mut running) = (0, 0);
+    let mut moved = 0;
+    let mut running = 0;
     for seed in 0..schedules() {
         let mut dice = Dice(seed << 8);
         let nodes = 9 + dice.below(12);

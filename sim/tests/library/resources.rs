@@ -129,8 +129,9 @@ fn for_all(
     };
     let bids: Vec<Vec<(Option<ContainerId>, Credits)>> = instance.request.ids().map(bids).collect();
     for number in 0..bids.iter().map(Vec::len).product::<usize>() {
-        let (mut rest, mut credits, mut stitching) =
-            (number, Credits::ZERO, Stitching::empty(bids.len()));
+        let mut rest = number;
+        let mut credits = Credits::ZERO;
+        let mut stitching = Stitching::empty(bids.len());
         for (request, bids) in bids.iter().enumerate() {
             let (node, bid) = bids[rest % bids.len()];
             rest /= bids.len();
@@ -152,7 +153,8 @@ fn the_exact_solver_finds_the_best_of_all_stitchings_that_nodes_have_enough_for(
             .iter()
             .zip(instance.container.components())
         {
-            let (mut best, mut without_limits) = (None, None);
+            let mut best = None;
+            let mut without_limits = None;
             for_all(&instance, nodes, &mut |stitching, credits| {
                 let mut conditions = instance.composition_conditions();
                 if conditions.any(|(_, condition)| {
@@ -304,7 +306,8 @@ fn at_no_moment_does_a_node_hold_more_than_it_has() {
             time: 10 * SECOND,
             messages: 5_000,
         };
-        let (instance, bidding) = (&plan.instance, &plan.bidding);
+        let instance = &plan.instance;
+        let bidding = &plan.bidding;
         stitched[0] += watch(Coalition::new(instance, bidding), &plan, seed, true);
         stitched[1] += watch(Cbba::new(instance, bidding), &plan, seed, false);
         stitched[2] += watch(Classic::new(instance, bidding), &plan, seed, false);

@@ -135,10 +135,8 @@ fn both_schemas_conform_to_the_meta_schema() {
 
 #[test]
 fn all_shipped_files_are_valid() {
-    let (scenario, study) = (
-        Validator::new(schema(&SCENARIO)),
-        Validator::new(schema(&STUDY)),
-    );
+    let scenario = Validator::new(schema(&SCENARIO));
+    let study = Validator::new(schema(&STUDY));
     let documents = scenarios();
     assert!(documents.len() > 25);
     for (path, document) in documents {
@@ -168,9 +166,11 @@ fn every_yaml_block_in_the_documentation_is_valid() {
     for key in ["required", "dependentRequired", "allOf"] {
         parts.as_object_mut().expect("it is an object").remove(key);
     }
-    let (whole, parts) = (Validator::new(whole), Validator::new(parts));
+    let whole = Validator::new(whole);
+    let parts = Validator::new(parts);
     let study = Validator::new(schema(&STUDY));
-    let (mut checked, mut scenarios) = (0, 0);
+    let mut checked = 0;
+    let mut scenarios = 0;
     let mut pages = vec![workspace().join("README.md")];
     pages.extend(
         ["docs", "docs/guide"]
@@ -222,7 +222,8 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     let mut documents = scenarios();
     documents.sort_by_cached_key(|(_, document)| Reverse(met(&schema, document).len()));
     documents.retain(|(_, document)| {
-        let (before, keys) = (covered.len(), met(&schema, document));
+        let before = covered.len();
+        let keys = met(&schema, document);
         covered.extend(keys);
         covered.len() > before
     });
@@ -230,15 +231,14 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     documents.sort_by_cached_key(|(_, document)| document.to_string().len());
     // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, one place of each kind is enough:
     // places are of one kind if they differ only in names and positions.
-    let (step, described) = (
-        from_environment("HUDDLE_STEP", 5) as usize,
-        described(&schema),
-    );
+    let step = from_environment("HUDDLE_STEP", 5) as usize;
+    let described = described(&schema);
     let keys: BTreeSet<&str> = described
         .iter()
         .filter_map(|pointer| pointer.rsplit('/').next())
         .collect();
-    let (mut chosen, mut kinds) = (Vec::new(), BTreeSet::new());
+    let mut chosen = Vec::new();
+    let mut kinds = BTreeSet::new();
     for (path, document) in &documents {
         for place in places(document, String::new()) {
             let kind: Vec<_> = place.split('/').map(|key| keys.get(key)).collect();
@@ -250,10 +250,8 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (tried, refused) = std::thread::scope(|scope| {
         let part = |first| {
-            let (schema, own) = (
-                &schema,
-                chosen.iter().enumerate().skip(first).step_by(threads),
-            );
+            let schema = &schema;
+            let own = chosen.iter().enumerate().skip(first).step_by(threads);
             scope.spawn(move || {
                 let mutations = own.flat_map(|(number, (path, document, place))| {
                     mutations(document, place, number, step)
@@ -290,7 +288,8 @@ fn judge<'p>(
     validator: &Validator,
     mutations: impl Iterator<Item = (Mutation, &'p PathBuf)>,
 ) -> (usize, usize) {
-    let (mut tried, mut refused) = (0, 0);
+    let mut tried = 0;
+    let mut refused = 0;
     for (mutation, path) in mutations {
         tried += 1;
         let by_schema = validator.check(&mutation.document);
@@ -305,7 +304,8 @@ fn judge<'p>(
             .map(ToString::to_string)
             .unwrap_or_default();
         refused += usize::from(by_schema.is_err());
-        let (path, what) = (path.display(), &mutation.what);
+        let path = path.display();
+        let what = &mutation.what;
         if let Err(reason) = &by_schema {
             assert!(
                 by_reader.is_err(),
@@ -419,7 +419,8 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
 fn every_default_and_every_example_is_valid_for_its_key() {
     for format in [&SCENARIO, &STUDY] {
         let schema = schema(format);
-        let (mut values, mut validator) = (0, Validator::new(schema.clone()));
+        let mut values = 0;
+        let mut validator = Validator::new(schema.clone());
         for (pointer, key) in visit::keys(&schema) {
             let told = key
                 .get("default")

@@ -52,7 +52,9 @@ fn every_shipped_scenario_meets_its_expectations() {
 #[test]
 fn every_shipped_scenario_without_a_request_meets_its_expectations_and_equal_seeds_give_equal_runs()
 {
-    let (mut workloads, mut moving, mut frameworks) = (0, 0, 0);
+    let mut workloads = 0;
+    let mut moving = 0;
+    let mut frameworks = 0;
     let has_one =
         |path: &&PathBuf| has_workload(path) || has_entities(path) || has_frameworks(path);
     for path in shipped().iter().filter(has_one) {

@@ -184,7 +184,8 @@ struct Manner {
 
 /// Outcome and events of a run, first one by one and then in windows. Only the first process observes.
 fn both(registry: &Registry, plan: &Plan, seed: u64, manner: &Manner) -> [(String, Vec<Event>); 2] {
-    let (alone, mut plan) = (plan, plan.clone());
+    let alone = plan;
+    let mut plan = plan.clone();
     plan.run.threads = manner.threads;
     let run = |plan: &Plan, control: Control, observed: usize| {
         let mut collector = Collector::of(&plan.instance.container, observed);

@@ -128,7 +128,8 @@ impl Screen<'_> {
     }
 
     fn verdict(&self) -> String {
-        let (checked, faults) = (self.checked, self.settings.faults);
+        let checked = self.checked;
+        let faults = self.settings.faults;
         let what = match checked.finding {
             Finding::Converges if faults.crashes > 0 && !faults.restarts => {
                 "every run ends, with one outcome for each set of surviving nodes"
@@ -284,7 +285,8 @@ impl Screen<'_> {
 
     /// The names of request nodes, each with that of its container node.
     fn stitches<'s>(&'s self, view: &'s Stitching) -> impl Iterator<Item = (&'s str, &'s str)> {
-        let (request, container) = (&self.plan.instance.request, &self.plan.instance.container);
+        let request = &self.plan.instance.request;
+        let container = &self.plan.instance.container;
         view.stitches()
             .map(|(wanted, node)| (request.name(wanted), container.name(node)))
     }
@@ -319,10 +321,8 @@ impl fmt::Display for Screen<'_> {
         {
             let unfinished =
                 (unfinished > 0).then(|| format!("; {} of them did not end", count(unfinished)));
-            let (schedules, unfinished) = (
-                counted(schedules, "schedule"),
-                unfinished.unwrap_or_default(),
-            );
+            let schedules = counted(schedules, "schedule");
+            let unfinished = unfinished.unwrap_or_default();
             row(
                 "searched",
                 &format!("{schedules} from seed {seed}{unfinished}: a search, not a proof"),
@@ -353,7 +353,8 @@ impl fmt::Display for Screen<'_> {
         for (schedule, file) in self.checked.schedules.iter().zip(self.saved) {
             let steps = counted(schedule.steps.len() as u64, "step");
             row("schedule", &format!("{steps}, in {}", file.display()))?;
-            let (scenario, file) = (shell::path(self.file), shell::path(file));
+            let scenario = shell::path(self.file);
+            let file = shell::path(file);
             if self.plan.mobility().is_none() {
                 row(
                     "replay",

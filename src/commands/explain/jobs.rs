@@ -75,21 +75,18 @@ pub fn explain(
         "jobs are explained by running them again, but this run now ends differently: a file that its scenario names has changed, \
          or huddle has; run the scenario again"
     );
-    let (jobs, schedule) = (
-        &outcome.jobs().jobs,
-        FaultTimeline::new(plan, plan.run.seed)?,
-    );
-    let (noun, has_hosts) = (noun(plan), !plan.frameworks().is_empty());
+    let jobs = &outcome.jobs().jobs;
+    let schedule = FaultTimeline::new(plan, plan.run.seed)?;
+    let noun = noun(plan);
+    let has_hosts = !plan.frameworks().is_empty();
     let none = if has_hosts {
         "no framework asked for a host"
     } else {
         "this run has no jobs"
     };
     ensure!(!jobs.is_empty(), "{none}, so there is nothing to explain");
-    let (last, group) = (
-        count(jobs.len() as u64 - 1),
-        if has_hosts { "framework" } else { "kind" },
-    );
+    let last = count(jobs.len() as u64 - 1);
+    let group = if has_hosts { "framework" } else { "kind" };
     let numbers = format!(
         "their numbers from 0 to {last}{}",
         only_if(has_hosts, " as in jobs.csv".to_owned())
@@ -113,7 +110,8 @@ pub fn explain(
             "there is no {noun} `{name}`; name {noun}s by {numbers}, or by their {group}"
         );
         if found.len() > OF_KIND {
-            let (all, name) = (count(found.len() as u64), printable(name));
+            let all = count(found.len() as u64);
+            let name = printable(name);
             console::message(&format!(
                 "notice: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a place first; name others by their numbers\n"
             ));
@@ -180,7 +178,8 @@ impl<'a> Moment<'a> {
         workload: &'a Workload,
         schedule: &'a FaultTimeline,
     ) -> Self {
-        let (record, mut tasks) = (&outcome.jobs[job], Vec::new());
+        let record = &outcome.jobs[job];
+        let mut tasks = Vec::new();
         // After a cut, a job may go on with its first copy. The end of the second one then is no part of its story.
         let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
         let left = outcome
@@ -340,16 +339,12 @@ impl<'a> Moment<'a> {
 
     /// What became of the job, in one line.
     fn head(&self) -> String {
-        let (
-            Self {
-                job, record, left, ..
-            },
-            container,
-        ) = (self, &self.problem.container);
-        let (name, state) = (
-            &self.workload.kinds[record.job.kind as usize].name,
-            record.state.name(),
-        );
+        let Self {
+            job, record, left, ..
+        } = self;
+        let container = &self.problem.container;
+        let name = &self.workload.kinds[record.job.kind as usize].name;
+        let state = record.state.name();
         let seconds = |at: Nanos| decimal(at as f64 / SECOND as f64, 3);
         let at = seconds(record.job.arrives);
         let on = match &record.places[..] {
@@ -389,21 +384,17 @@ impl<'a> Moment<'a> {
 
     /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
     fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
-        let (
-            Self {
-                job,
-                record,
-                down,
-                rooms,
-                ..
-            },
-            container,
-        ) = (self, &self.problem.container);
+        let Self {
+            job,
+            record,
+            down,
+            rooms,
+            ..
+        } = self;
+        let container = &self.problem.container;
         let number = record.job.kind as usize;
-        let (kind, why) = (
-            &self.workload.kinds[number],
-            refusal.map(Refusal::to_string),
-        );
+        let kind = &self.workload.kinds[number];
+        let why = refusal.map(Refusal::to_string);
         let tasks = kind
             .request
             .nodes
@@ -430,7 +421,8 @@ impl<'a> Moment<'a> {
             let tasks = tasks.map(
                 |(task, node, nodes)| json!({"task": task, "node": node, "nodes_with_room": nodes}),
             );
-            let (tasks, state) = (tasks.collect_vec(), record.state.name());
+            let tasks = tasks.collect_vec();
+            let state = record.state.name();
             return json_line(
                 &json!({"job": job, "kind": &*kind.name, "state": state, "tasks": tasks, "why": why}),
             );
@@ -473,11 +465,9 @@ impl<'a> Moment<'a> {
             tasks,
             ..
         } = self;
-        let (kind, kinds, container) = (
-            record.job.kind as usize,
-            &workload.kinds,
-            &problem.container,
-        );
+        let kind = record.job.kind as usize;
+        let kinds = &workload.kinds;
+        let container = &problem.container;
         let is_up = |node: ContainerId| !down.contains(&node);
         let tally = scorer.affinities().tally(kind, tasks);
         let view = scorer.affinities().view(kind, &tally, is_up);
@@ -512,7 +502,8 @@ impl<'a> Moment<'a> {
                     None => Either::Left((node, credits)),
                 }
             });
-        let (with_room, reached) = (bids.len(), self.reached());
+        let with_room = bids.len();
+        let reached = self.reached();
         bids.retain(|(node, _)| {
             reached
                 .as_ref()
@@ -537,7 +528,8 @@ impl<'a> Moment<'a> {
                 losses.map(|loss| (loss.jobs, &*kinds[loss.kind as usize].name)),
             )
         });
-        let (name, state) = (&*kinds[kind].name, record.state.name());
+        let name = &*kinds[kind].name;
+        let state = record.state.name();
         let node = record
             .places
             .first()
@@ -562,7 +554,8 @@ impl<'a> Moment<'a> {
                     .collect_vec();
                 json!({"node": node, "credits": credits, "no_room_for": losses})
             });
-            let (bids, ruled_out) = (bids.collect_vec(), BTreeMap::from_iter(ruled_out));
+            let bids = bids.collect_vec();
+            let ruled_out = BTreeMap::from_iter(ruled_out);
             return json_line(&json!({
                 "job": job, "kind": name, "state": state, "node": node, "bids": bids, "ruled_out": ruled_out,
                 "out_of_reach": out_of_reach, "down": down.len(), "without_bid": unwilling, "preempted": victims, "why": why,

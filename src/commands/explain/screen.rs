@@ -36,7 +36,8 @@ pub fn heading(summary: &Summary, has_bids: bool) -> String {
         "{name}, seed {seed}, {strategy}: {verdict}, {valid}"
     )];
     let violations = summary.request().violations.iter().map(|violation| {
-        let (rule, over) = (&violation.condition, violation.nodes.join(", "));
+        let rule = &violation.condition;
+        let over = violation.nodes.join(", ");
         printable(&format!(
             "The stitching violates `{rule}` over {over}: {}.",
             violation.message
@@ -77,10 +78,8 @@ pub fn whole(explanation: &Explanation) -> String {
                 )
             }),
     );
-    let (bidders, nodes) = (
-        count(explanation.bidders as u64),
-        counted(explanation.nodes as u64, "container node"),
-    );
+    let bidders = count(explanation.bidders as u64);
+    let nodes = counted(explanation.nodes as u64, "container node");
     let ruled_out = explanation.ruled_out.iter().map(ruled_out).join("; ");
     let ruled_out = only_if(!ruled_out.is_empty(), format!("; ruled out: {ruled_out}"));
     lines.push(format!("{bidders} of {nodes} could hold it{ruled_out}"));
@@ -209,10 +208,8 @@ fn rivals(explanation: &Explanation) -> String {
     if explanation.rivals.iter().all(|rival| rival.bids.is_empty()) {
         table.iter_mut().for_each(|row| drop(row.remove(2)));
     }
-    let (table, equal) = (
-        aligned(&table, table[0].len()),
-        explanation.rivals_more_equal as u64,
-    );
+    let table = aligned(&table, table[0].len());
+    let equal = explanation.rivals_more_equal as u64;
     let rest = match (equal, explanation.rivals_more as u64 - equal) {
         (0, 0) => return table,
         (0, fewer) => format!("and {} with fewer credits", counted(fewer, "node")),

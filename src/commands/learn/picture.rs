@@ -23,10 +23,8 @@ const MARK: &str = "learned on";
 
 /// Checks before any work that [`draw`] replaces only pictures of an earlier table.
 pub fn check_replaces(output: &Path) -> Result<(), Failure> {
-    let (name, what) = (
-        output.file_stem().unwrap_or_default().display(),
-        "a picture of a learned table",
-    );
+    let name = output.file_stem().unwrap_or_default().display();
+    let what = "a picture of a learned table";
     for part in ["", "-reward"] {
         let files = ["svg", "png"].map(|end| output.with_file_name(format!("{name}{part}.{end}")));
         // A PNG file has no text, so it counts as ours if the SVG file beside it does.
@@ -106,11 +104,13 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
             .map(|step| most / steps * step / finest * finest)
             .collect::<Vec<u64>>()
     };
-    let (columns, rows) = (levels(0), levels(1));
+    let columns = levels(0);
+    let rows = levels(1);
     let room = |first: u64, second: u64| {
         let mut room = all.clone();
         let mut taken = Demand::from_elem(0, workload.resources.len());
-        (taken[0], taken[1]) = (amount(0, node) - first, amount(1, node) - second);
+        taken[0] = amount(0, node) - first;
+        taken[1] = amount(1, node) - second;
         room.take(&taken, None);
         room
     };
@@ -151,7 +151,8 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
             .map(|level| decimal(*level as f64 / WHOLE as f64, 3))
             .collect()
     };
-    let (x, y) = (&across.name, &upwards.name);
+    let x = &across.name;
+    let y = &upwards.name;
     Some(HeatMaps {
         words: Words {
             title: format!(

@@ -250,10 +250,8 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         ));
     }
     if disturbed.doubled > 0 {
-        let (jobs, time) = (
-            counted(disturbed.doubled, "job"),
-            milliseconds(disturbed.doubled_ms),
-        );
+        let jobs = counted(disturbed.doubled, "job");
+        let time = milliseconds(disturbed.doubled_ms);
         rows.push(match disturbed.doubled_ms > 0.0 {
             true => format!("{jobs} ran on two nodes at once, for {time} all together"),
             false => format!("{jobs} began to run on two nodes at once as the run ended"),
@@ -274,9 +272,8 @@ fn effect(event: &DisturbanceSummary, noun: &str) -> String {
         1 => format!("1 {noun} lost its node"),
         jobs => format!("{} {noun}s lost their node", count(jobs)),
     };
-    let (resumed, within) = (count(event.resumed), |time| {
-        format!("within {}", milliseconds(time))
-    });
+    let resumed = count(event.resumed);
+    let within = |time| format!("within {}", milliseconds(time));
     let again = match (event.median_outage_ms, event.longest_outage_ms) {
         (_, Some(0.0)) => format!("{resumed} ran again at once"),
         (Some(0.0), Some(all)) => format!("{resumed} ran again, half at once, all {}", within(all)),
@@ -364,10 +361,8 @@ fn ratio(name: &str, FrameworkSummary { ratio, .. }: &FrameworkSummary) -> Optio
 }
 
 fn add_entities(rows: &mut Rows, mobility: &MobilitySummary) {
-    let (entities, leaders) = (
-        counted(mobility.entities as u64, "entity"),
-        counted(mobility.leaders as u64, "leader"),
-    );
+    let entities = counted(mobility.entities as u64, "entity");
+    let leaders = counted(mobility.leaders as u64, "leader");
     rows.add(
         "entities",
         [format!(

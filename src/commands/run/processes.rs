@@ -122,7 +122,8 @@ impl Division {
             ended.map_or(Ok(()), |why| Err(io::Error::other(why)))
         };
         let facts = facts(addresses.len(), plans, options, self.hosts.is_some())?;
-        let (key, wait) = (checksum(&facts), self.hosts.is_some().then_some(self.wait));
+        let key = checksum(&facts);
+        let wait = self.hosts.is_some().then_some(self.wait);
         let meeting = Meeting {
             own,
             facts,
@@ -144,7 +145,8 @@ impl Division {
         }
         *control = control.clone().among(connection.clone());
         let scenarios = plans.iter().map(|(_, plan)| plan.name.clone()).collect();
-        let (output, checkpoint) = (output.to_owned(), self.checkpoint);
+        let output = output.to_owned();
+        let checkpoint = self.checkpoint;
         Ok(Some(Team {
             connection,
             started,
@@ -166,7 +168,9 @@ impl Division {
                 .map(str::trim)
                 .filter(|line| !line.is_empty() && !line.starts_with('#'));
             let addresses: Vec<String> = lines.map(str::to_owned).collect();
-            let (own, count, file) = (self.process.unwrap_or(0), addresses.len(), file.display());
+            let own = self.process.unwrap_or(0);
+            let count = addresses.len();
+            let file = file.display();
             ensure!(
                 own < count,
                 "--process {own}: {file} names {count} processes, which are counted from 0"
@@ -224,7 +228,8 @@ impl Team {
                     let _ = self.connection.part(0);
                 }
             })?;
-        let (name, place) = (&plan.name, all.display());
+        let name = &plan.name;
+        let place = all.display();
         if peers.own() == 0 && checkpoints.is_replaying() {
             console::message(&format!("{name} seed {seed}: resumed from {place}\n"));
         } else if peers.own() == 0 && has_others {
@@ -329,10 +334,8 @@ struct Started {
 impl Started {
     /// Starts a process with the arguments of this one. `first` is the address of process 0.
     fn new(number: usize, first: &str) -> Result<Self, Failure> {
-        let (command, errors) = (
-            own::program()?.0,
-            tempfile::tempfile().map_err(no_temporary)?,
-        );
+        let command = own::program()?.0;
+        let errors = tempfile::tempfile().map_err(no_temporary)?;
         let process = Command::new(&command[0])
             .args(&command[1..])
             .args(own::ARGUMENTS.get().into_iter().flatten().skip(1))

@@ -117,10 +117,8 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
 
 /// The result in a line.
 pub fn line(summary: &Summary, request: &RequestSummary) -> String {
-    let (quality, welfare) = (
-        quality(request.complete, request.valid),
-        decimal(request.welfare, 6),
-    );
+    let quality = quality(request.complete, request.valid);
+    let welfare = decimal(request.welfare, 6);
     let time = milliseconds(request.converged_at_ms.unwrap_or(summary.ended_at_ms));
     let limited = format!(", {}", styled(REMARKABLE, "search limited"));
     let limited = only_if(!request.limits_reached().is_empty(), limited);
@@ -256,10 +254,8 @@ fn cost(summary: &Summary, request: &RequestSummary) -> String {
         summary.messages_lost > 0,
         format!(", {} lost", count(summary.messages_lost)),
     );
-    let (messages, hops) = (
-        counted(summary.messages, "message"),
-        counted(request.hops.into(), "hop"),
-    );
+    let messages = counted(summary.messages, "message");
+    let hops = counted(request.hops.into(), "hop");
     let held = counted(request.retained_max as u64, "bid");
     format!(
         "{messages}{each}{lost}, {}, {hops}; a node ends with at most {held}",

@@ -78,7 +78,8 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
             milliseconds(measured.wall_seconds * 1e3)
         )],
     );
-    let (all, unmet) = (summary.expectations.len(), unmet(summary));
+    let all = summary.expectations.len();
+    let unmet = unmet(summary);
     let met = styled(
         if unmet.is_empty() { GOOD } else { WRONG },
         format!("{} of {all} met", all - unmet.len()),
@@ -100,10 +101,8 @@ fn whole(plan: &Plan, run: &SavedRun) -> String {
         .map(fitted)
         .collect();
     let description = only_if(!description.is_empty(), description.join("\n  ") + "\n");
-    let (name, facts) = (
-        styled_name(STRONG, &summary.scenario),
-        styled(FAINT, fitted(&printable(&facts))),
-    );
+    let name = styled_name(STRONG, &summary.scenario);
+    let facts = styled(FAINT, fitted(&printable(&facts)));
     format!(
         "{name}: {}\n{description}{facts}\n{}\n",
         verdict(summary),

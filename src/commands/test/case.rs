@@ -118,8 +118,10 @@ impl Case {
         case.ending = match load(&case.file, overrides, &pipeline.registry) {
             Err(findings) => Ending::Invalid(findings),
             Ok(plan) => {
-                (case.scenario, case.notices) = (Some(plan.name.clone()), plan.notices.clone());
-                (case.expectations, case.quota) = (plan.expect.len(), plan.expect.runs);
+                case.scenario = Some(plan.name.clone());
+                case.notices = plan.notices.clone();
+                case.expectations = plan.expect.len();
+                case.quota = plan.expect.runs;
                 match last_seed(plan.run.seed, plan.run.repeat.into()) {
                     Err(failure) => Ending::Refused(failure),
                     Ok(_) if case.expectations == 0 && !blesses => Ending::NoExpectations,
@@ -178,7 +180,8 @@ impl Case {
         } = summary;
         // What must hold in every run is expected, too.
         for property in properties.into_iter().filter(|property| !property.ok) {
-            let (name, found) = (property.name, property.message.into());
+            let name = property.name;
+            let found = property.message.into();
             expectations.push(ExpectationSummary {
                 name,
                 ok: false,

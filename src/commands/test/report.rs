@@ -69,10 +69,8 @@ pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
         })),
         Printing::Problems if case.ending.exit() == Exit::Done => String::new(),
         Printing::Problems | Printing::Screen => {
-            let (label, file) = (
-                styled(style, format!("{label:<9}")),
-                console::printable_path(&case.file),
-            );
+            let label = styled(style, format!("{label:<9}"));
+            let file = console::printable_path(&case.file);
             let result =
                 printable(&message(case)) + &only_if(case.tally.runs() > 0, took(case.wall));
             format!(
@@ -214,7 +212,8 @@ fn failed_runs(
 
 /// One suite with a case for each scenario.
 pub fn junit(cases: &[Case], wall: Duration) -> String {
-    let (mut report, mut suite) = (Report::new("huddle"), TestSuite::new("huddle test"));
+    let mut report = Report::new("huddle");
+    let mut suite = TestSuite::new("huddle test");
     suite
         .set_time(wall)
         .add_test_cases(cases.iter().map(junit_case));

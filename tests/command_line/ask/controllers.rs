@@ -31,10 +31,8 @@ fn the_test_pod_of_a_chart_belongs_to_no_statefulset_or_daemonset() {
     let test = "---\n{apiVersion: v1, kind: Pod, metadata: {name: it-test, namespace: shop, labels: {app: it}}, spec: {containers: [{name: c}]}}\n";
     let set = controller("StatefulSet", "it", "cpu: 3", ["replicas: 2", ""]);
     assert!(!all_fit(Cluster::with(&["a"], 1), &[&set, test]));
-    let (agent, web) = (
-        controller("DaemonSet", "it", "cpu: 2", ["", ""]),
-        controller("Deployment", "web", "cpu: 3", ["", ""]),
-    );
+    let agent = controller("DaemonSet", "it", "cpu: 2", ["", ""]);
+    let web = controller("Deployment", "web", "cpu: 3", ["", ""]);
     assert!(!all_fit(Cluster::with(&["a"], 1), &[&agent, test, &web]));
 }
 

@@ -636,7 +636,8 @@ fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_la
         let (text, code) = ask_about(cluster, &(before + &web(parts)), "pending");
         (text.contains("changes the pods"), code == Some(1))
     };
-    let (labels, fast) = ("labels: {", &*scratch("fast", ""));
+    let labels = "labels: {";
+    let fast = &*scratch("fast", "");
     assert_eq!(said(&defaults, [labels, fast, "old"], true), (false, false));
     // Such pods can take the place of the old ones, unless their node is closed.
     let releases = [
@@ -731,10 +732,8 @@ fn pods_that_a_webhook_has_made_smaller_stay_after_a_new_image() {
 #[test]
 fn a_new_container_gets_the_defaults_of_its_namespace() {
     let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
-    let (before, after) = (
-        rolled_out(&web).concat(),
-        web.replace("containers: [", "containers: [{name: new}, "),
-    );
+    let before = rolled_out(&web).concat();
+    let after = web.replace("containers: [", "containers: [{name: new}, ");
     let fits = |cpu| {
         let limits = limit_range(&format!("defaultRequest: {{cpu: {cpu}}}"));
         all_fit(Cluster::with(&["a"], 1), &[&before, &limits, &after])
@@ -828,7 +827,9 @@ fn after_a_new_image_a_pod_keeps_its_node_only_if_affinities_still_allow_it() {
         let cache = pod("cache", ("Deployment", "cache"), (cores, node), RUNS);
         cache.replace("namespace: shop,", "namespace: shop, labels: {app: cache},")
     };
-    let (stays, moves, waits) = ([true, true, false], [true; 3], [true, false, true]);
+    let stays = [true, true, false];
+    let moves = [true; 3];
+    let waits = [true, false, true];
     let near = rule("podAffinity", "cache");
     assert_eq!(after_a_new_image(&near, &cache(1, "a-0")), stays);
     assert_eq!(after_a_new_image(&near, &cache(1, "a-1")), moves);
@@ -1027,7 +1028,8 @@ fn the_manifest_of_a_namespace_leaves_it_the_saved_labels() {
     let namespace = |more| {
         format!("---\n{{apiVersion: v1, kind: Namespace, metadata: {{name: shop, {more}}}}}\n")
     };
-    let (before, manifest) = (saved(&namespace("labels: {team: red}")), namespace(""));
+    let before = saved(&namespace("labels: {team: red}"));
+    let manifest = namespace("");
     let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, \
         labelSelector: {matchLabels: {app: web}}, namespaceSelector: {matchLabels: {team: red}}}]}}";
     let web = controller("Deployment", "web", "cpu: 1", ["replicas: 2", apart]);

@@ -299,10 +299,8 @@ fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it
         ];
         ask_about(Cluster::with(&["a"], 2), &objects.concat(), "lose node/a-0").1
     };
-    let (named, ephemeral) = (
-        "persistentVolumeClaim: {claimName: db-v}",
-        "ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}",
-    );
+    let named = "persistentVolumeClaim: {claimName: db-v}";
+    let ephemeral = "ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}";
     assert_eq!(
         [
             code(named, "Bound"),
@@ -482,7 +480,8 @@ fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go(
             "upgrade",
         )
     };
-    let (kept, gone) = (upgrade("IfHealthyBudget"), upgrade("AlwaysAllow"));
+    let kept = upgrade("IfHealthyBudget");
+    let gone = upgrade("AlwaysAllow");
     assert!(
         kept.0.contains("no copy is ready") && kept.1 == Some(1),
         "{kept:?}"
@@ -1107,7 +1106,8 @@ fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
             + &pods.iter().enumerate().map(pod).collect::<String>();
         ask_about(cluster, &objects, "upgrade").1
     };
-    let (first, second) = (("a-1", "True"), ("a-2", "True"));
+    let first = ("a-1", "True");
+    let second = ("a-2", "True");
     assert_eq!(
         code(&[first, second, ("a-3", "True")], 2, "Parallel"),
         Some(0)
@@ -1169,10 +1169,8 @@ fn a_budget_that_breaks_in_place_of_another_is_a_change() {
         ];
         all.iter().fold(Cluster::with(&["a"], 6), deploy).place()
     };
-    let (earlier, now) = (
-        place("second").run("ask upgrade -f cluster.json --format json"),
-        place("third"),
-    );
+    let earlier = place("second").run("ask upgrade -f cluster.json --format json");
+    let now = place("third");
     std::fs::write(now.path("earlier.json"), earlier.output).unwrap();
     let text = now
         .run("ask upgrade -f cluster.json --against earlier.json")

@@ -247,11 +247,9 @@ impl Step<'_> {
             return;
         };
         auction.tries += 1;
-        let (level, tries, is_over) = (
-            auction.level,
-            auction.tries,
-            auction.tries >= reliability.attempts,
-        );
+        let level = auction.level;
+        let tries = auction.tries;
+        let is_over = auction.tries >= reliability.attempts;
         for (neighbour, link) in auction
             .links
             .iter_mut()
@@ -317,7 +315,8 @@ impl Step<'_> {
             return;
         }
         if hops == auction.level && auction.answered == Some(from) {
-            let (bids, outlook) = (auction.bids[..].into(), auction.outlook);
+            let bids = auction.bids[..].into();
+            let outlook = auction.outlook;
             return self.world.send(
                 from,
                 Message::Answer {
@@ -381,10 +380,8 @@ impl Step<'_> {
                 .bids
                 .extend(bids.into_iter().map(|bid| bid.through(from)));
             let kind = self.net.job(id.job).kind as usize;
-            let (shape, container) = (
-                &self.net.shapes[kind],
-                self.net.container(self.node.problem),
-            );
+            let shape = &self.net.shapes[kind];
+            let container = self.net.container(self.node.problem);
             let affinities = self.net.scorer(self.node.problem).affinities();
             let lot = (id.number & AuctionId::LOTS != 0).then(|| Lot {
                 seed: draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()),
@@ -411,7 +408,9 @@ impl Step<'_> {
         }
         if let Some(parent) = auction.parent.take() {
             auction.answered = Some(parent);
-            let (hops, bids, outlook) = (auction.level, auction.bids[..].into(), auction.outlook);
+            let hops = auction.level;
+            let bids = auction.bids[..].into();
+            let outlook = auction.outlook;
             self.world.send(
                 parent,
                 Message::Answer {
@@ -422,10 +421,8 @@ impl Step<'_> {
                 },
             );
         } else if id.by == self.node.id && !std::mem::replace(&mut auction.is_over, true) {
-            let (bids, outlook) = (
-                std::mem::take(&mut auction.bids).into_vec(),
-                auction.outlook,
-            );
+            let bids = std::mem::take(&mut auction.bids).into_vec();
+            let outlook = auction.outlook;
             self.award(id.job, id.number, bids, outlook);
         }
     }

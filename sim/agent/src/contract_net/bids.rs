@@ -124,7 +124,8 @@ pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
 /// The attributes by which conditions relate an item to others, and whether all of them ask for different values. `None` if it matters which
 /// node it is.
 fn grouping<'k>(kind: &'k Kind, tasks: &[u16]) -> Option<(Vec<&'k str>, bool)> {
-    let (mut attributes, mut is_apart) = (Vec::new(), true);
+    let mut attributes = Vec::new();
+    let mut is_apart = true;
     for condition in &kind.conditions {
         let Condition::Composition(condition) = condition else {
             continue;

@@ -373,7 +373,8 @@ impl Step<'_> {
     /// A job has started. Those that must run near it might otherwise pause until it has ended. Only the first of each kind is woken, since they
     /// may lack something else. If that one starts, it wakes the next.
     fn wake_dependants(&mut self, job: u32, group: u32) {
-        let (net, started) = (self.net, self.net.job(job).kind);
+        let net = self.net;
+        let started = self.net.job(job).kind;
         let mut woken = FxHashSet::default();
         for (other, held) in self
             .node
@@ -551,7 +552,8 @@ impl Step<'_> {
         let mut places: Vec<(u32, Claim)> = self.places(u32::MAX, group).into_iter().collect();
         places.order_by_key(|(job, claim)| (claim.born, *job));
         let mut accepted = std::mem::take(&mut self.node.groups.entry(group).or_default().accepted);
-        let (now, misplaced) = (self.now, self.misplaced(&places, &accepted));
+        let now = self.now;
+        let misplaced = self.misplaced(&places, &accepted);
         if misplaced.is_none() {
             accepted = places
                 .iter()
@@ -618,7 +620,8 @@ impl Step<'_> {
 
     /// Asks for jobs whose holders may be gone together with all that knew them, and claims those for which nobody answers.
     pub(super) fn ask_for_silent_holders(&mut self, reliability: &Reliability) {
-        let (now, id) = (self.now, self.node.id);
+        let now = self.now;
+        let id = self.node.id;
         for (job, claim) in self
             .node
             .claims

@@ -215,14 +215,18 @@ impl Holding {
     fn take_room(&mut self) -> SmallVec<[Worker; 1]> {
         let workers = self.workers.clone();
         for worker in &mut self.workers {
-            (worker.held, worker.since, worker.clock) = (SmallVec::new(), None, None);
+            worker.held = SmallVec::new();
+            worker.since = None;
+            worker.clock = None;
         }
         workers
     }
 
     /// Begins another state. A timer that was set in the last one has no meaning in it.
     fn turn(&mut self, state: State, now: Nanos) {
-        (self.state, self.since, self.due) = (state, now, Nanos::MAX);
+        self.state = state;
+        self.since = now;
+        self.due = Nanos::MAX;
     }
 }
 
@@ -307,7 +311,9 @@ impl Step<'_> {
         if self.node.held.values().all(Holding::runs) || !self.is_drained() {
             return Nanos::MAX;
         }
-        let (now, net, mut next) = (self.now, self.net, Nanos::MAX);
+        let now = self.now;
+        let net = self.net;
+        let mut next = Nanos::MAX;
         let stays = |job: u32, holding: &Holding| {
             let may_be_refused = holding.is_new && net.workload.when_full == WhenFull::Refuse;
             !(holding.runs() || may_be_refused || net.is_host(job))
@@ -343,13 +349,15 @@ impl Step<'_> {
     /// A running job has lost a node, and needs another place.
     pub(super) fn place_again(&mut self, job: u32) {
         self.waive_permits(job);
-        let (now, id) = (self.now, self.node.id);
+        let now = self.now;
+        let id = self.node.id;
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
         let workers = std::mem::take(&mut holding.workers);
-        let (reserved, born, is_running) =
-            (holding.reserved, holding.claim.version + 1, holding.runs());
+        let reserved = holding.reserved;
+        let born = holding.claim.version + 1;
+        let is_running = holding.runs();
         let claim = Claim {
             version: born,
             phase: Phase::Waits,
@@ -474,7 +482,8 @@ impl Step<'_> {
             let ends = holding.ends.map(|ends| ends.saturating_sub(self.now));
             // If it still waits for permits, its coordinator will hear from the log that it has started.
             holding.is_claimed |= !holding.runs() && self.net.group(job).is_some();
-            let (claim, reserved) = (holding.claim, holding.reserved);
+            let claim = holding.claim;
+            let reserved = holding.reserved;
             if let Some((giver, back, _)) = holding.giver.take() {
                 self.post(
                     giver,

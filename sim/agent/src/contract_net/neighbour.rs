@@ -302,7 +302,8 @@ fn close_gaps(mut numbers: Numbers) -> bool {
         return false;
     }
     numbers.sort_unstable_by_key(|number| **number);
-    let (mut before, mut rank) = (0, 0);
+    let mut before = 0;
+    let mut rank = 0;
     for number in numbers {
         rank += u32::from(*number != before);
         before = std::mem::replace(number, rank);
@@ -320,7 +321,8 @@ pub(super) fn deepest(container: &Container, zones: &[u32]) -> u8 {
                 .any(|other| zones[other.index()] != zones[node.index()])
     };
     let mut layer: Vec<ContainerId> = container.nodes().filter(is_at_edge).collect();
-    let (mut known, mut limit) = (FxHashSet::from_iter(layer.iter().copied()), 0_u8);
+    let mut known = FxHashSet::from_iter(layer.iter().copied());
+    let mut limit = 0_u8;
     loop {
         let next = layer
             .iter()
@@ -446,7 +448,9 @@ impl Step<'_> {
         else {
             return;
         };
-        let (now, position, depth) = (self.now, usize::from(from), self.depth(None));
+        let now = self.now;
+        let position = usize::from(from);
+        let depth = self.depth(None);
         let claims_at = now + self.jitter(self.id_of(position), &reliability);
         let own = self.node.incarnation;
         let neighbour = &mut self.node.neighbours[position];
@@ -460,14 +464,17 @@ impl Step<'_> {
                 neighbour.claims_at = claims_at;
             }
             neighbour.incarnation = Some(hello.incarnation);
-            (neighbour.passed_on, neighbour.confirmed_hello) = (0, 0);
+            neighbour.passed_on = 0;
+            neighbour.confirmed_hello = 0;
             // It may confirm a hello that only said "as before".
             neighbour.list = (0, 0);
-            (neighbour.confirmed, neighbour.told) = (Told::default(), Told::default());
+            neighbour.confirmed = Told::default();
+            neighbour.told = Told::default();
             neighbour.unconfirmed.clear();
             self.node.claims.is_forgotten_by(from);
         }
-        (neighbour.last, neighbour.heard) = (hello.number, now);
+        neighbour.last = hello.number;
+        neighbour.heard = now;
         if std::mem::replace(&mut neighbour.is_lost, hello.leaves) {
             neighbour.claimed.clear();
         }
@@ -561,7 +568,9 @@ impl Step<'_> {
 
     /// Says hello to a neighbour.
     fn hello(&mut self, to: usize, wants_answer: bool, leaves: bool) {
-        let (depth, present, id) = (self.depth(None), self.present(), self.id_of(to));
+        let depth = self.depth(None);
+        let present = self.present();
+        let id = self.id_of(to);
         let mut held: BTreeMap<u32, Claim> = BTreeMap::new();
         let others = self.node.neighbours.iter().enumerate();
         // Until this node has claimed the jobs of a lost one, others must know them, too.
@@ -694,7 +703,8 @@ impl Step<'_> {
                 && !neighbour.is_lost
                 && neighbour.heard + reliability.lease < now
             {
-                (neighbour.is_lost, neighbour.claims_at) = (true, claims_at);
+                neighbour.is_lost = true;
+                neighbour.claims_at = claims_at;
             }
             if now >= neighbour.claims_at {
                 self.claim_jobs_of(position);
@@ -722,7 +732,8 @@ impl Step<'_> {
             next = next.min(self.node.last_beat + reliability.beat());
         }
         for position in 0..self.node.neighbours.len() {
-            let (present, neighbour) = (self.present(), &self.node.neighbours[position]);
+            let present = self.present();
+            let neighbour = &self.node.neighbours[position];
             let is_silent = watches && neighbour.heard + reliability.lease / 2 < now;
             let is_behind = !neighbour.is_lost && (neighbour.is_behind(present) || is_silent);
             let is_due = neighbour.told != present || now >= neighbour.said.1 + reliability.retry();

@@ -282,7 +282,8 @@ impl Step<'_> {
 
     /// Sends a search to all neighbours but the one that it came from. They share the copies, since the node may lie behind any of them.
     fn spread(&mut self, to: ContainerId, serial: Serial, packet: Box<Packet>) {
-        let (from, hops) = (packet.back.last().copied(), packet.back.len() + 1);
+        let from = packet.back.last().copied();
+        let hops = packet.back.len() + 1;
         let neighbours = self.net.container(0).neighbours(self.node.id).len();
         let others = neighbours - usize::from(from.is_some());
         let message = Message::Search { to, serial, packet };

@@ -97,7 +97,8 @@ impl Step<'_> {
     /// When to ask the voters again. Shortly before the permits run out, that is often. A job without permits asks less and less often,
     /// since each search for a voter reaches all nodes.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else {
             return Nanos::MAX;
         };
@@ -125,7 +126,8 @@ impl Step<'_> {
 
     /// Renews the permits of a job, and stops it when it has lost them.
     pub(super) fn ask_for_permits(&mut self, job: u32) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let Some(reliability) = net.reliability.filter(|_| net.is_once(job)) else {
             return;
         };
@@ -190,7 +192,8 @@ impl Step<'_> {
         attempt: u32,
         sent: Nanos,
     ) {
-        let (now, lease) = (self.now, self.net.lease);
+        let now = self.now;
+        let lease = self.net.lease;
         let to = (from, attempt);
         let last = self.node.permits.get(&job);
         if last.is_some_and(|last| last.until == 0 && last.to == to && sent <= last.asked) {
@@ -217,7 +220,8 @@ impl Step<'_> {
     /// A job has no room here any more, and must go elsewhere. The next node need not wait until these permits end, unless the job has several
     /// tasks: some of them may keep their room until then.
     pub(super) fn waive_permits(&mut self, job: u32) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
@@ -287,7 +291,8 @@ impl Step<'_> {
         attempt: u32,
         sent: Nanos,
     ) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         // This node has given that permit back, or may have done so before it lost its memory.
         let restarted = (self.node.incarnation > 0).then_some(&self.node.started);
         if self
@@ -299,7 +304,8 @@ impl Step<'_> {
         {
             return;
         }
-        let (until, voters) = (sent + net.permit(), net.voters(job).len());
+        let until = sent + net.permit();
+        let voters = net.voters(job).len();
         let is_its = |holding: &&mut Holding| holding.permits.attempt == attempt;
         let Some(holding) = self.node.held.get_mut(&job).filter(is_its) else {
             return;

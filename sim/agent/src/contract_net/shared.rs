@@ -62,7 +62,8 @@ mod tests {
     fn a_change_gives_a_copy_a_new_hash_and_leaves_the_original_alone() {
         let hash = |list: &Shared<Vec<u8>>| FixedState::default().hash_one(list);
         let original = Shared::default();
-        let (before, mut copy) = (hash(&original), original.clone());
+        let before = hash(&original);
+        let mut copy = original.clone();
         copy.push(1);
         assert_ne!(hash(&copy), before);
         assert_eq!((original.len(), hash(&original)), (0, before));

@@ -40,17 +40,17 @@ fn no_job_is_lost_whatever_fails() {
         assert_eq!(world.run().broken, Vec::<String>::new());
         return;
     }
-    let (first, schedules) = (
-        number("HUDDLE_FIRST_SCHEDULE", 0),
-        number("HUDDLE_SCHEDULES", 1_000),
-    );
+    let first = number("HUDDLE_FIRST_SCHEDULE", 0);
+    let schedules = number("HUDDLE_SCHEDULES", 1_000);
     let only = std::env::var("HUDDLE_MODE").ok();
     let modes: Vec<Mode> = Mode::ALL
         .into_iter()
         .filter(|mode| only.as_ref().is_none_or(|only| *only == name(*mode)))
         .collect();
     let begun = Instant::now();
-    let (mut broken, mut settled, mut sums) = (Vec::new(), Vec::new(), [0; 4]);
+    let mut broken = Vec::new();
+    let mut settled = Vec::new();
+    let mut sums = [0; 4];
     for number in first..first + schedules {
         let mode = modes[number as usize % modes.len()];
         let seed = number / modes.len() as u64;

@@ -119,7 +119,8 @@ impl ContractNet {
             })
         };
         let is_lower = |job: &u32| {
-            let (number, other) = (self.job(*job).kind, self.kind(*job));
+            let number = self.job(*job).kind;
+            let other = self.kind(*job);
             other.priority < kind.priority
                 && other.demands.len() == 1
                 && !hard().any(|relation| relation.kinds.contains(&number))
@@ -149,7 +150,8 @@ impl ContractNet {
             .unwrap_or_default()
             .clamp(i32::MIN.into(), i32::MAX.into())
             - i64::from(i32::MIN);
-        let (missed, jobs) = (missed.min(7) as i64, jobs.min(JOBS as usize - 1) as i64);
+        let missed = missed.min(7) as i64;
+        let jobs = jobs.min(JOBS as usize - 1) as i64;
         let loss = (missed * PRIORITIES + highest) * JOBS + jobs;
         Credits::from_micros(BEST_LAST_RESORT.micros() - loss)
     }
@@ -353,7 +355,8 @@ impl Step<'_> {
     /// Remembers with which version a holder's room was given back or denied, and whether the job had it until then. An earlier entry is
     /// replaced, and its time starts again.
     fn note_return(&mut self, key: (u32, ContainerId), value: (u32, bool)) {
-        let (now, span) = (self.now, self.net.recalls_for(2));
+        let now = self.now;
+        let span = self.net.recalls_for(2);
         self.node
             .given_back
             .forget(now, span, |(_, at)| now.saturating_sub(*at) <= span);
@@ -405,7 +408,8 @@ impl Step<'_> {
             .workload
             .room(self.net.container(problem), self.node.id);
         let too_many = room.refill(self.tenants().into_iter().map(|job| {
-            let (kind, tasks) = (self.net.kind(job), self.node.tenancies[&job].tasks.iter());
+            let kind = self.net.kind(job);
+            let tasks = self.node.tenancies[&job].tasks.iter();
             (
                 job,
                 kind.priority,

@@ -167,7 +167,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         else {
             return;
         };
-        let (is_first, is_alone) = (self.node.incarnation == 0, self.net.servers.len() == 1);
+        let is_first = self.node.incarnation == 0;
+        let is_alone = self.net.servers.len() == 1;
         let settled = self
             .net
             .settled
@@ -246,14 +247,16 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             .iter_mut()
             .filter(is_known)
             .for_each(|view| view.heard = Some(self.now));
-        (server.cache, server.watches_at) = (None, self.now);
+        server.cache = None;
+        server.watches_at = self.now;
         self.send_beacon();
         self.expect_watch();
     }
 
     /// As long as something can fail, or is not confirmed, the server looks after others.
     fn expect_watch(&mut self) {
-        let (now, is_watchful) = (self.now, self.is_watchful());
+        let now = self.now;
+        let is_watchful = self.is_watchful();
         let Some(server) = &mut self.node.server else {
             return;
         };
@@ -277,7 +280,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return;
         };
         server.beacon += 1;
-        let (own, number) = (server.own, server.beacon);
+        let own = server.own;
+        let number = server.beacon;
         let term = if server.leads { server.term } else { 0 };
         self.spread_beacon(None, (own, term, number));
     }
@@ -307,7 +311,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// This server leads from now on. It gives all nodes time to report.
     fn lead(&mut self) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let Some(server) = &mut self.node.server else {
             return;
         };
@@ -333,7 +338,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             carried_out: 0,
             waits: false,
         };
-        (server.leads, server.leads_since, server.cache) = (true, now, None);
+        server.leads = true;
+        server.leads_since = now;
+        server.cache = None;
         server.views = Tracked::new(container.nodes().map(view).collect());
         server.views[self.node.id.index()].incarnation = self.node.incarnation;
         server.peers = vec![
@@ -370,7 +377,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Looks after nodes and other servers.
     pub(super) fn watch(&mut self) {
-        let (now, is_watchful) = (self.now, self.is_watchful());
+        let now = self.now;
+        let is_watchful = self.is_watchful();
         let Some(server) = &mut self.node.server else {
             return;
         };
@@ -390,7 +398,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             }
             // It asks until it is elected or hears of another one, since messages get lost, and servers return.
             if is_watchful && server.wanted > server.term && now >= server.trusts_until {
-                let (term, last) = (server.wanted, server.last);
+                let term = server.wanted;
+                let last = server.last;
                 self.tell_servers(&Content::Vote {
                     server: own,
                     term,
@@ -429,7 +438,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Nodes that are silent get no more jobs, and lose theirs after some time.
     fn monitor(&mut self) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let Some(server) = &mut self.node.server else {
             return;
         };
@@ -475,7 +485,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let version = server.change(job);
         let view = &mut server.views[node.index()];
         view.stops.push((job, version));
-        (view.latest.version, view.latest.needs) = (version, version);
+        view.latest.version = version;
+        view.latest.needs = version;
         server.remove(net, node, job);
     }
 
@@ -498,7 +509,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 resigns,
             } => {
                 // A server that has lost its disk may know a later term only from beacons.
-                let (own, latest) = (server.own, server.term.max(self.node.term));
+                let own = server.own;
+                let latest = server.term.max(self.node.term);
                 if term < latest {
                     let answer = Content::Appended {
                         server: own,
@@ -511,7 +523,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let Some(server) = &mut self.node.server else {
                     return;
                 };
-                (server.term, server.lost) = (term, lost);
+                server.term = term;
+                server.lost = lost;
                 // Messages can overtake each other.
                 let is_outdated = server.last.0 == term && version < server.last.1;
                 let mut changed = Vec::new();
@@ -583,7 +596,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     if std::mem::replace(&mut server.term, term) < term {
                         server.waits_until = now + self.net.times.takeover;
                     }
-                    let (own, is_informed) = (server.own, server.is_informed());
+                    let own = server.own;
+                    let is_informed = server.is_informed();
                     self.post(
                         other,
                         Route::new(),
@@ -605,7 +619,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 let all = self.net.servers.len() as u32;
                 if server.informed_votes.count_ones() > all / 2 || server.votes.count_ones() == all
                 {
-                    (server.term, server.last.0) = (term, term);
+                    server.term = term;
+                    server.last.0 = term;
                     self.lead();
                     self.send_beacon();
                 }
@@ -623,7 +638,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         // Its term is over, so that no late message makes it seem to lead still.
         server.term += 1;
         // Ways between servers may lead through its node, so new beacons get a moment first.
-        (server.trusts_until, server.waits_until, server.watches_at) = (now, now + SECOND, now);
+        server.trusts_until = now;
+        server.waits_until = now + SECOND;
+        server.watches_at = now;
         self.send_beacon();
         self.expect_watch();
     }
@@ -650,7 +667,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else {
             return;
         };
-        let (own, term) = (server.own, server.term);
+        let own = server.own;
+        let term = server.term;
         let answering = server
             .peers
             .iter()
@@ -720,18 +738,23 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             return;
         }
         let is_first = std::mem::replace(&mut view.reported, number) == 0;
-        let (was_ready, was_lost) = (view.is_ready(), view.lost.is_some());
+        let was_ready = view.is_ready();
+        let was_lost = view.lost.is_some();
         // A node that only says that it is still there changes nothing for jobs that wait.
         let is_change =
             !news.is_empty() || leaves || problem > view.problem || is_first || was_lost;
         if incarnation > view.incarnation {
-            (view.incarnation, view.latest.told, view.agreed, view.next) =
-                (incarnation, 0, None, None);
+            view.incarnation = incarnation;
+            view.latest.told = 0;
+            view.agreed = None;
+            view.next = None;
         }
         view.carried_out = if orders.0 == server.term { orders.1 } else { 0 };
         view.stops
             .retain(|(_, version)| *version > view.carried_out);
-        (view.heard, view.lost, view.way) = (Some(now), None, back);
+        view.heard = Some(now);
+        view.lost = None;
+        view.way = back;
         server.spare = MOST_REPEATS;
         if problem > view.problem {
             view.problem = problem;
@@ -787,10 +810,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             }
             (Some(record), What::Ended) if !record.is_over => {
                 record.is_over = true;
-                let (place, version) = (
-                    record.place.take_if(|(at, _)| *at == node),
-                    server.change(job),
-                );
+                let place = record.place.take_if(|(at, _)| *at == node);
+                let version = server.change(job);
                 server.views[node.index()].latest.needs = version;
                 match place {
                     Some(_) => server.remove(self.net, node, job),
@@ -823,7 +844,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else {
             return;
         };
-        let (own, last) = (usize::from(server.own), server.last.1);
+        let own = usize::from(server.own);
+        let last = server.last.1;
         server.peers[own].version = last;
         let mut versions: Vec<u32> = server.peers.iter().map(|peer| peer.version).collect();
         versions.order();
@@ -853,7 +875,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         else {
             return false;
         };
-        let (mut is_stuck, mut may_fit_now) = (vec![false; net.workload.kinds.len()], false);
+        let mut is_stuck = vec![false; net.workload.kinds.len()];
+        let mut may_fit_now = false;
         // The next job of each kind, by priority and then first come first. A long queue has few kinds.
         let turn = |&(_, job): &(u32, u32)| (Reverse(net.kind(job).priority), job);
         let next_kind = |(kind, _): &&(u32, u32)| server.waiting.range((kind + 1, 0)..).next();
@@ -861,7 +884,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             .map(turn)
             .collect();
         while let Some((_, job)) = next.pop_first() {
-            let (number, kind) = (net.job(job).kind, net.job(job).kind as usize);
+            let number = net.job(job).kind;
+            let kind = net.job(job).kind as usize;
             if !is_stuck[kind] || net.workload.when_full == WhenFull::Refuse {
                 next.extend(
                     server
@@ -917,7 +941,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let Some(server) = &mut self.node.server else {
             return;
         };
-        let (term, agreed, now) = (server.term, server.agreed, self.now);
+        let term = server.term;
+        let agreed = server.agreed;
+        let now = self.now;
         let mut letters = Vec::new();
         server.views.visit_open(View::is_idle, |number, view| {
             let Some(mark) = view.advance(agreed).filter(|_| view.is_ready()) else {
@@ -931,8 +957,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             if !is_new && !confirms {
                 return;
             }
-            (view.waits, view.sent) = (view.waits && !is_all, (mark, now));
-            let (since, is_agreed) = (view.carried_out, |version: &u32| *version <= mark.version);
+            view.waits = view.waits && !is_all;
+            view.sent = (mark, now);
+            let since = view.carried_out;
+            let is_agreed = |version: &u32| *version <= mark.version;
             let start = view
                 .jobs
                 .iter()
@@ -984,7 +1012,8 @@ impl View {
     /// The node must start a job once most servers know this version.
     fn order_start(&mut self, job: u32, version: u32) {
         self.jobs.insert(job, version);
-        (self.latest.version, self.latest.needs) = (version, version);
+        self.latest.version = version;
+        self.latest.needs = version;
     }
 
     /// Most servers now know everything up to this version. Returns what the node may be told.

@@ -92,7 +92,8 @@ impl Leg {
 
     /// The squared distance to a node.
     pub fn squared_distance(&self, node: Point) -> Curve {
-        let (x, y) = (self.start.x - node.x, self.start.y - node.y);
+        let x = self.start.x - node.x;
+        let y = self.start.y - node.y;
         Curve {
             square: self.speed.x * self.speed.x + self.speed.y * self.speed.y,
             slope: 2.0 * (x * self.speed.x + y * self.speed.y),
@@ -177,8 +178,10 @@ impl Curve {
         } else {
             // Adds numbers of the same sign only, so that no digits are lost.
             let sum = -0.5 * (slope + discriminant.sqrt().copysign(slope));
-            let (one, other) = (sum / square, if sum == 0.0 { 0.0 } else { start / sum });
-            let (first, last) = (one.min(other), one.max(other));
+            let one = sum / square;
+            let other = if sum == 0.0 { 0.0 } else { start / sum };
+            let first = one.min(other);
+            let last = one.max(other);
             if square < 0.0 {
                 smallvec![(first, last)]
             } else {
@@ -257,10 +260,8 @@ mod tests {
                 seconds,
             };
             let hysteresis = f64::from(number as u32 % 5) * 7.0;
-            let (metres, ratio) = (
-                Lead::of(Signal::Distance, hysteresis),
-                Lead::of(Signal::PathLoss(2.0), hysteresis / 4.0),
-            );
+            let metres = Lead::of(Signal::Distance, hysteresis);
+            let ratio = Lead::of(Signal::PathLoss(2.0), hysteresis / 4.0);
             let factor = 10_f64.powf(hysteresis / 4.0 / 20.0);
             let [near, far] = [one, other].map(|node| leg.squared_distance(node));
             for step in 1..200 {

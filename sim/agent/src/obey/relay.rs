@@ -21,7 +21,8 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
                 .flat_map(|(_, (other, terms))| contacts(entity, other, terms, gap, metres))
                 .collect();
             heard.order_by_key(|term| (term.from, term.leader));
-            let (mut now, mut rest) = (gap.0, &heard[..]);
+            let mut now = gap.0;
+            let mut rest = &heard[..];
             // An entity keeps a link as long as it lasts; then it takes the one that will last longest.
             while let Some(first) = rest.iter().find(|term| term.to > now) {
                 let begun;
@@ -82,13 +83,16 @@ fn contacts(
     let mut found = Vec::new();
     let first = terms.partition_point(|term| term.to <= from);
     for term in terms[first..].iter().take_while(|term| term.from < to) {
-        let (from, to) = (from.max(term.from), to.min(term.to));
+        let from = from.max(term.from);
+        let to = to.min(term.to);
         for mine in legs(entity, from, to) {
             for its in legs(other, mine[0].at, mine[1].at) {
-                let (start, end) = (its[0].at, its[1].at);
+                let start = its[0].at;
+                let end = its[1].at;
                 // Their way as one sees it from the other.
                 let [there, later] = [start, end].map(|at| {
-                    let (one, other) = (entity.place(at), other.place(at));
+                    let one = entity.place(at);
+                    let other = other.place(at);
                     Point {
                         x: one.x - other.x,
                         y: one.y - other.y,

@@ -217,10 +217,8 @@ impl<S: Insight> ResilientAgent<S> {
                 line.confirmed.into(),
                 line.is_gone.into(),
             ]);
-            let (here, there) = (
-                (node, self.incarnation),
-                (neighbours[position], line.incarnation),
-            );
+            let here = (node, self.incarnation);
+            let there = (neighbours[position], line.incarnation);
             // A received number matters only while a copy of that message is, or may still be, in flight.
             let numbers = numbers_on(there, here, self.tag);
             state.aside(u64::from(line.sent));
@@ -279,10 +277,8 @@ impl<S: Insight> ResilientAgent<S> {
         let Some((number, message)) = &packet.body else {
             return;
         };
-        let (here, there) = (
-            (way.0, packet.incarnation),
-            (way.1, packet.heard_incarnation),
-        );
+        let here = (way.0, packet.incarnation);
+        let there = (way.1, packet.heard_incarnation);
         state.reading(numbers_on(here, there, packet.tag), u64::from(*number));
         if packet.tag < self.tag || packet.incarnation < self.incarnation {
             // It is out of date and will not be sent again.

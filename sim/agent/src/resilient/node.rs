@@ -190,10 +190,8 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             // Sent before the neighbour restarted.
             return;
         }
-        let (was_usable, restarted) = (
-            line.usable,
-            line.usable && packet.incarnation > line.incarnation,
-        );
+        let was_usable = line.usable;
+        let restarted = line.usable && packet.incarnation > line.incarnation;
         let is_mutual = packet.hears_you && packet.heard_incarnation == self.agent.incarnation;
         line.hear(&self.resilient.timing, self.now, is_mutual);
         line.incarnation = packet.incarnation;
@@ -221,7 +219,8 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
 
     /// Gives up lost neighbours, probes, and sends again what is due.
     fn tick(&mut self) {
-        let (now, timing) = (self.now, &self.resilient.timing);
+        let now = self.now;
+        let timing = &self.resilient.timing;
         self.agent.tick_at.take_if(|at| *at <= now);
         if self
             .agent
@@ -240,10 +239,8 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                     self.transmit(neighbour, None);
                 }
             }
-            let (next, owes) = (
-                now + timing.probe_interval,
-                self.agent.lines.iter().any(ReliableLine::owes_probes),
-            );
+            let next = now + timing.probe_interval;
+            let owes = self.agent.lines.iter().any(ReliableLine::owes_probes);
             self.agent.probe_at = (next <= timing.probe_until || owes).then_some(next);
         }
         for neighbour in 0..self.agent.lines.len() {

@@ -79,7 +79,8 @@ impl Cbba {
     pub fn spec() -> StrategySpec {
         let summary = "the consensus-based bundle algorithm of Choi, Brunet and How; it ignores compositions, \
                        and its messages grow with the container";
-        let (name, summary) = ("cbba".to_owned(), summary.to_owned());
+        let name = "cbba".to_owned();
+        let summary = summary.to_owned();
         StrategySpec {
             name,
             summary,
@@ -91,7 +92,9 @@ impl Cbba {
 
     /// The strategy for a problem.
     pub fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
-        let (mut bidders, mut stamp_of, mut possible) = (0, Vec::new(), Vec::new());
+        let mut bidders = 0;
+        let mut stamp_of = Vec::new();
+        let mut possible = Vec::new();
         for scores in instance
             .container
             .nodes()

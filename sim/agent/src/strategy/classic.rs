@@ -54,10 +54,8 @@ impl BiddingRules {
     fn new(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let boost =
             |name, default| Boost::new(parameter::number(&bidding.parameters, name, default));
-        let (assigned_boost, bid_boost) = (
-            boost("assigned_boost", ASSIGNED_BOOST),
-            boost("bid_boost", BID_BOOST),
-        );
+        let assigned_boost = boost("assigned_boost", ASSIGNED_BOOST);
+        let bid_boost = boost("bid_boost", BID_BOOST);
         // The clock must start high enough for boosted bids.
         let base = instance
             .container
@@ -100,7 +98,8 @@ fn spec(name: &str, summary: &str) -> StrategySpec {
             BID_BOOST,
         ),
     ];
-    let (name, summary) = (name.to_owned(), summary.to_owned());
+    let name = name.to_owned();
+    let summary = summary.to_owned();
     StrategySpec {
         name,
         summary,

@@ -127,7 +127,8 @@ impl Coalition {
         if let Some(clock) = &clock {
             problem.order_bids_of_nodes(|credits| clock.reaches(credits));
         }
-        let (hold_back, budget) = (parameter("hold_back"), parameter("decision_budget"));
+        let hold_back = parameter("hold_back");
+        let budget = parameter("decision_budget");
         Self {
             problem,
             gossip: GossipSettings::new(bidding),
@@ -170,7 +171,8 @@ impl Coalition {
     /// With `hold_back`, hubs wait longest before their first message, because their many neighbours have news for
     /// them. Later, nodes with few links wait longest, because hubs have already told most of their neighbours.
     fn gossip_delay(&self, links: usize, has_gossiped: bool) -> Nanos {
-        let (links, interval) = (links.max(1) as u64, self.gossip.interval);
+        let links = links.max(1) as u64;
+        let interval = self.gossip.interval;
         let gossip_delay = match (self.hold_back, has_gossiped) {
             (0, _) => interval,
             (_, false) => interval.saturating_mul(1 + u64::from(links.ilog2())),

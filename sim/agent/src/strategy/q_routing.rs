@@ -138,10 +138,8 @@ impl QRouting {
     ) -> Row {
         let container = &self.instance.container;
         let expected = |(link, is_heard): (LinkId, &bool)| {
-            let (next, is_open) = (
-                container.target(link),
-                *is_heard && !container.is_shortcut(link),
-            );
+            let next = container.target(link);
+            let is_open = *is_heard && !container.is_shortcut(link);
             let is_goal = next == self.goal;
             let after = rows
                 .get(&next)
@@ -282,7 +280,9 @@ mod tests {
     #[test]
     fn refusing_small_jobs_is_worth_more_where_a_job_keeps_the_only_slot_from_better_ones() {
         const DISCOUNT: f64 = 0.95;
-        let (mut take_small, mut take_large, mut leave) = (0.0, 0.0, 0.0);
+        let mut take_small = 0.0;
+        let mut take_large = 0.0;
+        let mut leave = 0.0;
         for _ in 0..2_000 {
             // What a free slot is worth before it is known which job comes.
             let free = |take_small: f64, take_large: f64, leave: f64| {

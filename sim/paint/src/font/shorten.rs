@@ -131,7 +131,9 @@ impl LongName {
     /// A part from the middle that no other name has. It is as wide as possible, and ends or begins with the first or the last letter
     /// in which the name differs from the most similar ones.
     fn middle(&self, room: f64) -> Option<&[char]> {
-        let (letters, ends, others) = (&self.letters, &self.ends, self.others.iter());
+        let letters = &self.letters;
+        let ends = &self.ends;
+        let others = self.others.iter();
         let is_same = |(one, other): &(&char, &char)| one == other;
         let before = others
             .clone()
@@ -144,10 +146,8 @@ impl LongName {
                 .take_while(is_same)
                 .count()
         });
-        let (first, last) = (
-            before.max()?.min(letters.len() - 1),
-            (letters.len() - 1).saturating_sub(after.max()?),
-        );
+        let first = before.max()?.min(letters.len() - 1);
+        let last = (letters.len() - 1).saturating_sub(after.max()?);
         let ending = |until: usize| ends.partition_point(|end| ends[until] - end > room)..until;
         let beginning = |from: usize| {
             from..ends

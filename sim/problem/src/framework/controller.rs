@@ -87,7 +87,8 @@ named! {
 impl Ratio {
     /// The ratio of a queue; `None` if nothing is pending.
     pub fn of(self, queue: &Queue) -> Option<f64> {
-        let (running, pending) = (f64::from(queue.running), f64::from(queue.waiting));
+        let running = f64::from(queue.running);
+        let pending = f64::from(queue.waiting);
         let others = match self {
             Self::ToPending => pending,
             Self::ToAll => running + pending,
@@ -275,7 +276,9 @@ mod tests {
 
     /// The outputs of a plant y' = y/2 + u/2 that should reach 1.
     fn plant(gains: [f64; 3], steps: usize) -> Vec<f64> {
-        let (pid, mut memory, mut y) = (pid(gains), Vec::new(), 0.0);
+        let pid = pid(gains);
+        let mut memory = Vec::new();
+        let mut y = 0.0;
         let mut outputs = vec![y];
         for _ in 0..steps {
             y = y / 2.0 + pid.step(1.0 - y, &mut memory) / 2.0;
@@ -286,7 +289,8 @@ mod tests {
 
     #[test]
     fn gains_of_1_and_a_constant_error_of_1_give_3_3_4_5() {
-        let (pid, mut memory) = (pid([1.0; 3]), Vec::new());
+        let pid = pid([1.0; 3]);
+        let mut memory = Vec::new();
         assert_eq!(
             [1.0; 4].map(|error| pid.step(error, &mut memory)),
             [3.0, 3.0, 4.0, 5.0]
@@ -303,14 +307,12 @@ mod tests {
     fn a_constant_error_of_0_29_first_gives_1_2_and_10_hosts_at_steps_13_30_and_168() {
         for windup in Windup::ALL {
             // Of 100 jobs, 1 runs: the ratio to all is 0.01.
-            let (pid, mut memory) = (
-                Pid {
-                    windup,
-                    ratio: Ratio::ToAll,
-                    ..Pid::default()
-                },
-                Vec::new(),
-            );
+            let pid = Pid {
+                windup,
+                ratio: Ratio::ToAll,
+                ..Pid::default()
+            };
+            let mut memory = Vec::new();
             let queue = Queue {
                 waiting: 99,
                 running: 1,
@@ -325,13 +327,11 @@ mod tests {
     #[test]
     fn after_one_large_error_the_published_rule_stops_for_ever_and_the_default_does_not() {
         let hosts_after = |windup| {
-            let (pid, mut memory) = (
-                Pid {
-                    windup,
-                    ..Pid::default()
-                },
-                Vec::new(),
-            );
+            let pid = Pid {
+                windup,
+                ..Pid::default()
+            };
+            let mut memory = Vec::new();
             let crowded = Queue {
                 waiting: 1,
                 running: 30,
@@ -352,7 +352,8 @@ mod tests {
 
     #[test]
     fn zero_is_reached_also_in_steps_of_several_hosts_and_left_at_once() {
-        let (pid, mut memory) = (pid([0.0, 1.0, 0.0]), Vec::new());
+        let pid = pid([0.0, 1.0, 0.0]);
+        let mut memory = Vec::new();
         assert_eq!(
             [6.0, -9.0, -9.0, 1.0].map(|error| pid.step(error, &mut memory)),
             [6.0, 0.0, 0.0, 1.0]
@@ -361,14 +362,12 @@ mod tests {
 
     #[test]
     fn the_maximum_is_reached_also_in_steps_of_several_hosts() {
-        let (pid, mut memory) = (
-            Pid {
-                target: 3.0,
-                maximum: 5,
-                ..pid([1.0, 1.0, 0.0])
-            },
-            Vec::new(),
-        );
+        let pid = Pid {
+            target: 3.0,
+            maximum: 5,
+            ..pid([1.0, 1.0, 0.0])
+        };
+        let mut memory = Vec::new();
         let queue = Queue {
             waiting: 1,
             ..Queue::default()
@@ -381,7 +380,8 @@ mod tests {
 
     #[test]
     fn with_nothing_pending_the_error_is_0() {
-        let (pid, mut memory) = (pid([10.0; 3]), Vec::new());
+        let pid = pid([10.0; 3]);
+        let mut memory = Vec::new();
         assert_eq!(
             pid.hosts(
                 &Queue {

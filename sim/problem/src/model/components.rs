@@ -14,8 +14,9 @@ pub struct Components {
 impl Components {
     /// Groups these nodes by their sets in `union`. They must come in ascending order.
     pub(super) fn new(mut union: UnionFind<u32>, nodes: impl Iterator<Item = ContainerId>) -> Self {
-        let (mut of_root, mut of_node, mut all) =
-            (vec![None; union.len()], vec![None; union.len()], Vec::new());
+        let mut of_root = vec![None; union.len()];
+        let mut of_node = vec![None; union.len()];
+        let mut all = Vec::new();
         for node in nodes {
             let component = *of_root[union.find_mut(node.0) as usize].get_or_insert_with(|| {
                 all.push(Vec::new());

@@ -431,7 +431,8 @@ impl CompositionCondition {
             return None;
         }
         if self.composition.all_or_none() && held.len() < self.nodes.len() {
-            let (held, all) = (held.len(), self.nodes.len());
+            let held = held.len();
+            let all = self.nodes.len();
             return Some(format!(
                 "{held} of {all} request nodes are stitched, all or none must be"
             ));

@@ -138,10 +138,8 @@ impl fmt::Debug for Container {
                 .iter()
                 .try_for_each(|attributes| attributes.fmt(formatter))?;
         }
-        let (shortcuts, latencies) = (
-            Vec::from_iter(self.shortcuts()),
-            latencies.as_ref().map(|it| &it.links),
-        );
+        let shortcuts = Vec::from_iter(self.shortcuts());
+        let latencies = latencies.as_ref().map(|it| &it.links);
         write!(
             formatter,
             ", shortcuts {shortcuts:?}, latencies {latencies:?}, components {:?}",
@@ -309,7 +307,9 @@ impl Container {
                 [(from.0, (to, is_shortcut)), (to.0, (from, is_shortcut))]
             });
         let (starts, mut ends) = in_groups(self.len(), links);
-        (self.offsets, self.neighbours, self.shortcut) = (vec![0], Vec::new(), Vec::new());
+        self.offsets = vec![0];
+        self.neighbours = Vec::new();
+        self.shortcut = Vec::new();
         for range in starts.windows(2) {
             let own = &mut ends[range[0] as usize..range[1] as usize];
             // Keeps a shortcut only if there is no edge.
@@ -537,7 +537,8 @@ mod tests {
 
     #[test]
     fn containers_that_differ_in_anything_have_different_fingerprints() {
-        let (first, last) = (ContainerId(0), ContainerId(2));
+        let first = ContainerId(0);
+        let last = ContainerId(2);
         let all = [
             path(|_| ()),
             path(|it| _ = it.names.push("D")),

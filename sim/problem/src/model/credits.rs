@@ -80,8 +80,10 @@ impl Sum for Credits {
 
 impl fmt::Display for Credits {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (sign, micros) = (if self.0 < 0 { "-" } else { "" }, self.0.unsigned_abs());
-        let (whole, fraction) = (micros / 1_000_000, micros % 1_000_000);
+        let sign = if self.0 < 0 { "-" } else { "" };
+        let micros = self.0.unsigned_abs();
+        let whole = micros / 1_000_000;
+        let fraction = micros % 1_000_000;
         if fraction == 0 {
             return write!(formatter, "{sign}{whole}");
         }

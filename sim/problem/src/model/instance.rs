@@ -109,10 +109,8 @@ impl Instance {
         &self,
         request: RequestId,
     ) -> impl Fn(ContainerId) -> Result<Credits, NoBid> + '_ {
-        let (wanted, kinds) = (
-            &self.request.nodes[request.index()],
-            self.container.column(TYPE_ATTRIBUTE),
-        );
+        let wanted = &self.request.nodes[request.index()];
+        let kinds = self.container.column(TYPE_ATTRIBUTE);
         let base = Condition::base_credits(&self.conditions, &self.container, request);
         move |node| {
             if !wanted.fits_type(kinds.and_then(|kinds| kinds.get(node))) {
@@ -223,7 +221,8 @@ impl Instance {
             .composition_conditions()
             .filter_map(|(position, condition)| {
                 let message = condition.broken_by(stitching, &self.container)?;
-                let (rule, nodes) = (self.describe_condition(position), condition.nodes.clone());
+                let rule = self.describe_condition(position);
+                let nodes = condition.nodes.clone();
                 Some(Violation {
                     condition: Some(position),
                     rule,
@@ -346,7 +345,8 @@ impl Instance {
         let wanted: Vec<u64> = wanted.filter(|wanted| *wanted > 0).collect();
         let all = wanted.iter().copied().fold(0, u64::saturating_add);
         let in_words = |amount: u64| (amount as f64 / WHOLE as f64).to_string();
-        let (node, has_in_words) = (self.container.name(node), in_words(has));
+        let node = self.container.name(node);
+        let has_in_words = in_words(has);
         if all > has {
             return format!(
                 "{node} has {has_in_words} {name}, its stitches need {}",

@@ -20,7 +20,9 @@ pub fn linked_order<'c, K: Ord>(
     conditions: impl Iterator<Item = &'c CompositionCondition>,
     size: impl Fn(usize) -> K,
 ) -> Vec<usize> {
-    let (mut links, mut apart, mut close) = (Vec::new(), vec![0_u32; count], vec![0_u32; count]);
+    let mut links = Vec::new();
+    let mut apart = vec![0_u32; count];
+    let mut close = vec![0_u32; count];
     for condition in conditions.filter(|condition| condition.enforce == Enforce::Hard) {
         let mut items: Vec<usize> = condition
             .nodes

@@ -351,7 +351,8 @@ mod tests {
         for (cpu, gpu) in
             itertools::iproduct!([1, 5, 13], [0, 300_000, 400_000, 500_000, WHOLE, 2 * WHOLE])
         {
-            let (mut room, task) = (start.clone(), smallvec![cpu, gpu]);
+            let mut room = start.clone();
+            let task = smallvec![cpu, gpu];
             let taken = std::iter::from_fn(|| room.fits(&task).then(|| room.take(&task, None)));
             assert_eq!(start.slots(&task), taken.count() as u64, "{task:?}");
         }

@@ -60,7 +60,9 @@ impl Validator {
             .nodes()
             .filter(|node| container.component_of(*node).is_some())
             .find(is_over)?;
-        let (name, count, most) = (container.name(over), incoming[over.index()], self.edges);
+        let name = container.name(over);
+        let count = incoming[over.index()];
+        let most = self.edges;
         let rank = self.rank.map_or(String::new(), |rank| {
             format!(" while its rank is at least {rank}")
         });

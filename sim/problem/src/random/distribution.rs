@@ -210,7 +210,8 @@ mod tests {
     fn durations_have_the_means_of_their_distributions() {
         let near =
             |found: f64, expected: f64| assert!((found / expected - 1.0).abs() < 0.02, "{found}");
-        let (mean, least) = (10 * MILLISECOND, MILLISECOND);
+        let mean = 10 * MILLISECOND;
+        let least = MILLISECOND;
         near(
             mean_duration(Distribution::Uniform(MILLISECOND, 19 * MILLISECOND)),
             1e7,
@@ -241,7 +242,8 @@ mod tests {
     #[test]
     fn the_same_bits_give_the_same_duration_on_every_machine() {
         let bits = draw(42, Purpose::Latency, 1, 2);
-        let (mean, least) = (10 * MILLISECOND, MILLISECOND);
+        let mean = 10 * MILLISECOND;
+        let least = MILLISECOND;
         let drawn = [
             sample_distribution(&Distribution::Uniform(0, mean), bits),
             sample_distribution(
@@ -289,14 +291,15 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn durations_rise_with_the_bits_and_are_never_below_the_shortest(
-            distribution in distribution(), one in any::<u64>(), other in any::<u64>(),
-        ) {
-            let (low, high) = (one.min(other), one.max(other));
-            let shorter = sample_distribution(&distribution, low);
-            prop_assert!(shorter <= sample_distribution(&distribution, high));
-            prop_assert!(shorter >= distribution.least());
+            #[test]
+            fn durations_rise_with_the_bits_and_are_never_below_the_shortest(
+                distribution in distribution(), one in any::<u64>(), other in any::<u64>(),
+            ) {
+                let low = one.min(other);
+    let high = one.max(other);
+                let shorter = sample_distribution(&distribution, low);
+                prop_assert!(shorter <= sample_distribution(&distribution, high));
+                prop_assert!(shorter >= distribution.least());
+            }
         }
-    }
 }

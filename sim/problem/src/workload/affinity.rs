@@ -238,7 +238,8 @@ impl Affinities {
     /// Counts a job that starts on a node, or no longer one that leaves it, in the tallies of all kinds.
     pub fn count(&self, tallies: &mut [Tally], kind: usize, node: ContainerId, starts: bool) {
         for (watcher, position) in &self.watching[kind] {
-            let (watcher, position) = (*watcher as usize, *position as usize);
+            let watcher = *watcher as usize;
+            let position = *position as usize;
             self.kinds[watcher][position].count(&mut tallies[watcher][position], node, starts);
         }
     }
@@ -414,7 +415,8 @@ impl View<'_> {
 
     #[inline]
     fn closes(&self, position: usize, node: ContainerId) -> bool {
-        let (affinity, gate) = (&self.affinities[position], self.gates[position]);
+        let affinity = &self.affinities[position];
+        let gate = self.gates[position];
         let is_nowhere = || affinity.places.of(node) == NOWHERE;
         affinity.enforce == Enforce::Hard
             && match affinity.sort {

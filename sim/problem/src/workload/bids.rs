@@ -153,10 +153,12 @@ impl Bids {
             next,
             ..
         } = self;
-        let (known, states) = (&mut known[scorer.alike(kind)][..], &states[..]);
+        let known = &mut known[scorer.alike(kind)][..];
+        let states = &states[..];
         let mut bids = Vec::with_capacity(most);
         for node in (*next..states.len()).chain(0..*next) {
-            let (id, state) = (ContainerId::at(node), states[node] as usize);
+            let id = ContainerId::at(node);
+            let state = states[node] as usize;
             let ask =
                 || scorer.bid_again(job, kind, &[0], (id, &mut shared[state]), &numbers[state].1);
             if is_up(id)

@@ -26,14 +26,17 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
         (resource, most)
     });
     let groups = workload.groups();
-    let (mut jobs, mut requested, mut now) = (Vec::new(), 0_u128, 0);
+    let mut jobs = Vec::new();
+    let mut requested = 0_u128;
+    let mut now = 0;
     // Kinds of which some jobs run already arrive with these.
     let mut run_already: Vec<bool> = workload
         .kinds
         .iter()
         .map(|kind| !kind.running.is_empty())
         .collect();
-    let (is_drawn, mut is_over) = (workload.kinds.iter().any(|kind| kind.weight > 0.0), false);
+    let is_drawn = workload.kinds.iter().any(|kind| kind.weight > 0.0);
+    let mut is_over = false;
     'all: for number in 0.. {
         // What runs already is there whatever the limits are.
         if is_over && !run_already.contains(&true) {
@@ -244,7 +247,8 @@ mod tests {
     #[test]
     fn jobs_that_run_already_are_there_beyond_the_limit_on_jobs() {
         let mut workload = workload(&[1.0, 1.0]);
-        (workload.kinds[1].running, workload.kinds[1].replicas) = (vec![ContainerId(3); 3], 4);
+        workload.kinds[1].running = vec![ContainerId(3); 3];
+        workload.kinds[1].replicas = 4;
         workload.until.jobs = Some(2);
         assert_eq!(workload.jobs(&container(7), 1).len(), 3);
     }

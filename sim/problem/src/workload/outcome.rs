@@ -314,7 +314,8 @@ impl JobsOutcome {
     /// Where jobs ran, and when. Those that run at the end have no end yet: [`Nanos::MAX`].
     pub fn stays(&self) -> impl Iterator<Item = Stay> {
         let last = self.jobs.iter().enumerate().filter_map(|(job, record)| {
-            let (started, ended) = (record.started?, record.ended.unwrap_or(Nanos::MAX));
+            let started = record.started?;
+            let ended = record.ended.unwrap_or(Nanos::MAX);
             Some(Stay {
                 job: job as u32,
                 started,

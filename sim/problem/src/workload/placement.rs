@@ -399,7 +399,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 self.undo();
                 continue;
             }
-            let (mut sum, mut is_closed) = (candidate.credits, Vec::new());
+            let mut sum = candidate.credits;
+            let mut is_closed = Vec::new();
             for item in 1..self.items.len() {
                 if item == 1 || self.alike[item] != self.alike[item - 1] {
                     is_closed = vec![false; self.candidates[item].len()];
@@ -427,7 +428,9 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     /// The candidate with which the next item breaks hard conditions least, and then gains most. Those that no item like it can take any more
     /// are noted in `is_closed`.
     fn best_next(&mut self, is_closed: &mut [bool]) -> Option<usize> {
-        let (mut best, mut seen, costs) = (None, Vec::new(), self.costs());
+        let mut best = None;
+        let mut seen = Vec::new();
+        let costs = self.costs();
         for (position, candidate) in self.candidates[self.chosen.len()].iter().enumerate() {
             if best.is_some_and(|(breaches, Reverse(gain), _)| {
                 breaches == 0 && gain >= candidate.credits
@@ -463,7 +466,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
     }
 
     fn looks(&self, node: ContainerId) -> Looks<'a> {
-        let (mut values, mut is_itself) = (SmallVec::new(), false);
+        let mut values = SmallVec::new();
+        let mut is_itself = false;
         for CompositionCondition { composition, .. } in self.kind.between_tasks() {
             is_itself |= match (composition, composition.attribute()) {
                 (Composition::Near(_), _) => true,
@@ -555,7 +559,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
 
     /// Whether the item placed last meets its conditions, as far as further items cannot mend that. After the last of all, all conditions count.
     fn keeps_conditions(&self) -> bool {
-        let (last, is_complete) = (self.chosen.len() - 1, self.chosen.len() == self.items.len());
+        let last = self.chosen.len() - 1;
+        let is_complete = self.chosen.len() == self.items.len();
         let is_due = |it: &CompositionCondition| {
             it.composition.stays_broken()
                 && it

@@ -55,7 +55,8 @@ impl Victims {
             .partition(|(_, kind)| is_missed(*kind));
         lower.iter().for_each(|(job, _)| node.set_aside(*job, true));
         let helps = node.has_place();
-        let (mut jobs, mut missing) = (Vec::new(), 0);
+        let mut jobs = Vec::new();
+        let mut missing = 0;
         for (position, (job, _)) in missed.iter().chain(&others).enumerate() {
             node.set_aside(*job, false);
             if helps && !node.has_place() {

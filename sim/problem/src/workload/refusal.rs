@@ -246,7 +246,8 @@ fn obstacle(
     node: ContainerId,
     related: &dyn Fn(ContainerId) -> Option<String>,
 ) -> Miss {
-    let (container, room) = (nodes.container, &nodes.rooms[node.index()]);
+    let container = nodes.container;
+    let room = &nodes.rooms[node.index()];
     let miss = |check, what: String, lacks| Miss {
         node,
         obstacle: Obstacle { check, what },

@@ -490,7 +490,8 @@ pub(super) struct Sharing<'k> {
 
 impl<'k> Sharing<'k> {
     fn new(kinds: &'k [super::Kind]) -> Self {
-        let (mut keys, mut firsts) = (IndexSet::new(), Vec::new());
+        let mut keys = IndexSet::new();
+        let mut firsts = Vec::new();
         let group = |kind: &'k super::Kind| {
             // Patterns and thresholds cannot be hashed, but their text can.
             let tests = kind
@@ -533,10 +534,8 @@ fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[bool]>>
         if kind.held.is_some() {
             return Some(vec![false; container.len()].into());
         }
-        let (is_free, base) = (
-            kind.request.nodes[task.index()].fits.is_empty() && !has_tests,
-            kind.bases(container, task),
-        );
+        let is_free = kind.request.nodes[task.index()].fits.is_empty() && !has_tests;
+        let base = kind.bases(container, task);
         (!is_free).then(|| container.nodes().map(|node| base(node).is_some()).collect())
     };
     kind.request.ids().map(of_task).collect()

@@ -211,13 +211,15 @@ impl<T: DataType> Column<T> {
     }
 
     fn read_batch(&mut self) -> Result<(), Damage> {
-        let (mut levels, mut values) = (Vec::new(), Vec::new());
+        let mut levels = Vec::new();
+        let mut values = Vec::new();
         let (rows, ..) =
             self.reader
                 .read_records(BATCH_ROWS, Some(&mut levels), None, &mut values)?;
         // A column that cannot be empty has no levels in the file.
         levels.resize(rows, 1);
-        (self.levels, self.values) = (levels.into_iter(), values.into_iter());
+        self.levels = levels.into_iter();
+        self.values = values.into_iter();
         if rows == 0 {
             Err("rows are missing".into())
         } else {

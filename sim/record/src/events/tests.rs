@@ -151,11 +151,9 @@ fn the_same_events_give_the_same_bytes_over_several_row_groups() {
 #[test]
 fn the_table_as_csv_is_as_documented() {
     let folder = tempfile::tempdir().unwrap();
-    let (node, request, credits) = (
-        ContainerId(1),
-        RequestId(2),
-        Credits::from_micros(5_250_000),
-    );
+    let node = ContainerId(1);
+    let request = RequestId(2);
+    let credits = Credits::from_micros(5_250_000);
     let topic = Topic {
         kind: MessageKind::Bids,
         about: Some(2),
@@ -270,7 +268,9 @@ fn a_full_disk_is_an_error_that_names_the_file() {
 
 #[test]
 fn every_kind_of_event_reads_back_with_its_name() {
-    let (node, request, credits) = (ContainerId(1), RequestId(2), Credits::ONE);
+    let node = ContainerId(1);
+    let request = RequestId(2);
+    let credits = Credits::ONE;
     let others = [
         EventKind::Started,
         EventKind::Bid {

@@ -97,7 +97,8 @@ pub fn compose(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     );
     drawing.draw_legend(&mut scene);
     let excerpt = (drawing.nodes.len() < graph.container.len()).then(|| {
-        let (drawn, all) = (count(drawing.nodes.len()), counted(graph.container.len(), "container node"));
+        let drawn = count(drawing.nodes.len());
+let all = counted(graph.container.len(), "container node");
         format!("An excerpt of {drawn} of {all}: the holders in the candidates shown, and some of their neighbours.")
     });
     Some(heading::end(
@@ -111,10 +112,8 @@ pub fn layers(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     let candidates = listed(summary)?;
     let best = &candidates.shown[0];
     let stitches = Stitches::of(graph, &best.stitching);
-    let (on, worth) = (
-        counted(stitches.holders().len(), "container node"),
-        credits(best.welfare),
-    );
+    let on = counted(stitches.holders().len(), "container node");
+    let worth = credits(best.welfare);
     let title = match (
         best.passes(),
         best.is_valid(),
@@ -158,10 +157,8 @@ fn listed(summary: &StudySummary) -> Option<&CandidatesSummary> {
 }
 
 fn which(summary: &StudySummary) -> String {
-    let (nodes, edges) = (
-        counted(summary.about.nodes, "node"),
-        counted(summary.about.edges, "edge"),
-    );
+    let nodes = counted(summary.about.nodes, "node");
+    let edges = counted(summary.about.edges, "edge");
     format!(
         "{} · exhaustive · {nodes}, {edges}",
         heading::SUBTITLE.shorten(&summary.name, 350.0)
@@ -284,7 +281,8 @@ fn draw_stitched(
     stitches: &Stitches,
     area: Area,
 ) {
-    let (mut labels, mut placed) = (drawing.labels(area), BTreeMap::new());
+    let mut labels = drawing.labels(area);
+    let mut placed = BTreeMap::new();
     let names: Vec<&String> = graph.request.iter().map(|node| &node.name).collect();
     for (request, holder) in stitches.0.iter().enumerate() {
         let Some(holder) = holder.and_then(|holder| drawing.node(holder)) else {
@@ -335,7 +333,8 @@ fn draw_stitched(
 }
 
 fn notes(candidates: &CandidatesSummary) -> Vec<String> {
-    let (mut notes, shown) = (Vec::new(), candidates.shown.len());
+    let mut notes = Vec::new();
+    let shown = candidates.shown.len();
     let good = candidates
         .shown
         .iter()

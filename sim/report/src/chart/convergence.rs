@@ -26,11 +26,9 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .filter(|course| !course.time_ms.is_empty())?;
     let summary = &recording.summary;
     let mut scene = heading::begin_run(summary, &title(summary), &stitched(summary));
-    let (end_ms, captions, moments) = (
-        course.end_ms(summary.ended_at_ms),
-        Captions::of(&[summary]),
-        moments(summary),
-    );
+    let end_ms = course.end_ms(summary.ended_at_ms);
+    let captions = Captions::of(&[summary]);
+    let moments = moments(summary);
     let labels = scene.row(MOMENT_ROW * moments.len() as f64);
     let mut panel = |(name, meaning), height, upwards: Axis| {
         let from = if upwards.low == 0.0 {
@@ -74,7 +72,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             let samples = course.time_ms.iter().zip(&course.in_flight);
             for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0)
             {
-                let (x, top) = (in_flight.x(*at), in_flight.y(*messages as f64));
+                let x = in_flight.x(*at);
+                let top = in_flight.y(*messages as f64);
                 scene.fill(
                     Area::new(x - 1.0, top, x + 1.0, in_flight.area.bottom),
                     style::SKY,
@@ -93,7 +92,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
 
 /// The result, in one sentence.
 fn title(summary: &Summary) -> String {
-    let (request, ended) = (summary.request(), time(summary.ended_at_ms));
+    let request = summary.request();
+    let ended = time(summary.ended_at_ms);
     let share = percent(request.agreement);
     match (
         summary.verdict.as_str(),
@@ -178,11 +178,9 @@ fn draw_in_flight(scene: &mut Scene, plot: &Plot, course: &CourseRecord) {
     {
         let last = bars.last_mut().expect("there is a first bar");
         // Times only fall in damaged recordings.
-        let (left, right, top) = (
-            last.right,
-            plot.x(*at).max(last.right),
-            plot.y(*messages as f64),
-        );
+        let left = last.right;
+        let right = plot.x(*at).max(last.right);
+        let top = plot.y(*messages as f64);
         match last.width() < 1.0 {
             true => (last.right, last.top) = (right, last.top.min(top)),
             false => bars.push(Area::new(left, top, right, plot.area.bottom)),
@@ -258,10 +256,8 @@ fn mark_moments(scene: &mut Scene, plots: &[Plot], moments: &[Moment], labels: A
         for ends in through.chain([[at.y - 5.0, labels.bottom + 8.0]]) {
             scene.dashes(ends.map(|y| point(at.x, y)), *dash, 1.5, *color);
         }
-        let (label, face) = (
-            format!("{name} {}", time(*at_ms)),
-            Face::new(12.0).color(*color),
-        );
+        let label = format!("{name} {}", time(*at_ms));
+        let face = Face::new(12.0).color(*color);
         match leftwards && at.x - face.width(&label) > style::MARGIN {
             true => scene.text(&label, at - point(4.0, 0.0), face.right_aligned()),
             false => scene.text(&label, at + point(4.0, 0.0), face),

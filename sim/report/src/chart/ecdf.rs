@@ -115,10 +115,8 @@ fn draw(
             .into_iter()
             .filter_map(|share| Some((share, curve.within(share)?)))
         {
-            let (label, at) = (
-                format!("{} % within {}", share * 100.0, in_words(value)),
-                plot.at(value, share),
-            );
+            let label = format!("{} % within {}", share * 100.0, in_words(value));
+            let at = plot.at(value, share);
             scene.disc(at, 3.5, style::BLUE);
             // A label is below and right of the curve, or above and left of it, so that the curve does not cross it.
             match at.x + 10.0 + LABEL.width(&label) <= plot.area.right {
@@ -129,7 +127,8 @@ fn draw(
     }
     let mut names = Vec::new();
     for (kind, (curve, label)) in curves.iter().zip(labels).enumerate() {
-        let (wider, last) = (extra_width(kind, curves.len()), curve.share(f64::INFINITY));
+        let wider = extra_width(kind, curves.len());
+        let last = curve.share(f64::INFINITY);
         scene.line(corners(curve, 0.0), 2.0 + wider, style::kind(kind));
         // Marks are at different heights, so that those of equal curves do not hide each other.
         let share = last * (kind + 1) as f64 / (curves.len() + 1) as f64;
@@ -227,7 +226,8 @@ mod tests {
     #[test]
     fn the_band_of_a_curve_narrows_with_the_root_of_the_runs() {
         let spread = |runs: usize| Distribution::new((0..runs).map(|run| run as f64), runs);
-        let (few, many) = (spread(25).reach().unwrap(), spread(100).reach().unwrap());
+        let few = spread(25).reach().unwrap();
+        let many = spread(100).reach().unwrap();
         assert!(
             (few / many - 2.0).abs() < 1e-9 && (many - 0.1358).abs() < 1e-4,
             "{few} {many}"

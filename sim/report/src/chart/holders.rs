@@ -20,7 +20,8 @@ pub struct Band<'a> {
 
 /// The bands of a request node in time order, up to the end of the run. A holder keeps it until the next sample.
 pub fn bands<'a>(request: &'a RequestCourse, time_ms: &[f64], end_ms: f64) -> Vec<Band<'a>> {
-    let (mut bands, mut latest) = (Vec::<Band<'a>>::new(), 0.0_f64);
+    let mut bands = Vec::<Band<'a>>::new();
+    let mut latest = 0.0_f64;
     for (at, holder) in time_ms
         .iter()
         .zip(&request.holder)

@@ -71,10 +71,13 @@ pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Opti
     let below = scene.row(8.0).centre();
     scene.text(&Axis::time(end_ms).title, below, NOTE.centred());
 
-    let (mut notes, runs, interrupted) =
-        (Vec::new(), results.runs.len(), results.summary.interrupted);
+    let mut notes = Vec::new();
+    let runs = results.runs.len();
+    let interrupted = results.summary.interrupted;
     if seeds.len() < runs {
-        let (drawn, all, rest) = (seeds.len(), counted(runs, "run"), count(runs - seeds.len()));
+        let drawn = seeds.len();
+        let all = counted(runs, "run");
+        let rest = count(runs - seeds.len());
         notes.push(format!(
             "{drawn} of {all} drawn: those with the lowest seeds; {rest} left out."
         ));
@@ -128,7 +131,8 @@ impl Seed<'_> {
             cell.bottom - STRIP,
         );
         let plot = Plot::new(scene, area, Axis::time(end_ms).titled(""), Axis::shares());
-        let (course, until) = (self.course, self.end_ms.min(end_ms));
+        let course = self.course;
+        let until = self.end_ms.min(end_ms);
         let samples = course
             .time_ms
             .iter()
@@ -174,10 +178,8 @@ impl Seed<'_> {
 
     /// Writes the seed and the result of its run.
     fn write_heading(&self, scene: &mut Scene, cell: Area, end_ms: f64) {
-        let (name, at) = (
-            format!("seed {}", self.run.seed),
-            point(cell.left, cell.top + 12.0),
-        );
+        let name = format!("seed {}", self.run.seed);
+        let at = point(cell.left, cell.top + 12.0);
         scene.text(&name, at, LABEL.bold());
         let ended = match self.converged_at_ms {
             Some(converged) => format!("converged {}", time(converged)),

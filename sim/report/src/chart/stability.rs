@@ -214,10 +214,8 @@ impl Row<'_> {
 
     /// Writes the name beside the row and, if there is room, the main holders' shares of the time.
     fn write_name(&self, scene: &mut Scene, area: Area, names: &[&str], holders: &[&str]) {
-        let (mut at, width) = (
-            point(area.left - 8.0, area.centre().y),
-            area.left - style::MARGIN - 8.0,
-        );
+        let mut at = point(area.left - 8.0, area.centre().y);
+        let width = area.left - style::MARGIN - 8.0;
         if self.is_sliced() && area.height() >= 30.0 {
             let mut main =
                 shares(&self.bands, ALWAYS)
@@ -244,10 +242,8 @@ impl Row<'_> {
 
     /// Draws equal slices of time. In each, holders are stacked in the order of the legend, as high as their shares.
     fn draw_slices(&self, scene: &mut Scene, plot: &Plot, holders: &[&str]) {
-        let (start_ms, end_ms) = (
-            self.bands[0].start_ms,
-            self.bands[self.bands.len() - 1].end_ms,
-        );
+        let start_ms = self.bands[0].start_ms;
+        let end_ms = self.bands[self.bands.len() - 1].end_ms;
         let edges =
             (0..=SLICES).map(|edge| start_ms + (end_ms - start_ms) * edge as f64 / SLICES as f64);
         for slice in edges.tuple_windows() {
@@ -299,10 +295,8 @@ fn draw_band(scene: &mut Scene, plot: &Plot, band: &Band<'_>, holders: &[&str]) 
         return hatch(scene, area);
     };
     // A thin gap separates neighbours of similar colours.
-    let (color, gap) = (
-        style::kind(holder),
-        if area.width() > 3.0 { 0.5 } else { 0.0 },
-    );
+    let color = style::kind(holder);
+    let gap = if area.width() > 3.0 { 0.5 } else { 0.0 };
     scene.fill(
         Area {
             right: area.right - gap,
@@ -337,10 +331,8 @@ fn hatch(scene: &mut Scene, area: Area) {
     for line in (area.left / PITCH) as i64..=((area.right + area.height()) / PITCH) as i64 {
         // The line falls from (x, top) to (x - height, bottom), clipped to the area.
         let x = line as f64 * PITCH;
-        let (above, below) = (
-            (x - area.right).max(0.0),
-            (x - area.left).min(area.height()),
-        );
+        let above = (x - area.right).max(0.0);
+        let below = (x - area.left).min(area.height());
         if above < below {
             scene.line(
                 [above, below].map(|down| point(x - down, area.top + down)),
@@ -377,7 +369,8 @@ fn changes(course: &CourseRecord, summary: &Summary) -> impl Iterator<Item = (f6
 /// Draws the number of reassignments in each of some 75 intervals.
 fn draw_changes(scene: &mut Scene, course: &CourseRecord, summary: &Summary, left: f64) {
     let across = Axis::time(course.end_ms(summary.ended_at_ms));
-    let (step, interval_ms) = (across.step(75), across.step(75) * across.unit);
+    let step = across.step(75);
+    let interval_ms = across.step(75) * across.unit;
     let mut counts: BTreeMap<u64, u64> = BTreeMap::new();
     for (at_ms, changes) in changes(course, summary) {
         let sum = counts.entry((at_ms / interval_ms) as u64).or_default();

@@ -67,7 +67,8 @@ pub fn positions(graph: &GraphRecord) -> BTreeMap<&str, usize> {
 
 /// The chart; `None` if the graphs were not recorded.
 pub fn compose(recording: &Recording) -> Option<Scene> {
-    let (graph, summary) = (recording.graph.as_ref()?, &recording.summary);
+    let graph = recording.graph.as_ref()?;
+    let summary = &recording.summary;
     let stitches = Stitches::of(graph, &summary.request().stitching);
     let which = match summary.components {
         0 | 1 => "stitches".to_owned(),
@@ -124,8 +125,10 @@ pub fn draw(
     drawing.write_names(scene, &mut labels);
     drawing.draw_legend(scene);
 
-    let (mut notes, all_edges) = (Vec::new(), counted(graph.container_edges.len(), "edge"));
-    let (nodes, edges) = (count(drawing.nodes.len()), count(drawing.edges.len()));
+    let mut notes = Vec::new();
+    let all_edges = counted(graph.container_edges.len(), "edge");
+    let nodes = count(drawing.nodes.len());
+    let edges = count(drawing.edges.len());
     if drawing.nodes.len() < graph.container.len() {
         notes.push(format!(
             "An excerpt of {nodes} of {} and {edges} of {all_edges}: the holders, some of their neighbours, paths between them, \

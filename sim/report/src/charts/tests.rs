@@ -82,10 +82,8 @@ fn an_svg_has_real_text_within_its_edges() {
         in_parts(),
     ] {
         for chart in Chart::ALL {
-            let (scene, svg) = (
-                chart.compose(&recording).unwrap(),
-                chart.svg(&recording).unwrap().unwrap(),
-            );
+            let scene = chart.compose(&recording).unwrap();
+            let svg = chart.svg(&recording).unwrap().unwrap();
             let (_, [wide, high]) = size_of_svg(&svg);
             let document = roxmltree::Document::parse(&svg).unwrap();
             let texts = document
@@ -95,7 +93,9 @@ fn an_svg_has_real_text_within_its_edges() {
             assert_eq!(texts.len(), scene.texts().count(), "{chart:?}");
             for text in texts {
                 let number = |name: &str| text.attribute(name).unwrap().parse::<f64>().unwrap();
-                let (x, y, size) = (number("x"), number("y"), number("font-size"));
+                let x = number("x");
+                let y = number("y");
+                let size = number("font-size");
                 assert!(
                     (0.0..=wide).contains(&x) && y >= 0.0 && y + size <= high,
                     "{chart:?}: {text:?}"
@@ -109,7 +109,8 @@ fn an_svg_has_real_text_within_its_edges() {
 fn charts_without_data_are_not_drawn() {
     let folder = tempfile::tempdir().unwrap();
     let mut recording = example::recording(4, example::path(4), 2);
-    (recording.bids, recording.graph) = (None, None);
+    recording.bids = None;
+    recording.graph = None;
     assert_eq!(draw_all(&recording, folder.path()).unwrap().len(), 4);
     recording.course = None;
     assert_eq!(
@@ -337,9 +338,13 @@ proptest! {
         let summary = &mut recording.summary;
         summary.request_mut().stitching = stitches.into_iter().collect();
         (summary.request_mut().converged_at_ms, summary.request_mut().quiescent_at_ms, summary.ended_at_ms) = moments;
-        (summary.request_mut().flips, summary.verdict) = (flips, "converged".to_owned());
-        (summary.request_mut().welfare, summary.request_mut().agreement) = (summary.ended_at_ms, summary.ended_at_ms);
-        (recording.course, recording.bids, recording.graph) = (Some(course), Some(bids), Some(graph));
+        summary.request_mut().flips = flips;
+summary.verdict = "converged".to_owned();
+        summary.request_mut().welfare = summary.ended_at_ms;
+summary.request_mut().agreement = summary.ended_at_ms;
+        recording.course = Some(course);
+recording.bids = Some(bids);
+recording.graph = Some(graph);
         for chart in Chart::ALL {
             let Some(scene) = chart.compose(&recording) else { continue };
             let svg = paint::svg(&scene).unwrap();

@@ -22,10 +22,8 @@ pub fn relax(graph: &Adjacency, mut places: Vec<Point>, seed: u64) -> Vec<Point>
         let aside = |axis| 0.5 * (unit(draw(seed, Purpose::Layout, node as u64, axis)) - 0.5);
         *place = *place + point(aside(0), aside(1));
     }
-    let (pairs, steps) = (
-        graph.pairs(),
-        (60_000 / places.len()).clamp(FEWEST_STEPS, MOST_STEPS),
-    );
+    let pairs = graph.pairs();
+    let steps = (60_000 / places.len()).clamp(FEWEST_STEPS, MOST_STEPS);
     let hottest = 0.3 + 0.05 * (places.len() as f64).sqrt();
     for step in 0..steps {
         let area = Area::of(&places);
@@ -60,12 +58,15 @@ struct Quadtree {
 
 impl Quadtree {
     fn of(places: &[Point], corner: Point, side: f64) -> Self {
-        let (half, nodes) = (side / 2.0, places.len() as f64);
-        let (mut sum, mut divided) = (Point::default(), <[Vec<Point>; 4]>::default());
+        let half = side / 2.0;
+        let nodes = places.len() as f64;
+        let mut sum = Point::default();
+        let mut divided = <[Vec<Point>; 4]>::default();
         for place in places {
             sum = sum + *place;
             if nodes > 1.0 && side > LEAST_SIDE {
-                let (is_right, is_below) = (place.x >= corner.x + half, place.y >= corner.y + half);
+                let is_right = place.x >= corner.x + half;
+                let is_below = place.y >= corner.y + half;
                 divided[is_right as usize + 2 * is_below as usize].push(*place);
             }
         }
@@ -87,7 +88,8 @@ impl Quadtree {
 
     /// Adds to a force the push of these nodes on a place.
     fn push(&self, place: Point, mut force: Point) -> Point {
-        let (dx, dy) = (place.x - self.centre.x, place.y - self.centre.y);
+        let dx = place.x - self.centre.x;
+        let dy = place.y - self.centre.y;
         let distance_squared = dx * dx + dy * dy;
         if self.side * self.side < FAR * FAR * distance_squared || self.quarters.is_empty() {
             // The node itself has distance 0 and pushes nothing.

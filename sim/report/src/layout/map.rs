@@ -42,7 +42,8 @@ pub fn coordinates(nodes: &[&GraphNode]) -> Option<([&'static str; 2], Vec<Point
 
 /// Lays nodes out by their coordinates; `None` if they have none.
 pub fn arrange(nodes: &[&GraphNode]) -> Option<Layout> {
-    let ((names, mut places), count) = (coordinates(nodes)?, nodes.len() as f64);
+    let (names, mut places) = coordinates(nodes)?;
+    let count = nodes.len() as f64;
     if names != COORDINATES[0] {
         // A degree to the east is shorter, the further it is from the equator.
         let latitude = places.iter().map(|place| place.y).sum::<f64>() / count;
@@ -51,10 +52,8 @@ pub fn arrange(nodes: &[&GraphNode]) -> Option<Layout> {
             .for_each(|place| place.x *= libm::cos(latitude.to_radians()).max(0.1));
     }
     let area = Area::of(&places);
-    let (width, height) = (
-        area.width().max(area.height() / 20.0),
-        area.height().max(area.width() / 20.0),
-    );
+    let width = area.width().max(area.height() / 20.0);
+    let height = area.height().max(area.width() / 20.0);
     places
         .iter_mut()
         .for_each(|place| *place = *place * (count / (width * height).max(1e-300)).sqrt());
@@ -131,7 +130,8 @@ mod tests {
         let places = arrange(&nodes(["x", "y"], &some).iter().collect_vec())
             .unwrap()
             .places;
-        let (dx, dy) = (places[0].x - places[1].x, places[0].y - places[1].y);
+        let dx = places[0].x - places[1].x;
+        let dy = places[0].y - places[1].y;
         assert!((dx * dx + dy * dy).sqrt() > LEAST_DISTANCE - 0.01);
         assert_eq!(
             arrange(&nodes(["x", "y"], &[(1.0, 1.0); 5]).iter().collect_vec()),

@@ -49,7 +49,8 @@ pub fn embed(graph: &Adjacency) -> Vec<Point> {
 
 /// Per pivot, the squared distance of every node to it; each pivot is the node farthest from those before.
 fn squared_distances(graph: &Adjacency) -> Vec<Vec<f64>> {
-    let (nodes, mut columns) = (graph.0.len(), Vec::new());
+    let nodes = graph.0.len();
+    let mut columns = Vec::new();
     let mut nearest = vec![u32::MAX; nodes];
     for _ in 0..PIVOTS.min(nodes) {
         let pivot = (0..nodes)
@@ -82,7 +83,8 @@ fn centred(mut columns: Vec<Vec<f64>>) -> Vec<Vec<f64>> {
     };
     let row_means: Vec<f64> = (0..columns[0].len()).map(row_mean).collect();
     for column in &mut columns {
-        let (own, overall) = (mean(column), mean(&row_means));
+        let own = mean(column);
+        let overall = mean(&row_means);
         column
             .iter_mut()
             .zip(&row_means)

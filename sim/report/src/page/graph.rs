@@ -42,11 +42,9 @@ pub(super) struct Graph<'r> {
 impl<'r> Graph<'r> {
     /// Lays the graphs out.
     pub(super) fn of(graph: &'r GraphRecord, summary: &Summary) -> Self {
-        let (nodes, positions, holders) = (
-            &graph.container,
-            positions(graph),
-            summary.request().stitching.values(),
-        );
+        let nodes = &graph.container;
+        let positions = positions(graph);
+        let holders = summary.request().stitching.values();
         let position = |name: &String| positions.get(name.as_str()).copied();
         let is_grouped = nodes.len() > MOST_NODES;
         let (place_of, centres) = match is_grouped {
@@ -71,10 +69,8 @@ impl<'r> Graph<'r> {
             .flatten()
             .filter_map(position)
             .counts_by(|node| place_of[node]);
-        let (sizes, mut joined) = (
-            place_of.iter().counts(),
-            is_grouped.then(|| joined_attributes(nodes, &place_of)),
-        );
+        let sizes = place_of.iter().counts();
+        let mut joined = is_grouped.then(|| joined_attributes(nodes, &place_of));
         let places = centres
             .iter()
             .zip(&layout.places)

@@ -34,14 +34,13 @@ pub(super) fn divide(
         .unique()
         .take(WANTED)
         .collect_vec();
-    let (adjacency, mut reached) = (
-        Adjacency::of(nodes, &graph.container_edges),
-        vec![false; nodes],
-    );
+    let adjacency = Adjacency::of(nodes, &graph.container_edges);
+    let mut reached = vec![false; nodes];
     let mut found = adjacency.search(&starts, &mut reached);
     // Components without a central node get their lowest node.
     found.extend((0..nodes).flat_map(|start| adjacency.search(&[start], &mut reached)));
-    let (mut groups, mut centres) = (vec![0; nodes], Vec::new());
+    let mut groups = vec![0; nodes];
+    let mut centres = Vec::new();
     for (node, from) in found {
         if node == from && centres.len() <= MOST {
             centres.push(node);

@@ -43,7 +43,8 @@ struct Moved<'r> {
 
 impl<'r> Data<'r> {
     pub(super) fn of(recording: &'r Recording) -> Self {
-        let (summary, jobs) = (recording.summary.jobs(), &recording.jobs);
+        let summary = recording.summary.jobs();
+        let jobs = &recording.jobs;
         let scarcest = summary
             .scarcest()
             .and_then(|name| summary.allocated.get_index_of(name));
@@ -183,10 +184,12 @@ impl<'r> Moved<'r> {
         let positions: HashMap<&str, usize> =
             nodes.iter().map(|node| &*node.name).zip(0..).collect();
         let terms = moved.terms.iter().filter_map(|term| {
-            let (entity, leader) = (entities.get(&*term.entity)?, positions.get(&*term.leader)?);
+            let entity = entities.get(&*term.entity)?;
+            let leader = positions.get(&*term.leader)?;
             Some((*entity, *leader, micros(term.from_ms), micros(term.to_ms)))
         });
-        let (drawn_every, colors) = (moved.map.drawn_every, leaders::colors(moved));
+        let drawn_every = moved.map.drawn_every;
+        let colors = leaders::colors(moved);
         Self {
             nodes,
             links,

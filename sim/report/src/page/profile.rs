@@ -125,7 +125,8 @@ impl<'a> Shown<'a> {
             )
         });
         let partial = summary.event_nodes.as_ref().map(|nodes| {
-            let (some, all) = (nodes.len(), summary.nodes);
+            let some = nodes.len();
+            let all = summary.nodes;
             format!("Only messages from and to {some} of {all} nodes were recorded.")
         });
         let notes = partial.into_iter().chain(endless).collect();
@@ -367,7 +368,8 @@ mod tests {
 
     /// Deliveries of a run without a name.
     fn shown(profile: &Profile) -> Shown<'_> {
-        let (name, unit) = (String::new(), "deliveries".to_owned());
+        let name = String::new();
+        let unit = "deliveries".to_owned();
         Shown {
             name,
             profile,

@@ -91,9 +91,7 @@ fn holders(request: &RequestCourse, time_ms: &[f64], mut graph: Option<&mut Grap
             named.map_or_else(|| json!(band.holder), Value::from),
         )
     });
-    let (changes, between) = (
-        changes.collect_vec(),
-        unseen_reassignments(request).sum::<u64>(),
-    );
+    let changes = changes.collect_vec();
+    let between = unseen_reassignments(request).sum::<u64>();
     json!({"request": request.name, "changes": changes, "between": between})
 }

@@ -129,7 +129,9 @@ fn every_node_of_a_large_container_is_in_one_group() {
 #[test]
 fn a_page_without_graph_samples_and_events_has_its_summary() {
     let mut recording = example::recording(3, example::path(3), 1);
-    (recording.graph, recording.course, recording.bids) = (None, None, None);
+    recording.graph = None;
+    recording.course = None;
+    recording.bids = None;
     let data = data_of(&html(&recording));
     assert_eq!(data["summary"]["verdict"], "converged");
     assert!(data["graph"].is_null() && data["course"].is_null() && data["traffic"].is_null());

@@ -52,7 +52,8 @@ impl StudyChart for HeatMaps {
             across: (parameter, columns),
             upwards: (upwards_name, rows),
         } = &self.grid;
-        let (across, upwards) = (Axis::names(columns).titled(parameter), Axis::names(rows));
+        let across = Axis::names(columns).titled(parameter);
+        let upwards = Axis::names(rows);
         let left = upwards.room_left(f64::INFINITY);
         let aspect = (rows.len() as f64 / columns.len().max(1) as f64).min(1.5);
         let height =
@@ -123,9 +124,11 @@ impl HeatMap {
 
     /// Draws the cells and their values. If there is little room, only every second cell of every second row has one.
     fn draw_cells(&self, scene: &mut Scene, plot: &Plot, columns: usize) {
-        let (range, mut values) = (self.range().unwrap_or_default(), Vec::new());
+        let range = self.range().unwrap_or_default();
+        let mut values = Vec::new();
         for (position, value) in self.cells.iter().enumerate() {
-            let (column, row) = (position % columns, position / columns);
+            let column = position % columns;
+            let row = position / columns;
             let around = |position: usize| (position as f64 - 0.5, position as f64 + 0.5);
             let cell = plot.between(around(column), around(row));
             let (color, text) = match value.filter(|value| value.is_finite()) {

@@ -216,7 +216,8 @@ impl Paper {
             _ => return Err(PaperError::Fields),
         };
         let lines = lines(&self.results, fields, &[column], &|own| self.name(own));
-        let (panel, units_per_mm) = (&lines.panels[0], UNITS_PER_MM * LABEL.size / letters);
+        let panel = &lines.panels[0];
+        let units_per_mm = UNITS_PER_MM * LABEL.size / letters;
         let width = width_mm * units_per_mm;
         let mut scene = Scene {
             title: panel.name.clone(),
@@ -236,11 +237,10 @@ impl Paper {
             Area::new(0.0, top, width, top + HEIGHT),
             width * 0.4 - 20.0,
         );
-        let (height, height_mm) = (scene.height.ceil(), scene.height.ceil() / units_per_mm);
-        let (own, asked) = (
-            format!("\"{width}\" height=\"{height}\""),
-            format!("\"{width_mm}mm\" height=\"{height_mm:.2}mm\""),
-        );
+        let height = scene.height.ceil();
+        let height_mm = scene.height.ceil() / units_per_mm;
+        let own = format!("\"{width}\" height=\"{height}\"");
+        let asked = format!("\"{width_mm}mm\" height=\"{height_mm:.2}mm\"");
         Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
@@ -268,7 +268,8 @@ impl Paper {
     /// # Errors
     /// When no variant has one of the metrics.
     pub fn table(&self, metrics: &[String], markup: Markup) -> Result<String, PaperError> {
-        let (fields, variants) = (&self.results.study.factors, &self.results.summary.variants);
+        let fields = &self.results.study.factors;
+        let variants = &self.results.summary.variants;
         let columns = self.chosen(metrics)?;
         let heads = columns
             .iter()
@@ -343,7 +344,8 @@ fn latex(rows: &[Vec<String>], names: usize) -> String {
         format!("{}{} \\\\\n", " & ".repeat(left_out), written.join(" & "))
     };
     let columns = "l".repeat(names) + &"r".repeat(rows[0].len() - names);
-    let (head, mut body) = (row(&rows[0], 0), String::new());
+    let head = row(&rows[0], 0);
+    let mut body = String::new();
     for (above, cells) in rows.iter().tuple_windows() {
         // The last name differs in every row.
         let alike = (0..names.saturating_sub(1))
@@ -444,7 +446,8 @@ mod tests {
         let mut paper = paper(&[]);
         assert_eq!(paper.caveat(&["messages".to_owned()]), None);
         let variant = &mut paper.results.summary.variants[1];
-        (variant.runs, variant.metrics["messages"].missing) = (12, 3);
+        variant.runs = 12;
+        variant.metrics["messages"].missing = 3;
         let table = paper.table(&[], Markup::Markdown).unwrap();
         assert_eq!(
             table

@@ -21,7 +21,8 @@ impl PowerLaw {
         let mean = |of: fn(&(f64, f64)) -> f64| {
             logs.iter().map(of).sum::<f64>() / logs.len().max(1) as f64
         };
-        let (mean_x, mean_y) = (mean(|point| point.0), mean(|point| point.1));
+        let mean_x = mean(|point| point.0);
+        let mean_y = mean(|point| point.1);
         let spread: f64 = logs.iter().map(|(x, _)| (x - mean_x) * (x - mean_x)).sum();
         if spread < 1e-12 {
             return None;

@@ -121,7 +121,8 @@ pub fn which(summary: &StudySummary) -> String {
 
 /// A curve for each variant. If there are too many, they are chosen evenly.
 fn ecdf(results: &Results) -> Option<Scene> {
-    let (study, variants) = (&results.study, &results.summary.variants);
+    let study = &results.study;
+    let variants = &results.summary.variants;
     let time = study.position("converged_at_ms")?;
     if study.factors.len() > 1 || study.runs_each() < 2 || results.runs.is_empty() {
         return None;
@@ -158,7 +159,8 @@ fn ecdf(results: &Results) -> Option<Scene> {
             converged,
         }
     };
-    let (curves, mut notes) = (chosen.map(curve).collect_vec(), notes(results));
+    let curves = chosen.map(curve).collect_vec();
+    let mut notes = notes(results);
     if shown < timed.len() {
         let all = counted(timed.len(), "variant");
         notes.push(format!(
@@ -358,7 +360,8 @@ const MOST_PANELS: usize = 18;
 
 /// The metrics that differ between variants, and the texts of their chart, with a note for each of the others.
 fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
-    let (summary, variants) = (&results.summary, &results.summary.variants);
+    let summary = &results.summary;
+    let variants = &results.summary.variants;
     let (mut differing, same): (Vec<_>, Vec<_>) = (results.study.main_metrics())
         .filter(|(_, key, _)| {
             variants
@@ -483,8 +486,10 @@ pub(super) fn lines(
     columns: &[Column<'_>],
     name: &dyn Fn(&str) -> String,
 ) -> Lines {
-    let (factors, variants) = (&results.study.factors, &results.summary.variants);
-    let (factor, (positions, own)) = (&factors[along], values(&factors[along]));
+    let factors = &results.study.factors;
+    let variants = &results.summary.variants;
+    let factor = &factors[along];
+    let (positions, own) = values(&factors[along]);
     let (lines, names) = series.map_or((vec![0], vec![String::new()]), |other| {
         values(&factors[other])
     });
@@ -592,7 +597,8 @@ fn heat_maps(results: &Results) -> HeatMaps {
         results,
         "Each cell is a pair of values; its colour and number are the mean of its runs.",
     );
-    let (factors, variants) = (&results.study.factors, &results.summary.variants);
+    let factors = &results.study.factors;
+    let variants = &results.summary.variants;
     let [(rows, upwards), (places, across)] = [&factors[0], &factors[1]].map(values);
     let map = |column: &Column<'_>| {
         let cell = |(row, place)| Some(column.point(&variants[row * places.len() + place])?.mean);
@@ -603,10 +609,8 @@ fn heat_maps(results: &Results) -> HeatMaps {
             cells,
         }
     };
-    let (upwards, across) = (
-        (factors[0].field.clone(), upwards),
-        (factors[1].field.clone(), across),
-    );
+    let upwards = (factors[0].field.clone(), upwards);
+    let across = (factors[1].field.clone(), across);
     HeatMaps {
         words,
         grid: Grid { across, upwards },

@@ -78,10 +78,8 @@ impl ScalingPanel {
         let upwards = Axis::logarithmic(
             points().flat_map(|point| [point.range.0, point.median, point.range.1]),
         );
-        let (left, right) = (
-            cell.left + upwards.room_left(HEIGHT),
-            cell.right - ROOM_RIGHT,
-        );
+        let left = cell.left + upwards.room_left(HEIGHT);
+        let right = cell.right - ROOM_RIGHT;
         let area = Area {
             left,
             right,

@@ -16,10 +16,8 @@ fn heat_maps(steps: usize) -> HeatMaps {
     let values: Vec<String> = (0..steps)
         .map(|step| format!("{}", 1.0 + step as f64 / 20.0))
         .collect();
-    let (across, upwards) = (
-        ("assigned_boost".to_owned(), values.clone()),
-        ("bid_boost".to_owned(), values),
-    );
+    let across = ("assigned_boost".to_owned(), values.clone());
+    let upwards = ("bid_boost".to_owned(), values);
     let grid = Grid { across, upwards };
     let all = steps * steps;
     let map = |name: &str, is_share: bool, most: f64| HeatMap {

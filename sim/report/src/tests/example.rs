@@ -64,7 +64,8 @@ pub fn grid(side: u32) -> Edges {
 
 /// A preferential-attachment graph (Barabási and Albert, 1999) with `links` links per new node.
 pub fn barabasi_albert(nodes: u32, links: usize) -> Edges {
-    let (mut edges, mut ends) = (Vec::new(), vec![0]);
+    let mut edges = Vec::new();
+    let mut ends = vec![0];
     for node in 1..nodes {
         let mut targets = BTreeSet::new();
         for attempt in 0..links as u64 * 2 {
@@ -126,21 +127,17 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
         time_ms: times,
     };
     let summary = &mut recording.summary;
-    (
-        summary.verdict,
-        summary.request_mut().converged_at_ms,
-        summary.request_mut().quiescent_at_ms,
-    ) = ("oscillating".into(), None, None);
+    summary.verdict = "oscillating".into();
+    summary.request_mut().converged_at_ms = None;
+    summary.request_mut().quiescent_at_ms = None;
     summary.request_mut().flips = Some(
         (1..=u64::from(requests))
             .map(|request| (samples as u64 - 1) / (4 + request))
             .sum(),
     );
-    (
-        summary.ended_at_ms,
-        summary.strategy,
-        summary.request_mut().agreement,
-    ) = (60_000.0, "classic".into(), 0.5);
+    summary.ended_at_ms = 60_000.0;
+    summary.strategy = "classic".into();
+    summary.request_mut().agreement = 0.5;
     recording.course = Some(course);
     recording
 }
@@ -516,7 +513,8 @@ pub fn results(
     };
     let run = |run: u64| {
         let place = study.place(run);
-        let (seed, variant) = (place.repetition, place.variant as f64);
+        let seed = place.repetition;
+        let variant = place.variant as f64;
         let converges = lost == 0 || seed % lost != 0;
         let messages = 100.0 + 7.0 * (seed % 13) as f64 + 30.0 * variant;
         let values = [

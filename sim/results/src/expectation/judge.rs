@@ -70,10 +70,8 @@ impl Judge {
         }
         let mut metrics = metric::read(&found);
         let is_any = |key: &str| metrics.get(key).is_some_and(|count| *count > Some(0.0));
-        let (is_calm, is_open) = (
-            !is_any("disturbed.interrupted"),
-            is_any("disturbed.waiting") || is_any("disturbed.lost"),
-        );
+        let is_calm = !is_any("disturbed.interrupted");
+        let is_open = is_any("disturbed.waiting") || is_any("disturbed.lost");
         if let (Placed::Jobs(found), Verdict::Completed) = (&outcome.placed, outcome.verdict)
             && summary.jobs().counts.waiting > 0
             && let Some(Quantiles { median, p99, mean }) =
@@ -155,10 +153,8 @@ impl Judge {
 impl OptimumSummary {
     /// The bound that the exact solver has proven.
     pub(crate) fn of(solved: &Solved) -> Option<Self> {
-        let (bound, proven) = (
-            solved.bound()?,
-            matches!(solved.status(), Status::Optimal { .. }),
-        );
+        let bound = solved.bound()?;
+        let proven = matches!(solved.status(), Status::Optimal { .. });
         Some(Self {
             stitched: bound.stitched,
             welfare: bound.welfare.to_f64(),

@@ -58,7 +58,8 @@ pub fn bless(text: &str, plan: &Plan, tally: &Tally) -> Result<Option<String>, B
 
 /// The changes after which all runs meet every expectation.
 fn revise(plan: &Plan, tally: &Tally) -> Result<Vec<Change>, BlessError> {
-    let (runs, expect) = (tally.runs(), &plan.expect);
+    let runs = tally.runs();
+    let expect = &plan.expect;
     let unmet = tally.judged.iter().filter(|(_, found)| found.unmet > 0);
     let revisions = unmet.flat_map(|(name, found)| match name.as_str() {
         "verdict" => vec![one_of(

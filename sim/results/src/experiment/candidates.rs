@@ -60,7 +60,9 @@ impl CandidatesSummary {
     /// A third of the places goes to candidates that break a condition or fail a validator, more if too few pass.
     pub fn of(instance: &Instance, shown: usize) -> Self {
         let all = u64::try_from(count_candidates(instance)).unwrap_or(u64::MAX);
-        let (mut judged, mut valid, mut passing) = (0, 0, 0);
+        let mut judged = 0;
+        let mut valid = 0;
+        let mut passing = 0;
         // The failing and the passing ones with most welfare, the best first; of equal ones, the earlier first.
         let mut best = [Vec::new(), Vec::new()];
         for candidate in

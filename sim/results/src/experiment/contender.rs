@@ -125,11 +125,9 @@ impl Contender {
             settings,
             name,
         } = self;
-        let (spec, has_jobs, source) = (
-            registry.spec(base),
-            plan.workload().is_some(),
-            format!("--with {name}"),
-        );
+        let spec = registry.spec(base);
+        let has_jobs = plan.workload().is_some();
+        let source = format!("--with {name}");
         let refuse = |message, hint| {
             let file = source.as_str().into();
             Err(Diagnostics::new(vec![Finding {

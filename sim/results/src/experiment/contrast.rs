@@ -116,7 +116,8 @@ pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     if study.design != Design::Grid || runs.is_empty() {
         return Vec::new();
     }
-    let (mut contrasts, mut step) = (Vec::new(), study.variants());
+    let mut contrasts = Vec::new();
+    let mut step = study.variants();
     for factor in &study.factors {
         let Some(levels) = factor.levels.listed() else {
             continue;
@@ -232,17 +233,16 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
     let seen: HashSet<_> = variants
         .flat_map(|variant| study.values(variant).into_iter().enumerate())
         .collect();
-    let (mut others, mut left_out) = (Vec::new(), Vec::new());
+    let mut others = Vec::new();
+    let mut left_out = Vec::new();
     for (position, factor) in study
         .factors
         .iter()
         .enumerate()
         .filter(|(_, it)| it.field != field)
     {
-        let (levels, short) = (
-            factor.levels.listed().unwrap_or_default(),
-            study.short(&factor.field),
-        );
+        let levels = factor.levels.listed().unwrap_or_default();
+        let short = study.short(&factor.field);
         let missing = levels
             .iter()
             .filter(|value| !seen.contains(&(position, (*value).clone())))
@@ -375,7 +375,9 @@ impl Contrast {
             };
             return format!("{valid}: there is no run in which both are, so {rest}");
         }
-        let (mut certain, mut open, mut untested) = (Vec::new(), Vec::new(), Vec::new());
+        let mut certain = Vec::new();
+        let mut open = Vec::new();
+        let mut untested = Vec::new();
         for (key, found) in self
             .metrics
             .iter()

@@ -48,10 +48,8 @@ impl Design {
             let drawn = |seed| unit(draw(seed, Purpose::Sampling, point, position as u64));
             Some(match self {
                 Self::Grid => {
-                    let (levels, step) = (
-                        levels.listed()?,
-                        self.points(&factors[position + 1..]).max(1),
-                    );
+                    let levels = levels.listed()?;
+                    let step = self.points(&factors[position + 1..]).max(1);
                     levels[(point / step % levels.len() as u64) as usize].clone()
                 }
                 Self::Random { seed, .. } => levels.along(drawn(seed)),
@@ -75,7 +73,8 @@ fn stratum(seed: u64, points: u32, factor: u64, point: u64) -> u32 {
     let mask = (1_u64 << half) - 1;
     let mut place = point;
     loop {
-        let (mut left, mut right) = (place >> half, place & mask);
+        let mut left = place >> half;
+        let mut right = place & mask;
         for round in 0..4 {
             let key = draw(seed, Purpose::Sampling, u64::MAX - factor, round);
             (left, right) = (right, left ^ (mix(key ^ right) & mask));

@@ -160,7 +160,8 @@ impl Levels {
                 "a range cannot add to the value in the scenario; list what to add, as in `+0,+5,+10`",
             );
         }
-        let ((low, unit), (high, of_high)) = (quantity(low)?, quantity(high)?);
+        let (low, unit) = quantity(low)?;
+        let (high, of_high) = quantity(high)?;
         if unit != of_high {
             return refuse(format!(
                 "both ends must have the same unit; found `{unit}` and `{of_high}`"
@@ -224,7 +225,8 @@ impl Levels {
                 } else {
                     (digits + DRAWN_DIGITS).min(MOST_DIGITS)
                 };
-                let (low, high) = (low.at(digits), high.at(digits));
+                let low = low.at(digits);
+                let high = high.at(digits);
                 let width = high - low + 1;
                 let offset = ((share * width as f64) as i128).min(width - 1);
                 format!("{}{unit}", written(low + offset, digits))
@@ -290,12 +292,11 @@ fn quantity(text: &str) -> Result<(Decimal, String), StudyError> {
 
 /// Writes `mantissa` divided by 10 to the power of `digits`, without trailing zeros.
 fn written(mantissa: i128, digits: u32) -> String {
-    let (sign, scale) = (if mantissa < 0 { "-" } else { "" }, 10_i128.pow(digits));
-    let (whole, fraction, width) = (
-        mantissa.abs() / scale,
-        mantissa.abs() % scale,
-        digits as usize,
-    );
+    let sign = if mantissa < 0 { "-" } else { "" };
+    let scale = 10_i128.pow(digits);
+    let whole = mantissa.abs() / scale;
+    let fraction = mantissa.abs() % scale;
+    let width = digits as usize;
     format!("{sign}{whole}.{fraction:0width$}")
         .trim_end_matches('0')
         .trim_end_matches('.')
@@ -304,7 +305,9 @@ fn written(mantissa: i128, digits: u32) -> String {
 
 /// Splits a text at a separator, except inside brackets, parentheses and quotes. The pieces are trimmed.
 pub(super) fn split(text: &str, separator: char) -> impl Iterator<Item = &str> {
-    let (mut depth, mut quote, mut last) = (0_usize, None, separator);
+    let mut depth = 0_usize;
+    let mut quote = None;
+    let mut last = separator;
     let separates = move |character: char| {
         let is_in_word = std::mem::replace(&mut last, character).is_alphanumeric();
         match (quote, character) {

@@ -114,7 +114,8 @@ pub fn parse_study(text: &str, path: &Path) -> Result<Study, Diagnostics> {
     let findings = Findings::new(path, text, []);
     let study = read(&At::root(&root, &findings), path);
     if let Some(Err(error)) = study.as_ref().map(Study::check) {
-        let (file, message) = (path.to_owned(), error.to_string());
+        let file = path.to_owned();
+        let message = error.to_string();
         findings.add(Finding {
             file,
             place: None,

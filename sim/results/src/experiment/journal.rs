@@ -152,8 +152,10 @@ impl Todo {
 
     /// Reads the remaining lines of a journal, and finds out which runs it lacks.
     fn read(lines: &mut Lines, heading: &Heading) -> io::Result<Self> {
-        let (shard, runs) = (heading.shard, heading.study.runs());
-        let (mut holes, mut next) = (BTreeSet::new(), 0);
+        let shard = heading.shard;
+        let runs = heading.study.runs();
+        let mut holes = BTreeSet::new();
+        let mut next = 0;
         while let Some(Run { run, .. }) = lines.run()? {
             if run < runs && run % u64::from(shard.of) == u64::from(shard.index) {
                 let local = run / u64::from(shard.of);
@@ -232,7 +234,8 @@ impl Journal {
         let mut lines = Lines::new(reading, &self.path)?;
         match lines.heading()? {
             Some(found) if found.differs_in_seeds(heading) => {
-                let (path, seeds) = (self.path.display(), found.study.seeds);
+                let path = self.path.display();
+                let seeds = found.study.seeds;
                 // With more seeds, the runs of one shard would belong to others.
                 if seeds < heading.study.seeds && heading.shard == Shard::WHOLE {
                     return self.add_seeds(lines, seeds, heading)?.resume(heading);
@@ -352,7 +355,8 @@ impl Lines {
 
     /// Reads the next line, which should be `what`; `None` if only an incomplete line is left, or nothing.
     fn next<T>(&mut self, what: &str, parse: impl Fn(&[u8]) -> Option<T>) -> io::Result<Option<T>> {
-        let (mut line, unread) = (Vec::new(), |error| located("read", &self.path, error));
+        let mut line = Vec::new();
+        let unread = |error| located("read", &self.path, error);
         (&mut self.reader)
             .take(LINE_MAX)
             .read_until(b'\n', &mut line)
@@ -407,15 +411,15 @@ impl InOrder {
         let mut first: Option<(&PathBuf, Heading)> = None;
         let mut shards: BTreeMap<u32, Lines> = BTreeMap::new();
         for path in journals {
-            let (mut lines, this) = (
-                Lines::new(open_regular(path, u64::MAX), path)?,
-                path.display(),
-            );
+            let mut lines = Lines::new(open_regular(path, u64::MAX), path)?;
+            let this = path.display();
             let Some(heading) = lines.heading()? else {
                 return refuse(format!("{this} is not the journal of a sweep"));
             };
             let (other, known) = first.get_or_insert_with(|| (path, heading.clone()));
-            let (other, here, there) = (other.display(), heading.shard.of, known.shard.of);
+            let other = other.display();
+            let here = heading.shard.of;
+            let there = known.shard.of;
             if heading.whole() != known.whole() {
                 return refuse(format!("{other} and {this} belong to different studies"));
             }
@@ -455,7 +459,8 @@ impl InOrder {
     }
 
     fn find(&mut self) -> io::Result<Run> {
-        let (run, of) = (self.next, self.shards.len() as u64);
+        let run = self.next;
+        let of = self.shards.len() as u64;
         let lines = &mut self.shards[(run % of) as usize];
         loop {
             if let Some(row) = self.early.remove(&run) {
@@ -463,7 +468,8 @@ impl InOrder {
                 return Ok(row);
             }
             let Some(row) = lines.run()? else {
-                let (runs, path) = (self.heading.study.runs(), lines.path.display());
+                let runs = self.heading.study.runs();
+                let path = lines.path.display();
                 return refuse(format!(
                     "run {run} of {runs} is missing in {path}: its sweep has not finished"
                 ));

@@ -289,7 +289,8 @@ impl Results {
         let mut variants = folder
             .map(|folder| table::variants(folder, study))
             .transpose()?;
-        let (mut summary, mut kept) = (known, Vec::new());
+        let mut summary = known;
+        let mut kept = Vec::new();
         for (variant, own) in
             &runs.chunk_by(|run| run.as_ref().map_or(0, |run| study.place(run.run).variant))
         {
@@ -448,7 +449,9 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
 /// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its
 /// own. With one run of each variant nothing can differ, so the answer is whether any run is drawn. Several problems are always a sample.
 pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
-    let (mut first, mut count, mut is_drawn) = (BTreeMap::new(), 0, false);
+    let mut first = BTreeMap::new();
+    let mut count = 0;
+    let mut is_drawn = false;
     let differ = runs.any(|run| {
         count += 1;
         is_drawn |= run.drawn;
@@ -471,7 +474,8 @@ pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)>) -
             place.repetition
         };
         let (sum, size) = units.entry(unit).or_default();
-        (*sum, *size) = (*sum + value, *size + 1.0);
+        *sum = *sum + value;
+        *size = *size + 1.0;
     }
     units.into_values().map(|(sum, size)| sum / size).collect()
 }

@@ -161,7 +161,8 @@ impl<'a> Runner<'a> {
         };
         let bytes =
             fs::read(path).map_err(|error| refusal(&located("read", path, error).to_string()))?;
-        let (checksum, mut files) = (crc32fast::hash(&bytes), self.files.lock());
+        let checksum = crc32fast::hash(&bytes);
+        let mut files = self.files.lock();
         match files.iter().find(|(known, _)| known == path) {
             None => files.push((path.to_owned(), checksum)),
             Some((_, first)) if *first == checksum => {}
@@ -177,8 +178,10 @@ impl<'a> Runner<'a> {
 
     /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
-        let (study, mut metrics, mut is_mixed, mut keeps_at) =
-            (&self.study, Vec::new(), false, false);
+        let study = &self.study;
+        let mut metrics = Vec::new();
+        let mut is_mixed = false;
+        let mut keeps_at = false;
         for (variant, problem) in self.checked_tasks().collect_vec() {
             let plan = self.task(variant, problem)?.plan;
             if plan.jobs().is_some() != self.first.jobs().is_some() {
@@ -261,20 +264,16 @@ impl<'a> Runner<'a> {
         let Study {
             design, factors, ..
         } = &self.study;
-        let (variants, nodes) = (
-            self.study.variants(),
-            self.first.instance.container.len() as u64,
-        );
+        let variants = self.study.variants();
+        let nodes = self.first.instance.container.len() as u64;
         if *design != Design::Grid
             || (variants <= CHECKED_MAX && variants * nodes <= CHECKED_NODES_MAX)
         {
             return (1..variants.min(CHECKED_MAX)).collect();
         }
         let of_factor = |position: usize| {
-            let (levels, step) = (
-                design.points(&factors[position..=position]),
-                design.points(&factors[position + 1..]),
-            );
+            let levels = design.points(&factors[position..=position]);
+            let step = design.points(&factors[position + 1..]);
             (1..levels.min(CHECKED_MAX + 1)).map(move |level| level.saturating_mul(step))
         };
         (0..factors.len()).flat_map(of_factor).collect()
@@ -341,7 +340,8 @@ impl<'a> Runner<'a> {
                     .map(|field| (field.clone(), seed.to_string())),
             );
         }
-        let (set, varied_by) = (study.set.clone(), self.varied_by);
+        let set = study.set.clone();
+        let varied_by = self.varied_by;
         let mut overrides = Overrides {
             set,
             varied,
@@ -456,7 +456,8 @@ impl<'a> Runner<'a> {
         let task = self.tasks.get((variant, problem), || {
             self.task(variant, problem).map(Arc::new)
         })?;
-        let (plan, solver) = (&task.plan, task.solver.as_ref());
+        let plan = &task.plan;
+        let solver = task.solver.as_ref();
         let too_large = || io::Error::new(io::ErrorKind::InvalidInput, "a seed exceeds 64 bits");
         let seed = plan
             .run
@@ -571,7 +572,8 @@ impl<'a> Runner<'a> {
         if self.exact.is_none() || plan.jobs().is_some() || self.study.all_problems() > 1 {
             return Ok(None);
         }
-        let (first, problem) = (plan.run.seed, final_problem(plan, plan.run.seed)?);
+        let first = plan.run.seed;
+        let problem = final_problem(plan, plan.run.seed)?;
         let key = fingerprint(&problem);
         let is_same =
             |plan: Plan| final_problem(&plan, first).is_ok_and(|other| fingerprint(&other) == key);

@@ -56,7 +56,9 @@ impl Estimate {
     /// 1927), which is also right for small samples and for shares of 0 and 1. `None` without runs. If a unit of the sample has several
     /// runs, its share of them goes into `count`, and the interval is rather too wide.
     pub fn share(count: f64, runs: u64, is_sample: bool) -> Option<Self> {
-        let (share, size, square) = (count / runs as f64, runs as f64, QUANTILE * QUANTILE);
+        let share = count / runs as f64;
+        let size = runs as f64;
+        let square = QUANTILE * QUANTILE;
         let scale = 1.0 + square / size;
         let centre = (share + square / (2.0 * size)) / scale;
         let spread = share * (1.0 - share) / size + square / (4.0 * size * size);
@@ -169,7 +171,8 @@ impl Difference {
     pub fn of_property(gained: u64, lost: u64, pairs: u64, is_sample: bool) -> Option<Self> {
         let mean = (gained as f64 - lost as f64) / pairs as f64;
         let share = |count: u64| (count as f64 + 1.0) / (pairs as f64 + 2.0);
-        let (up, down) = (share(gained), share(lost));
+        let up = share(gained);
+        let down = share(lost);
         let half =
             QUANTILE * ((up + down - (up - down) * (up - down)) / (pairs as f64 + 2.0)).sqrt();
         let ends = (
@@ -200,7 +203,8 @@ impl Difference {
 /// Source: S. Holm, "A simple sequentially rejective multiple test procedure", Scandinavian Journal of Statistics 6 (1979).
 pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
     let values = values.sorted_by(|one, other| one.total_cmp(other));
-    let (count, mut least) = (values.len(), 0.0_f64);
+    let count = values.len();
+    let mut least = 0.0_f64;
     for (rank, value) in values.enumerate() {
         least = least.max((*value * (count - rank) as f64).min(1.0));
         *value = least;
@@ -213,13 +217,14 @@ pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
 /// Source: L. V. Hedges, "Distribution theory for Glass's estimator of effect size and related estimators", Journal of Educational
 /// Statistics 6 (1981).
 pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option<f64> {
-    let (mut sum, mut runs, mut squares, mut freedom) = (0.0, 0.0, 0.0, 0.0);
+    let mut sum = 0.0;
+    let mut runs = 0.0;
+    let mut squares = 0.0;
+    let mut freedom = 0.0;
     for (first, second) in pairs {
         let [one, other] = [first, second].map(|group| {
-            let ((mean, error), size) = (
-                mean_and_error(group).unwrap_or_default(),
-                group.len() as f64,
-            );
+            let (mean, error) = mean_and_error(group).unwrap_or_default();
+            let size = group.len() as f64;
             squares += error.map_or(0.0, |error| error * error * size * (size - 1.0));
             freedom += size - 1.0;
             mean
@@ -234,7 +239,8 @@ pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option
 
 /// The mean and its standard error, which a single figure does not have. Equal figures have exactly their mean, and no error.
 fn mean_and_error(figures: &[f64]) -> Option<(f64, Option<f64>)> {
-    let (first, size) = (*figures.first()?, figures.len() as f64);
+    let first = *figures.first()?;
+    let size = figures.len() as f64;
     // Differences of equal times may differ in their last digits.
     if figures
         .iter()
@@ -252,13 +258,15 @@ fn mean_and_error(figures: &[f64]) -> Option<(f64, Option<f64>)> {
 
 /// The chance that Student's t is at least as far from 0.
 fn student_p(t: f64, freedom: f64) -> f64 {
-    let (a, b) = (freedom / 2.0, 0.5);
+    let a = freedom / 2.0;
+    let b = 0.5;
     (freedom / (freedom + t * t)).inc_beta(a, b, a.ln_beta(b))
 }
 
 /// The 97.5 % quantile of Student's t.
 fn student_quantile(freedom: f64) -> f64 {
-    let (a, b) = (freedom / 2.0, 0.5);
+    let a = freedom / 2.0;
+    let b = 0.5;
     let x = (1.0 - CONFIDENCE).inv_inc_beta(a, b, a.ln_beta(b));
     (freedom * (1.0 / x - 1.0)).sqrt()
 }
@@ -268,7 +276,8 @@ fn even_odds_p(rarer: u64, all: u64) -> f64 {
     if 2 * rarer >= all {
         return 1.0;
     }
-    let (a, b) = ((all - rarer) as f64, (rarer + 1) as f64);
+    let a = (all - rarer) as f64;
+    let b = (rarer + 1) as f64;
     (2.0 * 0.5.inc_beta(a, b, a.ln_beta(b))).min(1.0)
 }
 

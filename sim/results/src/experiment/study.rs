@@ -108,7 +108,8 @@ impl Study {
 
     /// What a run is about.
     pub fn place(&self, run: u64) -> RunIndex {
-        let (variant, rest) = (run / self.runs_each(), run % self.runs_each());
+        let variant = run / self.runs_each();
+        let rest = run % self.runs_each();
         RunIndex {
             variant,
             problem: rest / self.seeds,

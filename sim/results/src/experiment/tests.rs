@@ -186,10 +186,8 @@ fn swept(study: &str, exact: Option<Limits>) -> Swept {
             .unwrap()
             .expect("nobody interrupts")
     };
-    let (rows, study) = (
-        (0..runner.study.runs()).map(row).collect(),
-        runner.study.clone(),
-    );
+    let rows = (0..runner.study.runs()).map(row).collect();
+    let study = runner.study.clone();
     Swept { place, rows, study }
 }
 
@@ -396,7 +394,8 @@ fn parquet_and_csv_have_the_same_values() {
     let names = text.headers().unwrap().clone();
     let mut compared = 0;
     for (typed, record) in reader.get_row_iter(None).unwrap().zip(text.records()) {
-        let (typed, record) = (typed.unwrap(), record.unwrap());
+        let typed = typed.unwrap();
+        let record = record.unwrap();
         for ((name, field), (expected, written)) in
             typed.get_column_iter().zip(names.iter().zip(&record))
         {
@@ -638,7 +637,8 @@ fn what_another_field_changes_is_no_noise() {
     });
     // The loss adds thousands of messages, the strategy takes away about 80, with a standard deviation of about 3.
     let found = results(&study, |variant, seed| {
-        let (strategy, loss) = (variant / 3, variant % 3);
+        let strategy = variant / 3;
+        let loss = variant % 3;
         let noise = (seed * 7 + variant * 3) % 10;
         vec![
             Some(1.0),
@@ -823,10 +823,8 @@ fn a_study_stops_if_a_file_changes_between_its_runs() {
         seeds: 1,
         ..Study::default()
     };
-    let (registry, control) = (
-        huddle_runtime::Registry::default(),
-        huddle_runtime::Control::default(),
-    );
+    let registry = huddle_runtime::Registry::default();
+    let control = huddle_runtime::Control::default();
     let runner = Runner::new(study, "vary", &registry, None).unwrap();
     assert!(runner.run(0, &control).is_ok());
     write("it.edgelist", "a b\nb c\n");

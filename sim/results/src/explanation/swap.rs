@@ -36,7 +36,8 @@ pub fn of(
         .into_iter()
         .for_each(|moved| swapped.set(moved, Some(node)));
     let mut before = instance.violations(stitching);
-    let (mut breaks, mut still_broken) = (Vec::new(), Vec::new());
+    let mut breaks = Vec::new();
+    let mut still_broken = Vec::new();
     for violation in instance.violations(&swapped) {
         let is_same = |old: &Violation| {
             demand(old, stitching) == demand(&violation, &swapped)
@@ -111,7 +112,8 @@ fn reason(
     condition: &CompositionCondition,
     moved: RequestId,
 ) -> Option<String> {
-    let (container, node) = (&instance.container, swapped.get(moved)?);
+    let container = &instance.container;
+    let node = swapped.get(moved)?;
     let others = condition.nodes.iter().filter(|other| **other != moved);
     let mut held = others.map(|other| (instance.request.name(*other), swapped.get(*other)));
     let unstitched = held.clone().find(|(_, holder)| holder.is_none());
@@ -151,7 +153,9 @@ pub fn pinned(instance: &Instance, request: RequestId, node: ContainerId) -> Ins
     pinned
         .container
         .set_attribute(node, PINNED, Some(Value::Boolean(true)));
-    let (attribute, test, enforce) = (PINNED.to_owned(), Test::Exists, Enforce::Hard);
+    let attribute = PINNED.to_owned();
+    let test = Test::Exists;
+    let enforce = Enforce::Hard;
     let condition = AttributeCondition {
         node: request,
         attribute,

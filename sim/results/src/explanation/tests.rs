@@ -67,7 +67,8 @@ fn every_container_node_of_the_part_is_explained_once() {
 
 #[test]
 fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
-    let (mut compared, mut left_out) = (0, 0);
+    let mut compared = 0;
+    let mut left_out = 0;
     for seed in 0..120 {
         let plan = Plan::new("random", instances::random(900 + seed, &Mix::coupled()));
         let recording = run(&plan, seed);
@@ -117,7 +118,8 @@ fn no_alternative_to_an_optimum_is_better_and_each_is_what_brute_force_finds() {
 
 #[test]
 fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_welfare() {
-    let (mut valid, mut broken) = (0, 0);
+    let mut valid = 0;
+    let mut broken = 0;
     for seed in 0..150 {
         let plan = Plan::new(
             "random",
@@ -313,7 +315,9 @@ fn restitch(plan: &Plan, recording: &mut Recording, seed: u64) -> Stitching {
 
 #[test]
 fn what_a_swap_mends_and_breaks_agrees_with_the_violations_before_and_after_it() {
-    let (mut mended, mut kept, mut invalid) = (0, 0, 0);
+    let mut mended = 0;
+    let mut kept = 0;
+    let mut invalid = 0;
     for seed in 0..250 {
         let plan = Plan::new(
             "random",
@@ -390,7 +394,8 @@ fn what_a_swap_mends_and_breaks_agrees_with_the_violations_before_and_after_it()
 
 #[test]
 fn unlisted_rivals_with_as_many_credits_as_the_last_listed_one_are_counted_separately() {
-    let (mut equal, mut fewer) = (0, 0);
+    let mut equal = 0;
+    let mut fewer = 0;
     for seed in 0..100 {
         let plan = Plan::new("random", instances::random(500 + seed, &Mix::everything()));
         let recording = run(&plan, seed);
@@ -411,7 +416,8 @@ fn unlisted_rivals_with_as_many_credits_as_the_last_listed_one_are_counted_separ
         );
         let whole = whole.expect("the recording is of this plan");
         for request in explainer.requests() {
-            let (listed, all) = (explainer.explain(request), whole.explain(request).rivals);
+            let listed = explainer.explain(request);
+            let all = whole.explain(request).rivals;
             let [last] = listed.rivals.as_slice() else {
                 continue;
             };

@@ -85,10 +85,8 @@ impl Explainer<'_> {
             holds,
             proven,
         } = best;
-        let (name, before) = (
-            self.instance.request.name(request),
-            self.stitching.stitched(),
-        );
+        let name = self.instance.request.name(request);
+        let before = self.stitching.stitched();
         let with_it = if proven {
             "the best stitching with it"
         } else {

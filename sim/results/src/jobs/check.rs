@@ -43,7 +43,8 @@ pub fn properties(
     outcome: &JobsOutcome,
     quiet_for: Nanos,
 ) -> Vec<PropertySummary> {
-    let (workload, network) = (super::workload(plan), Network::new(plan, seed));
+    let workload = super::workload(plan);
+    let network = Network::new(plan, seed);
     // Messages about room may still be on their way, and a node that is cut off keeps room until its lease ends.
     let is_at_rest = quiet_for >= SECOND + network.patience;
     let checker = Checker {
@@ -135,7 +136,8 @@ impl Checker<'_> {
 
     /// What a job takes from where.
     fn taken(&self, reservation: &Reservation) -> Vec<(Supply, u64)> {
-        let (node, mut taken) = (reservation.node, Vec::new());
+        let node = reservation.node;
+        let mut taken = Vec::new();
         for (task, held) in &reservation.tasks {
             let demand = &self.kind(reservation.job).demands[usize::from(*task)];
             let amounts = demand.iter().enumerate().filter(|(_, amount)| **amount > 0);
@@ -202,8 +204,8 @@ impl Checker<'_> {
                     Some(_) => 0,
                 };
                 if used[&(node, resource, unit)] > most {
-                    let (name, resource) =
-                        (self.name(node), &self.workload.resources[resource].name);
+                    let name = self.name(node);
+                    let resource = &self.workload.resources[resource].name;
                     return Err(format!(
                         "at {} ms, {name} gives more {resource} than it has",
                         ms(at)
@@ -238,8 +240,8 @@ impl Checker<'_> {
                     .get(&node)
                     .map_or_else(|| self.amount(node, resource), |now| now[resource]);
                 if room.amount(resource) + held != has {
-                    let (name, resource) =
-                        (self.name(node), &self.workload.resources[resource].name);
+                    let name = self.name(node);
+                    let resource = &self.workload.resources[resource].name;
                     return Err(format!(
                         "what {name} has free of {resource} does not match the jobs that run there"
                     ));
@@ -351,7 +353,8 @@ impl Checker<'_> {
                         self.network.settled_between(both)
                     };
                     let Some(at) = broken.map(ms) else { continue };
-                    let (one, two) = (self.name(one.node), self.name(other.node));
+                    let one = self.name(one.node);
+                    let two = self.name(other.node);
                     return Err(format!(
                         "at {at} ms, task {task} of job {job} has room on {one} and on {two}"
                     ));
@@ -378,10 +381,8 @@ impl Checker<'_> {
             ..
         } in &self.outcome.interrupted
         {
-            let (kind, nodes) = (
-                self.kind(job),
-                places.iter().map(|place| place.node).collect_vec(),
-            );
+            let kind = self.kind(job);
+            let nodes = places.iter().map(|place| place.node).collect_vec();
             let since = ended.saturating_sub(self.network.patience);
             let is_resized =
                 |(at, node, _): &(_, _, _)| nodes.contains(node) && (since..=ended).contains(at);
@@ -419,10 +420,8 @@ impl Checker<'_> {
     /// room elsewhere, which may be much later.
     fn is_separated(&self, stay: &Stay) -> bool {
         use Composition::{AtMost, Diff, Nshare};
-        let (kind, number) = (
-            self.kind(stay.job),
-            self.outcome.jobs[stay.job as usize].job.kind,
-        );
+        let kind = self.kind(stay.job);
+        let number = self.outcome.jobs[stay.job as usize].job.kind;
         let others = |kinds: &[u32]| {
             // Another one may have ended while the order to move was on its way.
             let since = stay.ended.saturating_sub(self.network.patience);
@@ -533,7 +532,8 @@ impl Checker<'_> {
             if !losses.iter().any(may_be_lost) {
                 return Err(match losses.into_iter().max_by_key(|(_, at)| *at) {
                     Some((node, at)) => {
-                        let (name, at) = (self.name(node), ms(at));
+                        let name = self.name(node);
+                        let at = ms(at);
                         format!(
                             "job {job} is lost at {at} ms with {name}, though neighbours knew it"
                         )
@@ -591,7 +591,8 @@ impl Checker<'_> {
 
     /// Under `contract_net`: how long the news of an end can take to the node that places jobs, and how long an award from there.
     fn delays(&self) -> Option<[Nanos; 2]> {
-        let (plan, network) = (self.plan, &self.network);
+        let plan = self.plan;
+        let network = &self.network;
         let hops = network.reach.unwrap_or(network.container.len()) as u64;
         let least = if plan.run.runtime == RuntimeKind::Live {
             PATIENCE
@@ -646,15 +647,13 @@ impl Checker<'_> {
             },
         ) in all.iter().enumerate()
         {
-            let (
-                Job {
-                    kind: number,
-                    entry,
-                    arrives,
-                    ..
-                },
-                kind,
-            ) = (self.outcome.jobs[*job as usize].job, self.kind(*job));
+            let Job {
+                kind: number,
+                entry,
+                arrives,
+                ..
+            } = self.outcome.jobs[*job as usize].job;
+            let kind = self.kind(*job);
             let is_placed = *started > 0 || !settled.contains(job);
             used.grow_and_insert(places[0].node.index());
             // Nodes notice late what others have lost.
@@ -753,7 +752,8 @@ impl Checker<'_> {
                     _ => true,
                 });
                 if let Some(broken) = judged.find(|relation| !view.allows(relation, &hard)) {
-                    let (name, key) = (self.name(view.node), broken.composition.key());
+                    let name = self.name(view.node);
+                    let key = broken.composition.key();
                     return Err(format!(
                         "job {job} starts on {name}, which `{key}` rules out"
                     ));
@@ -938,7 +938,8 @@ impl<'a> Network<'a> {
             .map(|schedule| reliability(plan, schedule));
         let (lease, round_trip) = times.map_or((0, 0), |times| (times.lease, times.round_trip));
         let moment = PATIENCE.max(4 * round_trip);
-        let (container, patience) = (&plan.instance.container, 2 * lease);
+        let container = &plan.instance.container;
+        let patience = 2 * lease;
         let reach = (plan.bidding.strategy == ContractNet::spec().name)
             .then(|| usize::from(ContractNet::reach(&plan.bidding.parameters)))
             .filter(|hops| *hops < container.len() || container.components().len() > 1);
@@ -1085,10 +1086,8 @@ impl<'a> Network<'a> {
         let Some(schedule) = &self.schedule else {
             return false;
         };
-        let (from, to) = (
-            at.saturating_sub(self.patience),
-            at.saturating_add(self.patience),
-        );
+        let from = at.saturating_sub(self.patience);
+        let to = at.saturating_add(self.patience);
         let failed = |link: &LinkId| {
             let other = self.container.target(*link);
             schedule.is_down_during(other, from, to)

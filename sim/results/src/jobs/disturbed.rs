@@ -26,7 +26,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
         return None;
     }
     let schedule = FaultTimeline::new(plan, seed).ok()?;
-    let (outages, reservations) = (&outcome.interrupted, outcome.all_reservations());
+    let outages = &outcome.interrupted;
+    let reservations = outcome.all_reservations();
     let resources = workload(plan)
         .resources
         .iter()
@@ -192,7 +193,8 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
             .iter()
             .map(move |(task, _)| ((it.job, *task), it.from, to))
     });
-    let (mut doubled, mut last) = (Vec::new(), ((u32::MAX, 0), 0));
+    let mut doubled = Vec::new();
+    let mut last = ((u32::MAX, 0), 0);
     for (task, from, to) in stays.sorted_unstable() {
         let known = if last.0 == task { last.1 } else { 0 };
         if known.min(to) > from && from <= ended_at {

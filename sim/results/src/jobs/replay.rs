@@ -37,11 +37,9 @@ fn end(nanos: Nanos) -> Option<u64> {
 /// # Panics
 /// When the plan has no workload.
 pub fn stage(plan: &Plan, seed: u64) -> Stage {
-    let (workload, container, schedule) = (
-        workload(plan),
-        &plan.instance.container,
-        fault_timeline(plan, seed),
-    );
+    let workload = workload(plan);
+    let container = &plan.instance.container;
+    let schedule = fault_timeline(plan, seed);
     let resources = workload
         .resources
         .iter()
@@ -173,7 +171,8 @@ fn told(
 
 /// When tiles of `each` nodes stop, return, or have other amounts. A tile that is partly down has what its other nodes have.
 fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, char, Vec<f64>)> {
-    let (workload, container) = (workload(plan), &plan.instance.container);
+    let workload = workload(plan);
+    let container = &plan.instance.container;
     let at_start = |node| {
         (
             schedule.is_present_at_start(node),
@@ -394,7 +393,8 @@ fn tile(stage: &Stage, node: ContainerId) -> u32 {
 
 /// How full tiles were at some moments. The size does not depend on the number of jobs.
 fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, Vec<String>)> {
-    let (tiles, resources) = (stage.names.len(), stage.resources.len());
+    let tiles = stage.names.len();
+    let resources = stage.resources.len();
     let mut changes: Vec<(Nanos, u32, usize, f64)> = Vec::new();
     for stay in outcome.stays().chain(copies) {
         let demands = &stage.kinds[outcome.jobs[stay.job as usize].job.kind as usize].1;
@@ -430,10 +430,8 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
     let mut used = vec![vec![0.0; tiles]; resources];
     let mut changes = changes.into_iter().sorted_by_key(|(at, ..)| *at).peekable();
     let moments = (0..=steps).map(|step| (u128::from(outcome.ended_at) * step / steps) as Nanos);
-    let (mut turns, mut amounts) = (
-        stage.turns.iter().peekable(),
-        stage.amounts.iter().collect_vec(),
-    );
+    let mut turns = stage.turns.iter().peekable();
+    let mut amounts = stage.amounts.iter().collect_vec();
     let moment = |moment: Nanos| {
         while let Some((_, tile, _, has)) = turns.next_if(|(at, ..)| *at <= micros(moment)) {
             amounts[*tile as usize] = has;
@@ -541,14 +539,16 @@ mod tests {
     #[test]
     fn every_tile_is_as_full_as_the_jobs_that_run_there_at_that_moment() {
         let (plan, outcome) = run(500);
-        let (exact, stage) = (replay(&plan, 7, &outcome), stage(&plan, 7));
+        let exact = replay(&plan, 7, &outcome);
+        let stage = stage(&plan, 7);
         let rough = Replay {
             levels: levels(&stage, &outcome, Vec::new()),
             stage,
             ..Replay::default()
         };
         let kinds = &plan.workload().expect("there is one").kinds;
-        let (mut empty, mut full) = (0, 0);
+        let mut empty = 0;
+        let mut full = 0;
         for (at, _) in &rough.levels {
             let shown = used(&exact, 0, *at).into_iter().zip(used(&rough, 0, *at));
             for (node, (used, nearly)) in plan.instance.container.nodes().zip(shown) {
@@ -568,10 +568,8 @@ mod tests {
                     (nearly - used).abs() <= 3.0 + has / 60.0,
                     "{nearly}, not {used}"
                 );
-                (empty, full) = (
-                    empty + u32::from(used == 0.0),
-                    full + u32::from(used == has),
-                );
+                empty = empty + u32::from(used == 0.0);
+                full = full + u32::from(used == has);
             }
         }
         assert!(empty > 50 && full > 50, "the run has both: {empty}, {full}");
@@ -605,7 +603,8 @@ mod tests {
                 .expect("it is plain JSON")
                 .len() as f64
         };
-        let (few, many) = (size(500), size(5_000));
+        let few = size(500);
+        let many = size(5_000);
         assert!((many / few - 1.0).abs() < 0.1, "{few} and {many} bytes");
     }
 }

@@ -45,10 +45,8 @@ pub(super) fn with_failing_jobs(
     let stays = outcome
         .stays()
         .filter(|stay| stay.started < CHANGE && stay.ended >= CHANGE);
-    let (ran, mut failed) = (
-        stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>(),
-        Failed::new(),
-    );
+    let ran = stays.map(|stay| stay.job as usize).collect::<BTreeSet<_>>();
+    let mut failed = Failed::new();
     while let Some(more) = failing(cluster, &outcome, &lost, &failed) {
         failed.extend(more);
         let mut plan = cluster.plan(variant);
@@ -118,7 +116,8 @@ fn failing(
         .map(|kind| cluster.owner(kind))
         .filter(|it| is_stranded(it))
         .collect_vec();
-    let (mut by_nodes, mut by_preemption) = (Vec::new(), Vec::new());
+    let mut by_nodes = Vec::new();
+    let mut by_preemption = Vec::new();
     for kind in (0..kinds.len()).filter(may_fail) {
         let owner @ Owner {
             retries: Some(retries),

@@ -76,10 +76,8 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     };
     let seen = cluster.in_orders(orders, |_| variant.clone(), see)?;
     let (order, (copies, refusal)) = worst(&seen, |(fit, _)| usize::MAX - fit);
-    let (of, refusal) = (
-        cluster.owner(kind).to_string(),
-        refusal.clone().unwrap_or_default(),
-    );
+    let of = cluster.owner(kind).to_string();
+    let refusal = refusal.clone().unwrap_or_default();
     let scarce = scarce(&refusal);
     let mut sentence = match copies {
         0 => format!("No: not one more copy of {of} fits: {scarce}."),

@@ -19,7 +19,8 @@ use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, worst};
 /// When the question was interrupted.
 pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Result<Answer> {
     // The orders that end alike are those of the place with the fewest.
-    let (mut cases, mut alike) = (Vec::new(), vec![true; ORDERS as usize]);
+    let mut cases = Vec::new();
+    let mut alike = vec![true; ORDERS as usize];
     let mut most_preempted = 0;
     for (name, nodes) in places {
         let try_at = |(moment, cluster)| try_without(cluster, moment, name, nodes);
@@ -140,7 +141,8 @@ fn try_without(
         ..Group::default()
     });
     let stranded = stranded.collect_vec();
-    let (pods, lost) = (displaced + stranded.len(), gone + stranded.len());
+    let pods = displaced + stranded.len();
+    let lost = gone + stranded.len();
     let mut numbers = vec![("nodes", nodes.len()), ("pods", pods), ("lost", lost)];
     if cluster
         .directory()

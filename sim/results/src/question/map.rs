@@ -45,7 +45,8 @@ impl Cluster<'_> {
     }
 
     fn map(&self, variant: &Variant) -> io::Result<Map> {
-        let (workload, container) = (self.workload(), self.container());
+        let workload = self.workload();
+        let container = self.container();
         let rooms = self.run(variant)?.rooms;
         let lost = variant.lost();
         let node = |node: usize| {
@@ -64,7 +65,8 @@ impl Cluster<'_> {
                 amounts: amounts.collect(),
             }
         };
-        let (mut zones, mut others) = (Vec::new(), BTreeSet::from_iter(0..container.len()));
+        let mut zones = Vec::new();
+        let mut others = BTreeSet::from_iter(0..container.len());
         for (zone, nodes) in self.directory.nodes_by("zone").into_iter().flatten() {
             nodes.iter().for_each(|node| _ = others.remove(node));
             zones.push((

@@ -34,7 +34,8 @@ fn peaks(jobs: &[Job], workload: &Workload, container: &Container) -> Vec<(Nanos
         .map(|job| (job.arrives, 1_i128, job.kind))
         .chain(ended)
         .sorted_unstable();
-    let (mut needed, mut peaks) = (vec![0; totals.len()], vec![None; totals.len()]);
+    let mut needed = vec![0; totals.len()];
+    let mut peaks = vec![None; totals.len()];
     for (at, sign, kind) in changes {
         for (resource, needed) in needed.iter_mut().enumerate() {
             *needed += sign * i128::from(workload.kinds[kind as usize].total(resource));
@@ -65,10 +66,8 @@ pub fn fits_empty_nodes<'p>(
     plan: &'p Plan,
     gone: &[ContainerId],
 ) -> impl Fn(usize) -> bool + use<'p> {
-    let (workload, container) = (
-        plan.workload().expect("a cluster has jobs"),
-        &plan.instance.container,
-    );
+    let workload = plan.workload().expect("a cluster has jobs");
+    let container = &plan.instance.container;
     let mut is_up = vec![true; container.len()];
     gone.iter().for_each(|node| is_up[node.index()] = false);
     // `shrink` asks this for many sets of nodes, and only jobs of several tasks need a search.
@@ -114,10 +113,8 @@ pub struct Moment {
 
 /// The moments that questions are about: at least one, and the fullest first. If they leave out jobs, a notice in its plan says so.
 pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
-    let (workload, container) = (
-        plan.workload().expect("a cluster has jobs"),
-        &plan.instance.container,
-    );
+    let workload = plan.workload().expect("a cluster has jobs");
+    let container = &plan.instance.container;
     if jobs.iter().all(|job| job.runs.is_none()) {
         return vec![Moment {
             plan,
@@ -141,12 +138,11 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
             "room".to_owned(),
         ));
     }
-    let (mut moments, mut tried) = (Vec::new(), Vec::new());
+    let mut moments = Vec::new();
+    let mut tried = Vec::new();
     for (at, resource) in &peaks {
-        let (moment, time) = (
-            at_time(*at, &jobs, &fits, &plan),
-            milliseconds(crate::milliseconds(*at)),
-        );
+        let moment = at_time(*at, &jobs, &fits, &plan);
+        let time = milliseconds(crate::milliseconds(*at));
         tried.push(format!(
             "{} at {time} (the peak of {resource})",
             count(moment.jobs.len() as u64)
@@ -158,7 +154,8 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
         });
     }
     if moments[0].jobs.len() < jobs.len() {
-        let (all, tried) = (counted(jobs.len() as u64, "job"), list(&tried));
+        let all = counted(jobs.len() as u64, "job");
+        let tried = list(&tried);
         let only = "jobs come and go, so this is only about the times at which they need the most of a resource";
         moments[0].plan.notices.insert(
             0,
@@ -198,10 +195,8 @@ fn at_time(at: Nanos, jobs: &[Job], fits: &[bool], plan: &Plan) -> Moment {
         .map(|job| (job.kind, job.arrives))
         .collect();
     let is_there = |job: &Job| is_present(job) || staying.contains(&(job.kind, job.arrives));
-    let (by_kind, mut absent) = (
-        jobs.iter().into_group_map_by(|job| job.kind as usize),
-        Vec::new(),
-    );
+    let by_kind = jobs.iter().into_group_map_by(|job| job.kind as usize);
+    let mut absent = Vec::new();
     for (number, kind) in kinds.iter_mut().enumerate() {
         let Some(own) = by_kind.get(&number) else {
             continue;

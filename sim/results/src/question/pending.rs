@@ -29,10 +29,8 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
         let starts = running.iter().filter(|job| **job >= settled);
         let numbers = cluster.copies(outcome).1;
         let refused = starts.clone().find_map(|job| {
-            let (owner, number) = (
-                cluster.owner(outcome.jobs[*job].job.kind as usize),
-                numbers[*job],
-            );
+            let owner = cluster.owner(outcome.jobs[*job].job.kind as usize);
+            let number = numbers[*job];
             let name = owner
                 .pods
                 .get(number)
@@ -75,13 +73,11 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
     sentence.extend(refused.iter().map(|pod| {
         format!(" In the cluster, the scheduler found no node for a pod that has room here: see `kubectl describe pod {pod}`.")
     }));
-    let (numbers, variant) = (
-        [("all", all), ("waiting", waiting)],
-        Variant {
-            order,
-            ..Variant::default()
-        },
-    );
+    let numbers = [("all", all), ("waiting", waiting)];
+    let variant = Variant {
+        order,
+        ..Variant::default()
+    };
     let case = Case::new("pods", waiting == 0, &numbers, groups.clone(), variant);
     let alike = seen
         .iter()

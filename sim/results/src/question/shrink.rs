@@ -126,7 +126,8 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
         .map(|node| cluster.container().name(*node).to_owned())
         .sorted()
         .collect();
-    let (count, total) = (gone.len() as u64, all as u64);
+    let count = gone.len() as u64;
+    let total = all as u64;
     let group = Group {
         of: "nodes".to_owned(),
         count,
@@ -173,7 +174,8 @@ fn confirmed(
     mut gone: Vec<ContainerId>,
     may_go: impl Fn(&[ContainerId]) -> bool + Sync,
 ) -> io::Result<(Vec<ContainerId>, Vec<bool>)> {
-    let (mut orders, mut next) = (Vec::from_iter(0..ORDERS), ORDERS);
+    let mut orders = Vec::from_iter(0..ORDERS);
+    let mut next = ORDERS;
     loop {
         let found = search(cluster, &gone, &orders, &may_go);
         if cluster.control.is_cancelled() && next > ORDERS {
@@ -204,7 +206,8 @@ fn search(
     orders: &[u64],
     may_go: impl Fn(&[ContainerId]) -> bool + Sync,
 ) -> io::Result<Vec<ContainerId>> {
-    let (mut gone, mut blocks) = (Vec::new(), &with_halves(nodes)[..]);
+    let mut gone = Vec::new();
+    let mut blocks = &with_halves(nodes)[..];
     let (first_orders, other_orders) = orders.split_at(FIRST_ORDERS);
     let mut try_all = || loop {
         let tried = |block| [&gone[..], block].concat();
@@ -276,7 +279,8 @@ struct Needs {
 
 impl Needs {
     fn new(cluster: &Cluster, before: &JobsOutcome) -> Self {
-        let (workload, container) = (cluster.workload(), cluster.container());
+        let workload = cluster.workload();
+        let container = cluster.container();
         let resources = 0..workload.resources.len();
         let amounts = |node| {
             resources
@@ -336,7 +340,8 @@ impl Needs {
 
     /// How much of the cluster a node gives to pods, in billionths of the resource of which they take most.
     fn used(&self, before: &JobsOutcome, node: ContainerId) -> u64 {
-        let (amounts, room) = (&self.amounts[node.index()], &before.rooms[node.index()]);
+        let amounts = &self.amounts[node.index()];
+        let room = &before.rooms[node.index()];
         let used = |(resource, amount): (usize, &u64)| {
             let all = self.total(0..self.amounts.len(), resource);
             u128::from(amount.saturating_sub(room.amount(resource))) * 1_000_000_000 / all.max(1)
@@ -381,7 +386,8 @@ impl Needs {
             .collect_vec();
         let most = needs.iter().map(|(least, _)| *least).max().unwrap_or(0);
         needs.sort_by_key(|(least, set)| (set.count_ones(..), Reverse(*least)));
-        let (mut taken, mut apart) = (FixedBitSet::with_capacity(self.amounts.len()), 0);
+        let mut taken = FixedBitSet::with_capacity(self.amounts.len());
+        let mut apart = 0;
         for (least, set) in needs {
             if set.is_disjoint(&taken) {
                 taken.union_with(set);

@@ -62,7 +62,8 @@ impl Copies {
 
     /// The nodes with most copies, and how many copies stay up if the upgrade begins with these.
     fn worst_start(&self, at_once: usize) -> (Vec<ContainerId>, u64) {
-        let (mut first, mut up) = (Vec::new(), self.nodes.iter().collect_vec());
+        let mut first = Vec::new();
+        let mut up = self.nodes.iter().collect_vec();
         while first.len() < at_once {
             let counts = up.iter().copied().flatten().counts();
             let Some((node, _)) = counts
@@ -215,10 +216,8 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
             format!("Yes: {well}, and every running workload always has a copy up.")
         }
         (0, 0) => {
-            let (workloads, verb) = (
-                counted(workloads as u64, "workload"),
-                if down == 1 { "has" } else { "have" },
-            );
+            let workloads = counted(workloads as u64, "workload");
+            let verb = if down == 1 { "has" } else { "have" };
             format!("Yes: {well}, but {down} of {workloads} {verb} no copy up for a moment.")
         }
         (0, 1) => "No: 1 pod does not run again.".to_owned(),
@@ -232,7 +231,8 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
                 format!(", and {} more", budgets - 1)
             };
             let least = copies.budget.unwrap_or_default().least;
-            let (up, all) = (copies.least, counted(copies.all, "copy"));
+            let up = copies.least;
+            let all = counted(copies.all, "copy");
             let verb = if up == 1 || copies.all == 1 {
                 "stays"
             } else {
@@ -336,7 +336,8 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
                 copies
                     .nodes
                     .push(places.iter().map(|place| place.node).unique().collect());
-                (copies.least, copies.last) = (copies.all, copies.all);
+                copies.least = copies.all;
+                copies.last = copies.all;
             }
             copies.stops += usize::from(ended < Nanos::MAX);
             let retries = cluster

@@ -58,10 +58,8 @@ impl LinkCounts {
             .iter()
             .map(|[_, bytes]| bytes.load(Ordering::Relaxed));
         let (link, bytes) = (0..).zip(bytes).min_by_key(|(_, bytes)| Reverse(*bytes))?;
-        let (from, to) = (
-            container.target(container.reverse(link)),
-            container.target(link),
-        );
+        let from = container.target(container.reverse(link));
+        let to = container.target(link);
         (bytes > 0).then_some(LinkTraffic { from, to, bytes })
     }
 }

@@ -80,7 +80,8 @@ impl Protocol {
         seed: u64,
     ) -> Self {
         let workload = plan.workload().expect("the plan has a workload");
-        let (parameters, jobs) = (&plan.bidding.parameters, Arc::clone(jobs));
+        let parameters = &plan.bidding.parameters;
+        let jobs = Arc::clone(jobs);
         let at_the_start = [Arc::clone(&plan.instance)];
         let problems = schedule.map_or(&at_the_start[..], FaultTimeline::problems);
         let mut reliability = schedule.map(|schedule| faults::reliability(plan, schedule));

@@ -45,7 +45,8 @@ impl Seat {
 
     /// The node starts, or goes on after a pause. What its frameworks had before a pause is not safe any more, so they begin anew.
     pub fn open<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
-        let (auctions, now) = (outside.auctions, outside.now);
+        let auctions = outside.auctions;
+        let now = outside.now;
         let is_first = !self.has_stopped && now == 0;
         let here = auctions.frameworks.all.iter().enumerate();
         let here = here
@@ -69,7 +70,8 @@ impl Seat {
         if !self.is_open() {
             return outside.news.clear();
         }
-        let (auctions, now) = (outside.auctions, outside.now);
+        let auctions = outside.auctions;
+        let now = outside.now;
         let numbers = auctions.frameworks.numbers();
         let id = node.id();
         let mut note =

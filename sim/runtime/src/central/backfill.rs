@@ -42,7 +42,8 @@ impl Central {
         else {
             return;
         };
-        let (now, first) = (self.job_tracker.load.at, first as usize);
+        let now = self.job_tracker.load.at;
+        let first = first as usize;
         let (mut reservation, can_start) = self.reservation(first);
         let is_up = std::mem::take(&mut reservation.is_up);
         // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
@@ -55,7 +56,8 @@ impl Central {
         let needs_label = !can_start
             && self.will_be_opened(self.kind_of(first))
             && !self.has_room(first, self.kind_of(first), &self.empty, &is_up);
-        let (mut without_room, mut is_watched) = (FxHashSet::default(), false);
+        let mut without_room = FxHashSet::default();
+        let mut is_watched = false;
         let mut without_spare = FxHashSet::default();
         // The attempts since the last start whose places would have delayed the first job. An equal attempt finds the same places, and can be
         // left out if it changed nothing. That saves a fifth of the time for the log of KTH-SP2, and more for longer queues.
@@ -99,7 +101,8 @@ impl Central {
                         return false;
                     };
                     central.take_places(kind, &spare);
-                    (rest, places) = (central.without(&reservation.rooms, kind, &spare), spare);
+                    rest = central.without(&reservation.rooms, kind, &spare);
+                    places = spare;
                 }
                 reservation.rooms = rest;
             }
@@ -196,10 +199,8 @@ impl Central {
         let taken = self
             .search(first, self.kind_of(first), rooms, will_be_up)
             .places?;
-        let (mut is_spare, rest) = (
-            self.is_up.clone(),
-            self.without(rooms, self.kind_of(first), &taken),
-        );
+        let mut is_spare = self.is_up.clone();
+        let rest = self.without(rooms, self.kind_of(first), &taken);
         for node in taken.iter().map(|place| place.node.index()) {
             is_spare[node] &=
                 matches!(&self.workload.kinds[kind].demands[..], [only] if rest[node].fits(only));
@@ -238,7 +239,8 @@ impl Central {
         }
         let ends = Vec::from_iter(ends);
         let state = |at: Nanos| {
-            let (mut rooms, mut is_up) = (self.rooms.clone(), self.is_up.clone());
+            let mut rooms = self.rooms.clone();
+            let mut is_up = self.is_up.clone();
             let ended = &ends[..ends.partition_point(|(end, _)| *end <= at)];
             let gone = || ended.iter().map(|(_, job)| job).chain(&lower);
             for (place, demand) in gone().flat_map(|job| self.tasks(*job)) {
@@ -297,10 +299,8 @@ impl Central {
         gone: &BTreeSet<usize>,
         ends: impl Iterator<Item = (Nanos, usize)>,
     ) -> Option<(Reservation, bool)> {
-        let (slots, needed) = (
-            self.slots(kind, &self.is_up)?,
-            self.workload.kinds[kind].demands.len(),
-        );
+        let slots = self.slots(kind, &self.is_up)?;
+        let needed = self.workload.kinds[kind].demands.len();
         let mut rooms = self.rooms.clone();
         let mut free: usize = self
             .instance

@@ -58,7 +58,8 @@ impl Central {
         is_up: &[bool],
     ) -> Option<impl Fn(ContainerId, &Room) -> usize> {
         let kind = &self.workload.kinds[number];
-        let (tasks, demand) = (kind.demands.len(), &kind.demands[0]);
+        let tasks = kind.demands.len();
+        let demand = &kind.demands[0];
         // In a plain shape, the only condition is that all tasks run on different nodes.
         let most = if kind.between_tasks().next().is_some() {
             1
@@ -176,7 +177,8 @@ impl Central {
     /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
     /// only labels count, since each look takes a search.
     pub(super) fn will_be_opened(&self, number: usize) -> bool {
-        let (kind, is_up) = (&self.workload.kinds[number], self.will_be_up());
+        let kind = &self.workload.kinds[number];
+        let is_up = self.will_be_up();
         let mut changes = self.changes().filter(|(node, _)| is_up[node.index()]);
         if let [demand] = &kind.demands[..] {
             return changes.any(|(node, problem)| {
@@ -191,10 +193,8 @@ impl Central {
             .map(|(_, problem)| problem)
             .dedup_by(|one, other| Arc::ptr_eq(one, other))
             .any(|problem| {
-                let (scorer, rooms) = (
-                    Scorer::new(&self.workload, problem, self.seed),
-                    empty_rooms(&self.workload, &problem.container),
-                );
+                let scorer = Scorer::new(&self.workload, problem, self.seed);
+                let rooms = empty_rooms(&self.workload, &problem.container);
                 best_of_all(
                     (0, number, &self.shapes[number]),
                     &scorer,

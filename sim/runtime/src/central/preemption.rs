@@ -22,7 +22,8 @@ impl Central {
         }
         let most = CANDIDATES_MIN.max(self.rooms.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
-        let (mut found, mut is_harmless) = (Vec::new(), false);
+        let mut found = Vec::new();
+        let mut is_harmless = false;
         for node in nodes {
             let Some(victims) = self.victims(kind, node) else {
                 continue;
@@ -127,10 +128,8 @@ impl Tenants for Candidate<'_> {
         let Self { central, node, .. } = self;
         let record = &central.job_tracker.jobs[job as usize];
         let kind = record.job.kind as usize;
-        let (demand, held) = (
-            &central.workload.kinds[kind].demands[0],
-            &record.places[0].held,
-        );
+        let demand = &central.workload.kinds[kind].demands[0];
+        let held = &record.places[0].held;
         let room = &mut central.rooms[node.index()];
         if is_aside {
             room.give_back(demand, held)

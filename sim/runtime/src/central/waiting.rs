@@ -98,10 +98,8 @@ impl Central {
 
     /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
     pub(super) fn sort_out_waiting(&mut self) {
-        let (mut waiting, mut others) = (
-            std::mem::take(&mut self.waiting),
-            std::mem::take(&mut self.aside),
-        );
+        let mut waiting = std::mem::take(&mut self.waiting);
+        let mut others = std::mem::take(&mut self.aside);
         for jobs in waiting.values_mut() {
             jobs.retain(|job| {
                 let fits = self.fits_empty(self.kind_of(*job as usize));
@@ -151,7 +149,8 @@ impl Central {
         let Some((_, (_, Some(kind)))) = self.first_in_line() else {
             return false;
         };
-        let (mut needed, mut looked_at) = (IndexSet::from([kind]), 0);
+        let mut needed = IndexSet::from([kind]);
+        let mut looked_at = 0;
         while let Some(&kind) = needed.get_index(looked_at) {
             needed.extend(
                 needed_nearby(&self.workload, kind)

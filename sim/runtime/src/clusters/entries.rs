@@ -21,7 +21,8 @@ pub fn enter(
     limit: Nanos,
 ) -> (Vec<Job>, usize) {
     let seed = workload.seed.unwrap_or(run_seed);
-    let (mut jobs, mut kept) = (Vec::new(), 0);
+    let mut jobs = Vec::new();
+    let mut kept = 0;
     let mut running: Vec<_> = workload
         .kinds
         .iter()

@@ -64,9 +64,11 @@ impl History {
         (schedule, beat): (&FaultTimeline, Beat),
         control: &Control,
     ) -> io::Result<Self> {
-        let (container, mut history) = (&plan.instance.container, Self::default());
+        let container = &plan.instance.container;
+        let mut history = Self::default();
         let mut run = |election, plan: &Plan| {
-            let (election, mut log) = (AnyStrategy::new(election), Log::default());
+            let election = AnyStrategy::new(election);
+            let mut log = Log::default();
             let outcome = virtual_time::run_event_by_event(
                 &election,
                 plan,

@@ -92,7 +92,9 @@ pub struct Agents<'a> {
 impl<'a> Agents<'a> {
     /// Agents for a single run.
     pub fn of_run(rules: &'a Rules<'a>) -> Self {
-        let (agents, messages, in_flight) = (Store::new(), Store::new(), Store::new());
+        let agents = Store::new();
+        let messages = Store::new();
+        let in_flight = Store::new();
         let (effects, fresh, memories) = Default::default();
         Self {
             rules,
@@ -109,7 +111,8 @@ impl<'a> Agents<'a> {
 
     /// Agents for a graph. Their steps must not depend on the time.
     pub fn of_graph(rules: &'a Rules<'a>, pruned: bool) -> Self {
-        let (messages, in_flight) = (Store::indexed(), Store::indexed());
+        let messages = Store::indexed();
+        let in_flight = Store::indexed();
         Self {
             pruned,
             remembers: true,
@@ -216,7 +219,8 @@ impl<'a> Agents<'a> {
             Input::Timer(timer) => Input::Timer(timer),
             _ => Input::Start,
         };
-        let (mut agent, mut outbox) = (agent.value.clone(), Outbox::new());
+        let mut agent = agent.value.clone();
+        let mut outbox = Outbox::new();
         self.rules.strategy.step(&mut agent, input, 0, &mut outbox);
         let Outbox {
             sent,
@@ -254,9 +258,12 @@ impl<'a> Agents<'a> {
     }
 
     fn find_effect(&mut self, agent: &AgentRef, in_flight: &InFlight) -> Effect {
-        let (id, key) = (agent.id as usize, in_flight.message.id as u32);
-        let (strategy, message) = (self.rules.strategy, &in_flight.message.value);
-        let (node, neighbour) = (in_flight.arrival.node, in_flight.neighbour());
+        let id = agent.id as usize;
+        let key = in_flight.message.id as u32;
+        let strategy = self.rules.strategy;
+        let message = &in_flight.message.value;
+        let node = in_flight.arrival.node;
+        let neighbour = in_flight.neighbour();
         let effect = match self.pruned && strategy.is_spent(&agent.value, neighbour, message) {
             true => {
                 let mut after = agent.value.clone();

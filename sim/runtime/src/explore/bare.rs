@@ -94,16 +94,15 @@ impl Bare {
     pub fn new(mut local: Local, key: Key, rules: &Rules<'_>) -> Self {
         local.inbox = Vec::new();
         let own = local.events(rules, rules.order);
-        let (arrivals, kinds) = (
-            own.len()..own.len(),
-            own.into_iter().chain(local.suspicions(rules)),
-        );
+        let arrivals = own.len()..own.len();
+        let kinds = own.into_iter().chain(local.suspicions(rules));
         let events = Vec::from_iter(kinds.map(|kind| Event {
             kind,
             awaited: None,
         }));
         let failure = rules.strategy.failure(&local.agent.value).map(Box::from);
-        let (moves, is_down) = (vec![None; events.len()], local.is_down);
+        let moves = vec![None; events.len()];
+        let is_down = local.is_down;
         let (short_fates, positions, other_fates) = Default::default();
         Self {
             key,

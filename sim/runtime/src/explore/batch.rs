@@ -46,10 +46,8 @@ impl State {
             faults,
             sent,
         } = pool.action(last);
-        let (events, faults) = (
-            self.events + silent.length + steps.len() as u32,
-            self.faults.plus(*faults),
-        );
+        let events = self.events + silent.length + steps.len() as u32;
+        let faults = self.faults.plus(*faults);
         let mut locals = SmallVec::from_slice(&self.locals);
         locals[steps[0].node.index()] = last.after;
         for position in 0..sent.len() {
@@ -142,8 +140,9 @@ impl Batches {
         states: impl Iterator<Item = ((StateId, State), &'s [Bursts])>,
         pool: &mut Pool<'_>,
     ) -> Self {
-        let (mut states, mut batch, mut batches) =
-            (states.peekable(), Batch::default(), Vec::new());
+        let mut states = states.peekable();
+        let mut batch = Batch::default();
+        let mut batches = Vec::new();
         while let Some(((id, state), nodes)) = states.next() {
             states
                 .peek()
@@ -230,10 +229,8 @@ impl Batch {
                         new: old,
                     });
                 }
-                let (events, faults) = (
-                    before.events + silent.length + steps.len() as u32,
-                    before.faults.plus(*faults),
-                );
+                let events = before.events + silent.length + steps.len() as u32;
+                let faults = before.faults.plus(*faults);
                 self.successors.push(Successor {
                     before: self.states.len() as u32,
                     burst,
@@ -333,7 +330,8 @@ impl Batch {
         let mut shared = vec![None; self.states.len()];
         graph.enter(&reached, &self.ends, |position| {
             let Successor { before, burst, .. } = self.successors[position];
-            let (state, shared) = (&self.states[before as usize], &mut shared[before as usize]);
+            let state = &self.states[before as usize];
+            let shared = &mut shared[before as usize];
             match state.locals.spilled() {
                 true => Open::After(
                     Arc::clone(shared.get_or_insert_with(|| Arc::new(state.clone()))),

@@ -258,7 +258,8 @@ impl<'a> Convergence<'a> {
             .into_iter()
             .chain((0..nodes.len()).flat_map(others))
         {
-            let (mut views, mut steps) = (Vec::new(), Vec::new());
+            let mut views = Vec::new();
+            let mut steps = Vec::new();
             for (node, bursts) in nodes.iter().enumerate() {
                 let (silent, rest) = &self.pool.rests
                     [bursts.rests.start as usize + if node == varied { way } else { 0 }];
@@ -280,7 +281,8 @@ impl<'a> Convergence<'a> {
 
     /// Follows a way through the graph with real agents.
     pub fn follow(&mut self, way: &[usize]) -> (Run<'a>, State) {
-        let (mut run, mut state) = (Run::new(self.rules).started(), self.start.clone());
+        let mut run = Run::new(self.rules).started();
+        let mut state = self.start.clone();
         for position in way {
             let nodes = self.bursts(&state);
             let (next, steps, _) = self.successors(&state, &nodes).swap_remove(*position);
@@ -358,10 +360,8 @@ impl<'a> Convergence<'a> {
     pub fn may_stay_in(&mut self, graph: &Graph<Open>, component: &[StateId]) -> bool {
         let positions: FxHashMap<StateId, u32> = component.iter().copied().zip(0..).collect();
         let mut is_reached = vec![false; component.len()];
-        let (mut open, mut within) = (
-            vec![(0, self.follow(&graph.way_to(component[0])).1)],
-            Vec::new(),
-        );
+        let mut open = vec![(0, self.follow(&graph.way_to(component[0])).1)];
+        let mut within = Vec::new();
         is_reached[0] = true;
         while let Some((from, state)) = open.pop() {
             let nodes = self.all_bursts(&state);
@@ -404,7 +404,8 @@ impl<'a> Convergence<'a> {
 
     /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has proven that there is none.
     fn may_be_endless(&mut self, graph: &Graph<Open>, checked: &mut Checked) -> bool {
-        let (mut possible, whole) = (Vec::new(), checked.explored.whole);
+        let mut possible = Vec::new();
+        let whole = checked.explored.whole;
         checked.unfair_cycles = false;
         for component in components(graph, &mut self.cycles) {
             checked.unfair_cycles = true;
@@ -415,8 +416,8 @@ impl<'a> Convergence<'a> {
             let entries = component.iter().take(ENTRIES_MAX);
             let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
             if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
-                (checked.finding, checked.schedules) =
-                    (Finding::Endless, vec![run.schedule(rounds)]);
+                checked.finding = Finding::Endless;
+                checked.schedules = vec![run.schedule(rounds)];
                 return true;
             }
             possible.push(component[0]);
@@ -426,8 +427,8 @@ impl<'a> Convergence<'a> {
             let (mut run, _) = self.follow(&graph.way_to(*entry));
             let source = stream(0, Purpose::Schedule, 0);
             if let Some(Sampled::Cycle(rounds)) = sample(&mut run, 0, source, &Control::default()) {
-                (checked.finding, checked.schedules) =
-                    (Finding::Endless, vec![run.schedule(rounds)]);
+                checked.finding = Finding::Endless;
+                checked.schedules = vec![run.schedule(rounds)];
                 break;
             }
         }
@@ -437,7 +438,8 @@ impl<'a> Convergence<'a> {
 
 /// Enters a run after which an agent cannot go on.
 fn fail(run: Run<'_>, reason: &str, checked: &mut Checked) {
-    (checked.finding, checked.schedules) = (Finding::Fails, vec![run.schedule(Vec::new())]);
+    checked.finding = Finding::Fails;
+    checked.schedules = vec![run.schedule(Vec::new())];
     checked.story = reason.lines().map(str::to_owned).collect();
 }
 
@@ -469,9 +471,11 @@ impl Model for Convergence<'_> {
             }
             return self.failed.take();
         }
-        let (mut keys, mut expanded, mut successors) =
-            (take(&mut self.keys), graph.expanded.len() as u64, 0);
-        let (nodes, mut goes_on) = (self.start.locals.len(), true);
+        let mut keys = take(&mut self.keys);
+        let mut expanded = graph.expanded.len() as u64;
+        let mut successors = 0;
+        let nodes = self.start.locals.len();
+        let mut goes_on = true;
         let takes_several = strides.len() > 1 && may_go_on(0);
         let mut work = iter::from_fn(|| {
             let states = Open::states(strides.pop_front_if(|_| goes_on)?, &mut self.pool);
@@ -548,7 +552,8 @@ impl Model for Convergence<'_> {
         } else if whole && may_be_endless {
             checked.notices.push(NO_FAIR_CYCLE.to_owned());
         } else if whole && !self.endings.found.is_empty() {
-            (checked.finding, checked.outcomes) = (Finding::Converges, self.endings.outcomes());
+            checked.finding = Finding::Converges;
+            checked.outcomes = self.endings.outcomes();
             let notice = "some nodes keep each other busy for as long as an earlier message or timer is late, so runs can have any length";
             checked
                 .notices
@@ -576,14 +581,12 @@ impl Model for Convergence<'_> {
             Sampled::Failed(reason) => fail(run, &reason, checked),
             Sampled::Cycle(rounds) => {
                 checked.notices.retain(|notice| notice != NO_FAIR_CYCLE);
-                (checked.finding, checked.schedules) =
-                    (Finding::Endless, vec![run.schedule(rounds)])
+                checked.finding = Finding::Endless;
+                checked.schedules = vec![run.schedule(rounds)];
             }
             Sampled::Silent => {
-                let (views, steps) = (
-                    self.views(&run),
-                    run.steps.split_off(self.start.events as usize),
-                );
+                let views = self.views(&run);
+                let steps = run.steps.split_off(self.start.events as usize);
                 self.endings.enter(Ending {
                     views,
                     cost: index,

@@ -54,7 +54,8 @@ pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> 
 /// The states with successors that can be reached from a cycle. Most graphs have none.
 fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> {
     let states = 0..graph.explored().states as StateId;
-    let (mut is_seen, mut is_done) = (vec![false; states.len()], vec![true; states.len()]);
+    let mut is_seen = vec![false; states.len()];
+    let mut is_done = vec![true; states.len()];
     graph
         .expanded
         .iter()
@@ -84,10 +85,8 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> 
             next = targets.find(|target| !is_done[**target as usize]).copied();
         }
     }
-    let (mut is_behind, mut open) = (
-        vec![false; states.len()],
-        Vec::from_iter(known.states.iter().copied()),
-    );
+    let mut is_behind = vec![false; states.len()];
+    let mut open = Vec::from_iter(known.states.iter().copied());
     while let Some(state) = open.pop() {
         if !replace(&mut is_behind[state as usize], true) {
             open.extend(graph.successors(state));
@@ -105,7 +104,8 @@ pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
         return Vec::new();
     }
     let graph = DiGraph::<(), ()>::from_edges(edges.iter().map(ends));
-    let (components, mut component_of) = (kosaraju_scc(&graph), vec![0; graph.node_count()]);
+    let components = kosaraju_scc(&graph);
+    let mut component_of = vec![0; graph.node_count()];
     for (position, states) in components.iter().enumerate() {
         states
             .iter()
@@ -178,7 +178,8 @@ mod tests {
 
         /// The states that can be reached in one step or more.
         fn behind(&self, state: u8) -> BTreeSet<u8> {
-            let (mut seen, mut open) = (BTreeSet::new(), vec![state]);
+            let mut seen = BTreeSet::new();
+            let mut open = vec![state];
             while let Some(state) = open.pop() {
                 open.extend(self.after(state).filter(|next| seen.insert(*next)));
             }
@@ -230,22 +231,23 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn the_states_that_remain_are_those_on_or_behind_a_cycle(
-            forward in vec((0_u8..12, 1_u8..12), 0..50),
-            any in vec((0_u8..24, 0_u8..24), 0..3),
-            stride in 1_usize..20,
-        ) {
-            let mut model = Listed(forward.into_iter().map(|(from, by)| (from, from + by)).chain(any).collect());
-            let (mut graph, mut known) = (Graph::new(model.start()), Cycles::default());
-            while !graph.explored().whole {
-                on_or_behind_cycles(&graph, &mut known);
-                graph.expand(&mut model, stride, |_| false);
+            #[test]
+            fn the_states_that_remain_are_those_on_or_behind_a_cycle(
+                forward in vec((0_u8..12, 1_u8..12), 0..50),
+                any in vec((0_u8..24, 0_u8..24), 0..3),
+                stride in 1_usize..20,
+            ) {
+                let mut model = Listed(forward.into_iter().map(|(from, by)| (from, from + by)).chain(any).collect());
+                let mut graph = Graph::new(model.start());
+    let mut known = Cycles::default();
+                while !graph.explored().whole {
+                    on_or_behind_cycles(&graph, &mut known);
+                    graph.expand(&mut model, stride, |_| false);
+                }
+                let on_cycles = model.behind(0).into_iter().filter(|state| model.behind(*state).contains(state));
+                let expected = on_cycles.flat_map(|state| model.behind(state)).filter(|it| model.after(*it).count() > 0);
+                let expected: BTreeSet<_> = expected.filter_map(|state| graph.find(state.into())).collect();
+                prop_assert_eq!(on_or_behind_cycles(&graph, &mut known), Vec::from_iter(expected));
             }
-            let on_cycles = model.behind(0).into_iter().filter(|state| model.behind(*state).contains(state));
-            let expected = on_cycles.flat_map(|state| model.behind(state)).filter(|it| model.after(*it).count() > 0);
-            let expected: BTreeSet<_> = expected.filter_map(|state| graph.find(state.into())).collect();
-            prop_assert_eq!(on_or_behind_cycles(&graph, &mut known), Vec::from_iter(expected));
         }
-    }
 }

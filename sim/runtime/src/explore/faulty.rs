@@ -62,10 +62,8 @@ pub fn with_faults(
 ) -> (AnyStrategy, Faults) {
     let resilient = Resilient::new(vec![strategy], &instance.container, TIMELESS);
     let crashed = |incarnation| AnyValue::new(Wire::Crashed(incarnation));
-    let (suspicion, suspected) = (
-        AnyValue::new(Wire::Suspicion),
-        AnyValue::new(Wire::Suspected),
-    );
+    let suspicion = AnyValue::new(Wire::Suspicion);
+    let suspected = AnyValue::new(Wire::Suspected);
     let faulty = Faulty {
         resilient,
         instance: Arc::clone(instance),
@@ -135,7 +133,8 @@ impl Strategy for Faulty {
         _now: Nanos,
         world: &mut W,
     ) {
-        let (resilient, mut outbox) = (&self.resilient, Outbox::new());
+        let resilient = &self.resilient;
+        let mut outbox = Outbox::new();
         let mut probed = None;
         match input {
             Input::Start => resilient.step(agent, Input::Start, 0, &mut outbox),

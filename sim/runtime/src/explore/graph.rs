@@ -178,8 +178,9 @@ impl<T> Graph<T> {
         for &(source, end) in ends {
             let first = self.edges.len() as u32;
             for position in start..end {
-                let (reached, mut id, known) =
-                    (&successors[position], likely[position], self.vertices.len());
+                let reached = &successors[position];
+                let mut id = likely[position];
+                let known = self.vertices.len();
                 if self.vertices[id as usize].key != reached.key {
                     id = self.find(reached.key).unwrap_or_else(|| self.add(*reached));
                 }
@@ -222,10 +223,8 @@ impl<T> Graph<T> {
     /// Enters the shortest way to a state so far.
     #[inline]
     fn open(&mut self, id: StateId, distance: u64, origin: (StateId, u32), state: T) {
-        (
-            self.vertices[id as usize].distance,
-            self.origins[id as usize],
-        ) = (distance, origin);
+        self.vertices[id as usize].distance = distance;
+        self.origins[id as usize] = origin;
         self.open
             .entry(distance)
             .or_default()

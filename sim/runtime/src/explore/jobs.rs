@@ -70,7 +70,8 @@ fn check_against(
     let jobs: Arc<[Job]> = jobs.collect();
     let parameters = &plan.bidding.parameters;
     let lease = ContractNet::lease(parameters);
-    let (budget, until) = (settings.faults, lease * (LEASES_DOWN + LEASES_AFTER));
+    let budget = settings.faults;
+    let until = lease * (LEASES_DOWN + LEASES_AFTER);
     let reliability = (!budget.is_empty()).then_some(Reliability {
         round_trip: lease / ROUND_TRIPS_PER_LEASE,
         attempts: u32::from(budget.losses) + 2,
@@ -101,7 +102,8 @@ fn check_against(
     let mut promises = Promises::new(promised, container, &jobs, lease);
     net.settled()
         .for_each(|(job, place)| promises.begin_with(job, place));
-    let (nodes, promises) = (Nodes::new(net), Rc::new(promises));
+    let nodes = Nodes::new(net);
+    let promises = Rc::new(promises);
     let last_restart = lease * LEASES_DOWN;
     let mut model = Jobs {
         nodes,
@@ -345,7 +347,8 @@ impl<'a> Jobs<'a> {
         for (neighbour, message) in &outbox.sent {
             let (to, from) = other_end(self.container, id, usize::from(*neighbour));
             if !state.promises.is_down(to) {
-                let (from, message) = (from as u16, Rc::clone(message));
+                let from = from as u16;
+                let message = Rc::clone(message);
                 state.in_flight.push(InFlight {
                     to,
                     from,
@@ -459,8 +462,11 @@ impl<'a> Model for Jobs<'a> {
         graph: &mut Graph<Self::State>,
         _: impl Fn(u64) -> bool,
     ) -> Option<(StateId, Self::Violation)> {
-        let (mut states, mut violation) = (strides.pop_front()?.into_iter(), None);
-        let (mut reached, mut found, mut ends) = (Vec::new(), Vec::new(), Vec::new());
+        let mut states = strides.pop_front()?.into_iter();
+        let mut violation = None;
+        let mut reached = Vec::new();
+        let mut found = Vec::new();
+        let mut ends = Vec::new();
         while violation.is_none()
             && let Some((id, state)) = states.next()
         {
@@ -481,7 +487,8 @@ impl<'a> Model for Jobs<'a> {
     }
 
     fn refute(&mut self, way: &[usize], (last, broken): Self::Violation, checked: &mut Checked) {
-        let (mut state, mut lines) = (self.started(), Vec::new());
+        let mut state = self.started();
+        let mut lines = Vec::new();
         for position in way.iter().chain(&last) {
             let event = self.events(&state)[*position];
             lines.push((
@@ -524,7 +531,9 @@ impl<'a> Model for Jobs<'a> {
         checked: &mut Checked,
     ) -> bool {
         self.nodes.stop_remembering();
-        let (mut state, mut way, mut broken) = (self.started(), Vec::new(), None);
+        let mut state = self.started();
+        let mut way = Vec::new();
+        let mut broken = None;
         loop {
             if let Some(broken) = broken.or_else(|| state.wrong_end()) {
                 self.refute(&way, (None, broken), checked);

@@ -75,7 +75,8 @@ pub struct Keys {
 impl Keys {
     /// Adds the next local states.
     pub fn add(&mut self, new: Described) {
-        let (mut readings, mut positions) = (new.readings.into_iter(), Vec::new());
+        let mut readings = new.readings.into_iter();
+        let mut positions = Vec::new();
         for (node, plain, count) in new.locals {
             positions.clear();
             positions.extend(
@@ -114,10 +115,8 @@ impl Keys {
     /// Replaces one local state by another in a signature.
     #[inline]
     pub fn replace(&self, sum: &mut Signature, old: LocalId, new: LocalId) {
-        let (old, new) = (
-            &self.signatures[old as usize],
-            &self.signatures[new as usize],
-        );
+        let old = &self.signatures[old as usize];
+        let new = &self.signatures[new as usize];
         sum.plain += new.plain - old.plain;
         sum.readings += new.readings - old.readings;
     }

@@ -107,7 +107,8 @@ impl InFlight {
 
     /// The steps in which this message, or else its acknowledgement, is lost.
     pub fn losses(&self) -> [Step; 2] {
-        let (neighbour, number) = (self.neighbour() as u32, self.arrival.kind.number());
+        let neighbour = self.neighbour() as u32;
+        let number = self.arrival.kind.number();
         let kinds = [
             StepKind::Loss { neighbour, number },
             StepKind::Unacknowledged { neighbour, number },
@@ -176,7 +177,9 @@ impl Local {
     /// A node in its initial state. It waits to be woken.
     pub fn new(agents: &mut Agents<'_>, node: ContainerId) -> Self {
         let sent = SmallVec::from_elem(0, agents.rules.container().neighbours(node).len());
-        let (agent, timers, inbox) = (agents.fresh(node, 0), SmallVec::new(), Vec::new());
+        let agent = agents.fresh(node, 0);
+        let timers = SmallVec::new();
+        let inbox = Vec::new();
         Self {
             node,
             agent,
@@ -252,7 +255,8 @@ impl Local {
 
     /// Lets an event happen. Returns `None`, and changes nothing, if it cannot happen now.
     pub fn step(&mut self, agents: &mut Agents<'_>, kind: StepKind) -> Option<Output> {
-        let (rules, node) = (agents.rules, self.node);
+        let rules = agents.rules;
+        let node = self.node;
         let mut probe = None;
         let input = match kind {
             StepKind::Loss { neighbour, number }
@@ -337,10 +341,13 @@ impl Local {
     /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight to it are lost, because its next
     /// incarnation would ignore them. After a restart it can still notice crashes of neighbours.
     fn crash(&mut self, agents: &mut Agents<'_>) -> Option<SmallVec<[InFlightRef; 4]>> {
-        let (rules, node) = (agents.rules, self.node);
+        let rules = agents.rules;
+        let node = self.node;
         let faults = rules.faults.as_ref()?;
-        let (signal, restarts) = ((faults.crashed)(self.incarnation), faults.budget.restarts);
-        (self.is_down, self.start_pending) = (true, false);
+        let signal = (faults.crashed)(self.incarnation);
+        let restarts = faults.budget.restarts;
+        self.is_down = true;
+        self.start_pending = false;
         self.incarnation += 1;
         self.timers.clear();
         self.inbox.retain(|one| {
@@ -387,7 +394,8 @@ impl Local {
                 Effect::Absorbed(agent) => {
                     self.inbox.remove(position);
                     // The other messages may have another effect on the changed agent.
-                    (self.agent, position) = (agent, 0);
+                    self.agent = agent;
+                    position = 0;
                 }
             }
         }

@@ -140,7 +140,8 @@ impl<'a> Pool<'a> {
     /// A local state in full.
     pub fn local(&self, id: LocalId) -> Local {
         let (bare, inbox) = &self.locals[id as usize];
-        let (node, mut arrivals) = (&self.bare[*bare as usize], Vec::new());
+        let node = &self.bare[*bare as usize];
+        let mut arrivals = Vec::new();
         node.list_arrivals(inbox, &mut arrivals);
         Local {
             inbox: node.awaited(&arrivals).cloned().collect(),
@@ -211,7 +212,8 @@ impl<'a> Pool<'a> {
 
     #[inline(never)]
     fn add(&mut self, Draft { key, bare, inbox }: Draft) -> LocalId {
-        let (node, arrivals) = (&self.bare[bare as usize], &mut self.arrivals);
+        let node = &self.bare[bare as usize];
+        let arrivals = &mut self.arrivals;
         node.list_arrivals(&self.inboxes[inbox], arrivals);
         let description = node
             .local
@@ -228,7 +230,8 @@ impl<'a> Pool<'a> {
 
     /// A stored local state, perhaps with one more message in flight to it.
     fn draft_of(&mut self, id: LocalId, message: Option<MessageId>) -> Draft {
-        let ((bare, inbox), first) = (&self.locals[id as usize], self.inboxes.len());
+        let (bare, inbox) = &self.locals[id as usize];
+        let first = self.inboxes.len();
         self.inboxes.extend(inbox.iter().copied().chain(message));
         self.draft(*bare, first..self.inboxes.len())
     }
@@ -261,7 +264,8 @@ impl<'a> Pool<'a> {
                 Some(Fate::Absorbed(after)) => {
                     self.inboxes.remove(position);
                     // The other messages may have another fate at a changed node.
-                    (bare, position) = (after, first);
+                    bare = after;
+                    position = first;
                 }
             }
         }
@@ -364,13 +368,11 @@ impl<'a> Pool<'a> {
             .iter()
             .map(|in_flight| (in_flight.arrival.node, in_flight.id as MessageId))
             .collect();
-        let (steps, faults) = (
-            smallvec![Step {
-                node: local.node,
-                kind
-            }],
-            FaultCount::default().after(kind),
-        );
+        let steps = smallvec![Step {
+            node: local.node,
+            kind
+        }];
+        let faults = FaultCount::default().after(kind);
         Some(
             self.actions
                 .insert_full(Action {

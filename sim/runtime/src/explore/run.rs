@@ -28,7 +28,8 @@ impl<'a> Run<'a> {
 
     /// The same with agents that are going to be those of a graph.
     pub fn with(mut agents: Agents<'a>) -> Self {
-        let (plan, container) = (agents.rules.plan, agents.rules.container());
+        let plan = agents.rules.plan;
+        let container = agents.rules.container();
         let mut locals: Vec<_> = container
             .nodes()
             .map(|node| Local::new(&mut agents, node))
@@ -176,7 +177,8 @@ impl<'a> Run<'a> {
 
     /// Takes a step, and tells it in words, such as "B hears A (message 1): ...; tells C: ...".
     fn tell(&mut self, step: Step) -> String {
-        let (strategy, container) = (self.agents.rules.strategy, self.agents.rules.container());
+        let strategy = self.agents.rules.strategy;
+        let container = self.agents.rules.container();
         let local = &self.locals[step.node.index()];
         let heard = local
             .inbox()

@@ -66,7 +66,8 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
     let start = run.locals.clone();
     // The nodes after some steps, their key, and everything that can happen next.
     let mut after_steps = |locals: &[Local], steps: &[Step]| {
-        (run.locals, run.faults) = (locals.to_vec(), Default::default());
+        run.locals = locals.to_vec();
+        run.faults = Default::default();
         run.take_all(steps);
         let everything = [run.choices(LinkOrder::Any), run.possible_faults()].concat();
         (
@@ -305,10 +306,8 @@ fn a_run_replayed_event_by_event_ends_as_it_was_explored() {
     ];
     let budgets = [one_loss, one_crash, one_restart, one_alarm, one_of_each];
     let drawn = (0..10).map(|seed| (tiny(seed), budgets[seed as usize % 5]));
-    let (paths, drawn) = (
-        paths.into_iter().zip(iter::repeat(10_000)),
-        drawn.zip(iter::repeat(1_000)),
-    );
+    let paths = paths.into_iter().zip(iter::repeat(10_000));
+    let drawn = drawn.zip(iter::repeat(1_000));
     for ((plan, budget), states) in paths.chain(drawn) {
         assert!(
             replays(coalition(&plan), &plan, budget, states),
@@ -338,7 +337,8 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
             ..FaultBudget::default()
         },
     ];
-    let (plan, makers) = (path(2, 2), [coalition, classic]);
+    let plan = path(2, 2);
+    let makers = [coalition, classic];
     for (budget, make, order, pruned) in iproduct!(
         budgets,
         makers,
@@ -422,7 +422,8 @@ fn no_cycle_that_a_real_run_repeats_fairly_is_ruled_out() {
         crashes: 1,
         ..FaultBudget::default()
     };
-    let (mut fair, mut ruled_out) = (0, 0);
+    let mut fair = 0;
+    let mut ruled_out = 0;
     for (seed, budget, pruned) in iproduct!(0..40, [FaultBudget::default(), lasting], [true, false])
     {
         let plan = tiny(seed);
@@ -470,7 +471,8 @@ fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
     let plans = (0..12)
         .map(tiny)
         .chain([path(3, 2), path(4, 2), path(5, 1), path(6, 2)]);
-    let (mut turns, mut findings) = ([0, 0], BTreeSet::new());
+    let mut turns = [0, 0];
+    let mut findings = BTreeSet::new();
     for (plan, budget, make) in iproduct!(
         plans,
         [FaultBudget::default(), lasting],
@@ -489,7 +491,8 @@ fn a_second_thread_changes_neither_the_graph_nor_where_the_search_stops() {
                 order: LinkOrder::Any,
                 faults,
             };
-            let (mut model, mut checked) = (Convergence::new(&rules, true), Checked::default());
+            let mut model = Convergence::new(&rules, true);
+            let mut checked = Checked::default();
             let mut graph = Graph::new(model.start());
             loop {
                 checked.explored = graph.explored();

@@ -148,7 +148,8 @@ mod tests {
             .map(|node| builder.node(format!("n{node}")))
             .collect();
         (1..10).for_each(|node| builder.undirected(nodes[usize::from(node > 5)], nodes[node]));
-        let (kind, nodes) = (ChurnKind::Link, Vec::new());
+        let kind = ChurnKind::Link;
+        let nodes = Vec::new();
         let churn = Churn {
             per_second: 9_000.0,
             from: 0,

@@ -29,7 +29,8 @@ const ABSENT: usize = usize::MAX;
 
 /// See [`FaultTimeline::new`].
 pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
-    let (mut events, mut allowance) = (plan.faults.events.clone(), churn::Allowance::default());
+    let mut events = plan.faults.events.clone();
+    let mut allowance = churn::Allowance::default();
     for (entry, churn) in plan.faults.churn.iter().enumerate() {
         events.extend(churn::faults(
             churn,
@@ -162,7 +163,8 @@ impl<'a> Draft<'a> {
                 }
             }
             Fault::Partition(ref side) => {
-                let (container, side) = (self.container, FxHashSet::from_iter(side));
+                let container = self.container;
+                let side = FxHashSet::from_iter(side);
                 let links = side.iter().flat_map(|node| container.links(**node));
                 let border = links.filter(|link| !side.contains(&container.target(*link)));
                 let border: Vec<LinkId> = border
@@ -221,8 +223,8 @@ impl<'a> Draft<'a> {
             }
             Fault::Request(ref change) => {
                 let problem = self.problem()?;
-                (problem.request, problem.conditions) =
-                    (change.request.clone(), change.conditions.clone());
+                problem.request = change.request.clone();
+                problem.conditions = change.conditions.clone();
                 self.container.nodes().for_each(|node| self.tell(node));
             }
         }
@@ -342,7 +344,8 @@ impl<'a> Draft<'a> {
             .workload()
             .into_iter()
             .flat_map(|workload| &workload.resources);
-        let (container, mut amounts) = (&mut self.problem()?.container, BTreeMap::new());
+        let container = &mut self.problem()?.container;
+        let mut amounts = BTreeMap::new();
         for resource in resources {
             let amount = container.attribute(node, &resource.name).cloned();
             if amount.is_some() {
@@ -410,10 +413,8 @@ impl<'a> Draft<'a> {
             mut timeline,
             ..
         } = self;
-        let (mut restarts, most) = (
-            FxHashMap::<ContainerId, usize>::default(),
-            usize::from(u16::MAX),
-        );
+        let mut restarts = FxHashMap::<ContainerId, usize>::default();
+        let most = usize::from(u16::MAX);
         for step in timeline
             .steps
             .iter()
@@ -476,7 +477,8 @@ pub fn what_is_left(
     is_alive: impl Fn(ContainerId) -> bool,
     carries: impl Fn(LinkId) -> bool,
 ) -> (Components, Arc<Instance>) {
-    let (container, mut left) = (&problem.container, Arc::clone(problem));
+    let container = &problem.container;
+    let mut left = Arc::clone(problem);
     let judged = Components::survivors(container, &is_alive, &carries);
     if judged.all() != container.components() {
         let problem = Arc::make_mut(&mut left);

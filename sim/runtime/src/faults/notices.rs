@@ -86,14 +86,16 @@ pub fn news(
     let is_drained = |amounts: &[f64]| amounts.iter().all(|amount| *amount == 0.0);
     let mut all = Vec::new();
     for steps in schedule.steps().chunk_by(|one, other| one.at == other.at) {
-        let (at, mut changes) = (steps[0].at, BTreeMap::<NodeChange, Vec<ContainerId>>::new());
+        let at = steps[0].at;
+        let mut changes = BTreeMap::<NodeChange, Vec<ContainerId>>::new();
         let returned: FxHashSet<_> = steps
             .iter()
             .filter(|it| matches!(it.step, Step::Up { .. }))
             .map(|it| it.node)
             .collect();
         for step in steps {
-            let (node, before) = (step.node, amounts(known[step.node.index()], step.node));
+            let node = step.node;
+            let before = amounts(known[step.node.index()], step.node);
             let change = match step.step {
                 // A node that never had anything, such as a router, is still missed.
                 Step::Down { .. } if is_drained(&before) && !is_drained(&amounts(0, node)) => {

@@ -188,7 +188,8 @@ fn a_node_loses_its_memory_if_any_of_its_overlapping_outages_erases_it() {
     plan.faults.churn = vec![crash(true), crash(false)];
     let schedule = FaultTimeline::new(&plan, 1).unwrap();
     let steps = schedule.steps();
-    let (mut forgot, mut knew) = (0, 0);
+    let mut forgot = 0;
+    let mut knew = 0;
     for pair in steps.windows(2) {
         let [down, up] = pair else { unreachable!() };
         if let (Step::Down { .. }, Step::Up { memory }) = (down.step, up.step) {
@@ -386,7 +387,8 @@ fn a_schedule_that_leaves_no_node_alive_is_refused() {
 fn churn_keeps_to_its_rate_and_period_and_depends_only_on_the_seed() {
     let mut plan = Plan::new("churn", instances::random(3, &Mix::small()));
     let lasts = Some(Distribution::Constant(1));
-    let (from, until) = (5 * SECOND, 1005 * SECOND);
+    let from = 5 * SECOND;
+    let until = 1005 * SECOND;
     plan.faults.churn = vec![Churn {
         per_second: 2.0,
         from,

@@ -82,7 +82,8 @@ impl FaultTimeline {
 
     /// Whether the step at this position stops a node that does not return with its memory.
     pub fn loses_memory(&self, position: usize) -> bool {
-        let (step, later) = (self.steps()[position], &self.steps()[position + 1..]);
+        let step = self.steps()[position];
+        let later = &self.steps()[position + 1..];
         let mut returns = later
             .iter()
             .filter(|it| it.node == step.node)

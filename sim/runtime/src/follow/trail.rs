@@ -56,7 +56,8 @@ impl Trail {
             traffic,
             ..
         } = *glimpse;
-        let (sent, in_flight) = (traffic.sent, traffic.in_flight());
+        let sent = traffic.sent;
+        let in_flight = traffic.in_flight();
         self.0.push(Point {
             at,
             agreement: glimpse.agreement(),

@@ -54,7 +54,8 @@ impl WorkingHosts {
         let mut phases: Vec<Nanos> = times.chain([0]).ordered().collect();
         phases.dedup();
         let resources = &framework.workload.resources;
-        let (mut changes, mut rooms) = (FxHashMap::<_, Vec<_>>::default(), FxHashMap::default());
+        let mut changes = FxHashMap::<_, Vec<_>>::default();
+        let mut rooms = FxHashMap::default();
         for &NodeStep { at, node, step, .. } in faults.steps() {
             let Step::ProblemChanged(problem) = step else {
                 continue;
@@ -76,7 +77,8 @@ impl WorkingHosts {
             };
             changes.entry(node).or_default().push((at, change));
         }
-        let (faults, instance) = (Arc::clone(faults), Arc::clone(instance));
+        let faults = Arc::clone(faults);
+        let instance = Arc::clone(instance);
         Self {
             entry: framework.entry,
             faults,
@@ -113,11 +115,9 @@ impl WorkingHosts {
 
     /// Whether the framework's entry reaches a node in the phase at this position.
     fn reaches(&self, position: usize, node: ContainerId) -> bool {
-        let (from, container, mut latest) = (
-            self.phases[position],
-            &self.instance.container,
-            self.latest.lock(),
-        );
+        let from = self.phases[position];
+        let container = &self.instance.container;
+        let mut latest = self.latest.lock();
         latest.take_if(|phase| phase.from != from);
         let phase = latest.get_or_insert_with(|| {
             let is_open = |link| self.faults.carries(container, link, from);

@@ -156,7 +156,8 @@ impl Scheduler {
     pub fn granted(&mut self, host: u32, node: ContainerId, now: Nanos) {
         self.asked.remove(&host);
         self.nodes.insert(host, (node, now));
-        (self.pause, self.yields_since) = (None, None);
+        self.pause = None;
+        self.yields_since = None;
         let startup = &self.frameworks.all[self.number].startup;
         let bits = draw(
             self.frameworks.seed,
@@ -167,7 +168,8 @@ impl Scheduler {
         self.starting
             .insert((now + sample_distribution(startup, bits), host));
         if self.held() > self.most_held {
-            (self.most_held, self.active) = (self.held(), now);
+            self.most_held = self.held();
+            self.active = now;
         }
     }
 
@@ -220,7 +222,8 @@ impl Scheduler {
         let hosts = self.running.remove(&job).unwrap_or_default();
         self.busy -= hosts.len() as u32;
         self.idle.extend(hosts.into_iter().map(|host| (now, host)));
-        (self.most_held, self.active) = (0, now);
+        self.most_held = 0;
+        self.active = now;
     }
 
     /// Does all that is due, notes it down, and says what the cluster must do.

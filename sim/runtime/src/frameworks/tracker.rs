@@ -202,7 +202,8 @@ impl FrameworkTracker {
     fn sample(&mut self, framework: usize, now: Nanos, queue: &Queue, held: u32, wanted: u32) {
         let controller = &self.frameworks.all[framework].controller;
         let record = &mut self.records[framework];
-        let (waiting, running) = (queue.waiting, queue.running);
+        let waiting = queue.waiting;
+        let running = queue.running;
         let ratio = controller.ratio().of(queue);
         let moment = Moment {
             at: now,
@@ -282,7 +283,8 @@ impl FrameworkTracker {
 impl FrameworkRecord {
     fn started(&mut self, job: u32, hosts: Vec<u32>, now: Nanos) {
         let record = &mut self.jobs[job as usize];
-        (record.state, record.started) = (JobState::Running, Some(now));
+        record.state = JobState::Running;
+        record.started = Some(now);
         self.open.insert(job, self.stints.len());
         self.stints.push(Stint {
             job,
@@ -306,7 +308,8 @@ impl FrameworkRecord {
 
     fn interrupted(&mut self, job: u32, now: Nanos) {
         let record = &mut self.jobs[job as usize];
-        (record.state, record.started) = (JobState::Waiting, None);
+        record.state = JobState::Waiting;
+        record.started = None;
         self.disturbed.insert(job);
         if let Some(stint) = self.open.remove(&job) {
             self.stints[stint].to = Some(now);
@@ -328,7 +331,8 @@ impl Ratio {
         self.time += passed as f64;
         if let Some(target) = target.filter(|_| passed > 0) {
             if (ratio - target).abs() > target * RatioCourse::BAND {
-                (self.course.last_outside, self.outside) = (Some(now), self.time);
+                self.course.last_outside = Some(now);
+                self.outside = self.time;
             }
             if ratio >= target {
                 self.course.highest = Some(
@@ -345,13 +349,15 @@ impl Ratio {
     /// Its mean between two times; `None` if nothing was pending.
     fn mean(&self, from: Nanos, to: Nanos) -> Option<f64> {
         let first = self.spans.partition_point(|(_, end, _)| *end <= from);
-        let (mut sum, mut time) = (0.0, 0.0);
+        let mut sum = 0.0;
+        let mut time = 0.0;
         for (start, end, ratio) in self.spans[first..]
             .iter()
             .take_while(|(start, ..)| *start < to)
         {
             let passed = to.min(*end).saturating_sub(from.max(*start)) as f64;
-            (sum, time) = (sum + ratio * passed, time + passed);
+            sum = sum + ratio * passed;
+            time = time + passed;
         }
         (time > 0.0).then(|| sum / time)
     }

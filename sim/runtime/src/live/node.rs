@@ -87,7 +87,9 @@ impl Node {
 
     /// Handles a task as of the time `at`. It is `now` by the clock.
     fn take(&mut self, task: Task, at: Nanos, now: Nanos) {
-        let (run, node, nodes) = (&self.run, self.id, &mut self.nodes);
+        let run = &self.run;
+        let node = self.id;
+        let nodes = &mut self.nodes;
         if run.log.is_closed() {
             return;
         }

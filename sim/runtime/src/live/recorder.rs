@@ -66,7 +66,8 @@ impl<'a> Recorder<'a> {
             let (entries, status) = self.run.log.read(Duration::from_nanos(patience))?;
             self.record(entries)?;
             looked();
-            let (now, traffic) = (self.run.now(), status.traffic);
+            let now = self.run.now();
+            let traffic = status.traffic;
             if now >= next_report {
                 next_report = now + PROGRESS_INTERVAL;
                 control.report(Progress::of(now, &traffic));
@@ -158,7 +159,8 @@ impl<'a> Recorder<'a> {
 
     /// Takes a sample at the time of the last change.
     fn sample(&mut self) -> io::Result<()> {
-        let (begun, (at, traffic)) = (Instant::now(), self.latest);
+        let begun = Instant::now();
+        let (at, traffic) = self.latest;
         self.tracker.sample(at, traffic, &mut |states| {
             Ok(decide(self.run, &self.snapshots, states))
         })?;

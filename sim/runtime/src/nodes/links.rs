@@ -54,7 +54,8 @@ impl Links {
             }
         };
         let ids = nodes.iter().flat_map(|node| container.links(*node));
-        let (mut links, first_id) = (Vec::with_capacity(count), container.links(nodes[0]).start);
+        let mut links = Vec::with_capacity(count);
+        let first_id = container.links(nodes[0]).start;
         links.extend(ids.clone().map(link));
         let moved = match environment.slots.0.is_empty() {
             true => Vec::new(),
@@ -199,7 +200,8 @@ impl Links {
         sent: Nanos,
         arrives: Nanos,
     ) -> bool {
-        let (link, left) = (self.id(position), self.busy_until(position));
+        let link = self.id(position);
+        let left = self.busy_until(position);
         let container = environment.container();
         let is_stranded =
             |sender| !faults.is_down(sender, sent) && faults.is_down_during(sender, sent, left);

@@ -152,7 +152,9 @@ fn scalar(value: &Json) -> String {
 
 /// The keys beside `node`, and their values, for an event that is about the neighbour `other`, if about any.
 fn keys(kind: StepKind, other: &str) -> Vec<(&'static str, Json)> {
-    let (other, number, yes) = (json!(other), json!(kind.number()), json!(true));
+    let other = json!(other);
+    let number = json!(kind.number());
+    let yes = json!(true);
     match kind {
         StepKind::Start => vec![("start", yes)],
         StepKind::Timer(_) => vec![("timer", number)],
@@ -225,10 +227,8 @@ fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, Strin
         written.timeout,
         written.incarnation,
     ];
-    let (neighbour, number) = (
-        position.clone().unwrap_or(0) as u32,
-        numbers.into_iter().flatten().next().unwrap_or(0),
-    );
+    let neighbour = position.clone().unwrap_or(0) as u32;
+    let number = numbers.into_iter().flatten().next().unwrap_or(0);
     let kinds = [
         StepKind::Start,
         StepKind::Timer(Timer(number)),

@@ -62,7 +62,8 @@ pub fn replay(
             return replay.finish(Ending::Cancelled);
         }
         replay.take(*step, position)?;
-        let (delivered, in_flight) = (replay.traffic.delivered, replay.traffic.in_flight());
+        let delivered = replay.traffic.delivered;
+        let in_flight = replay.traffic.in_flight();
         control.report(Progress {
             at: replay.now,
             delivered,
@@ -102,7 +103,8 @@ struct Replayer<'a> {
 
 impl Replayer<'_> {
     fn take(&mut self, step: Step, position: usize) -> io::Result<()> {
-        let (&Rules { strategy, plan, .. }, node) = (self.run.agents.rules, step.node);
+        let &Rules { strategy, plan, .. } = self.run.agents.rules;
+        let node = step.node;
         self.now = position as Nanos * MILLISECOND;
         let before = strategy.fingerprint(self.run.agent(node));
         // As in the check that found the schedule, no time passes for the nodes. It only does in the record.
@@ -156,11 +158,10 @@ impl Replayer<'_> {
     }
 
     fn send(&mut self, from: ContainerId, sent: &InFlight) -> io::Result<()> {
-        let (rules, to) = (self.run.agents.rules, sent.arrival.node);
-        let (bytes, topic) = (
-            rules.strategy.wire_bytes(&sent.message.value),
-            rules.strategy.topic(&sent.message.value),
-        );
+        let rules = self.run.agents.rules;
+        let to = sent.arrival.node;
+        let bytes = rules.strategy.wire_bytes(&sent.message.value);
+        let topic = rules.strategy.topic(&sent.message.value);
         self.traffic.send(bytes);
         self.traffic.watch_in_flight();
         self.in_flight.insert(
@@ -242,7 +243,8 @@ fn decide(run: &Run<'_>, states: &[ChangedState]) -> huddle_agent::Decision {
 }
 
 fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
-    let ((name, other), number) = (step.names(container), step.kind.number());
+    let (name, other) = step.names(container);
+    let number = step.kind.number();
     let message = match step.kind {
         StepKind::Start => format!("`{name}` does not start by itself, or has already started"),
         StepKind::Timer(_) => format!("`{name}` has no pending timer {number}"),

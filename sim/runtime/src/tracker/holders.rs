@@ -26,8 +26,10 @@ pub struct Holders {
 impl Holders {
     /// For a run that starts with this request, and has so many request nodes in all.
     pub fn new(first: &Request, requests: usize) -> Self {
-        let (named, present) = (vec![FxHashMap::default(); requests], vec![None; requests]);
-        let (is_absent, was_held) = (absent(first, requests), vec![false; requests]);
+        let named = vec![FxHashMap::default(); requests];
+        let present = vec![None; requests];
+        let is_absent = absent(first, requests);
+        let was_held = vec![false; requests];
         let comes = is_absent.clone();
         Self {
             named,
@@ -79,8 +81,8 @@ impl Holders {
             let was_held = self.was_held[request] && is_requested;
             self.flips[request] +=
                 u64::from(self.are_counted && was_held && most != self.present[request]);
-            (self.present[request], self.was_held[request]) =
-                (most, was_held || is_requested && most.is_some());
+            self.present[request] = most;
+            self.was_held[request] = was_held || is_requested && most.is_some();
             is_full &= most.is_some() || self.comes[request] || !is_requested;
         }
         self.are_counted |= is_full;

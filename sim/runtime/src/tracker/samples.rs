@@ -88,10 +88,8 @@ impl Samples {
 
     /// Logs how many nodes of a component now hold the view with this hash.
     pub fn count(&mut self, component: u32, view: u64, holders: u32) {
-        let (key, size) = (
-            combine(view, component.into()),
-            self.sizes[component as usize],
-        );
+        let key = combine(view, component.into());
+        let size = self.sizes[component as usize];
         if holders > size / RESOLUTION || size <= RESOLUTION {
             self.logged.insert(key);
             self.changes.insert(key, holders);
@@ -169,7 +167,9 @@ impl Samples {
     /// The course of a run whose last phase has ended. Agreement is the share of live nodes that held the view in which their phase ended.
     pub fn course(self) -> Course {
         let mut counts: FxHashMap<ViewKey, u32> = FxHashMap::default();
-        let (mut present_phase, mut holding, mut samples) = (None, 0, Vec::new());
+        let mut present_phase = None;
+        let mut holding = 0;
+        let mut samples = Vec::new();
         for LoggedSample {
             sample,
             phase,

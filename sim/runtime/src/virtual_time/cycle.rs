@@ -108,7 +108,8 @@ impl CycleWatch {
     pub fn note(&mut self, now: Nanos, holders: &[Option<ContainerId>]) {
         for (request, (from, to)) in self.present.iter().zip(holders).enumerate() {
             if from != to && self.changes.len() <= MOST_CHANGES {
-                let (from, to) = (*from, *to);
+                let from = *from;
+                let to = *to;
                 let at = now - self.since;
                 self.changes.push(HolderChange {
                     at,
@@ -152,7 +153,8 @@ impl CycleWatch {
                 && view_changes.is_multiple_of(parts)
         };
         let repeats = |rounds: &usize| {
-            let (first, time) = (all / rounds, self.period / *rounds as u64);
+            let first = all / rounds;
+            let time = self.period / *rounds as u64;
             let later = self.changes.iter().map(|change| HolderChange {
                 at: change.at + time,
                 ..*change

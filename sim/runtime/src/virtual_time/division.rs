@@ -101,7 +101,8 @@ impl Division {
             (_, Some(_)) => grouped(by_neighbours(container, processes)),
         };
         let size = windows.map_or(usize::MAX, |windows| windows.shard);
-        let (mut first_nodes, mut first_shards) = (Vec::new(), vec![0]);
+        let mut first_nodes = Vec::new();
+        let mut first_shards = vec![0];
         for process in bounds.windows(2) {
             first_nodes.extend((process[0] as usize..process[1] as usize).step_by(size));
             first_shards.push(first_nodes.len());
@@ -116,10 +117,8 @@ impl Division {
                 }
             }
         }
-        let (own, slots) = (
-            first_shards[own]..first_shards[own + 1],
-            Slots(slots.into()),
-        );
+        let own = first_shards[own]..first_shards[own + 1];
+        let slots = Slots(slots.into());
         Self {
             windows,
             own,

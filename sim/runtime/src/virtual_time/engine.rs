@@ -46,10 +46,8 @@ pub fn prepare(
     observer: Option<&(dyn Observer + '_)>,
     control: &Control,
 ) -> io::Result<(Environment, Division)> {
-    let (mut environment, container) = (
-        Environment::new(plan.clone(), seed)?,
-        &plan.instance.container,
-    );
+    let mut environment = Environment::new(plan.clone(), seed)?;
+    let container = &plan.instance.container;
     if let Some(observer) = observer {
         let wanted = container
             .nodes()
@@ -141,8 +139,10 @@ struct Engine<'a> {
 
 impl Engine<'_> {
     fn drive(&mut self) -> io::Result<Ending> {
-        let (limits, mut is_cut_short) = (self.environment.plan.run.until, false);
-        let (simulation, mut starts) = (self.simulation, self.environment.starts());
+        let limits = self.environment.plan.run.until;
+        let mut is_cut_short = false;
+        let simulation = self.simulation;
+        let mut starts = self.environment.starts();
         starts.sort_unstable();
         self.workers.share(self.division.own.clone(), move |shard| {
             simulation.begin(shard, &starts)
@@ -184,7 +184,8 @@ impl Engine<'_> {
                     let end = next.at + windows.width;
                     is_cut_short = limits.time < end;
                     let turn = self.turn_until(Key::last_at(limits.time.min(end - 1)))?;
-                    let (began, reports) = (Instant::now(), self.advance(turn));
+                    let began = Instant::now();
+                    let reports = self.advance(turn);
                     self.last_window = began.elapsed();
                     reports
                 }
@@ -213,7 +214,8 @@ impl Engine<'_> {
 
     /// How far shards in time order may go from the next event.
     fn turn(&self, next: Key) -> io::Result<Turn> {
-        let (plan, (left, is_limit_near)) = (&self.environment.plan, self.messages_left());
+        let plan = &self.environment.plan;
+        let (left, is_limit_near) = self.messages_left();
         let lookahead = match &self.team {
             None => Nanos::MAX,
             // A message counts once it is processed. If that takes time, the queue does not tell which will be the last.
@@ -287,7 +289,8 @@ impl Engine<'_> {
     }
 
     fn advance(&mut self, turn: Turn) -> Vec<Report> {
-        let (simulation, mut reports) = (self.simulation, Vec::new());
+        let simulation = self.simulation;
+        let mut reports = Vec::new();
         let next = move |shard: usize| {
             simulation
                 .next(shard..shard + 1)
@@ -443,7 +446,8 @@ impl Engine<'_> {
         if (self.watch.is_some() || period.is_some()) && self.tracker.has_changes() {
             self.sample()?;
         }
-        let (holders, view_changes) = (self.tracker.holders(), self.tracker.view_changes());
+        let holders = self.tracker.holders();
+        let view_changes = self.tracker.view_changes();
         let Some(watch) = &mut self.watch else {
             self.watch =
                 period.map(|period| CycleWatch::new(self.now, period, view_changes, holders));
@@ -460,7 +464,8 @@ impl Engine<'_> {
 
     /// The time since the run had the same state, if it is time to compare states and views have changed in between.
     fn period(&mut self) -> io::Result<Option<Nanos>> {
-        let (now, delivered) = (self.now, self.traffic.delivered);
+        let now = self.now;
+        let delivered = self.traffic.delivered;
         let Some(recurrence) = self
             .recurrence
             .as_mut()
@@ -485,7 +490,8 @@ impl Engine<'_> {
             Some(team) => team.finish(self.now, self.observer)?,
             None => self.simulation.footprints(self.now),
         };
-        let (plan, mut notices) = (&self.environment.plan, self.simulation.notices());
+        let plan = &self.environment.plan;
+        let mut notices = self.simulation.notices();
         if let (threads @ 2.., None, Some(obstacle)) =
             (plan.run.threads, self.division.windows, obstacle(plan))
             && plan.jobs().is_none()

@@ -29,7 +29,8 @@ fn whole_load(container: &Container) -> usize {
 
 /// The process of each node, if all get ranges with about the same load.
 pub fn in_ranges(container: &Container, processes: usize) -> Vec<u32> {
-    let (whole, mut so_far) = (whole_load(container), 0);
+    let whole = whole_load(container);
+    let mut so_far = 0;
     let process = |node| {
         let process = so_far * processes / whole;
         so_far += load(container, node);
@@ -40,10 +41,8 @@ pub fn in_ranges(container: &Container, processes: usize) -> Vec<u32> {
 
 /// The process of each node, so that all have about the same load, and few links are cut.
 pub fn by_neighbours(container: &Container, processes: usize) -> Vec<u32> {
-    let (ranges, streamed) = (
-        in_ranges(container, processes),
-        stream(container, processes),
-    );
+    let ranges = in_ranges(container, processes);
+    let streamed = stream(container, processes);
     if cut(container, &streamed) < cut(container, &ranges) {
         streamed
     } else {
@@ -54,10 +53,8 @@ pub fn by_neighbours(container: &Container, processes: usize) -> Vec<u32> {
 fn stream(container: &Container, processes: usize) -> Vec<u32> {
     let lead = whole_load(container) / processes / PARTS;
     // The last count is for neighbours that have no process yet.
-    let (mut owners, mut counts) = (
-        vec![processes as u32; container.len()],
-        vec![0_u32; processes + 1],
-    );
+    let mut owners = vec![processes as u32; container.len()];
+    let mut counts = vec![0_u32; processes + 1];
     for _ in 0..PASSES {
         let mut loads = vec![0; processes];
         for node in container.nodes() {

@@ -135,8 +135,10 @@ impl<M> Queue<M> {
             emptied.clear();
             self.spare.push(emptied);
         }
-        (self.opened, self.is_whole) = (Some(number), true);
-        let (order, start) = (self.order, number << self.shift);
+        self.opened = Some(number);
+        self.is_whole = true;
+        let order = self.order;
+        let start = number << self.shift;
         let events = self.events.iter().flatten().zip(0..);
         self.sorted.extend(
             events.map(|(scheduled, position)| rank(order, start, scheduled.key, position)),
@@ -329,7 +331,8 @@ mod tests {
                 number,
                 ..Key::own(7, ContainerId(number % 3), number % 3)
             };
-            let (mut queue, keys) = (Queue::new(order, 100), (0..200).map(key));
+            let mut queue = Queue::new(order, 100);
+            let keys = (0..200).map(key);
             keys.clone().for_each(|key| {
                 queue.push(Scheduled {
                     key,

@@ -109,7 +109,8 @@ impl Segment {
 
 /// The next turns of a segment, and the number of the last one; the highest number if the segment is over.
 fn page(entries: &mut Entries) -> io::Result<(u64, Vec<u8>)> {
-    let (mut until, mut turns) = (0, Vec::new());
+    let mut until = 0;
+    let mut turns = Vec::new();
     while turns.len() < PAGE && !entries.is_over() {
         let entry = entries.read()?;
         until = read(&mut &entry[..])?;

@@ -155,10 +155,8 @@ impl<'a, S: Speed> Shards<'a, S> {
                 next: None,
             })
         };
-        let (own, mailboxes) = (
-            division.own.clone().map(shard),
-            (0..division.shards()).map(mailbox),
-        );
+        let own = division.own.clone().map(shard);
+        let mailboxes = (0..division.shards()).map(mailbox);
         Self {
             strategy,
             environment,
@@ -256,7 +254,8 @@ impl<'a, S: Speed> Shards<'a, S> {
     /// Simulates a window. Events are left over only if a limit ends the run in this window.
     fn advance_node_by_node(&self, position: usize, shard: &mut Shard<S>, last: Key) {
         shard.queue.open();
-        let (mut left_over, mut finished_node) = (Vec::new(), None);
+        let mut left_over = Vec::new();
+        let mut finished_node = None;
         while let Some(scheduled @ Scheduled { key, .. }) = self.pop(shard) {
             if key > last || finished_node == Some(key.receiver) {
                 left_over.push(scheduled);
@@ -286,7 +285,8 @@ impl<'a, S: Speed> Shards<'a, S> {
             .iter()
             .flat_map(|shard| shard.nodes.received())
             .map(|it| (it.key, &it.event));
-        let (mut messages, mut rest) = (Vec::new(), Vec::new());
+        let mut messages = Vec::new();
+        let mut rest = Vec::new();
         for (key, event) in pending.iter().copied().chain(received) {
             if let Pending::Delivery {
                 neighbour, message, ..

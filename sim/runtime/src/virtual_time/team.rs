@@ -107,10 +107,8 @@ impl<'a> Team<'a> {
                 .flat_map(|report| report.notes.drain(..))
                 .collect(),
         )?;
-        let (decisions, job_reports) = (
-            std::mem::take(&mut self.untold),
-            self.simulation.take_job_reports(),
-        );
+        let decisions = std::mem::take(&mut self.untold);
+        let job_reports = self.simulation.take_job_reports();
         let is_saved = self.peers.checkpoints().is_some_and(Checkpoints::is_due);
         let own = write(&TurnReport {
             next,
@@ -120,8 +118,10 @@ impl<'a> Team<'a> {
             is_cancelled,
             is_saved,
         });
-        let (mut next, mut reports, mut job_reports, mut is_saved) =
-            (None, Vec::new(), Vec::new(), false);
+        let mut next = None;
+        let mut reports = Vec::new();
+        let mut job_reports = Vec::new();
+        let mut is_saved = false;
         for bytes in told(self.peers, || self.exchange_with_mail(&own))? {
             let report: TurnReport = read(&mut &bytes[..])?;
             next = next.into_iter().chain(report.next).min();
@@ -217,7 +217,8 @@ impl<'a> Team<'a> {
     }
 
     fn decide_own(&self, states: &[ChangedState]) -> FxHashMap<u64, Decision> {
-        let (mut decisions, mut steps) = (FxHashMap::default(), 0);
+        let mut decisions = FxHashMap::default();
+        let mut steps = 0;
         for &ChangedState { node, fingerprint } in states
             .iter()
             .filter(|state| self.division.holds(state.node))

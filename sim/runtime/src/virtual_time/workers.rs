@@ -17,7 +17,8 @@ impl<'scope> Workers<'scope> {
     /// This many threads, including the caller's, or fewer if the system refuses some.
     pub fn new(scope: &'scope Scope<'scope, '_>, threads: usize) -> Self {
         let spawn = |_| {
-            let ((give, jobs), (tell, results)) = (channel::<Job<'scope>>(), channel());
+            let (give, jobs) = channel::<Job<'scope>>();
+            let (tell, results) = channel();
             let work = move || {
                 jobs.iter()
                     .try_for_each(|job| tell.send(catch_unwind(AssertUnwindSafe(&*job))).ok())

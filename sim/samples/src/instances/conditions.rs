@@ -45,7 +45,8 @@ fn attribute_condition(
 ) -> AttributeCondition {
     let node = RequestId(source.random_range(0..requests));
     if source.random_bool(mix.soft) {
-        let (test, enforce) = (comparison(source), Enforce::Soft(Credits::ZERO));
+        let test = comparison(source);
+        let enforce = Enforce::Soft(Credits::ZERO);
         return AttributeCondition {
             node,
             attribute: RANK.to_owned(),
@@ -155,10 +156,8 @@ pub(super) fn further(source: &mut ChaCha8Rng, count: u32, requests: u32) -> Vec
             6 => (Composition::Together, Enforce::Hard),
             7 => (Composition::Near(source.random_range(1..=20)), enforce),
             _ => {
-                let (skew, listed) = (
-                    source.random_range(1..=2),
-                    some.is_some() && source.random_bool(0.3),
-                );
+                let skew = source.random_range(1..=2);
+                let listed = some.is_some() && source.random_bool(0.3);
                 let values = if listed {
                     vec![Value::Integer(0), Value::Integer(1)]
                 } else {

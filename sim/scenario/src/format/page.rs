@@ -24,7 +24,8 @@ pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
 }
 
 fn head(name: &str) -> String {
-    let (initial, rest) = (name[..1].to_uppercase(), &name[1..]);
+    let initial = name[..1].to_uppercase();
+    let rest = &name[1..];
     format!(
         "<!-- Written by `huddle schema {name} --format markdown`; do not change it by hand. -->\n\n\
          # {initial}{rest} reference\n\n\

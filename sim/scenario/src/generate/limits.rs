@@ -40,7 +40,8 @@ impl Topology {
     /// # Errors
     /// As for [`Topology::check`].
     pub fn check_within(&self, limits: Limits) -> Result<(), String> {
-        let (count, edges) = (self.nodes(), self.edges());
+        let count = self.nodes();
+        let edges = self.edges();
         let below = format!("less than the number of nodes, {count}");
         Err(match *self {
             Self::Ring { nodes: ..3 } => format!("a ring needs at least 3 nodes, not {count}"),

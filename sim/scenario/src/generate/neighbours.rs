@@ -55,10 +55,12 @@ impl Neighbours {
                 draws.find(|end| *end != node && !pairs.contains(&ordered(node, *end)))
             }
             Pairs::Dense(rows) => {
-                let (row, mut word, mut before) =
-                    (&rows[node as usize], 0, draw_below(free, stream));
+                let row = &rows[node as usize];
+                let mut word = 0;
+                let mut before = draw_below(free, stream);
                 while let Some(rest) = before.checked_sub(row[word].count_zeros() as usize) {
-                    (before, word) = (rest, word + 1);
+                    before = rest;
+                    word = word + 1;
                 }
                 (0..64)
                     .filter(|bit| row[word] & (1 << bit) == 0)

@@ -32,13 +32,16 @@ pub(super) fn erdos_renyi(nodes: u32, probability: f64, stream: &mut impl Rng) -
         return all_pairs(if probability > 0.0 { nodes } else { 0 }).collect();
     }
     // Pairs come in the order (0, 1), (0, 2), (1, 2), (0, 3), ...
-    let (log_missing, mut lower, mut upper, mut edges) =
-        (libm::log1p(-probability), 0_u64, 1, Vec::new());
+    let log_missing = libm::log1p(-probability);
+    let mut lower = 0_u64;
+    let mut upper = 1;
+    let mut edges = Vec::new();
     loop {
         // The conversion saturates at the largest number, which is more pairs than there are.
         lower = lower.saturating_add((libm::log(draw_unit(stream)) / log_missing).floor() as u64);
         while lower >= u64::from(upper) && upper < nodes {
-            (lower, upper) = (lower - u64::from(upper), upper + 1);
+            lower = lower - u64::from(upper);
+            upper = upper + 1;
         }
         if upper >= nodes {
             return edges;
@@ -111,7 +114,8 @@ pub(super) fn geometric(
     let line = |coordinate: f64| ((coordinate * side as f64) as usize).min(side - 1);
     let mut cells = vec![Vec::new(); side * side];
     for node in 0..nodes {
-        let (x, y) = (draw_unit(stream), draw_unit(stream));
+        let x = draw_unit(stream);
+        let y = draw_unit(stream);
         builder.attribute(ContainerId(node), "x", x);
         builder.attribute(ContainerId(node), "y", y);
         cells[line(y) * side + line(x)].push((node, x, y));
@@ -124,7 +128,8 @@ pub(super) fn geometric(
             .flat_map(|row| &cells[row * side..][near(x)])
             .flatten()
         {
-            let (right, up) = (other_x - x, other_y - y);
+            let right = other_x - x;
+            let up = other_y - y;
             edges.extend(
                 (other > node && right * right + up * up <= radius * radius)
                     .then_some((node, other)),
@@ -158,12 +163,12 @@ fn try_regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Option<Edges> 
     let mut ends: Vec<u32> = (0..nodes)
         .flat_map(|node| std::iter::repeat_n(node, degree as usize))
         .collect();
-    let (mut joined, mut edges, mut failures) = (FxHashSet::default(), Vec::new(), 0);
+    let mut joined = FxHashSet::default();
+    let mut edges = Vec::new();
+    let mut failures = 0;
     while !ends.is_empty() {
-        let (one, other) = (
-            draw_below(ends.len(), stream),
-            draw_below(ends.len(), stream),
-        );
+        let one = draw_below(ends.len(), stream);
+        let other = draw_below(ends.len(), stream);
         let pair = ordered(ends[one], ends[other]);
         failures += 1;
         if pair.0 != pair.1 && joined.insert(pair) {

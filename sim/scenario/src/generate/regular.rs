@@ -57,7 +57,8 @@ pub(super) fn fat_tree(k: u32, builder: &mut ContainerBuilder) -> Edges {
         pod.into_iter()
             .for_each(|pod| builder.attribute(node, "pod", i64::from(pod)));
     }
-    let (half, mut edges) = (k / 2, Vec::new());
+    let half = k / 2;
+    let mut edges = Vec::new();
     // The nodes are blocks of h: those of the core, and the switches of a layer of a pod, and the hosts under a switch.
     let block = |number: u32| number * half..(number + 1) * half;
     for pod in 0..k {

@@ -55,7 +55,8 @@ mod tests {
     fn eccentricity(container: &Container, from: ContainerId) -> u32 {
         let mut hops = vec![None; container.len()];
         hops[from.index()] = Some(0);
-        let (mut queue, mut most) = (VecDeque::from([from]), 0);
+        let mut queue = VecDeque::from([from]);
+        let mut most = 0;
         while let Some(node) = queue.pop_front() {
             most = hops[node.index()].unwrap_or(0);
             for next in container.neighbours(node) {

@@ -142,10 +142,8 @@ fn small_random_graphs_are_the_same_on_every_machine() {
 fn connected_graphs_have_one_part_and_keep_their_other_edges() {
     for topology in examples() {
         for seed in 0..5 {
-            let (apart, joined) = (
-                made(topology, seed),
-                generate(&topology, true, seed).build(),
-            );
+            let apart = made(topology, seed);
+            let joined = generate(&topology, true, seed).build();
             assert_eq!(joined.components().len(), 1, "{topology:?}");
             assert_eq!(
                 joined.edges()[..apart.edges().len()],
@@ -366,7 +364,8 @@ fn random_geometric_joins_exactly_the_pairs_within_the_radius() {
             .nodes()
             .flat_map(|one| (0..one.0).map(move |other| (one, ContainerId(other))))
         {
-            let (here, there) = (place(one), place(other));
+            let here = place(one);
+            let there = place(other);
             let square = (here[0] - there[0]).powi(2) + (here[1] - there[1]).powi(2);
             assert_eq!(
                 container.neighbours(one).contains(&other),

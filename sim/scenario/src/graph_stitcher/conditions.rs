@@ -253,7 +253,8 @@ pub(super) fn difference(
     });
     let equal = Some(equal.map(|id| quoted(container.name(id))).join(", "))
         .filter(|names| !names.is_empty())?;
-    let (attribute, node) = (quoted(attribute), quoted(request.name(*node)));
+    let attribute = quoted(attribute);
+    let node = quoted(request.name(*node));
     Some(format!(
         "`lt` on the {attribute} of {node} is strict here and rules out {equal}, whose value equals {threshold}; the filter of \
          graph_stitcher lets equal values pass, as `lte` does"

@@ -78,7 +78,8 @@ fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> 
     scanner.take_while(is_line_break);
     let mut cells = Vec::new();
     while (cells.is_empty() && !scanner.rest().is_empty()) || scanner.take(separator) {
-        let (at, mut text) = (scanner.at, Cow::Borrowed(""));
+        let at = scanner.at;
+        let mut text = Cow::Borrowed("");
         scanner.take_while(|character| character == ' ');
         // Slurm quotes nothing, and names of jobs can hold anything. Other tools that write `|` quote whole cells.
         let may_be_quoted = separator != "|"

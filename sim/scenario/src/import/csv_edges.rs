@@ -41,7 +41,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         let mut pairs = END_COLUMNS
             .into_iter()
             .filter_map(|[from, to]| Some([column(from)?, column(to)?]));
-        let (ends, others) = (pairs.next()?, pairs.next());
+        let ends = pairs.next()?;
+        let others = pairs.next();
         Some((heading, ends, others, rows))
     });
     let Some((mut heading, ends, others, rows)) = table else {
@@ -102,7 +103,8 @@ fn add_edge(
     ends: [usize; 2],
     draft: &mut Draft,
 ) -> Result<(), Mistake> {
-    let (found, columns) = (cells.len(), heading.len());
+    let found = cells.len();
+    let columns = heading.len();
     if found != columns {
         let values = if found == 1 { "value" } else { "values" };
         let message = format!("the row has {found} {values}, but there are {columns} columns");

@@ -241,7 +241,8 @@ impl Parser<'_> {
         } else {
             Attributes::new()
         });
-        let (graph, defaults) = (&mut self.graph, &scope.edge_defaults);
+        let graph = &mut self.graph;
+        let defaults = &scope.edge_defaults;
         for (from, to) in ends.iter().tuple_windows() {
             let values = from
                 .len()
@@ -286,8 +287,8 @@ impl Parser<'_> {
         } else {
             None
         };
-        let (node_defaults, edge_defaults) =
-            (scope.node_defaults.clone(), scope.edge_defaults.clone());
+        let node_defaults = scope.node_defaults.clone();
+        let edge_defaults = scope.edge_defaults.clone();
         let mut inner = Scope {
             depth: scope.depth + 1,
             node_defaults,

@@ -222,7 +222,8 @@ fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake
     };
     let mut attributes = Attributes::new();
     for (key, node) in entries {
-        let (at, name) = (key.mark.byte as usize, key.text);
+        let at = key.mark.byte as usize;
+        let name = key.text;
         if let Some(found) = &key.scalar {
             return Err(Mistake::unexpected(
                 at,

@@ -70,10 +70,8 @@ pub(super) fn add_all(
         }
     }
     for edge in edges {
-        let (ends, attributes) = (
-            edge.ends(draft, by_position),
-            edge.attributes("edge", &ENDS, draft),
-        );
+        let ends = edge.ends(draft, by_position);
+        let attributes = edge.attributes("edge", &ENDS, draft);
         if let Some(ends) = ends {
             draft.edge(ends, None, attributes.into_iter().collect())?;
         }

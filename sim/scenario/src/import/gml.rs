@@ -31,7 +31,8 @@ const NOT_CLOSED: &str = "the list that starts here is not closed by `]`";
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
-    let (mut parser, mut graph) = (Parser(Scanner { text, at: 0 }), None);
+    let mut parser = Parser(Scanner { text, at: 0 });
+    let mut graph = None;
     while let Some(property) = parser.property(None)? {
         match (property.key, &graph) {
             ("graph", None) => graph = Some(parser.graph(&property, draft)?),
@@ -112,11 +113,9 @@ impl<'t> Parser<'t> {
         graph: &Property,
         draft: &mut Draft,
     ) -> Result<[Vec<Element<'t>>; 2], Mistake> {
-        let (open, mut nodes, mut edges) = (
-            list_start(graph, "nodes and edges")?,
-            Vec::new(),
-            Vec::new(),
-        );
+        let open = list_start(graph, "nodes and edges")?;
+        let mut nodes = Vec::new();
+        let mut edges = Vec::new();
         while let Some(property) = self.property(Some(open))? {
             match (property.key, &property.value) {
                 ("node", _) => nodes.push(self.element(&property, nodes.len())?),
@@ -134,7 +133,8 @@ impl<'t> Parser<'t> {
 
     /// The list of a key `node` or `edge`.
     fn element(&mut self, element: &Property, position: usize) -> Result<Element<'t>, Mistake> {
-        let (open, mut properties) = (list_start(element, "attributes")?, Vec::new());
+        let open = list_start(element, "attributes")?;
+        let mut properties = Vec::new();
         while let Some(property) = self.property(Some(open))? {
             self.skip(&property)?;
             properties.push(property);

@@ -315,7 +315,8 @@ impl<'a> Keys<'a> {
         draft: &mut Draft,
     ) -> BTreeMap<String, Value> {
         let applies = |key: &&Key| key.domain.contains(&xml.tag_name().name());
-        let (mut attributes, mut given) = (BTreeMap::new(), Vec::new());
+        let mut attributes = BTreeMap::new();
+        let mut given = Vec::new();
         for data in children(xml, "data") {
             let Some(id) = data.attribute("key") else {
                 draft.refuse(start(data), field, "the data have no `key`");

@@ -122,7 +122,8 @@ impl Parser<'_> {
     ) -> Result<(Vec<T>, bool), Mistake> {
         let open = self.scanner.at;
         self.scanner.advance(1);
-        let (mut items, mut commas) = (Vec::new(), 0);
+        let mut items = Vec::new();
+        let mut commas = 0;
         while !self.take(close) {
             self.check_closed(open)?;
             if commas < items.len() {
@@ -157,7 +158,8 @@ impl Parser<'_> {
     }
 
     fn number(&mut self) -> Result<Content, Mistake> {
-        let (at, mut may_be_sign) = (self.scanner.at, true);
+        let at = self.scanner.at;
+        let mut may_be_sign = true;
         let word = self.scanner.take_while(|character| {
             let is_sign = std::mem::replace(&mut may_be_sign, "eE".contains(character))
                 && "+-".contains(character);
@@ -193,7 +195,8 @@ impl Parser<'_> {
         let mut joined = None;
         loop {
             self.scanner.skip_space();
-            let (open, rest) = (self.scanner.at, self.scanner.rest());
+            let open = self.scanner.at;
+            let rest = self.scanner.rest();
             let prefix = usize::from(rest.starts_with(['r', 'R', 'u', 'U']));
             let quotes = ["\"\"\"", "'''", "\"", "'"]
                 .into_iter()

@@ -32,10 +32,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     learn_templates(objects);
     follow_resizing(objects);
     renew_pods(objects);
-    let (mut pods, mut controllers) = (
-        std::mem::take(&mut objects.pods),
-        std::mem::take(&mut objects.controllers),
-    );
+    let mut pods = std::mem::take(&mut objects.pods);
+    let mut controllers = std::mem::take(&mut objects.controllers);
     let templates = controllers
         .iter_mut()
         .map(|([kind, namespace, name], controller)| {
@@ -46,8 +44,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
                 .iter_mut()
                 .for_each(|claim| claim.status.phase.clear());
             let template = &mut controller.spec.template;
-            (template.metadata.namespace, template.place) =
-                (Some(namespace.clone()), controller.place.clone());
+            template.metadata.namespace = Some(namespace.clone());
+            template.place = controller.place.clone();
             let revision = || {
                 controller
                     .status
@@ -102,7 +100,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
             notices.extend(unknown.map(|notice| format!("{}: {notice}", pod.place)));
         }
     }
-    (objects.pods, objects.controllers) = (pods, controllers);
+    objects.pods = pods;
+    objects.controllers = controllers;
     learn_from_pods(objects);
     select_os(objects);
 }
@@ -232,7 +231,8 @@ fn pin(spec: &mut PodSpec) {
         spec.affinity.node_affinity.required = Some(NodeTerms {
             node_selector_terms,
         });
-        let (operator, effect) = ("Exists".to_owned(), "NoSchedule".to_owned());
+        let operator = "Exists".to_owned();
+        let effect = "NoSchedule".to_owned();
         spec.tolerations.push(Toleration {
             operator,
             effect,
@@ -255,10 +255,8 @@ fn learn_templates(objects: &mut Objects) {
             continue;
         };
         if let Some((priority, policy)) = priority {
-            (
-                spec.template.spec.priority,
-                spec.template.spec.preemption_policy,
-            ) = (Some(priority), policy);
+            spec.template.spec.priority = Some(priority);
+            spec.template.spec.preemption_policy = policy;
         }
         if hash.is_some() {
             status.update_revision = hash;
@@ -321,7 +319,8 @@ fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
         {
             *spec = actual;
         } else if let Some(node) = machines.get_mut(&identity("Node", "default", &spec.node_name)) {
-            let (has, wants) = (actual.requests(), spec.requests());
+            let has = actual.requests();
+            let wants = spec.requests();
             for (resource, free) in &mut node.status.allocatable {
                 let [has, wants] = [&has, &wants]
                     .map(|amounts| amounts.get(resource).map_or(0, |amount| amount.0));
@@ -344,10 +343,8 @@ fn learn_from_pods(objects: &mut Objects) {
             .pods
             .split_first()
             .filter(|_| origin.runtime_class_name == family.model().spec.runtime_class_name)?;
-        let (mut tolerations, mut selector) = (
-            first.spec.tolerations.clone(),
-            first.spec.node_selector.clone(),
-        );
+        let mut tolerations = first.spec.tolerations.clone();
+        let mut selector = first.spec.node_selector.clone();
         for Object { spec, .. } in others {
             tolerations.retain(|toleration| spec.tolerations.contains(toleration));
             selector.retain(|key, value| spec.node_selector.get(key) == Some(value));
@@ -399,7 +396,8 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
         of_containers(spec)
     };
     derived.retain(|resource, _| ["cpu", "memory"].contains(&resource.as_str()));
-    let (most, mut broken) = (overlaid(&[&derived, &spec.resources.requests]), Vec::new());
+    let most = overlaid(&[&derived, &spec.resources.requests]);
+    let mut broken = Vec::new();
     for limit in of("Container") {
         let defaults = overlaid(&[
             &limit.min,

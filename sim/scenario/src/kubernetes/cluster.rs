@@ -56,7 +56,8 @@ impl<'o> Node<'o> {
         labels
             .entry(HOSTNAME.to_owned())
             .or_insert_with(|| metadata.name.clone());
-        let (mut taints, is_ready) = (spec.taints.clone(), !is_not_ready(&status.conditions));
+        let mut taints = spec.taints.clone();
+        let is_ready = !is_not_ready(&status.conditions);
         // The cluster adds these taints by itself, but a file may lack them.
         let has = |key: &str| spec.taints.iter().any(|taint| taint.key == key);
         // A node that is being deleted offers no room for long.

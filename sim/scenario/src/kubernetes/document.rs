@@ -226,11 +226,13 @@ pub(super) fn in_json(text: &str) -> Option<Vec<Document<'_>>> {
             }
         }
     }
-    let (mut documents, mut place, mut counted) =
-        (Vec::new(), TextPosition { line: 1, column: 1 }, 0);
+    let mut documents = Vec::new();
+    let mut place = TextPosition { line: 1, column: 1 };
+    let mut counted = 0;
     let mut add = |head, object| {
         let start = str::as_ptr(object).addr() - text.as_ptr().addr();
-        (place, counted) = (after(place, &text[counted..start]), start);
+        place = after(place, &text[counted..start]);
+        counted = start;
         documents.push(Document {
             head,
             place,

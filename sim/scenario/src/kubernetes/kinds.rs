@@ -107,11 +107,9 @@ pub(super) fn gather<'o>(
     cluster: &mut Cluster,
     notices: &mut Vec<String>,
 ) -> Workload<'o> {
-    let (mut families, selected, scaled) = (
-        families(objects),
-        selected_labels(objects, interest),
-        autoscalers(objects),
-    );
+    let mut families = families(objects);
+    let selected = selected_labels(objects, interest);
+    let scaled = autoscalers(objects);
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
     families
         .values_mut()
@@ -170,7 +168,8 @@ pub(super) fn gather<'o>(
             family
                 .pods
                 .retain(|pod| !pod.spec.is_bound() && !family.is_replaced);
-            (family.controller, family.wanted) = (None, 0);
+            family.controller = None;
+            family.wanted = 0;
             if family.pods.is_empty() {
                 continue;
             }
@@ -307,7 +306,8 @@ fn settle_number(
     cluster: &Cluster,
     notices: &mut Vec<String>,
 ) {
-    let (own, place) = (family.asks_for(kind), &family.model().place);
+    let own = family.asks_for(kind);
+    let place = &family.model().place;
     // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
     let limits = limits.filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
     // After a manifest, it goes back to as many pods as there are now.
@@ -328,7 +328,8 @@ fn settle_number(
     if family.wanted < before && !family.is_replaced {
         let surplus = family.surplus(kind, before, |pod| is_on_silent_node(pod, objects, cluster));
         notices.extend(surplus.first().map(|first| {
-            let (pods, first) = (counted(surplus.len() as u64, "pod"), &first.metadata.name);
+            let pods = counted(surplus.len() as u64, "pod");
+            let first = &first.metadata.name;
             format!("{place}: {name} is scaled down; here, it deletes {pods}, such as {first}")
         }));
         let surplus = BTreeSet::from_iter(surplus.iter().map(|pod| pod.number));
@@ -382,10 +383,8 @@ fn autoscalers(objects: &Objects) -> HashMap<Identity, (usize, usize, bool)> {
              status,
              ..
          }| {
-            let (target, least) = (
-                &spec.scale_target_ref,
-                spec.min_replicas.map_or(1, usize::from),
-            );
+            let target = &spec.scale_target_ref;
+            let least = spec.min_replicas.map_or(1, usize::from);
             let most = spec.max_replicas.unwrap_or(usize::MAX).max(least);
             let is_able = !status.conditions.iter().any(cannot_scale);
             (
@@ -441,7 +440,9 @@ fn replicas<'o>(
     cluster: &Cluster,
     volumes: &mut Volumes,
 ) -> Vec<Replica<'o>> {
-    let (pods, wanted, model) = (&family.pods, family.wanted, family.model());
+    let pods = &family.pods;
+    let wanted = family.wanted;
+    let model = family.model();
     let claims = family.controller.map_or(&[][..], |controller| {
         &controller.spec.volume_claim_templates
     });
@@ -780,7 +781,8 @@ fn kinds_of<'o>(
 
 /// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice about the first such node.
 fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
-    let (mut used, mut first) = (HashMap::<(usize, &String), i128>::new(), None);
+    let mut used = HashMap::<(usize, &String), i128>::new();
+    let mut first = None;
     for kind in kinds {
         for (node, (resource, amount)) in kind.running.iter().cartesian_product(&kind.requests) {
             let used = used.entry((*node, resource)).or_default();

@@ -47,7 +47,8 @@ pub(super) fn apply(
             (spec, is_guessed)
         }
     };
-    let (new, old) = (&manifest.spec.template.spec, &saved.spec.template.spec);
+    let new = &manifest.spec.template.spec;
+    let old = &saved.spec.template.spec;
     let is_changed = needs_other_nodes(&manifest.spec.template, &saved.spec.template, selected);
     let was_held_up = !rolls(&saved.spec) && saved.status.updated_replicas < wanted(kind, saved);
     let has_revisions = ["Deployment", "StatefulSet", "DaemonSet"].contains(&kind);
@@ -71,7 +72,8 @@ pub(super) fn apply(
         manifest.status.clone_from(&saved.status);
         // Some fields of a suspended one can be changed.
         if is_changed && saved.spec.suspend != Some(true) {
-            (manifest.spec, manifest.status.is_forbidden) = (saved.spec.clone(), true);
+            manifest.spec = saved.spec.clone();
+            manifest.status.is_forbidden = true;
         }
     }
 }
@@ -148,7 +150,8 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
             .collect_vec()
     };
     let is_same = |(new, old): (&PodContainer, &PodContainer)| {
-        let (limits, before) = (&new.resources.limits, &old.resources.limits);
+        let limits = &new.resources.limits;
+        let before = &old.resources.limits;
         (&new.name, &new.image) == (&old.name, &old.image)
             && limits
                 .iter()
@@ -193,7 +196,8 @@ pub(super) fn keeps_requests(
     controller: &Controller,
     earlier @ Object { spec, status, .. }: &Controller,
 ) -> bool {
-    let (new, old) = (&controller.spec.template.spec, &spec.template.spec);
+    let new = &controller.spec.template.spec;
+    let old = &spec.template.spec;
     let is_rolled_out = status.keeps_requests || status.updated_replicas >= wanted(kind, earlier);
     is_rolled_out
         && new.requests() == old.requests()
@@ -236,17 +240,23 @@ fn merge(new: &mut ControllerSpec, saved: &ControllerSpec, last: &ControllerSpec
     if !is_dropped(&new.update_strategy, &last.update_strategy) {
         keep!(new, saved, last: update_strategy.r#type, update_strategy.rolling_update.partition);
     }
-    let (new, saved, last) = (&mut new.template, &saved.template, &last.template);
+    let new = &mut new.template;
+    let saved = &saved.template;
+    let last = &last.template;
     keep_entries(
         &mut new.metadata.labels,
         &saved.metadata.labels,
         &last.metadata.labels,
     );
-    let (new, saved, last) = (&mut new.spec, &saved.spec, &last.spec);
+    let new = &mut new.spec;
+    let saved = &saved.spec;
+    let last = &last.spec;
     keep!(new, saved, last: node_name, tolerations, host_network, resources);
     keep!(new, saved, last: priority_class_name, runtime_class_name);
     if !is_dropped(&new.affinity, &last.affinity) {
-        let (new, saved, last) = (&mut new.affinity, &saved.affinity, &last.affinity);
+        let new = &mut new.affinity;
+        let saved = &saved.affinity;
+        let last = &last.affinity;
         keep!(new, saved, last: node_affinity.required, pod_affinity.required, pod_anti_affinity.required);
         keep!(new, saved, last: node_affinity.preferred, pod_affinity.preferred, pod_anti_affinity.preferred);
     }

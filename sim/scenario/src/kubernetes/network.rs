@@ -33,7 +33,8 @@ pub(super) fn links(cluster: &Cluster) -> Vec<Link> {
             .or_default()
             .push(position);
     }
-    let (zones, mut links) = (Vec::from_iter(zones), Vec::new());
+    let zones = Vec::from_iter(zones);
+    let mut links = Vec::new();
     for [([one, _], from), ([other, _], to)] in pairs(&zones, LINKED_ZONES) {
         let latency = if one == other {
             BETWEEN_ZONES

@@ -519,7 +519,8 @@ impl PodSpec {
                 .map(|(resource, amount)| ((*resource).to_owned(), *amount));
             defaults.chain(container.requested()).collect()
         };
-        let (mut running, mut most) = (Amounts::new(), Amounts::new());
+        let mut running = Amounts::new();
+        let mut most = Amounts::new();
         for container in &self.init_containers {
             let needed = combined(requested(container), &running, i128::saturating_add);
             match container.restart_policy.as_str() {

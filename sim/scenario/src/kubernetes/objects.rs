@@ -88,7 +88,8 @@ impl Incoming<'_> {
         mut object: Object<Spec, Status>,
         kept: &mut IndexMap<Identity, Object<Spec, Status>>,
     ) -> Result<(), Mismatch> {
-        let (kind, metadata) = (self.document.head.kind, &mut object.metadata);
+        let kind = self.document.head.kind;
+        let metadata = &mut object.metadata;
         if metadata.name.is_empty() && !metadata.generate_name.is_empty() {
             metadata.name = format!("{}{}", metadata.generate_name, self.number);
         }
@@ -135,7 +136,8 @@ impl Incoming<'_> {
             place,
             ..
         } = *self.document;
-        let (pods, most) = (wanted(kind, &controller), u16::MAX);
+        let pods = wanted(kind, &controller);
+        let most = u16::MAX;
         if pods > most.into() {
             let message = format!(
                 "the `parallelism` of this {kind} asks for {pods} pods at once, at most {most} fit"
@@ -217,7 +219,8 @@ impl Objects {
 
     /// Only reads them.
     pub fn as_written(sources: &[Source]) -> Result<Self, Vec<Finding>> {
-        let (mut objects, mut findings) = (Self::default(), Vec::new());
+        let mut objects = Self::default();
+        let mut findings = Vec::new();
         for Source { file, text } in sources {
             let shown = escaped(&file.display().to_string());
             for Mismatch {

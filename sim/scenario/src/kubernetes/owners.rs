@@ -226,7 +226,8 @@ impl<'o> Family<'o> {
 
     /// Why no pod would be made in place of this one, if so many are lost besides the stranded ones.
     pub fn no_replacement(&self, kind: &str) -> impl Fn(&Pod, usize) -> Option<String> {
-        let (job, retries) = (self.job(kind), self.retries(kind));
+        let job = self.job(kind);
+        let retries = self.retries(kind);
         move |pod, lost| {
             let why = match (job, retries) {
                 (_, Some(retries)) if retries.is_exceeded(lost) => retries.to_string(),
@@ -609,7 +610,8 @@ pub(super) fn wanted(kind: &str, controller @ Object { spec, status, .. }: &Cont
 
 /// Whether a controller of this kind selects a pod, and can be what the pod names as its owner.
 fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
-    let (selector, owner) = (&controller.spec.selector, pod.metadata.controller());
+    let selector = &controller.spec.selector;
+    let owner = pod.metadata.controller();
     // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by hand needs none.
     let is_by_hand = pod.metadata.is_written() && pod.spec.is_bound();
     // Charts give their test pods the same labels. A StatefulSet knows its pods by name, and a DaemonSet makes each for one node.

@@ -60,7 +60,8 @@ pub(super) fn write(
             braces(in_units.then_some("units: true"))
         )
     }));
-    let (title, container) = (writing::name(name), container(cluster));
+    let title = writing::name(name);
+    let container = container(cluster);
     format!(
         "# Made by `huddle import` of Kubernetes objects in {files}.\n\
          # Run it:  huddle run {name}.yaml\n\
@@ -126,7 +127,8 @@ fn job(
             .map(|held| format!("held: {}", text(held))),
         (is_simple && !fits.is_empty()).then(|| format!("where: {}", braces(simple))),
     ];
-    let (name, fields) = (writing::name(&kind.name), fields.iter().flatten());
+    let name = writing::name(&kind.name);
+    let fields = fields.iter().flatten();
     let line = format!("    {name}: {}\n", braces(fields.clone()));
     let block = format!("    {name}:\n{}", lines("      ", fields));
     if is_simple {

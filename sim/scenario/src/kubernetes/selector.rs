@@ -19,7 +19,8 @@ impl Selector {
         text: &str,
         label: impl Fn(&str) -> Result<String, String>,
     ) -> Result<Self, String> {
-        let (mut rest, mut match_expressions) = (text, Vec::new());
+        let mut rest = text;
+        let mut match_expressions = Vec::new();
         while !rest.trim().is_empty() {
             // `!zone=b` is a slip for `zone!=b`.
             let is_sound = |found: &Captures| {

@@ -99,7 +99,8 @@ impl Editor<'_> {
         old: &Node,
         new: &Node,
     ) -> Result<(), RewriteError> {
-        let (text, Range { start, end }) = (self.text, value.range.clone());
+        let text = self.text;
+        let Range { start, end } = value.range.clone();
         let refusal = |why| {
             let line = text[..key.range.start].matches('\n').count() + 1;
             RewriteError::Form {

@@ -62,7 +62,9 @@ pub fn read(text: &str) -> Result<Layout, RewriteError> {
     let options = granit_parser::options! { emit_unresolved_aliases: true };
     // The lists and mappings that have not ended yet, the outermost first.
     let mut open: Vec<Extent> = Vec::new();
-    let (mut root, mut end, mut comments) = (None, text.len(), Vec::new());
+    let mut root = None;
+    let mut end = text.len();
+    let mut comments = Vec::new();
     for event in Parser::new_from_str_with_options(text, options) {
         let (event, span) = event.map_err(|error| unreadable(&error.to_string()))?;
         let range = span

@@ -399,7 +399,8 @@ impl Style {
     }
 
     fn block(&self, stitches: &[(String, String)], least: i32) -> String {
-        let (one, two) = (" ".repeat(self.indent), " ".repeat(2 * self.indent));
+        let one = " ".repeat(self.indent);
+        let two = " ".repeat(2 * self.indent);
         let mut lines = format!(
             "expect:{}{one}verdict: {}{}",
             self.end("section"),

@@ -145,7 +145,8 @@ fn find_strategy<'a>(name: &str, at: &At<'a>, takes_jobs: bool) -> Option<&'a St
 /// All solvers, described as strategies are.
 pub fn solvers() -> Vec<StrategySpec> {
     let specs = huddle_solver::all().into_iter().map(|solver| {
-        let (name, summary) = (solver.name.to_owned(), solver.summary.to_owned());
+        let name = solver.name.to_owned();
+        let summary = solver.summary.to_owned();
         StrategySpec {
             name,
             summary,

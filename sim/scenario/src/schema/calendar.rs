@@ -87,7 +87,8 @@ impl<'a> Dated<'a> {
 /// than a week after all earlier ones have ended is taken for another log, and begins with the run.
 pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &Findings) {
     const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
-    let (mut first, mut last) = (0.0, f64::NEG_INFINITY);
+    let mut first = 0.0;
+    let mut last = f64::NEG_INFINITY;
     for Dated { field, date, times } in
         files.sorted_by(|one, other| one.date.total_cmp(&other.date))
     {

@@ -46,12 +46,10 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
         _ => "it is false for every container node",
     };
     let [wanted, found] = [wanted, found].map(|kinds| kinds.iter().join(" and "));
-    let (path, key, name, misread) = (
-        at.path(),
-        test.key(),
-        quoted(attribute),
-        misread.unwrap_or_default(),
-    );
+    let path = at.path();
+    let key = test.key();
+    let name = quoted(attribute);
+    let misread = misread.unwrap_or_default();
     at.findings.notice(format!(
         "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} there, so that {result}{misread}"
     ));
@@ -72,8 +70,9 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             .any(|(_, value)| value.number().is_some())
             .then(|| values().find(|(_, it)| is_quoted(it)));
         if let Some((node, value)) = found.flatten() {
-            let (path, attribute, node) =
-                (at.path(), quoted(attribute), quoted(container.name(node)));
+            let path = at.path();
+            let attribute = quoted(attribute);
+            let node = quoted(container.name(node));
             at.findings.notice(format!(
                 "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have numbers; conditions and `credits` do not take it for a number"
             ));
@@ -90,7 +89,9 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             .find(|(node, label)| container.find(label).is_some_and(|other| other != *node));
         if let Some((node, label)) = other.filter(|_| labels().map(|(_, label)| label).all_unique())
         {
-            let (path, name, label) = (at.path(), quoted(container.name(node)), quoted(&label));
+            let path = at.path();
+            let name = quoted(container.name(node));
+            let label = quoted(&label);
             at.findings.notice(format!(
                 "{path}: node {name} has the {key} {label}, which is the id of another node; scenarios and results name nodes by their id, not by their {key}"
             ));

@@ -49,7 +49,8 @@ pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
 
 /// Reads the section; conditions that do not fit are left out.
 pub fn read_all(at: &At) -> Option<Vec<Condition>> {
-    let (mut conditions, mut related) = (Vec::new(), 0);
+    let mut conditions = Vec::new();
+    let mut related = 0;
     for item in at.items() {
         for condition in read(&item).unwrap_or_default() {
             related += if let Condition::Composition(condition) = &condition {
@@ -75,11 +76,9 @@ fn read(at: &At) -> Option<Vec<Condition>> {
     if at.form.key("node").is_some() {
         return read_on_nodes(&at, at.required("node", read_named)?);
     }
-    let (composition, nodes, enforce) = (
-        read_composition(&at),
-        at.required("nodes", read_members),
-        read_enforce(&at),
-    );
+    let composition = read_composition(&at);
+    let nodes = at.required("nodes", read_members);
+    let enforce = read_enforce(&at);
     let condition = CompositionCondition {
         nodes: nodes?,
         composition: composition?,
@@ -108,7 +107,8 @@ pub fn read_of_job(at: &At, kinds: &IndexSet<&str>, kind: &mut Kind) -> Option<(
             .collect(),
         None => vec![position(&kind.name, &at)? as u32],
     };
-    let (composition, enforce) = (read_composition(&at), read_enforce(&at));
+    let composition = read_composition(&at);
+    let enforce = read_enforce(&at);
     kind.relations.push(Relation {
         kinds: others,
         composition: composition?,
@@ -185,9 +185,12 @@ fn read_places(at: &At) -> Option<Places> {
 }
 
 fn read_members(at: &At) -> Option<Vec<RequestId>> {
-    let (kind, mut nodes, mut has_copies) = (at.parent?.0.key(), Vec::new(), false);
+    let kind = at.parent?.0.key();
+    let mut nodes = Vec::new();
+    let mut has_copies = false;
     for item in at.list()? {
-        let (name, named) = (item.name()?, read_named(&item)?);
+        let name = item.name()?;
+        let named = read_named(&item)?;
         if named.iter().any(|node| nodes.contains(node)) {
             item.refuse(
                 format!("`{kind}` lists the request node {} twice", quoted(&name)),
@@ -220,9 +223,11 @@ fn read_enforce(at: &At) -> Enforce {
 
 /// Reads a condition on the container nodes of some request nodes: one condition for each.
 fn read_on_nodes(at: &At, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
-    let (test, enforce) = (read_test(at), read_enforce(at));
+    let test = read_test(at);
+    let enforce = read_enforce(at);
     let attribute: String = at.field("attribute")?;
-    let (test, named) = (test?, at.get("attribute")?);
+    let test = test?;
+    let named = at.get("attribute")?;
     match test.passes(None) || matches!(test, Test::Exists) {
         true => named.notice_attribute(&attribute, test.key()),
         false => _ = named.check_attribute(&attribute),

@@ -204,10 +204,8 @@ fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
 
 fn read_pools(at: &At) -> Option<Vec<Pool>> {
     let pools: Vec<Pool> = at.read_entries(|pool| {
-        let (count, attributes) = (
-            pool.declared_fields()?.field("count"),
-            pool.attributes().collect(),
-        );
+        let count = pool.declared_fields()?.field("count");
+        let attributes = pool.attributes().collect();
         Some((pool.key().to_owned(), count?, attributes))
     })?;
     match (
@@ -265,11 +263,9 @@ fn read_edge(at: &At) -> Option<Edge> {
         });
     }
     let at = at.declared_fields()?;
-    let (from, to, attributes) = (
-        at.field("from"),
-        at.field("to"),
-        BTreeMap::from_iter(at.attributes()).into(),
-    );
+    let from = at.field("from");
+    let to = at.field("to");
+    let attributes = BTreeMap::from_iter(at.attributes()).into();
     Some(Edge {
         directed: at.field("directed")?,
         from: from?,
@@ -284,7 +280,8 @@ fn lay(at: &At, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()>
         nodes: builder.as_ref().map(|builder| builder.names()),
         ..*at
     })?;
-    let (builder, value) = (builder?, at.each_entry().next()?);
+    let builder = builder?;
+    let value = at.each_entry().next()?;
     if let Overlay::Copy(name) = &overlay {
         value.find(NO_ATTRIBUTE, name, builder.attributes())?;
     }

@@ -31,7 +31,8 @@ pub fn parse(text: &str) -> Result<Nanos, String> {
     let unit_start = text
         .find(|character: char| character.is_alphabetic())
         .unwrap_or(text.len());
-    let (number, unit) = (text[..unit_start].trim(), text[unit_start..].trim());
+    let number = text[..unit_start].trim();
+    let unit = text[unit_start..].trim();
     let number: f64 = number.parse().map_err(|_| {
         format!(
             "found the string {}, expected a duration: {FORM}",

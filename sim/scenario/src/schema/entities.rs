@@ -60,7 +60,9 @@ section! {
 
 /// Reads the section; what does not fit is left out. A table of jobs with dates keeps its distance to traces with dates.
 pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<Vec<Entity>> {
-    let (mut groups, mut count, mut points) = (Vec::new(), 0, 0);
+    let mut groups = Vec::new();
+    let mut count = 0;
+    let mut points = 0;
     for (number, entry) in at.entries()?.enumerate() {
         let Some(group) = Movers::read(&entry) else {
             continue;
@@ -166,8 +168,11 @@ fn read_way(at: &At) -> Option<Vec<WayPoint>> {
         let Some([time, x, y]) = point.list()?.collect_array() else {
             return point.fail("a point has a time, x and y", "[16.667s, 500, 0]");
         };
-        let (time_at, x, y) = (time.duration(), x.number(), y.number());
-        let (at, place) = (time_at?, Point { x: x?, y: y? });
+        let time_at = time.duration();
+        let x = x.number();
+        let y = y.number();
+        let at = time_at?;
+        let place = Point { x: x?, y: y? };
         if way.last().is_some_and(|last| last.at >= at) {
             return time.fail("the times of a way must rise", None);
         }
@@ -201,7 +206,8 @@ impl Walk {
         };
         let mut way = vec![last];
         for leg in 1.. {
-            let (goal, speed) = (place(leg), random(3 * leg + 2, self.speed));
+            let goal = place(leg);
+            let speed = random(3 * leg + 2, self.speed);
             let takes = (last.place.distance(goal) / speed * SECOND as f64)
                 .round()
                 .max(1.0);

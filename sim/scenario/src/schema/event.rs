@@ -149,10 +149,8 @@ struct Events {
 
 /// Reads the section; entries that do not fit are left out. `start` is the request at the start of the run.
 pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
-    let (names, has_rates) = (
-        at.requests.cloned(),
-        at.items().any(|entry| entry.has("rate")),
-    );
+    let names = at.requests.cloned();
+    let has_rates = at.items().any(|entry| entry.has("rate"));
     let mut events = Events {
         covered: names.clone(),
         names,
@@ -218,7 +216,8 @@ impl Events {
             }
             None => None,
         };
-        let (memory, has_request) = (event.memory, at.document().has("request"));
+        let memory = event.memory;
+        let has_request = at.document().has("request");
         let each = |fault: &dyn Fn(ContainerId) -> Fault| {
             Some(read_nodes(&at)?.into_iter().map(fault).collect_vec())
         };
@@ -444,8 +443,10 @@ fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
         // The declaration refuses all others.
         _ => return None,
     };
-    let (per_second, from, until, rate) =
-        (event.rate?, event.from, event.until?, entry.get("rate")?);
+    let per_second = event.rate?;
+    let from = event.from;
+    let until = event.until?;
+    let rate = entry.get("rate")?;
     let expected = per_second * until.saturating_sub(from) as f64 / SECOND as f64;
     if per_second == 0.0 {
         rate.refuse("a rate is above 0", None);

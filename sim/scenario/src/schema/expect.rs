@@ -186,7 +186,8 @@ pub enum Subject<'a> {
 
 /// Reads the section; what does not fit is left out.
 pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
-    let (at, mut expect) = (at.fields(section())?, Expectations::default());
+    let at = at.fields(section())?;
+    let mut expect = Expectations::default();
     for at in section().names().filter_map(|key| at.get(key)) {
         let key = at.key();
         let metric = METRICS
@@ -332,7 +333,8 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
 }
 
 fn read_stitching(at: &At) -> Option<ExpectedStitching> {
-    let (mut stitches, mut unknown) = (ExpectedStitching::new(), 0);
+    let mut stitches = ExpectedStitching::new();
+    let mut unknown = 0;
     for entry in at.entries()? {
         let before = at.findings.count();
         let node = if entry.is_null() {

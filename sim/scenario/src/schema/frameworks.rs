@@ -120,10 +120,8 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
             at.get("control")?
                 .refuse(message, "a longer `interval`, or an earlier end of the run");
         }
-        let (name, entry) = (
-            at.key().into(),
-            entry.unwrap_or(ContainerId::at(number % container.len())),
-        );
+        let name = at.key().into();
+        let entry = entry.unwrap_or(ContainerId::at(number % container.len()));
         Some(Framework {
             name,
             workload: Arc::new(workload),

@@ -96,7 +96,8 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
         let hint = "give `overlay` a `latency`, or `network.latency` a `default`";
         return overlay.fail(format!("shortcuts have no attribute {name}"), hint);
     }
-    let (container, at) = (at.container()?, at.get("attribute")?);
+    let container = at.container()?;
+    let at = at.get("attribute")?;
     let known: BTreeSet<&String> = container
         .edges()
         .iter()
@@ -247,11 +248,10 @@ fn per_link(
     lacking: &str,
     latency: impl Fn(LinkId) -> Option<Nanos>,
 ) -> Option<Latency> {
-    let (container, median) = (
-        at.container()?,
-        shortcuts.map(|latency| sample_distribution(&latency, 1 << 63)),
-    );
-    let (mut latencies, mut unusable) = (Vec::new(), Vec::new());
+    let container = at.container()?;
+    let median = shortcuts.map(|latency| sample_distribution(&latency, 1 << 63));
+    let mut latencies = Vec::new();
+    let mut unusable = Vec::new();
     for link in 0..container.directed_links() as LinkId {
         let (kind, own) = if container.is_shortcut(link) {
             ("shortcut", median)
@@ -272,8 +272,10 @@ fn per_link(
 /// every machine.
 fn distance_km(from: (f64, f64), to: (f64, f64)) -> f64 {
     let [from_latitude, to_latitude] = [from.0, to.0].map(f64::to_radians);
-    let (north, east) = (to_latitude - from_latitude, (to.1 - from.1).to_radians());
-    let (sin_north, sin_east) = (libm::sin(north / 2.0), libm::sin(east / 2.0));
+    let north = to_latitude - from_latitude;
+    let east = (to.1 - from.1).to_radians();
+    let sin_north = libm::sin(north / 2.0);
+    let sin_east = libm::sin(east / 2.0);
     let chord = sin_north * sin_north
         + libm::cos(from_latitude) * libm::cos(to_latitude) * sin_east * sin_east;
     2.0 * EARTH_RADIUS_KM * libm::asin(libm::sqrt(chord.clamp(0.0, 1.0)))

@@ -109,10 +109,8 @@ pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
     let pairs = scenario.optional("network", |network| {
         let at = network.get("overlay")?;
         let Shortcuts { degree, seed, .. } = Shortcuts::read(&at)?;
-        let (count, most) = (
-            built.container.len() as u64 * u64::from(degree) / 2,
-            at.findings.limits.edges,
-        );
+        let count = built.container.len() as u64 * u64::from(degree) / 2;
+        let most = at.findings.limits.edges;
         if count > most {
             return at.fail(
                 format!("{count} shortcuts are too many; at most {most} are drawn"),

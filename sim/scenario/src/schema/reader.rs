@@ -96,7 +96,8 @@ impl<'a> At<'a> {
 
     /// The value under a key, with what is declared for it.
     fn entry<'b>(&'b self, (key, node): &'b (tree::Key, Node)) -> At<'b> {
-        let (parent, form) = (Some((self, Position::Key(key))), self.form.under(&key.text));
+        let parent = Some((self, Position::Key(key)));
+        let form = self.form.under(&key.text);
         let example = self
             .form
             .key(&key.text)
@@ -113,10 +114,8 @@ impl<'a> At<'a> {
 
     /// An entry of a list, with what is declared for it.
     fn item(&self, index: usize) -> At<'_> {
-        let (node, parent) = (
-            &self.node.items()[index],
-            Some((self, Position::Index(index))),
-        );
+        let node = &self.node.items()[index];
+        let parent = Some((self, Position::Index(index)));
         At {
             node,
             mark: node.mark,

@@ -159,7 +159,8 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     let (mut nodes, RequestNames { mut names, copies }) =
         at.required("nodes", |at| read_nodes(at, NODE))?;
     let mut lists = vec![(0..names.len()).collect_vec()];
-    let (mut left, mut copied) = (MOST_RELATED, copies.keys().collect::<BTreeSet<_>>());
+    let mut left = MOST_RELATED;
+    let mut copied = copies.keys().collect::<BTreeSet<_>>();
     // Whether the nodes of events fit is checked when those are read.
     let events = at
         .document()
@@ -302,7 +303,9 @@ pub fn read_nodes(
             None,
         );
     }
-    let (mut nodes, mut names, mut total) = (Vec::new(), RequestNames::default(), 0);
+    let mut nodes = Vec::new();
+    let mut names = RequestNames::default();
+    let mut total = 0;
     let mut is_copy = HashMap::new();
     for entry in entries {
         let typed = |node| {
@@ -311,7 +314,8 @@ pub fn read_nodes(
                 .map(|(kind, fits)| RequestNode { kind, fits, ..node })
         };
         let node = (reader.read)(&entry).and_then(typed).unwrap_or_default();
-        let (replicas, key) = (entry.optional("replicas", At::integer), entry.on_key());
+        let replicas = entry.optional("replicas", At::integer);
+        let key = entry.on_key();
         total += node.fits.len();
         if total > MOST_FITS {
             return key.fail(
@@ -360,7 +364,8 @@ fn read_scores(at: &At) -> Option<BTreeMap<ContainerId, f64>> {
 fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
     let kind = at.value()?;
     let fits = at.mapping.and_then(|mapping| {
-        let (text, known) = (kind.to_string(), mapping.keys().map(String::as_str));
+        let text = kind.to_string();
+        let known = mapping.keys().map(String::as_str);
         mapping
             .get(&text)
             .cloned()
@@ -371,13 +376,11 @@ fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
 
 /// Reads the `edges` at `at` into a request with these names, and returns the conditions that they contain.
 pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<Condition> {
-    let (at, mut conditions) = (
-        At {
-            requests: Some(names),
-            ..*at
-        },
-        Vec::new(),
-    );
+    let at = At {
+        requests: Some(names),
+        ..*at
+    };
+    let mut conditions = Vec::new();
     for item in at.get("edges").iter().flat_map(At::items) {
         let of_pair = || {
             item.both(read_named).map(|(from, to)| RequestEdge {

@@ -51,10 +51,8 @@ pub fn read(at: &At) -> Option<Vec<Resource>> {
             .fail("with this one there are more than 256 resources", None);
     }
     at.read_entries(|entry| {
-        let (name, in_units) = (
-            entry.key(),
-            entry.declared_fields().and_then(|at| at.field("units")) == Some(true),
-        );
+        let name = entry.key();
+        let in_units = entry.declared_fields().and_then(|at| at.field("units")) == Some(true);
         check_values(entry, name, &amounts(in_units));
         let values = at
             .container()
@@ -109,7 +107,8 @@ pub fn check(scenario: &At, faults: &Faults) {
             at.on_key().refuse(message, None);
         }
     };
-    let (resources, capacity) = (scenario.get("resources"), scenario.get("capacity"));
+    let resources = scenario.get("resources");
+    let capacity = scenario.get("capacity");
     for (resource, entry) in scenario
         .resources
         .unwrap_or_default()
@@ -141,7 +140,8 @@ pub fn described(value: &Value) -> String {
 /// Refuses an attribute that no node has, and values of it that do not fit: where they are written, or at `at`.
 pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> Option<()> {
     at.check_attribute(name);
-    let (container, document) = (at.container()?, at.document());
+    let container = at.container()?;
+    let document = at.document();
     let section = document.get("container")?;
     let nodes = section.get("nodes");
     for (node, value) in container
@@ -154,7 +154,9 @@ pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> O
         let written = written.as_ref().and_then(|node| node.get(name));
         let Some(written) = written.filter(|at| at.node.content.value().as_ref() == Some(value))
         else {
-            let (name, node, value) = (quoted(name), quoted(node), described(value));
+            let name = quoted(name);
+            let node = quoted(node);
+            let value = described(value);
             return at.on_key().fail(
                 format!("{name} of the container node {node} is {value}, expected {expected}"),
                 None,
@@ -189,7 +191,8 @@ fn read_demand(at: &At) -> Option<Demand> {
 
 /// The position of the resource that a key names, or a finding.
 pub fn find_resource(at: &At) -> Option<usize> {
-    let (name, resources) = (at.key(), at.resources?);
+    let name = at.key();
+    let resources = at.resources?;
     if resources.is_empty() {
         let hint = format!("declare it: `resources: {{{name}: {{}}}}`");
         return at

@@ -120,7 +120,8 @@ impl Types {
 
     /// An unknown type, with a note if its text exists as another kind of value.
     fn described(&self, value: &Value) -> String {
-        let (text, kind) = (value.to_string(), value.kind());
+        let text = value.to_string();
+        let kind = value.kind();
         let article = if kind == "integer" { "an" } else { "a" };
         let note = self
             .0
@@ -132,7 +133,8 @@ impl Types {
 
 /// The types that the events of a scenario give to nodes, at a time or at a rate.
 fn set_by_events(scenario: &At) -> Vec<Value> {
-    let (events, mut types) = (scenario.get("events"), Vec::new());
+    let events = scenario.get("events");
+    let mut types = Vec::new();
     for event in events.iter().flat_map(At::one_or_more) {
         let Some(change) = event.get("attributes") else {
             continue;

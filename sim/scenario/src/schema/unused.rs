@@ -49,7 +49,8 @@ pub fn notice(at: &At, workload: &Workload) {
 
 /// Adds the notices about which jobs arrive; `at` is the workload, which may be that of a framework.
 pub fn notice_arrivals(at: &At, workload: &Workload) {
-    let (Workload { kinds, source, .. }, field) = (workload, at.path());
+    let Workload { kinds, source, .. } = workload;
+    let field = at.path();
     let mut weights = kinds
         .iter()
         .map(|kind| kind.weight)

@@ -54,7 +54,8 @@ const ANY: Validator = Validator {
 
 /// Reads the section; entries that do not fit are left out.
 pub fn read(at: &At) -> Option<Vec<Validator>> {
-    let (at, mut validators) = (at.declared_fields()?, Vec::new());
+    let at = at.declared_fields()?;
+    let mut validators = Vec::new();
     for limits in VALIDATE.section().names().filter_map(|key| at.get(key)) {
         for entry in limits.each_entry() {
             let limit = if limits.key() == "max_incoming_rank" {

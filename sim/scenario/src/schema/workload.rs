@@ -133,7 +133,8 @@ fn read_jobs(at: &At) -> Option<Workload> {
     let mut has_times = order.is_some();
     if let Some(file) = at.optional("file", At::text) {
         let list = table::read(at, file)?;
-        (workload.kinds, has_times) = (list.kinds, list.has_times);
+        workload.kinds = list.kinds;
+        has_times = list.has_times;
         if list.is_weighted && order.is_some() {
             at.get("order")?.refuse(
                 "rows with a `weight` are drawn by it, in no order",
@@ -275,7 +276,8 @@ pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
                 .entry(node)
                 .or_insert_with(|| workload.room(container, *node));
             if !room.fits(&kind.demands[0]) {
-                let (node, kind) = (container.name(*node), quoted(&kind.name));
+                let node = container.name(*node);
+                let kind = quoted(&kind.name);
                 return at.findings.notice(format!(
                     "the node {node} has no room for all jobs that are `running` there, taken in the order of the list; a job of {kind} looks for another node"
                 ));

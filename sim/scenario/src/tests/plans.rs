@@ -215,7 +215,8 @@ fn overlaid(network: &str) -> (Plan, Vec<Distribution>, Vec<Distribution>) {
             .map(|link| plan.network.latency.on(link))
             .collect::<Vec<_>>()
     };
-    let (shortcuts, edges) = (of(true), of(false));
+    let shortcuts = of(true);
+    let edges = of(false);
     assert!(!shortcuts.is_empty() && edges.len() == 12);
     (plan, shortcuts, edges)
 }
@@ -287,10 +288,8 @@ fn messages_take_over_shortcuts_as_long_as_the_way_between_their_ends() {
             .unwrap()
     };
     for link in 0..container.directed_links() as u32 {
-        let (from, to) = (
-            container.target(container.reverse(link)),
-            container.target(link),
-        );
+        let from = container.target(container.reverse(link));
+        let to = container.target(link);
         // A degree of the equator, 6,371.0088 km · π / 180, at 5 us a kilometre.
         let expected = (degrees(from) - degrees(to)).abs() * 555_975.4;
         let Distribution::Constant(found) = plan.network.latency.on(link) else {
@@ -401,7 +400,8 @@ fn problem(plan: &Plan) -> String {
 fn another_seed_by_option_leaves_the_drawn_container_as_it_is() {
     for run in ["", "run: {seed: 42}", "run: {repeat: 3}"] {
         let text = with(&format!("{DRAWN}{run}"));
-        let (plain, other) = (load(&text).unwrap(), seeded(&text, 43));
+        let plain = load(&text).unwrap();
+        let other = seeded(&text, 43);
         assert_eq!(other.run.seed, 43);
         assert_eq!(problem(&other), problem(&plain), "{run}");
     }

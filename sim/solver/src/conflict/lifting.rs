@@ -49,7 +49,8 @@ impl<'a> Lifting<'a> {
 
     /// The instance with all but these demands lifted, which must be in ascending order.
     pub fn keeping(&mut self, demands: &[Demand]) -> &Instance {
-        let (instance, lifted) = (self.instance, &mut self.lifted);
+        let instance = self.instance;
+        let lifted = &mut self.lifted;
         let keeps = |demand| demands.binary_search(&demand).is_ok();
         for ((request, node), lifted) in instance
             .request

@@ -264,7 +264,8 @@ fn a_search_that_reaches_a_limit_gives_valid_bounds_on_the_smallest_conflict() {
         nodes: 2..=5,
         ..Mix::coupled()
     };
-    let (mut open, mut unknown) = (0, 0);
+    let mut open = 0;
+    let mut unknown = 0;
     for seed in 0..200 {
         let instance = random(seed, &mix);
         let Finding::Conflict(whole) = find(&instance, Limits::NONE) else {
@@ -309,9 +310,8 @@ fn lifting_a_comparison_keeps_its_term_and_lifting_credits_gives_every_bid_a_val
     };
     for seed in 0..60 {
         let instance = random(seed, &mix);
-        let (all, kept) = (demands(&instance), |demand: &Demand| {
-            !matches!(demand, Demand::Condition(_))
-        });
+        let all = demands(&instance);
+        let kept = |demand: &Demand| !matches!(demand, Demand::Condition(_));
         let without_conditions: Vec<Demand> = all.iter().copied().filter(kept).collect();
         let lifted = Lifting::new(&instance).keeping(&without_conditions).clone();
         let free = Lifting::new(&instance).keeping(&[]).clone();

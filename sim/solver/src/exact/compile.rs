@@ -300,10 +300,8 @@ impl<'a> ItemCondition<'a> {
                     .iter()
                     .map(|(column, _)| (program.columns[*column].item, (*column, 1))),
             );
-            let (most, items) = (
-                most_together(self.instance, program, place),
-                by_item.len() as i64,
-            );
+            let most = most_together(self.instance, program, place);
+            let items = by_item.len() as i64;
             let mut in_use = by_item
                 .into_iter()
                 .map(|terms| (program.add_row(0, terms), -1))
@@ -478,7 +476,8 @@ fn split(program: &Program) -> Vec<Program> {
 
 /// The program of these items, with their rows.
 fn extract(program: &Program, items: &[usize]) -> Program {
-    let (mut own, mut row_of) = (Program::default(), FxHashMap::default());
+    let mut own = Program::default();
+    let mut row_of = FxHashMap::default();
     for Item {
         members,
         demands,
@@ -504,7 +503,8 @@ fn extract(program: &Program, items: &[usize]) -> Program {
 
 /// Groups values by their keys, in the order in which the keys first appear.
 fn group<K: Hash + Eq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<Vec<V>> {
-    let (mut positions, mut groups) = (FxHashMap::default(), Vec::new());
+    let mut positions = FxHashMap::default();
+    let mut groups = Vec::new();
     for (key, value) in pairs {
         let position = *positions.entry(key).or_insert(groups.len());
         groups.resize_with(positions.len(), Vec::new);

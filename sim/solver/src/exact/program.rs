@@ -98,7 +98,8 @@ impl Program {
         demands: Vec<Demand>,
         columns: impl IntoIterator<Item = Column>,
     ) {
-        let (item, start) = (self.items.len(), self.columns.len());
+        let item = self.items.len();
+        let start = self.columns.len();
         self.columns
             .extend(columns.into_iter().map(|column| Column { item, ..column }));
         self.items.push(Item {

@@ -250,7 +250,8 @@ impl<'a> Relaxation<'a> {
 
     /// The upper bound that these multipliers prove.
     fn evaluate(&self, subproblem: &Subproblem, multipliers: Vec<i128>) -> DualBound {
-        let (mut most, mut is_possible) = (Vec::new(), true);
+        let mut most = Vec::new();
+        let mut is_possible = true;
         for (item, may_rest) in subproblem.may_rest.iter().enumerate() {
             let open = subproblem
                 .columns(self.program, item)

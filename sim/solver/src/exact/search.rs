@@ -38,7 +38,8 @@ pub fn search(
             .map_or(values.start, |(value, _)| values.start.max(*value))
     };
     // By bound, depth and number.
-    let (mut open, mut number) = (BTreeMap::from([((i64::MAX, 0, 0_u64), start)]), 0);
+    let mut open = BTreeMap::from([((i64::MAX, 0, 0_u64), start)]);
+    let mut number = 0;
     while let Some(((bound, depth, _), subproblem)) = open
         .pop_last()
         .filter(|((bound, ..), _)| *bound > cut(&best))
@@ -127,10 +128,8 @@ fn split(program: &Program, subproblem: &Subproblem, shares: &[f64]) -> Option<[
     });
     let ((_, kind, _), item, side) =
         ranked.reduce(|best, next| if next.0 < best.0 { next } else { best })?;
-    let (inside, mut outside) = (
-        subproblem.with_only(program, item, &side),
-        subproblem.clone(),
-    );
+    let inside = subproblem.with_only(program, item, &side);
+    let mut outside = subproblem.clone();
     side.iter().for_each(|column| outside.open[*column] = false);
     let is_inside = if kind == SplitKind::LeftOut {
         share_of(&side) > 0.5

@@ -10,7 +10,8 @@ use huddle_samples::instances::{Mix, random};
 /// Compares the exact solution of every part with brute force.
 fn check(seed: u64, mix: &Mix) {
     let instance = random(seed, mix);
-    let (solved, best) = (solve(&instance, Limits::NONE), exhaustive::best(&instance));
+    let solved = solve(&instance, Limits::NONE);
+    let best = exhaustive::best(&instance);
     assert_eq!(solved.headline, best.headline, "seed {seed}");
     for (
         part,
@@ -118,10 +119,8 @@ fn a_difference_of_one_millionth_in_a_hundred_million_counts() {
             .map(|node| 1e8 + offset(node) as f64 * 1e-6)
             .collect();
         let instance = hosts(&ranks, 2, 4, &[share_rack(), Composition::Diff]);
-        let (solved, best) = (
-            solve(&instance, Limits::steps(20_000)),
-            exhaustive::best(&instance),
-        );
+        let solved = solve(&instance, Limits::steps(20_000));
+        let best = exhaustive::best(&instance);
         assert_eq!(
             solved.status(),
             Status::Optimal { lowest: true },
@@ -152,7 +151,8 @@ fn the_optimum_is_proven_in_few_steps_if_request_nodes_would_rather_share_a_host
         capacity: Some(Capacity::Uniform(1)),
         ..hosts(&[1.0; 15], 1, 6, &[])
     };
-    let (nodes, enforce) = ((0..6).map(RequestId).collect(), Enforce::Soft(Credits::ONE));
+    let nodes = (0..6).map(RequestId).collect();
+    let enforce = Enforce::Soft(Credits::ONE);
     instance
         .conditions
         .push(Condition::Composition(CompositionCondition {

@@ -140,7 +140,8 @@ fn run_by(
                 (to, Input::Message { neighbour, message })
             }
         };
-        let (before, sent) = (agents[node.index()].beliefs().clone(), pending.len());
+        let before = agents[node.index()].beliefs().clone();
+        let sent = pending.len();
         let mut world = NodeWorld {
             node,
             container,
@@ -222,10 +223,8 @@ fn bids(instance: &Instance, nodes: &[ContainerId]) -> usize {
 /// are made, lost and given up all the time.
 fn contended(seed: u64) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 78);
-    let (nodes, requests) = (
-        source.random_range(4..=9_u32),
-        source.random_range(4..=12_u32),
-    );
+    let nodes = source.random_range(4..=9_u32);
+    let requests = source.random_range(4..=12_u32);
     let scores: Vec<String> = (0..requests)
         .map(|request| format!("score{request}"))
         .collect();

@@ -44,10 +44,8 @@ fn a_node_takes_as_many_as_its_attribute_says_and_any_number_without_it() {
 #[test]
 fn a_node_of_capacity_0_makes_no_bid() {
     let instance = slots();
-    let (x, b) = (
-        instance.request.find("x").unwrap(),
-        instance.container.find("B").unwrap(),
-    );
+    let x = instance.request.find("x").unwrap();
+    let b = instance.container.find("B").unwrap();
     assert_eq!(instance.base_credits(b, x), Err(NoBid::NoCapacity));
     let violations = instance.violations(&stitching(&instance, &[("x", "B")]));
     assert!(

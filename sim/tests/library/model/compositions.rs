@@ -273,7 +273,9 @@ fn a_latency_is_that_of_the_fastest_way_and_counts_in_both_directions() {
         .request("y", &["a"]);
     let mut instance = sketch.compose(Composition::Near(5), &["x", "y"]).build();
     let find = |name: &str| instance.container.find(name).unwrap();
-    let (a, b, c) = (find("A"), find("B"), find("C"));
+    let a = find("A");
+    let b = find("B");
+    let c = find("C");
     let slow = instance.container.link(c, a);
     instance
         .container

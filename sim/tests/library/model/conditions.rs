@@ -62,7 +62,8 @@ fn whole_numbers_equal_their_floating_point_form_and_have_the_same_hash() {
         (9_223_372_036_854_774_784, 9_223_372_036_854_774_784.0),
     ];
     for (whole, float) in pairs {
-        let (whole, float) = (Value::from(whole), Value::from(float));
+        let whole = Value::from(whole);
+        let float = Value::from(float);
         assert_eq!(whole, float);
         assert_eq!(hash(&whole), hash(&float));
     }

@@ -89,7 +89,8 @@ fn an_isolated_node_is_its_own_part_and_a_container_may_be_empty() {
 #[test]
 fn an_attribute_is_missing_on_all_nodes_that_were_not_given_it() {
     let mut builder = ContainerBuilder::default();
-    let (first, second) = (builder.node("A"), builder.node("B"));
+    let first = builder.node("A");
+    let second = builder.node("B");
     builder.attribute(second, "rank", 1);
     builder.attribute(second, "rank", 2);
     let third = builder.node("C");
@@ -108,7 +109,9 @@ fn shortcuts_are_links_and_change_neither_edges_nor_parts_nor_incoming_counts() 
     });
     let bare = sketch.path(&names).build().container;
     let id = |name| bare.find(name).unwrap();
-    let (a, b, d) = (id("A"), id("B"), id("D"));
+    let a = id("A");
+    let b = id("B");
+    let d = id("D");
     // The same shortcut in both directions, and one where there is an edge already.
     let container = bare.clone().with_shortcuts([(d, a), (a, d), (b, a)]);
     assert_eq!(container.shortcuts().collect::<Vec<_>>(), [(a, d)]);

@@ -208,7 +208,8 @@ fn bids_out_of_range_are_counted_like_single_bids() {
         -1e308,
         i64::MAX as f64,
     ];
-    let (mut most, mut found) = (0, 0);
+    let mut most = 0;
+    let mut found = 0;
     for threshold in [0.0, 2.0, -5e8, 6e8, 1e9, -1e308] {
         for expression in [None, Some("base"), Some("1 / rank"), Some("base * base")] {
             let mut sketch = Sketch::default()

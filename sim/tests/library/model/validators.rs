@@ -114,10 +114,8 @@ fn a_promoted_validator_limits_the_stitches_of_a_node() {
     assert_eq!(violations[0].rule, "promoted validator");
 
     let none = instance(limit(2, None, true));
-    let (x, b) = (
-        none.request.find("x").unwrap(),
-        none.container.find("B").unwrap(),
-    );
+    let x = none.request.find("x").unwrap();
+    let b = none.container.find("B").unwrap();
     assert_eq!(none.base_credits(b, x), Err(NoBid::NoRoom));
     assert!(!none.is_valid(&stitching(&none, &[("x", "B")])));
 }

@@ -249,7 +249,8 @@ fn describe(instance: &Instance) -> String {
             )
         })
         .collect();
-    let (nodes, requests) = (instance.container.len(), instance.request.len());
+    let nodes = instance.container.len();
+    let requests = instance.request.len();
     let limited = if instance.has_room_limits() {
         ", limited room"
     } else {

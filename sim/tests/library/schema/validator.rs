@@ -19,7 +19,8 @@ impl Validator {
         if let Some(object) = schema.as_object_mut() {
             object.remove("$id");
         }
-        let (mut schemas, mut compiler) = (Schemas::new(), Compiler::new());
+        let mut schemas = Schemas::new();
+        let mut compiler = Compiler::new();
         compiler.set_default_draft(Draft::V2020_12);
         compiler
             .add_resource(LOCATION, schema)
@@ -55,7 +56,8 @@ impl Validator {
 
 /// Checks a schema against the meta-schema that it names.
 pub fn validates_against_the_meta_schema(schema: &Value) -> Result<(), String> {
-    let (mut schemas, mut compiler) = (Schemas::new(), Compiler::new());
+    let mut schemas = Schemas::new();
+    let mut compiler = Compiler::new();
     let meta = schema["$schema"]
         .as_str()
         .expect("it names its meta-schema");

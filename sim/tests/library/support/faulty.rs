@@ -248,7 +248,8 @@ fn left(plan: &Plan) -> (Instance, BTreeSet<ContainerId>) {
     events.sort_by_key(|event| event.at);
     let mut instance = Instance::clone(&plan.instance);
     let mut dead = BTreeSet::new();
-    let (mut broken, mut sides) = (BTreeSet::new(), Vec::new());
+    let mut broken = BTreeSet::new();
+    let mut sides = Vec::new();
     let pair = |from: ContainerId, to: ContainerId| (from.min(to), from.max(to));
     for event in events {
         match (&event.fault, event.lasts) {

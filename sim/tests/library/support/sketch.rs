@@ -35,7 +35,8 @@ impl Sketch {
     /// Adds an undirected edge from each of these nodes to the next.
     pub fn path(mut self, names: &[&str]) -> Self {
         for pair in names.windows(2) {
-            let (from, to) = (self.find(pair[0]), self.find(pair[1]));
+            let from = self.find(pair[0]);
+            let to = self.find(pair[1]);
             self.container.undirected(from, to);
         }
         self
@@ -53,7 +54,8 @@ impl Sketch {
 
     /// Adds a directed edge.
     pub fn arrow(mut self, from: &str, to: &str) -> Self {
-        let (from, to) = (self.find(from), self.find(to));
+        let from = self.find(from);
+        let to = self.find(to);
         self.container.edge(Edge {
             from,
             to,

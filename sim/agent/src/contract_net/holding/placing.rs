@@ -34,7 +34,8 @@ impl ContractNet {
         others: &[(u32, ContainerId)],
     ) -> SmallVec<[Worker; 1]> {
         let number = self.job(job).kind as usize;
-        let (kind, shape) = (&self.workload.kinds[number], &self.shapes[number]);
+        let kind = &self.workload.kinds[number];
+        let shape = &self.shapes[number];
         let worker = |bid: &Bid, tasks: SmallVec<[u16; 1]>| Worker {
             node: bid.node,
             incarnation: bid.incarnation,
@@ -128,7 +129,9 @@ impl ContractNet {
 impl Step<'_> {
     /// Announces a job, if it may be placed from here, and now.
     pub fn look_for_place(&mut self, job: u32) {
-        let (now, id, may_place) = (self.now, self.node.id, self.may_place(job));
+        let now = self.now;
+        let id = self.node.id;
+        let may_place = self.may_place(job);
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
@@ -203,7 +206,8 @@ impl Step<'_> {
         holding.bids = bids;
         let may_change = match outlook {
             Outlook::MoreRoom => {
-                (holding.complete, holding.incomplete) = (0, 0);
+                holding.complete = 0;
+                holding.incomplete = 0;
                 true
             }
             // In a large network that loses many messages, some answer is always missing.
@@ -228,7 +232,8 @@ impl Step<'_> {
 
     /// Hands a job over to these nodes.
     fn offer(&mut self, job: u32, mut workers: SmallVec<[Worker; 1]>) {
-        let (now, id) = (self.now, self.node.id);
+        let now = self.now;
+        let id = self.node.id;
         let Some(holding) = self.node.held.get(&job) else {
             return;
         };
@@ -288,7 +293,8 @@ impl Step<'_> {
 
     /// Tells the best node to take a job, until it answers.
     pub(super) fn repeat_award(&mut self, job: u32) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let is_known = self.node.claims.get(job).is_some();
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
@@ -301,7 +307,9 @@ impl Step<'_> {
             // Did it start there or not?
             return self.ask_who_runs(job);
         }
-        let (node, way, version) = (worker.node, worker.way.clone(), holding.reserved);
+        let node = worker.node;
+        let way = worker.way.clone();
+        let version = holding.reserved;
         let award = packet::Award {
             incarnation: worker.incarnation,
             is_claimed,
@@ -339,7 +347,8 @@ impl Step<'_> {
         version: u32,
         award: packet::Award,
     ) {
-        let (now, id) = (self.now, self.node.id);
+        let now = self.now;
+        let id = self.node.id;
         let claim = Claim {
             version,
             phase: Phase::Waits,
@@ -379,13 +388,11 @@ impl Step<'_> {
         let answered = self.node.answered.get(&(job, version)).copied();
         if answered == Some(true) {
             // It took the job, and has passed it on. Where nothing fails, ends are not remembered, and the job may as well be over.
-            let (claim, still_runs) = (
-                Claim {
-                    phase: Phase::Runs,
-                    ..claim
-                },
-                (!self.net.has_outages()).then_some(0),
-            );
+            let claim = Claim {
+                phase: Phase::Runs,
+                ..claim
+            };
+            let still_runs = (!self.net.has_outages()).then_some(0);
             return self.post(
                 from,
                 Some(back),
@@ -531,7 +538,9 @@ impl Step<'_> {
 
     /// Tries the next best nodes, without this one.
     fn try_next(&mut self, job: u32, refused: ContainerId) {
-        let (net, now, others) = (self.net, self.now, self.others(job));
+        let net = self.net;
+        let now = self.now;
+        let others = self.others(job);
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
@@ -583,7 +592,8 @@ impl Step<'_> {
 
     /// No node in reach has room. A job that has run before waits, and so does a new one if the workload says so.
     fn has_no_room(&mut self, job: u32, may_change: bool) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         // Without outages, jobs that end, or jobs that leave for others, nothing will change.
         let may_change = may_change
             || now < net.last_eviction

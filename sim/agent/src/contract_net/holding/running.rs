@@ -51,7 +51,8 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        let (workers, reserved) = (holding.take_room(), holding.reserved);
+        let workers = holding.take_room();
+        let reserved = holding.reserved;
         let born = holding.claim.version + 1;
         holding.claim = Claim {
             version: born,
@@ -103,11 +104,13 @@ impl Step<'_> {
 
     /// Asks all workers for room that owe an answer, and gives up those that gave none for long.
     pub(super) fn remind_workers(&mut self, job: u32) {
-        let (net, now) = (self.net, self.now);
+        let net = self.net;
+        let now = self.now;
         let Some(holding) = self.node.held.get(&job) else {
             return;
         };
-        let (version, is_running) = (holding.reserved, holding.runs());
+        let version = holding.reserved;
+        let is_running = holding.runs();
         let patience = if is_running { net.lease } else { net.lease / 4 };
         // Tasks that have room already must not keep it without permits.
         let deadline = self
@@ -143,7 +146,8 @@ impl Step<'_> {
 
     /// The next question to a worker.
     fn ask_for_room(&self, job: u32, worker: &Worker, is_running: bool) -> Content {
-        let (now, lease) = (self.now, self.net.lease);
+        let now = self.now;
+        let lease = self.net.lease;
         // From some time after the last fault, nobody needs to renew a lease any more.
         let is_renewed = self
             .net
@@ -159,8 +163,9 @@ impl Step<'_> {
             (None, _) if is_renewed => (None, lease + lease / 2),
             (None, _) => (None, Nanos::MAX),
         };
-        let (tasks, incarnation, preempts) =
-            (worker.tasks.clone(), worker.incarnation, worker.preempts);
+        let tasks = worker.tasks.clone();
+        let incarnation = worker.incarnation;
+        let preempts = worker.preempts;
         Content::Reserve(Reserve {
             tasks,
             incarnation,
@@ -245,7 +250,9 @@ impl Step<'_> {
             ..holding.claim
         };
         holding.bids = Vec::new();
-        (holding.is_new, holding.announced, holding.attempts) = (false, 0, 0);
+        holding.is_new = false;
+        holding.announced = 0;
+        holding.attempts = 0;
         holding.ends = self.net.job(job).runs.map(|runs| now.saturating_add(runs));
         let mut places: SmallVec<[(u16, Place); 1]> = SmallVec::new();
         for worker in &holding.workers {
@@ -261,7 +268,8 @@ impl Step<'_> {
             }));
         }
         places.order_by_key(|(task, _)| *task);
-        let (claim, ends) = (holding.claim, holding.ends);
+        let claim = holding.claim;
+        let ends = holding.ends;
         self.node.list += 1;
         if let Some((_, _, list)) = &mut holding.giver {
             *list = self.node.list;
@@ -278,7 +286,9 @@ impl Step<'_> {
 
     /// Waits until the job ends, or its leases or permits must be renewed.
     pub fn rest(&mut self, job: u32) {
-        let (net, now, id) = (self.net, self.now, self.node.id);
+        let net = self.net;
+        let now = self.now;
+        let id = self.node.id;
         let Some(holding) = self.node.held.get(&job) else {
             return;
         };
@@ -328,7 +338,8 @@ impl Step<'_> {
 
     /// Asks all other workers to keep their room.
     pub fn renew_leases(&mut self, job: u32) {
-        let (now, id) = (self.now, self.node.id);
+        let now = self.now;
+        let id = self.node.id;
         let Some(holding) = self
             .node
             .held
@@ -354,7 +365,8 @@ impl Step<'_> {
 
     /// A job has run as long as it should. If nodes can fail, the others first confirm that they had its tasks until now.
     pub fn end_tasks(&mut self, job: u32) {
-        let (now, id) = (self.now, self.node.id);
+        let now = self.now;
+        let id = self.node.id;
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
@@ -362,7 +374,8 @@ impl Step<'_> {
         if is_sure || holding.workers.iter().all(|worker| worker.node == id) {
             return self.finish(job);
         }
-        let (workers, reserved) = (holding.take_room(), holding.reserved);
+        let workers = holding.take_room();
+        let reserved = holding.reserved;
         holding.workers.retain(|worker| worker.node != id);
         holding.turn(State::Ends, now);
         self.wake(job, now + self.net.lease / 4);
@@ -377,7 +390,8 @@ impl Step<'_> {
         if self.now >= holding.since + self.net.lease {
             return self.place_again(job);
         }
-        let (workers, reserved) = (holding.workers.clone(), holding.reserved);
+        let workers = holding.workers.clone();
+        let reserved = holding.reserved;
         self.wake(job, self.now + self.net.lease / 4);
         for worker in workers {
             self.post(worker.node, None, job, reserved, Content::GiveBack);

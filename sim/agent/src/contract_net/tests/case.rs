@@ -151,7 +151,8 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
         edges.insert((dice.below(node as u64) as usize, node));
     }
     for _ in 0..nodes * dice.below(3) as usize {
-        let (one, other) = (pick(dice), pick(dice));
+        let one = pick(dice);
+        let other = pick(dice);
         if one != other {
             edges.insert((one.min(other), one.max(other)));
         }
@@ -207,7 +208,8 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
         } else {
             LEASE + dice.below(4 * LEASE)
         };
-        let (node, side) = (pick(dice), dice.throw() as u32);
+        let node = pick(dice);
+        let side = dice.throw() as u32;
         let (one, other) = edges[dice.below(edges.len() as u64) as usize];
         let kind = match mode {
             Mode::Blinks => 5,
@@ -240,7 +242,8 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
             if mode == Mode::Once {
                 lasts = LEASE / 50 + dice.below(LEASE / 2);
             } else if mode == Mode::Gone && dice.chance(50) {
-                (lasts, *memory) = (FOR_EVER, false);
+                lasts = FOR_EVER;
+                *memory = false;
             }
         }
         faults.push((from, from + lasts, fault));
@@ -251,7 +254,8 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
             .for_each(|job| job.arrives += dice.below(2 * LEASE));
         let mut from = 3 * LEASE + dice.below(LEASE);
         for _ in 0..1 + dice.below(3) {
-            let (zone, memory) = (dice.below(zones as u64) as usize, dice.chance(10));
+            let zone = dice.below(zones as u64) as usize;
+            let memory = dice.chance(10);
             let lasts = LEASE / 50 + dice.below(4 * LEASE);
             for node in (0..nodes).filter(|node| node % zones == zone) {
                 let until = from + lasts + dice.below(LEASE / 20);
@@ -368,7 +372,8 @@ impl Case {
             kind.demands = vec![kind.demands[0].clone(); spec.tasks];
             kind.at_most_once = spec.is_once;
             if spec.is_grouped {
-                let (kinds, composition) = (group.clone(), composition.clone());
+                let kinds = group.clone();
+                let composition = composition.clone();
                 kind.relations.push(Relation {
                     kinds,
                     composition,

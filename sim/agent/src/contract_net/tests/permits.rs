@@ -72,7 +72,9 @@ fn a_voter_keeps_a_permit_that_was_asked_for_after_it_was_given_back() {
 #[test]
 fn a_job_does_not_start_with_a_permit_that_its_node_has_given_back() {
     let award = || {
-        let (node, way, held) = (ContainerId::at(1), Some(smallvec![0]), SmallVec::new());
+        let node = ContainerId::at(1);
+        let way = Some(smallvec![0]);
+        let held = SmallVec::new();
         let worker = Worker {
             node,
             incarnation: 0,

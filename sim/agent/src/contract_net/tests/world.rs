@@ -276,7 +276,8 @@ impl<'a> World<'a> {
         let is_move = matches!(&input, JobInput::Message(_, Message::Packet(packet) | Message::Copy { packet, .. } | Message::Search { packet, .. })
             if matches!(packet.content, super::super::Content::Move));
         let party = &mut self.parties[actor];
-        let (before, tenants) = (running(&party.node), tenants(&party.node));
+        let before = running(&party.node);
+        let tenants = tenants(&party.node);
         if before
             .iter()
             .any(|job| *job < FIRST && self.case.jobs[*job as usize].is_grouped)
@@ -289,7 +290,8 @@ impl<'a> World<'a> {
         };
         let clock = self.case.clock(actor, self.now);
         self.net.step(&mut party.node, input, clock, &mut outbox);
-        let (epoch, drift) = (party.epoch, self.case.drift(actor));
+        let epoch = party.epoch;
+        let drift = self.case.drift(actor);
         for (delay, timer) in outbox.timers {
             // Rounded up, so that it does not expire too early by the node's own clock.
             let at = self
@@ -382,7 +384,8 @@ impl<'a> World<'a> {
 
     /// A node does not run its task of a job any more. If the job had not ended, it must not count as finished.
     fn has_lost_task(&mut self, job: u32, node: usize) {
-        let (case, now) = (self.case, self.now);
+        let case = self.case;
+        let now = self.now;
         self.whole.retain(|(other, holder), (nodes, ends)| {
             *other != job || !nodes.contains(&node) || case.clock(*holder, now) >= *ends
         });
@@ -482,7 +485,8 @@ impl<'a> World<'a> {
             .into_iter()
             .filter(|job| *job < FIRST && self.case.jobs[*job as usize].is_grouped);
         let excluded = self.case.between != Between::Spread && members.count() > 1;
-        let (cores, now) = (party.cores, self.now);
+        let cores = party.cores;
+        let now = self.now;
         for (demand, since) in self.parties[actor].room_since.iter_mut().enumerate() {
             if cores < used + demand || cores == 0 {
                 *since = now;
@@ -528,7 +532,8 @@ impl<'a> World<'a> {
         if jobs.iter().all(|job| self.accepted.contains(job)) {
             return;
         }
-        let (clock, list) = (self.case.clock(actor, self.now), party.node.list);
+        let clock = self.case.clock(actor, self.now);
+        let list = party.node.list;
         let mut outbox = Outbox::default();
         let step = Step {
             net: &self.net,

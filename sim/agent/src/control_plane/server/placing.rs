@@ -53,15 +53,14 @@ impl Cache {
 impl Server {
     /// Finds the best node for a job, and takes what it needs. The caller must order the job to start there.
     pub(super) fn find(&mut self, net: &ControlPlane, job: u32) -> Option<(ContainerId, Held)> {
-        let (kind, views) = (net.job(job).kind as usize, &*self.views);
+        let kind = net.job(job).kind as usize;
+        let views = &*self.views;
         let cache = self.cache.get_or_insert_with(|| Cache::new(net, views));
         if cache.without_room.contains(&kind) {
             return None;
         }
-        let (scorer, tally) = (
-            &net.problems[cache.problem as usize].1,
-            &cache.tallies[kind],
-        );
+        let scorer = &net.problems[cache.problem as usize].1;
+        let tally = &cache.tallies[kind];
         let mut best = |must_have_reported: bool| {
             let is_there = |node: ContainerId| {
                 let view = &views[node.index()];

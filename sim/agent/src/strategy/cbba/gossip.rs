@@ -137,10 +137,8 @@ impl Strategy for Cbba {
             Input::Message { neighbour, message }
                 if agent.links[neighbour].is_news(message.stamp) =>
             {
-                let (before, sender) = (
-                    agent.beliefs.clone(),
-                    self.instance.container.neighbours(agent.node)[neighbour],
-                );
+                let before = agent.beliefs.clone();
+                let sender = self.instance.container.neighbours(agent.node)[neighbour];
                 if agent.receive(self, sender, &message) {
                     agent.bid(self, before, now, world);
                 }
@@ -350,15 +348,14 @@ impl CbbaAgent {
     /// Sends the node's beliefs, under a new time stamp, to all neighbours that may have others.
     fn flush(&mut self, strategy: &Cbba, world: &mut impl World<CbbaMessage>) {
         self.flush_pending = false;
-        let (restless, fingerprint) = (
-            self.restless_links().collect_vec(),
-            self.beliefs.fingerprint(),
-        );
+        let restless = self.restless_links().collect_vec();
+        let fingerprint = self.beliefs.fingerprint();
         if let Some(own) = strategy.stamp_of[self.node.index()].filter(|_| !restless.is_empty()) {
             Arc::make_mut(&mut self.stamps)[own] += 1;
         }
         for neighbour in restless {
-            let (beliefs, stamps) = (self.beliefs.clone(), Arc::clone(&self.stamps));
+            let beliefs = self.beliefs.clone();
+            let stamps = Arc::clone(&self.stamps);
             world.send(
                 neighbour,
                 CbbaMessage {

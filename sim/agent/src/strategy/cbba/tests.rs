@@ -188,7 +188,8 @@ fn a_message_is_ignored_if_later_news_of_its_sender_came_another_way() {
     let mut table = Table::new(instance);
     let [from_a, _, _] = [table.start(0), table.start(1), table.start(2)];
     // A sent a message before it bid, which is still on its way to C. Then A bid, and B passes that on.
-    let (mut early, mut later) = (from_a[1].1.clone(), from_a[0].1.clone());
+    let mut early = from_a[1].1.clone();
+    let mut later = from_a[0].1.clone();
     early.beliefs = Beliefs::none(2);
     Arc::make_mut(&mut later.stamps)[0] = 2;
     let from_b = table.deliver(1, 0, &later);

@@ -25,10 +25,8 @@ pub(super) struct Bidder {
 impl Bidder {
     /// A node that knows only its own base credits.
     pub fn new(rules: &BiddingRules, node: ContainerId) -> Self {
-        let (knowledge, base) = (
-            Knowledge::new(rules.instance.request.len()),
-            base_bids(&rules.instance, node),
-        );
+        let knowledge = Knowledge::new(rules.instance.request.len());
+        let base = base_bids(&rules.instance, node);
         Self {
             node,
             started: false,
@@ -73,10 +71,8 @@ impl Bidder {
             .zip(before)
             .zip(&self.knowledge.claims)
         {
-            let (holder, credits) = (
-                claim.map(|claim| claim.node),
-                claim.and_then(|claim| claim.credits),
-            );
+            let holder = claim.map(|claim| claim.node);
+            let credits = claim.and_then(|claim| claim.credits);
             if holder != before {
                 world.note(EventKind::Assigned {
                     request,
@@ -102,7 +98,8 @@ impl Bidder {
             wanted.retain(|_, credits| clock.reaches(*credits) <= time);
         }
         for request in rules.instance.request.ids() {
-            let (node, credits) = (self.node, wanted.get(&request).copied());
+            let node = self.node;
+            let credits = wanted.get(&request).copied();
             let withdrawn = ClassicBid {
                 node,
                 request,

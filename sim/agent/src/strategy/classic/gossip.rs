@@ -80,14 +80,13 @@ impl ClassicAgent {
     fn flush(&mut self, world: &mut impl World<ClassicMessage>) {
         self.flush_pending = false;
         let knowledge = &self.bidder.knowledge;
-        let (claims, fingerprint) = (
-            Arc::from(&*knowledge.claims),
-            fingerprint_of(&knowledge.claims),
-        );
+        let claims = Arc::from(&*knowledge.claims);
+        let fingerprint = fingerprint_of(&knowledge.claims);
         for neighbour in self.restless_links().collect_vec() {
             let exchange = &mut self.exchanges[neighbour];
             let bids = knowledge.news_for(neighbour, exchange.told_bids).collect();
-            (exchange.told_bids, exchange.told_claims) = (knowledge.learned, Arc::clone(&claims));
+            exchange.told_bids = knowledge.learned;
+            exchange.told_claims = Arc::clone(&claims);
             let stamp = exchange.link.tell(fingerprint);
             world.send(
                 neighbour,

@@ -209,7 +209,8 @@ fn is_open(knowledge: &Knowledge, claim: &ClassicBid) -> bool {
 
 fn describe_bids(bids: impl Iterator<Item = ClassicBid>, state: &mut Description) {
     for bid in bids {
-        let (node, request) = (u64::from(bid.node.0), u64::from(bid.request.0));
+        let node = u64::from(bid.node.0);
+        let request = u64::from(bid.request.0);
         state.words([
             node << 32 | request,
             bid.credits

@@ -51,15 +51,13 @@ pub(super) fn bids(
     base: &OwnBids,
     knowledge: &Knowledge,
 ) -> OwnBids {
-    let (instance, mut draft) = (
-        &rules.instance,
-        DraftBids {
-            rules,
-            node,
-            knowledge,
-            bids: base.clone(),
-        },
-    );
+    let instance = &rules.instance;
+    let mut draft = DraftBids {
+        rules,
+        node,
+        knowledge,
+        bids: base.clone(),
+    };
     let conditions = || {
         instance
             .composition_conditions()
@@ -67,7 +65,8 @@ pub(super) fn bids(
             .filter(|it| is_basic(it))
     };
     for condition in conditions() {
-        let (composition, members) = (&condition.composition, &condition.nodes);
+        let composition = &condition.composition;
+        let members = &condition.nodes;
         let value = composition
             .attribute()
             .and_then(|name| instance.container.attribute(node, name));
@@ -196,18 +195,18 @@ impl DraftBids<'_> {
     /// room for; of equal ones, those on earlier request nodes. Of the other bids it keeps those for which there is room
     /// beside all better ones of these.
     fn limit_to_room(&mut self) {
-        let (instance, node) = (&self.rules.instance, self.node);
-        let (room, mut held) = (instance.room(node), Vec::new());
+        let instance = &self.rules.instance;
+        let node = self.node;
+        let room = instance.room(node);
+        let mut held = Vec::new();
         for (request, credits) in self
             .bids
             .clone()
             .into_iter()
             .ordered_by_key(|(_, credits)| Reverse(*credits))
         {
-            let (demand, claim) = (
-                instance.demand(request),
-                self.knowledge.claims[request.index()],
-            );
+            let demand = instance.demand(request);
+            let claim = self.knowledge.claims[request.index()];
             if !room.holds(held.iter().chain([&demand])) {
                 self.bids.remove(&request);
             } else if claim.is_none_or(|claim| {

@@ -182,20 +182,19 @@ impl<'a> Contest<'a> {
         bundles: &[&Bundle],
         bids_for: impl Fn(ItemId) -> &'b [Bid],
     ) -> Self {
-        let (mut slots, mut candidates) = (Vec::new(), Vec::new());
+        let mut slots = Vec::new();
+        let mut candidates = Vec::new();
         let items = bundles
             .iter()
             .enumerate()
             .flat_map(|(group, bundle)| bundle.items.iter().map(move |item| (*item, group)));
         for (slot, (item, group)) in items.ordered().enumerate() {
-            let (first, nodes) = (
-                candidates.len(),
-                bids_for(item)
-                    .iter()
-                    .map(|bid| bid.node)
-                    .ordered()
-                    .collect_vec(),
-            );
+            let first = candidates.len();
+            let nodes = bids_for(item)
+                .iter()
+                .map(|bid| bid.node)
+                .ordered()
+                .collect_vec();
             candidates.extend(bids_for(item).iter().map(|bid| {
                 let above = nodes.len() - nodes.partition_point(|node| *node < bid.node);
                 CandidateBid {
@@ -329,7 +328,8 @@ impl<'a> Contest<'a> {
                     None => options.status[self.slots[slot].group] = GroupStatus::LeftOut,
                 }
             }
-            (first, best) = (end, Some(found));
+            first = end;
+            best = Some(found);
             if steps.end(true) {
                 break;
             }
@@ -345,7 +345,8 @@ impl<'a> Contest<'a> {
     /// The worth of each candidate, with a tie-break for as many slots from `first` on as fit; and where these end.
     fn worths(&self, first: usize) -> (Vec<Worth>, usize) {
         let positions = |slot: usize| self.slots[slot].candidates.len() as i128 + 1;
-        let (mut end, mut range) = (first + 1, positions(first));
+        let mut end = first + 1;
+        let mut range = positions(first);
         while end < self.slots.len() && range.saturating_mul(positions(end)) <= TIE_BREAK_RANGE {
             range *= positions(end);
             end += 1;

@@ -129,10 +129,8 @@ impl<'a> Rivals<'a> {
                 .map(|(count, _)| count)
                 .sum::<usize>()
         };
-        let (here, most) = (
-            self.frequencies(bids, attribute, spared, kept),
-            most - spent,
-        );
+        let here = self.frequencies(bids, attribute, spared, kept);
+        let most = most - spent;
         let taken_later = later
             .iter()
             .map(|(other, most)| taken(&self.frequencies(bids, *other, spared, &[]), *most));

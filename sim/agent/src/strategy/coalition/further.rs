@@ -102,7 +102,8 @@ impl<'a> ItemSearch<'a> {
             )
         });
         let traits = traits.collect_vec();
-        let (mut rest, mut least) = (vec![0; bids.len() + 1], Vec::new());
+        let mut rest = vec![0; bids.len() + 1];
+        let mut least = Vec::new();
         for (depth, item) in order.iter().enumerate().rev() {
             let most = bids[*item].first().map(|bid| merit(problem, bid));
             rest[depth] = rest[depth + 1] + most.unwrap_or(0);
@@ -166,7 +167,8 @@ impl<'a> ItemSearch<'a> {
     /// The picks for the next item with their bounds, the most promising first. `most` is the bound without a pick. Once one
     /// reaches it, the others need no look yet, and have this bound as well.
     fn branches(&mut self, most: i128, steps: &mut Steps) -> std::vec::IntoIter<(i128, Pick)> {
-        let (depth, item) = (self.picks.len(), self.next());
+        let depth = self.picks.len();
+        let item = self.next();
         let first = self.alike[depth].map_or(0, |alike| self.picks[alike].unwrap_or(usize::MAX));
         let places: usize = self.listings[item]
             .iter()
@@ -234,7 +236,8 @@ impl<'a> ItemSearch<'a> {
 
     /// Decides the next item.
     fn pick(&mut self, pick: Pick) {
-        let (bids, listings) = (&self.bids[self.next()], &self.listings[self.next()]);
+        let bids = &self.bids[self.next()];
+        let listings = &self.listings[self.next()];
         // Items without bids count as left out from the start.
         for listing in listings.iter().filter(|_| !bids.is_empty()) {
             let placed = pick.map(|position| (bids[position].node, listing.spots[position]));
@@ -250,7 +253,8 @@ impl<'a> ItemSearch<'a> {
     /// Takes back the last pick.
     fn undo(&mut self) {
         let pick = self.picks.pop().flatten();
-        let (bids, listings) = (&self.bids[self.next()], &self.listings[self.next()]);
+        let bids = &self.bids[self.next()];
+        let listings = &self.listings[self.next()];
         for listing in listings.iter().filter(|_| !bids.is_empty()) {
             self.tallies[listing.tally]
                 .undo(listing.count, pick.map(|position| listing.spots[position]));

@@ -192,10 +192,8 @@ impl CoalitionAgent {
         world: &mut impl World<CoalitionMessage>,
     ) {
         let Some(clock) = &strategy.clock else { return };
-        let (own, admits) = (
-            strategy.problem.ids_of(self.node),
-            self.retained.admission(&strategy.problem),
-        );
+        let own = strategy.problem.ids_of(self.node);
+        let admits = self.retained.admission(&strategy.problem);
         if let Some(next) = (self.announced..self.awaited.min(own.len() as u32))
             .find(|bid| admits(&own[*bid as usize]))
         {
@@ -312,7 +310,8 @@ impl CoalitionAgent {
     ) {
         let before = self.fingerprint;
         self.merge_unread(&strategy.problem);
-        (self.has_gossiped, self.flush_pending) = (true, false);
+        self.has_gossiped = true;
+        self.flush_pending = false;
         if self.fingerprint != before {
             self.await_clock(strategy, now, world);
         }

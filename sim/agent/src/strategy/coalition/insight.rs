@@ -95,7 +95,8 @@ impl Insight for Coalition {
         neighbour: usize,
         message: &CoalitionMessage,
     ) -> bool {
-        let (held, said) = (receiver.retained(), &message.retained);
+        let held = receiver.retained();
+        let said = &message.retained;
         let may_calm = said.fingerprint() == held.fingerprint()
             && receiver.links[neighbour].is_restless(held.fingerprint());
         receiver.started && self.is_join() && !may_calm && !held.admits_some_of(&self.problem, said)

@@ -309,7 +309,8 @@ impl Retained {
         let by_item = problem.by_item(self.ids());
         move |id| {
             let bid = problem.bid(*id);
-            let (rivals, bundle) = (by_item[bid.item], problem.items[bid.item].bundle);
+            let rivals = by_item[bid.item];
+            let bundle = problem.items[bid.item].bundle;
             let threshold = Threshold::new(problem, bundle, self.head().ceiling(bundle), &by_item);
             threshold.is_none_or(|threshold| threshold.is_reached_by(bid))
                 && rivals.binary_search(id).is_err_and(|better| {
@@ -321,7 +322,8 @@ impl Retained {
     /// Whether another set has a bid that this one admits, or open bundles that this one does not have.
     pub fn admits_some_of(&self, problem: &Problem, theirs: &Self) -> bool {
         // Both sets are walked side by side.
-        let (own, mut next) = (self.ids(), 0);
+        let own = self.ids();
+        let mut next = 0;
         let is_unknown = |id: &&BidId| {
             while next < own.len() && own[next].0 < id.0 {
                 next += 1;
@@ -424,7 +426,10 @@ fn union(lists: &[&[BidId]]) -> Ids {
         };
     };
     let mut merged = Ids::from_elem(BidId(0), left.len() + right.len());
-    let (cells, mut length, mut next_left, mut next_right) = (merged.as_mut_slice(), 0, 0, 0);
+    let cells = merged.as_mut_slice();
+    let mut length = 0;
+    let mut next_left = 0;
+    let mut next_right = 0;
     // There is no branch on which number is lower, because a processor could not predict it.
     while let (Some(one), Some(other)) = (left.get(next_left), right.get(next_right)) {
         cells[length] = BidId(one.0.min(other.0));

@@ -89,10 +89,8 @@ impl Cells {
         {
             bids.sort_by_key(value_of);
         }
-        let (mut ranges, first) = (
-            Vec::new(),
-            bundle.items.partition_point(|item| *item < class.items[0]),
-        );
+        let mut ranges = Vec::new();
+        let first = bundle.items.partition_point(|item| *item < class.items[0]);
         for value in bids[first].iter().map(value_of).dedup() {
             let before = ranges.len();
             ranges.extend(
@@ -223,10 +221,8 @@ impl<F: Fn(&Bid) -> bool> DepthFirst<'_, F> {
         for bid in *bids {
             self.steps = self.steps.checked_sub(1)?;
             if let Some((best, _)) = &self.best {
-                let (most, nodes) = (
-                    credits + bid.credits + rest,
-                    self.chosen.iter().chain([bid]).map(|bid| &bid.node),
-                );
+                let most = credits + bid.credits + rest;
+                let nodes = self.chosen.iter().chain([bid]).map(|bid| &bid.node);
                 if most < best.credits {
                     break;
                 }

@@ -90,7 +90,8 @@ impl<'s> Parser<'s> {
         self.operand()?;
         let mut has_compared = false;
         loop {
-            let (token, offset) = (self.token()?, self.offset());
+            let token = self.token()?;
+            let offset = self.offset();
             match OPERATORS.iter().find(|(symbol, ..)| *symbol == token) {
                 Some((_, COMPARISON, _)) if has_compared => {
                     return mistake(
@@ -129,13 +130,15 @@ impl<'s> Parser<'s> {
         while self.skip("-") {
             signs += 1;
         }
-        let (token, offset) = (self.token()?, self.offset());
+        let token = self.token()?;
+        let offset = self.offset();
         self.skip(token);
         match token {
             "" => return mistake(offset, format!("the expression ends {NEEDED}")),
             "(" => self.enclosed(offset, None)?,
             _ if is_name(token) && self.rest.starts_with('(') => {
-                let (operation, opening) = (function(token, offset)?, self.offset());
+                let operation = function(token, offset)?;
+                let opening = self.offset();
                 self.skip("(");
                 self.enclosed(opening, Some((token, operation)))?;
             }

@@ -242,8 +242,10 @@ impl Tree {
             Self::Missing => return None,
             Self::Negated(operand) => -operand.value()?,
             Self::Infix(symbol, left, right) => {
-                let (left, right) = (left.value(), right.value());
-                let (left, right) = (left?, right?);
+                let left = left.value();
+                let right = right.value();
+                let left = left?;
+                let right = right?;
                 match *symbol {
                     "+" => left + right,
                     "-" => left - right,

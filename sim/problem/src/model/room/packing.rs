@@ -210,7 +210,8 @@ mod tests {
     #[test]
     fn the_order_in_which_parts_come_does_not_matter() {
         // Placed one after another where they fit best, 0.4 and 0.4 would share a unit.
-        let (units, parts) = ([1_000_000; 2], [400_000, 400_000, 600_000, 600_000]);
+        let units = [1_000_000; 2];
+        let parts = [400_000, 400_000, 600_000, 600_000];
         assert!(holds(&units, parts.into_iter()));
         assert!(
             !holds(&units, [600_000; 3].into_iter()),

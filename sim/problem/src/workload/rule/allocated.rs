@@ -44,7 +44,8 @@ impl Allocated {
         after: &Room,
         demands: impl Iterator<Item = &'d Demand> + Clone,
     ) -> f64 {
-        let (mut sum, mut count) = (0, 0);
+        let mut sum = 0;
+        let mut count = 0;
         let mut shares = [0.0; 2];
         let mut needs_any = false;
         for (resource, counted) in &self.resources {

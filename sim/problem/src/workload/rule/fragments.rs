@@ -112,7 +112,8 @@ impl Fragments {
     /// The fragments of a node, in millionths of a unit.
     pub fn of(&self, node: ContainerId, room: &Room) -> f64 {
         let class = &self.classes[self.class_of[node.index()] as usize];
-        let (mut idle, mut whole) = (0, 0);
+        let mut idle = 0;
+        let mut whole = 0;
         let mut rests: SmallVec<[u64; 8]> = SmallVec::new();
         for rest in units(room, self.resource) {
             let rest = u64::from(*rest);
@@ -133,7 +134,9 @@ impl Fragments {
             .map(|resource| room.amount(resource))
             .collect();
         free[self.resource] = most;
-        let (mut fragments, rests, free) = (class.useless * idle as f64, &rests[..], &free[..]);
+        let mut fragments = class.useless * idle as f64;
+        let rests = &rests[..];
+        let free = &free[..];
         for (demand, share) in &class.popular {
             let wanted = demand[self.resource];
             let is_full = demand.iter().zip(free).any(|(wanted, free)| wanted > free);

@@ -238,7 +238,8 @@ impl Valuer {
     /// The jobs for which a node has no room any more, those first for which that was worth most.
     pub fn losses(&self, node: ContainerId, before: &Room, after: &Room) -> Vec<Loss> {
         let class = &self.classes[self.class_of[node.index()] as usize];
-        let (before, after) = (self.jobs(class, before), self.jobs(class, after));
+        let before = self.jobs(class, before);
+        let after = self.jobs(class, after);
         let loss = |position: usize| Loss {
             kind: class.kinds[position],
             jobs: (before[position] - after[position]) as u16,

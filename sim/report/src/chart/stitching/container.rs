@@ -102,10 +102,8 @@ impl<'a> Drawing<'a> {
             .collect();
         let layout = layout::of(&records, &edges, format.size.x / format.size.y, seed);
         let fit = |room: f64, need: f64| (room / need.max(1e-9)).min(format.longest_edge);
-        let (across, down) = (
-            fit(format.size.x, layout.width),
-            fit(format.size.y, layout.height),
-        );
+        let across = fit(format.size.x, layout.width);
+        let down = fit(format.size.y, layout.height);
         let (across, down) = (
             across.min(down * format.stretch),
             down.min(across * format.stretch),

@@ -21,10 +21,8 @@ pub fn choose(
     if count <= format.whole {
         return (0..count).collect();
     }
-    let (adjacency, mut reached) = (
-        Adjacency::of(count, &graph.container_edges),
-        vec![false; count],
-    );
+    let adjacency = Adjacency::of(count, &graph.container_edges);
+    let mut reached = vec![false; count];
     // The next node on the way from each node to a holder, or, in components without a holder, to the lowest node.
     let mut towards = vec![None; count];
     for (node, from) in holders

@@ -103,10 +103,8 @@ impl Labels {
 
     /// The cost of the line from a node to its label. If it crosses another node or label, it seems to name that one.
     fn cost_of_lead(&self, node: Point, label: &Area) -> f64 {
-        let (end, areas) = (
-            label.nearest(node),
-            others(&self.taken, node).chain(others(&self.nodes, node)),
-        );
+        let end = label.nearest(node);
+        let areas = others(&self.taken, node).chain(others(&self.nodes, node));
         areas.filter(|area| area.meets_line(node, end)).count() as f64 * COVERING_FREE
     }
 
@@ -128,8 +126,10 @@ fn others(areas: &[Area], node: Point) -> impl Iterator<Item = &Area> {
 
 /// Areas of a size around a node: right, left, below, above, at the corners, and between, so that a label can avoid a neighbour.
 fn around(node: Point, reach: f64, size: Point) -> impl Iterator<Item = Area> {
-    let (across, down) = (size.x / 2.0, size.y / 2.0);
-    let (side, below) = (point(reach + across, 0.0), point(0.0, reach + down));
+    let across = size.x / 2.0;
+    let down = size.y / 2.0;
+    let side = point(reach + across, 0.0);
+    let below = point(0.0, reach + down);
     let slanted = [
         point(reach * 0.7 + across, reach * 0.7 + down),
         point(across / 2.0, reach + down),

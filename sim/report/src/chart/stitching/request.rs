@@ -102,7 +102,8 @@ impl<'a> Rows<'a> {
 
     /// Neighbours are in different rows, so that each row spans the whole width.
     fn place(&self, position: usize) -> Point {
-        let (row, column) = ((position % self.rows) as f64, (position / self.rows) as f64);
+        let row = (position % self.rows) as f64;
+        let column = (position / self.rows) as f64;
         let shift = if self.rows > 1 {
             (row + 0.5) / self.rows as f64 / 2.0
         } else {
@@ -128,7 +129,8 @@ impl<'a> Rows<'a> {
             .filter_map(|(from, to)| position(*from).zip(position(*to)))
         {
             let [left, right] = [from.min(to), from.max(to)].map(|end| self.place(end));
-            let (apart, up) = (from.abs_diff(to), point(0.0, RADIUS + 20.0));
+            let apart = from.abs_diff(to);
+            let up = point(0.0, RADIUS + 20.0);
             // Arcs of a lower row must stay below the nodes of the row above.
             let highest = if from % self.rows == 0 {
                 ARCS
@@ -250,7 +252,8 @@ fn avoiding(from: Point, to: Point, obstacles: &[Area]) -> Vec<Point> {
 
 /// A parabola between two places; `bend` is the distance of its middle from the straight line.
 fn bent(from: Point, to: Point, bend: f64) -> Vec<Point> {
-    let (way, pieces) = (to - from, if bend == 0.0 { 1 } else { PIECES });
+    let way = to - from;
+    let pieces = if bend == 0.0 { 1 } else { PIECES };
     let aside = point(-way.y, way.x) * (4.0 * bend / way.length().max(1e-9));
     let shares = (0..=pieces).map(|piece| f64::from(piece) / f64::from(pieces));
     shares
@@ -264,7 +267,8 @@ mod tests {
 
     #[test]
     fn a_stitch_is_straight_unless_a_node_is_in_its_way() {
-        let (from, to) = (point(0.0, 0.0), point(0.0, 200.0));
+        let from = point(0.0, 0.0);
+        let to = point(0.0, 200.0);
         let around = |node: Point| avoiding(from, to, &[Area::around(node, 10.0)]);
         assert_eq!(around(point(50.0, 100.0)), [from, to]);
         let bent = around(point(0.0, 100.0));

@@ -97,7 +97,9 @@ fn the_title_of_candidates_counts_the_valid_ones() {
         .find(|one| !one.is_valid())
         .unwrap()
         .clone();
-    (candidates.valid, candidates.passing, candidates.shown) = (0, 0, vec![broken.clone()]);
+    candidates.valid = 0;
+    candidates.passing = 0;
+    candidates.shown = vec![broken.clone()];
     assert_eq!(
         title(&summary),
         format!("None of {all} candidates is valid")

@@ -37,14 +37,10 @@ fn the_title_on_stability_counts_reassignments() {
         format!("The request node was reassigned 2 times, the last at {last}")
     );
     for flips in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
-        let (title, last) = (
-            title(flips),
-            crate::wording::time(*changed(flips).course.unwrap().time_ms.last().unwrap()),
-        );
-        let (who, times) = (
-            flips.iter().filter(|flips| **flips > 0).count(),
-            flips.iter().sum::<u64>(),
-        );
+        let title = title(flips);
+        let last = crate::wording::time(*changed(flips).course.unwrap().time_ms.last().unwrap());
+        let who = flips.iter().filter(|flips| **flips > 0).count();
+        let times = flips.iter().sum::<u64>();
         let who = match who {
             2 if flips.len() == 2 => "Both request nodes".to_owned(),
             all if all == flips.len() => format!("All {all} request nodes"),

@@ -52,7 +52,8 @@ impl Nodes {
 
     /// From now on, nothing is shared or hashed. Random runs compare no states, and repeat too few steps.
     pub fn stop_remembering(&mut self) {
-        (self.remembers, self.steps) = (false, FxHashMap::default());
+        self.remembers = false;
+        self.steps = FxHashMap::default();
     }
 
     /// A node before it starts.

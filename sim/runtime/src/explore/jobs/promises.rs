@@ -85,12 +85,10 @@ impl<'a> Promises<'a> {
         jobs: &'a [Job],
         lease: Nanos,
     ) -> Self {
-        let (fates, nodes) = (
-            smallvec![Fate::Waits; jobs.len()],
-            smallvec![(0, false); container.len()],
-        );
-        let (stages, (held, preempted, keepers, settles_until)) =
-            (smallvec![Stage::New; jobs.len()], Default::default());
+        let fates = smallvec![Fate::Waits; jobs.len()];
+        let nodes = smallvec![(0, false); container.len()];
+        let stages = smallvec![Stage::New; jobs.len()];
+        let (held, preempted, keepers, settles_until) = Default::default();
         Self {
             workload,
             container,
@@ -143,7 +141,8 @@ impl<'a> Promises<'a> {
 
     /// Enters a restart. Returns the incarnation that begins.
     pub fn restart(&mut self, id: ContainerId, now: Nanos) -> u16 {
-        let (incarnation, sides) = (self.nodes[id.index()].0 + 1, self.sides().all().len());
+        let incarnation = self.nodes[id.index()].0 + 1;
+        let sides = self.sides().all().len();
         self.nodes[id.index()] = (incarnation, false);
         if self.sides().all().len() < sides {
             self.settles_until = self.settles_until.max(Some(now + self.lease));
@@ -191,8 +190,8 @@ impl<'a> Promises<'a> {
                 }
             }
             JobEvent::Finished | JobEvent::Refused => {
-                (self.fates[job as usize], self.stages[job as usize]) =
-                    (Fate::IsOver, Stage::MayBeLost)
+                self.fates[job as usize] = Fate::IsOver;
+                self.stages[job as usize] = Stage::MayBeLost;
             }
             // An entry does not look after a job that runs from the start.
             JobEvent::Arrived if self.stages[job as usize] != Stage::New => {}
@@ -221,7 +220,8 @@ impl<'a> Promises<'a> {
     pub fn wrong_end(&self, crashes: u8) -> Option<String> {
         let sides = self.sides();
         self.fates.iter().zip(0..).find_map(|(fate, job)| {
-            let (held, wanted) = (self.tasks_held(job, |_| true), self.kind(job).demands.len());
+            let held = self.tasks_held(job, |_| true);
+            let wanted = self.kind(job).demands.len();
             let on_side_of = |node| self.tasks_held(job, |other| sides.of(other) == sides.of(node));
             Some(match fate {
                 _ if self.hosts(job).any(|(node, _)| on_side_of(node) != wanted) => {
@@ -262,10 +262,8 @@ impl<'a> Promises<'a> {
             .iter()
             .find(|(other, _)| *other == job)
             .map(|(_, node)| *node);
-        let (kind, keeper) = (
-            self.kind(job),
-            keeper.unwrap_or(self.jobs[job as usize].entry),
-        );
+        let kind = self.kind(job);
+        let keeper = keeper.unwrap_or(self.jobs[job as usize].entry);
         let needs_units =
             |(number, resource): (usize, &Resource)| resource.in_units && kind.total(number) > 0;
         let is_plain = kind.conditions.is_empty()
@@ -339,7 +337,8 @@ impl<'a> Promises<'a> {
             .iter()
             .enumerate()
             .find_map(|(number, resource)| {
-                let (mut taken, mut units) = (0, BTreeMap::<u16, u64>::new());
+                let mut taken = 0;
+                let mut units = BTreeMap::<u16, u64>::new();
                 for ((job, _), tasks) in self.held.iter().filter(|((_, node), _)| *node == id) {
                     for (task, held) in tasks {
                         let amount = self.kind(*job).demands[usize::from(*task)][number];

@@ -129,7 +129,8 @@ impl Pool<'_> {
                 spent,
             };
         }
-        let (budget, first_rest) = (self.agents.rules.budget(), self.rests.len() as u32);
+        let budget = self.agents.rules.budget();
+        let first_rest = self.rests.len() as u32;
         let mut walk = self.walk.take().unwrap_or_default();
         walk.keeps_all = keeps_all;
         self.walk_from(from, &mut walk);
@@ -173,7 +174,8 @@ impl Pool<'_> {
 
     /// Goes through all states that a node can reach silently. It goes breadth first, so that the shortest way to each end comes first.
     fn walk_from(&mut self, from: LocalId, walk: &mut Walk) {
-        let (rules, mut views) = (self.agents.rules, FxHashSet::default());
+        let rules = self.agents.rules;
+        let mut views = FxHashSet::default();
         self.inboxes.clear();
         walk.states.clear();
         walk.positions.clear();
@@ -201,7 +203,8 @@ impl Pool<'_> {
     /// Tries all that can happen in the state of a walk at this position. Its arrivals are listed.
     fn try_events(&mut self, from: usize, walk: &mut Walk) {
         let bare = walk.states[from].1.bare as usize;
-        let (first, count) = (self.inboxes.len(), walk.arrivals.len());
+        let first = self.inboxes.len();
+        let count = walk.arrivals.len();
         // If the inbox is written twice, then each message is followed by all the others.
         for _ in 0..2 {
             self.inboxes
@@ -279,10 +282,8 @@ impl Pool<'_> {
             inbox: Vec::from_iter(awaited.clone()),
             ..node.local.clone()
         };
-        let (action, after) = (
-            self.act(&mut local, *kind).expect("the event is pending"),
-            self.bare(local),
-        );
+        let action = self.act(&mut local, *kind).expect("the event is pending");
+        let after = self.bare(local);
         let done = &self.actions[action as usize];
         // A failure ends a burst, so that the search comes to the nearest one first.
         let ends_burst = !self.agents.pruned

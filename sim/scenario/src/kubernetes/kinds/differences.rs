@@ -48,7 +48,8 @@ pub(super) fn displaced(
              spec,
              ..
          }| {
-            let (name, other) = (&metadata.name, spec.other_scheduler()?);
+            let name = &metadata.name;
+            let other = spec.other_scheduler()?;
             let consequence =
                 "follow the rules of the default scheduler here, which knows no gangs or queues";
             Some(format!(
@@ -161,11 +162,9 @@ pub(super) fn differences(
     selected: &BTreeMap<&String, BTreeSet<&String>>,
     cluster: &Cluster,
 ) -> Vec<String> {
-    let (is_controlled, pods, wanted) = (
-        family.controller.is_some(),
-        family.pods.len(),
-        family.wanted,
-    );
+    let is_controlled = family.controller.is_some();
+    let pods = family.pods.len();
+    let wanted = family.wanted;
     let spec = &family.model().spec;
     let tells_revisions = spec.label_keys().any(|key| key == HASH || key == REVISION);
     let made = family

@@ -85,7 +85,9 @@ pub(super) fn add_missing<'o>(
     let rejection = held(&template.spec, None)
         .or(template.spec.rejected.clone())
         .or(without_volume);
-    let (mut open, mut full, mut preempted) = (Vec::new(), Vec::new(), Vec::new());
+    let mut open = Vec::new();
+    let mut full = Vec::new();
+    let mut preempted = Vec::new();
     for node in nodes.collect_vec() {
         let here = others
             .get(&node)
@@ -132,7 +134,8 @@ pub(super) fn add_missing<'o>(
         }),
         reason.as_ref().map(|reason| format!("the pod of {name} {reason}")),
         preempted.first().map(|first| {
-            let (pods, first) = (counted(preempted.len() as u64, "pod"), &first.metadata.name);
+            let pods = counted(preempted.len() as u64, "pod");
+let first = &first.metadata.name;
             format!("{name} preempts {pods} of a lower priority, such as {first}; here, preempted pods look for another node")
         }),
         (is_unseen && !open.is_empty()).then(|| {
@@ -195,7 +198,8 @@ fn victims<'o>(
             .find(|(resource, amount)| left.get(*resource) < Some(amount))
             .map(|it| it.0.clone())
     };
-    let (mut free, mut victims) = (node.amounts.clone(), Vec::new());
+    let mut free = node.amounts.clone();
+    let mut victims = Vec::new();
     for other in
         others.sorted_by_key(|it| (Reverse(priority(&it.spec)), &it.metadata.creation_timestamp))
     {

@@ -52,7 +52,8 @@ pub(super) fn restart(
             })
         });
         if !family.moved.is_empty() {
-            let (place, pods) = (&template.place, counted(family.moved.len() as u64, "pod"));
+            let place = &template.place;
+            let pods = counted(family.moved.len() as u64, "pod");
             notices.push(format!(
                 "{place}: the manifest restarts {name}, and {pods} cannot return to the same node"
             ));
@@ -123,7 +124,8 @@ impl<'p> Neighbours<'p> {
             )
             .cartesian_product(pods)
         });
-        let (excluded, needs_its_like) = (excluded.collect_vec(), is_needed(new));
+        let excluded = excluded.collect_vec();
+        let needs_its_like = is_needed(new);
         move |(old, node)| {
             let domain =
                 |term: &PodTerm, node: usize| cluster.nodes[node].labels.get(&term.topology_key);

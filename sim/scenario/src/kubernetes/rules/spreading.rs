@@ -84,7 +84,8 @@ impl Writer<'_, '_> {
         // A single copy goes anywhere, but for nodes without a zone, which the scheduler finds better.
         if copies > 1 || (lacks_zone && self.cluster.attribute(ZONE).is_some()) {
             for (label, max_skew) in SPREAD_BY_DEFAULT {
-                let (topology_key, when_unsatisfiable) = (label.to_owned(), SOFT.to_owned());
+                let topology_key = label.to_owned();
+                let when_unsatisfiable = SOFT.to_owned();
                 let constraint = Spread {
                     topology_key,
                     max_skew,
@@ -103,7 +104,8 @@ impl Writer<'_, '_> {
     /// A condition on how many copies more than elsewhere a place has. Places are those of the nodes that count: by default, those that
     /// selectors and affinity allow, whatever their taints. They also need all of these `labels`.
     fn spread(&mut self, constraint: &Spread, kinds: &[usize], labels: &[&str], anywhere: bool) {
-        let (label, is_soft) = (constraint.topology_key.as_str(), !constraint.is_hard());
+        let label = constraint.topology_key.as_str();
+        let is_soft = !constraint.is_hard();
         let labels = labels
             .iter()
             .copied()

@@ -155,7 +155,8 @@ impl Plane {
 
 /// The largest share by which a flat map gets distances wrong, between its corners in degrees.
 fn stretch(low: [f64; 2], high: [f64; 2]) -> f64 {
-    let ([south, west], [north, east]) = (low.map(f64::to_radians), high.map(f64::to_radians));
+    let [south, west] = low.map(f64::to_radians);
+    let [north, east] = high.map(f64::to_radians);
     let error = |latitude| (libm::cos(south.midpoint(north)) / libm::cos(latitude) - 1.0).abs();
     // A line of latitude is longer than the great circle between its ends, by about this share.
     let detour = ((east - west) * libm::sin(north.abs().max(south.abs()))).powi(2) / 24.0;

@@ -81,7 +81,8 @@ const NOWHERE: f64 = -1_073_741_824.0;
 impl Trace {
     /// The way of each entity in the file; one without a name has an empty one. Also the date at which they begin, if there is one.
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
-        let (path, file) = (at.findings.file(&self.file), at.get("file")?);
+        let path = at.findings.file(&self.file);
+        let file = at.get("file")?;
         let text = source::read_text_up_to(&path, BYTES_MAX)
             .map_err(|finding| file.report(finding))
             .ok()?;
@@ -119,7 +120,8 @@ impl Trace {
                 quoted(&name)
             )
         });
-        let (start, column) = (stops.start(), stops.likely_column.take());
+        let start = stops.start();
+        let column = stops.likely_column.take();
         let (ways, dropped) = stops.ways(start);
         let column = column.map(|column| {
             let name = quoted(&column);
@@ -128,7 +130,8 @@ impl Trace {
         let dropped = (dropped > 0).then(|| {
             let advice =
                 "; if they belong to several entities, name their column with `columns: {entity: NAME}`";
-            let (points, advice) = (counted(dropped, "point"), if is_fcd { "" } else { advice });
+            let points = counted(dropped, "point");
+let advice = if is_fcd { "" } else { advice };
             format!("{points} left out, since the same entity is somewhere else at that time{advice}")
         });
         let last = ways
@@ -186,22 +189,18 @@ fn far_away(
         ..
     }: &Plane,
 ) -> Option<String> {
-    let (middle, most) = (
-        Point {
-            x: low.x.midpoint(high.x),
-            y: low.y.midpoint(high.y),
-        },
-        FAR + low.distance(*high),
-    );
+    let middle = Point {
+        x: low.x.midpoint(high.x),
+        y: low.y.midpoint(high.y),
+    };
+    let most = FAR + low.distance(*high);
     let distances = ways
         .iter()
         .flat_map(|(_, way)| way)
         .map(|point| point.place.distance(middle));
     let far = distances.filter(|metres| *metres > most).collect_vec();
-    let (points, farthest) = (
-        counted(far.len() as u64, "point"),
-        far.into_iter().reduce(f64::max)? / 1e3,
-    );
+    let points = counted(far.len() as u64, "point");
+    let farthest = far.into_iter().reduce(f64::max)? / 1e3;
     Some(format!(
         "the ways have {points} far from all nodes, up to {} km; look for rows without a real position, and for swapped columns",
         count(farthest.round() as u64)
@@ -344,7 +343,8 @@ impl Stops<'_> {
         for row in rows {
             check_closed(&row)?;
             if row.len() != heading.len() {
-                let (cells, columns) = (counted(row.len() as u64, "cell"), heading.len());
+                let cells = counted(row.len() as u64, "cell");
+                let columns = heading.len();
                 return Err(Mistake::new(
                     row[0].at,
                     format!("the row has {cells}, but there are {columns} columns"),
@@ -417,7 +417,8 @@ impl Stops<'_> {
                       parse: &dyn Fn(&str) -> Result<f64, String>| {
             let value = node.attribute(name).unwrap_or_default();
             parse(value).map_err(|expected| {
-                let (place, tag) = (document.text_pos_at(node.range().start), node.tag_name().name());
+                let place = document.text_pos_at(node.range().start);
+let tag = node.tag_name().name();
                 let message = match node.has_attribute(name) {
                     true => format!("`{name}` of <{tag}> is {}, {expected}", quoted(value)),
                     false => {
@@ -435,10 +436,8 @@ impl Stops<'_> {
         if let Some(start) = IN_DEGREES.find(top).map(|found| found.start())
             && !self.plane.is_on_earth()
         {
-            let (place, hint) = (
-                document.text_pos_at(start),
-                "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and `longitude`",
-            );
+            let place = document.text_pos_at(start);
+            let hint = "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and `longitude`";
             let message =
                 "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
             return Err(Finding {
@@ -447,7 +446,8 @@ impl Stops<'_> {
             });
         }
         // A vehicle and a person can have the same id.
-        let (mut first_tags, mut before) = (HashMap::new(), f64::MIN);
+        let mut first_tags = HashMap::new();
+        let mut before = f64::MIN;
         for step in steps {
             let time = number(step, "time", &|value| {
                 by_the_clock(value).map_or_else(|| self.time(value), Ok)
@@ -462,10 +462,8 @@ impl Stops<'_> {
                 };
                 let [one, other] = [0, 1]
                     .map(|axis| number(entity, names[axis], &|value| self.coordinate(value, axis)));
-                let (id, tag) = (
-                    entity.attribute("id").unwrap_or_default(),
-                    entity.tag_name().name(),
-                );
+                let id = entity.attribute("id").unwrap_or_default();
+                let tag = entity.tag_name().name();
                 let apart =
                     (*first_tags.entry(id).or_insert(tag) != tag).then(|| format!("{tag}-{id}"));
                 let name = apart.as_deref().unwrap_or(id);

@@ -176,13 +176,15 @@ fn read(at: &At, names: &IndexSet<&str>, tasks: &mut usize) -> Option<Kind> {
         .get("running")
         .filter(|_| kind.running.len() > kind.replicas as usize)
     {
-        let (nodes, jobs) = (kind.running.len(), kind.replicas);
+        let nodes = kind.running.len();
+        let jobs = kind.replicas;
         running.refuse(
             format!("this names {nodes} nodes, but `replicas` is {jobs}"),
             &*format!("replicas: {nodes}"),
         );
     }
-    let (mapping, together) = (at.field_by("mapping", read_mapping)?, at.field("together")?);
+    let mapping = at.field_by("mapping", read_mapping)?;
+    let together = at.field("together")?;
     match at.optional("demand", Demand::read) {
         Some(demand) => read_single(at, demand, names, &mut kind),
         None => read_tasks(
@@ -293,7 +295,9 @@ fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind)
 
 /// The condition that an attribute of the node of the only task has one of these values.
 pub fn fits(attribute: &str, values: Vec<Value>) -> Condition {
-    let (node, attribute, test) = (RequestId(0), attribute.to_owned(), Test::In(values));
+    let node = RequestId(0);
+    let attribute = attribute.to_owned();
+    let test = Test::In(values);
     Condition::Attribute(AttributeCondition {
         node,
         attribute,

@@ -85,7 +85,8 @@ impl JobList {
 
 /// Reads the file that a workload names.
 pub fn read(workload: &At, name: &str) -> Option<JobList> {
-    let (at, columns) = (workload.get("file")?, workload.get("columns"));
+    let at = workload.get("file")?;
+    let columns = workload.get("columns");
     let path = at.findings.file(name);
     let is_log = [".swf", ".swf.gz"]
         .iter()
@@ -157,15 +158,16 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
             "resources: {cpu: {}}",
         );
     }
-    let (mut list, mut sizes) = (
-        JobList {
-            has_times: true,
-            ..JobList::default()
-        },
-        HashMap::new(),
-    );
-    let (mut jobs, mut left_out) = (Vec::new(), Vec::new());
-    let (mut wholes, mut pieces, mut first_width) = (HashSet::new(), Vec::new(), None);
+    let mut list = JobList {
+        has_times: true,
+        ..JobList::default()
+    };
+    let mut sizes = HashMap::new();
+    let mut jobs = Vec::new();
+    let mut left_out = Vec::new();
+    let mut wholes = HashSet::new();
+    let mut pieces = Vec::new();
+    let mut first_width = None;
     let seconds = |seconds: f64| in_nanos((seconds * SECOND as f64).round());
     let lines = text
         .trim_start_matches('\u{feff}')
@@ -339,16 +341,16 @@ type KindKey = (Demand, Vec<String>, Option<u64>, usize);
 
 impl Table<'_> {
     fn read(&self, text: &str) -> Option<JobList> {
-        let (is_weighted, has_times) = (
-            self.columns.weight.is_some(),
-            self.columns.arrival.is_some(),
-        );
+        let is_weighted = self.columns.weight.is_some();
+        let has_times = self.columns.arrival.is_some();
         let mut list = JobList {
             is_weighted,
             has_times,
             ..JobList::default()
         };
-        let (mut known, mut left_out, mut wrong) = (HashMap::new(), Vec::new(), Vec::new());
+        let mut known = HashMap::new();
+        let mut left_out = Vec::new();
+        let mut wrong = Vec::new();
         // Each job with the time of its arrival, and its line.
         let mut jobs = Vec::new();
         let column = self
@@ -365,7 +367,8 @@ impl Table<'_> {
                 .unwrap_or(&id)
                 .to_owned()
         });
-        let (ids, place): (HashSet<String>, _) = (ids.collect(), locator(text));
+        let ids: HashSet<String> = ids.collect();
+        let place = locator(text);
         let named = self
             .names
             .iter()
@@ -384,14 +387,13 @@ impl Table<'_> {
             .flatten()
             .flat_map(Expression::attributes)
             .collect_vec();
-        let (times, mut short_time, mut size) = (
-            self.names
-                .iter()
-                .positions(|name| times.contains(&name))
-                .collect_vec(),
-            None,
-            None,
-        );
+        let times = self
+            .names
+            .iter()
+            .positions(|name| times.contains(&name))
+            .collect_vec();
+        let mut short_time = None;
+        let mut size = None;
         // Spreadsheets write `;` where the comma is the decimal mark. There, a point separates thousands.
         let demands = self
             .columns
@@ -404,7 +406,8 @@ impl Table<'_> {
             .iter()
             .positions(|name| demands.contains(&name))
             .chain(times.iter().copied());
-        let (amounts, mut thousands) = (amounts.filter(|_| separator == ";").collect_vec(), None);
+        let amounts = amounts.filter(|_| separator == ";").collect_vec();
+        let mut thousands = None;
         // Slurm quotes nothing, and the name of a job can hold a `|`.
         let ends_with_name = is_of_slurm && self.names.last().is_some_and(|name| name == "JobName");
         for row in rows(text).skip(1) {
@@ -549,7 +552,8 @@ impl Table<'_> {
         };
         let mut needs = Demand::from_elem(0, self.resources.len());
         for (position, formula) in &columns.demand {
-            let (amount, resource) = (self.value(formula, row)?, &self.resources[*position]);
+            let amount = self.value(formula, row)?;
+            let resource = &self.resources[*position];
             needs[*position] = demand(amount, resource).map_err(|why| {
                 let is_size = formula
                     .attributes()
@@ -663,7 +667,8 @@ impl Table<'_> {
         let conditions = given.map(|((attribute, _), cell)| {
             kind::fits(attribute, cell.split('|').flat_map(cell_values).collect())
         });
-        let (composition, enforce) = (Composition::Diff, Enforce::Hard);
+        let composition = Composition::Diff;
+        let enforce = Enforce::Hard;
         let nodes = (0..*tasks as u32).map(RequestId).collect();
         let apart = Condition::Composition(CompositionCondition {
             nodes,
@@ -671,14 +676,12 @@ impl Table<'_> {
             enforce,
         });
         let conditions = conditions.chain((self.columns.apart && *tasks > 1).then_some(apart));
-        let (weight, worth) = (
-            if self.columns.weight.is_some() {
-                0.0
-            } else {
-                1.0
-            },
-            worth.unwrap_or(1.0),
-        );
+        let weight = if self.columns.weight.is_some() {
+            0.0
+        } else {
+            1.0
+        };
+        let worth = worth.unwrap_or(1.0);
         Kind {
             weight,
             worth,

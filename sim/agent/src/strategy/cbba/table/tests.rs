@@ -116,7 +116,8 @@ fn row_11_of_two_bids_by_one_node_the_later_news_counts() {
 
 #[test]
 fn row_12_later_news_decides_between_two_third_nodes() {
-    let (low, high) = (win(M, 3), win(N, 5));
+    let low = win(M, 3);
+    let high = win(N, 5);
     assert_eq!(
         act(low, high, &[M, N], &[]),
         Action::Update,

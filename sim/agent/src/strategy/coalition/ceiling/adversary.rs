@@ -26,11 +26,9 @@ pub fn ceiling<'a>(
         *total = Total::of(&totals.best(blocked, Some(total), steps)?);
     }
     let spare = bundle.outside.iter().map(|(_, count)| *count).collect();
-    let (floor, blocked, seen) = (
-        known.map(|known| &known.total),
-        Vec::new(),
-        FxHashSet::default(),
-    );
+    let floor = known.map(|known| &known.total);
+    let blocked = Vec::new();
+    let seen = FxHashSet::default();
     let mut adversary = Adversary {
         problem,
         bundle,

@@ -9,7 +9,8 @@ use crate::strategy::coalition::Bid;
 
 #[test]
 fn what_is_counted_to_withstand_all_ties_is_never_better_than_what_does() {
-    let (mut compared, mut equal) = (0, 0);
+    let mut compared = 0;
+    let mut equal = 0;
     let kinds = CompositionWeights {
         same: 1,
         diff: 3,

@@ -92,7 +92,8 @@ fn augment(
             ..Column::default()
         };
     }
-    let (mut next_slot, mut last) = (Some(added), None);
+    let mut next_slot = Some(added);
+    let mut last = None;
     while let Some(slot) = next_slot {
         let unvisited = columns
             .iter_mut()
@@ -102,7 +103,8 @@ fn augment(
             let reduced =
                 cost(slot, position).map(|cost| cost - potentials[slot] - column.potential);
             if reduced.is_some_and(|reduced| column.distance.is_none_or(|least| reduced < least)) {
-                (column.distance, column.previous) = (reduced, last);
+                column.distance = reduced;
+                column.previous = last;
             }
             Some((column.distance?, position))
         });
@@ -117,7 +119,8 @@ fn augment(
             }
         }
         columns[nearest].visited = true;
-        (next_slot, last) = (columns[nearest].slot, Some(nearest));
+        next_slot = columns[nearest].slot;
+        last = Some(nearest);
     }
     while let Some(position) = last {
         last = columns[position].previous;

@@ -132,10 +132,8 @@ impl Relaxer<'_> {
         let Some(class) = group.classes.iter().find(is_undecided) else {
             return;
         };
-        let (mut added, count) = (
-            self.best_by_value(options, class),
-            class.slots.len() as i128,
-        );
+        let mut added = self.best_by_value(options, class);
+        let count = class.slots.len() as i128;
         for best in added
             .chunks_mut(class.slots.len())
             .filter(|best| best[0].is_some())
@@ -146,7 +144,8 @@ impl Relaxer<'_> {
                 tie_break: rest.tie_break.div_euclid(count),
             };
             for best in best[1..].iter_mut().flatten() {
-                (*best, rest) = (each - *best, rest - each);
+                *best = each - *best;
+                rest = rest - each;
             }
             // The first slot gets what the division leaves.
             best[0] = best[0].map(|best| rest - best);
@@ -177,7 +176,8 @@ impl Relaxer<'_> {
             }
             candidates.sort_unstable_by_key(rank);
             // The best candidate for each target. The other slots take one target each, so a few targets are enough.
-            let (mut best, mut capacity) = (Vec::new(), 0);
+            let mut best = Vec::new();
+            let mut capacity = 0;
             for candidate in candidates {
                 if capacity < slots.len()
                     && best

@@ -144,7 +144,8 @@ impl<'a> BranchAndBound<'a> {
     }
 
     fn breach(&self, options: &Options<'_>, choice: &[Option<usize>]) -> Option<Breach<'a>> {
-        let (contest, problem) = (self.contest, self.contest.problem);
+        let contest = self.contest;
+        let problem = self.contest.problem;
         for (position, group) in contest.groups.iter().enumerate() {
             for class in &group.classes {
                 let chosen = class
@@ -173,7 +174,8 @@ impl<'a> BranchAndBound<'a> {
             return contested.or(Some(Breach::Infeasible));
         }
         let clashing = contest.clashes.iter().filter_map(|(left, right, tie)| {
-            let (left, right) = (choice[*left]?, choice[*right]?);
+            let left = choice[*left]?;
+            let right = choice[*right]?;
             (!problem.satisfies(contest.bid(left), contest.bid(right), *tie))
                 .then_some([(left, *tie), (right, *tie)])
         });
@@ -204,7 +206,8 @@ impl<'a> BranchAndBound<'a> {
 
     /// The candidates on the lowest node that has too little room for them.
     fn overfull_node(&self, choice: &[Option<usize>]) -> Option<Vec<usize>> {
-        let (contest, problem) = (self.contest, self.contest.problem);
+        let contest = self.contest;
+        let problem = self.contest.problem;
         let node_of = |candidate: &usize| contest.bid(*candidate).node;
         let chosen = choice
             .iter()

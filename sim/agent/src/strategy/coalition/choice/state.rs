@@ -66,8 +66,10 @@ impl<'a> Options<'a> {
     /// Gives the candidate's slot the node or value that a tie compares, fills its group, and excludes what is incompatible
     /// with that.
     pub fn require(&mut self, candidate: usize, tie: Constraint) {
-        let (contest, problem) = (self.contest, self.contest.problem);
-        let (chosen, slot) = (contest.bid(candidate), contest.candidates[candidate].slot);
+        let contest = self.contest;
+        let problem = self.contest.problem;
+        let chosen = contest.bid(candidate);
+        let slot = contest.candidates[candidate].slot;
         self.status[contest.slots[slot].group] = GroupStatus::Filled;
         self.keep(slot, |bid| !problem.satisfies(chosen, bid, tie));
         // With the node, all its values are known.

@@ -32,12 +32,14 @@ impl ItemSearch<'_> {
             .rooms
             .capacity_for(requests.map(std::slice::from_ref).collect());
         let mut network = FlowNetwork::default();
-        let (source, sink) = (network.point(), network.point());
+        let source = network.point();
+        let sink = network.point();
         // By condition and place, or by container node, where the flow enters and leaves.
         let mut gates: FxHashMap<(Option<usize>, usize), (usize, usize)> = FxHashMap::default();
         for ((item, bids), listings) in self.problem.items.iter().zip(self.bids).zip(&self.listings)
         {
-            let (start, count) = (network.point(), item.requests.len() as u32);
+            let start = network.point();
+            let count = item.requests.len() as u32;
             network.arc(source, start, count, 0);
             let counting = |of_values: bool| {
                 listings.iter().find(|listing| {
@@ -71,14 +73,16 @@ impl ItemSearch<'_> {
                     (None, bid.node.index()),
                     capacity(bid.node).try_into().unwrap_or(ANY),
                 );
-                let (mut from, mut cost) = (start, cost.into());
+                let mut from = start;
+                let mut cost = cost.into();
                 for (key, most) in places.chain([node]) {
                     let (enter, leave) = *gates
                         .entry(key)
                         .or_insert_with(|| (network.point(), network.point()));
                     network.arc(enter, leave, most, 0);
                     network.arc(from, enter, ANY, cost);
-                    (from, cost) = (leave, 0);
+                    from = leave;
+                    cost = 0;
                 }
                 network.arc(from, sink, ANY, 0);
             }
@@ -133,7 +137,8 @@ impl FlowNetwork {
 
     /// Sends up to `most`, and returns how much arrives at which cost.
     fn send(&mut self, from: usize, to: usize, most: u32) -> (u32, i128) {
-        let (mut sent, mut paid) = (0, 0);
+        let mut sent = 0;
+        let mut paid = 0;
         while sent < most
             && let Some(path) = self.cheapest_path(from, to)
         {
@@ -154,11 +159,9 @@ impl FlowNetwork {
     /// The arcs of the cheapest path, the last first. This is the algorithm of Bellman and Ford, with a queue.
     fn cheapest_path(&self, from: usize, to: usize) -> Option<Vec<usize>> {
         let points = self.points.len();
-        let (mut costs, mut last_arc, mut is_queued) = (
-            vec![i128::MAX; points],
-            vec![None; points],
-            vec![false; points],
-        );
+        let mut costs = vec![i128::MAX; points];
+        let mut last_arc = vec![None; points];
+        let mut is_queued = vec![false; points];
         costs[from] = 0;
         let mut queue = VecDeque::from([from]);
         while let Some(point) = queue.pop_front() {
@@ -166,7 +169,8 @@ impl FlowNetwork {
             for number in &self.points[point] {
                 let arc = &self.arcs[*number];
                 if arc.left > 0 && costs[point] + arc.cost < costs[arc.to] {
-                    (costs[arc.to], last_arc[arc.to]) = (costs[point] + arc.cost, Some(*number));
+                    costs[arc.to] = costs[point] + arc.cost;
+                    last_arc[arc.to] = Some(*number);
                     if !std::mem::replace(&mut is_queued[arc.to], true) {
                         queue.push_back(arc.to);
                     }

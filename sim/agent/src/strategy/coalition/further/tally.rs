@@ -81,7 +81,8 @@ impl<'a> Tally<'a> {
         listings: &mut [Vec<Listing>],
     ) -> Self {
         let container = &problem.instance().container;
-        let (mut places, mut place_of_node) = (FxHashMap::default(), FxHashMap::default());
+        let mut places = FxHashMap::default();
+        let mut place_of_node = FxHashMap::default();
         let mut spot = |bid: &Bid| match (
             condition.composition.location(container, bid.node),
             &condition.composition,
@@ -101,7 +102,9 @@ impl<'a> Tally<'a> {
                 )
             }
         };
-        let (mut wanted, mut has_nowhere, mut now) = (Vec::new(), false, Sums::default());
+        let mut wanted = Vec::new();
+        let mut has_nowhere = false;
+        let mut now = Sums::default();
         for ((item, bids), listings) in problem.items.iter().zip(bids).zip(listings) {
             let count = item
                 .requests
@@ -133,7 +136,8 @@ impl<'a> Tally<'a> {
             }
         }
         // A place takes no more request nodes than have a bid there, and than its nodes have room for.
-        let (mut bidding, mut fitting) = (vec![0; places.len()], vec![0_usize; places.len()]);
+        let mut bidding = vec![0; places.len()];
+        let mut fitting = vec![0_usize; places.len()];
         wanted
             .into_iter()
             .for_each(|(place, count)| bidding[place] += count as usize);
@@ -149,7 +153,9 @@ impl<'a> Tally<'a> {
             .zip(fitting)
             .map(|(bidding, fitting)| fitting.min(bidding) as u32)
             .collect();
-        let (counts, held, before) = (vec![0; places.len()], Vec::new(), Vec::new());
+        let counts = vec![0; places.len()];
+        let held = Vec::new();
+        let before = Vec::new();
         let mut tally = Self {
             condition,
             container,

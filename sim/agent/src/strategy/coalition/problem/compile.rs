@@ -292,7 +292,8 @@ impl Problem {
                 .map(|class| class.attribute)
                 .chain(in_key.iter().map(|tie| tie.0))
                 .collect();
-            (item.node_ties, item.value_ties) = (node_ties, value_ties.to_vec());
+            item.node_ties = node_ties;
+            item.value_ties = value_ties.to_vec();
         }
     }
 
@@ -315,7 +316,8 @@ impl Problem {
             self.items.len().saturating_sub(1)
         };
         for item in &mut self.items {
-            (item.node_ties, item.key) = (others, (0..self.symbols.len()).collect());
+            item.node_ties = others;
+            item.key = (0..self.symbols.len()).collect();
         }
     }
 
@@ -334,7 +336,9 @@ impl Problem {
     /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by
     /// radix. Together, this saves a tenth of a large run on two threads.
     fn number_bids(&mut self) {
-        let (instance, mut keys, mut bids) = (&self.instance, FxHashMap::default(), Vec::new());
+        let instance = &self.instance;
+        let mut keys = FxHashMap::default();
+        let mut bids = Vec::new();
         for (position, item) in self.items.iter_mut().enumerate() {
             let base = item
                 .requests
@@ -434,7 +438,8 @@ fn join(count: usize, lists: impl Iterator<Item: AsRef<[usize]>>) -> Vec<Vec<usi
 
 /// The symbol of each node for an attribute.
 fn number_values(container: &Container, attribute: &str) -> Vec<Symbol> {
-    let (column, mut symbols) = (container.column(attribute), FxHashMap::default());
+    let column = container.column(attribute);
+    let mut symbols = FxHashMap::default();
     let symbol = |node| {
         let next = symbols.len() as Symbol + 1;
         column

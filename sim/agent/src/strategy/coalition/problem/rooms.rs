@@ -26,7 +26,8 @@ impl Rooms {
             .ids()
             .map(|request| instance.demand(request))
             .collect_vec();
-        let (mut rooms, mut known) = (Vec::new(), FxHashMap::<Room, u32>::default());
+        let mut rooms = Vec::new();
+        let mut known = FxHashMap::<Room, u32>::default();
         let of_node = instance.container.nodes().map(|node| {
             *known.entry(instance.room(node)).or_insert_with_key(|room| {
                 rooms.push((room.clone(), room.holds(demands.iter())));

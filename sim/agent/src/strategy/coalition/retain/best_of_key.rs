@@ -72,7 +72,8 @@ pub fn keep_best_of_keys(
         return keep_first_of_keys(problem, item, ids, kept);
     }
     let key = |id: &BidId| problem.bid(*id).key;
-    let (first, mut by_key) = (kept.len(), Ids::from_slice(ids));
+    let first = kept.len();
+    let mut by_key = Ids::from_slice(ids);
     by_key.sort_by_key(key);
     for ids in by_key.chunk_by(|left, right| key(left) == key(right)) {
         // Bids that are better than every new bid pass as before.

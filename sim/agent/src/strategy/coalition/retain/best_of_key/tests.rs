@@ -180,8 +180,8 @@ fn the_first_bids_of_each_key_are_kept_whether_or_not_keys_and_counts_fit_in_a_b
                     *count += 1;
                     *count <= node_ties + 1
                 };
-                let (expected, mut kept): (Ids, _) =
-                    (ids.iter().copied().filter(is_early).collect(), Ids::new());
+                let expected: Ids = ids.iter().copied().filter(is_early).collect();
+                let mut kept = Ids::new();
                 let mut item = item.clone();
                 item.node_ties = node_ties;
                 keep_best_of_keys(&problem, &item, ids, &[], &mut kept);

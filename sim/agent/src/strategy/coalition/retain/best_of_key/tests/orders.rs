@@ -32,7 +32,8 @@ impl<'a> Orders<'a> {
         value_ties: &[(AttributeId, usize)],
         bids: &'a [Bid],
     ) -> Self {
-        let (kept, value_ties) = (vec![false; bids.len()], value_ties.to_vec());
+        let kept = vec![false; bids.len()];
+        let value_ties = value_ties.to_vec();
         Self {
             problem,
             bids,
