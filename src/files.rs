@@ -100,15 +100,18 @@ pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
 /// When the system refuses; the file is then unchanged.
 pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
     // Renaming ignores whether the old file is writable, so this is checked here. Root may write despite the mode.
-    let replaced = fs::metadata(path).and_then(|old| match old.permissions().readonly() {
-        true => Err(io::Error::new(
-            io::ErrorKind::PermissionDenied,
-            "the file is read-only",
-        )),
-        false => OpenOptions::new()
-            .write(true)
-            .open(path)
-            .and_then(|_| swap(path, text.as_bytes(), &old)),
+    let replaced = fs::metadata(path).and_then(|old| {
+        if old.permissions().readonly() {
+            Err(io::Error::new(
+                io::ErrorKind::PermissionDenied,
+                "the file is read-only",
+            ))
+        } else {
+            OpenOptions::new()
+                .write(true)
+                .open(path)
+                .and_then(|_| swap(path, text.as_bytes(), &old))
+        }
     });
     replaced.map_err(|error| Failure::cannot("write", path, &error))
 }

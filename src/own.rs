@@ -58,7 +58,11 @@ pub fn set_python(python: Python) {
 /// All strategies that commands on this thread know.
 pub fn registry() -> Registry {
     let mut registry = Registry::default();
-    OWN.with_borrow(|own| own.iter().for_each(|register| register(&mut registry)));
+    OWN.with_borrow(|own| {
+        for register in own {
+            register(&mut registry);
+        }
+    });
     registry
 }
 
@@ -131,9 +135,9 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
             .iter()
             .flat_map(|study| &study.scenarios)
             .filter_map(|file| scenario(file));
-        of_study
-            .chain([text])
-            .for_each(|text| names.extend(about_strategies(&text).flat_map(names_in)));
+        for text in of_study.chain([text]) {
+            names.extend(about_strategies(&text).flat_map(names_in));
+        }
     }
     names
 }

@@ -61,9 +61,9 @@ impl ProgressLine {
             caller.tell(Some((done, all)), label.clone());
         }
         if done == 0 {
-            self.begin(label)
+            self.begin(label);
         } else {
-            self.0.lock().label = label
+            self.0.lock().label = label;
         }
     }
 

@@ -81,9 +81,12 @@ pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String
     let ends_with_text = widths.len() <= left && room > before + LABEL_WIDTH;
     let mut text = String::new();
     for (position, row) in table.iter().enumerate() {
-        let cell = |(column, (cell, width)): (usize, (&String, &usize))| match column < left {
-            true => format!("{cell:<width$}"),
-            false => format!("{cell:>width$}"),
+        let cell = |(column, (cell, width)): (usize, (&String, &usize))| {
+            if column < left {
+                format!("{cell:<width$}")
+            } else {
+                format!("{cell:>width$}")
+            }
         };
         let mut cells: Vec<String> = row.iter().zip(&widths).enumerate().map(cell).collect();
         let last = cells.pop().unwrap_or_default();

@@ -157,7 +157,9 @@ impl Handler<Begin> for Node {
 
     fn handle(&mut self, _: Begin, _: &mut Context<Self>) {
         let first = Passed::first(self.shared.forward.times);
-        (0..self.counter.neighbours()).for_each(|to| self.send(to, first.clone()));
+        for to in 0..self.counter.neighbours() {
+            self.send(to, first.clone());
+        }
     }
 }
 
@@ -241,11 +243,9 @@ impl Bare {
                     .addresses
                     .get()
                     .expect("set when the actors were made");
-                addresses
-                    .iter()
-                    .skip(arbiter)
-                    .step_by(count)
-                    .for_each(|address| address.do_send(Begin));
+                for address in addresses.iter().skip(arbiter).step_by(count) {
+                    address.do_send(Begin);
+                }
             });
         }
         self.rested.recv().expect("the last message stops");

@@ -28,7 +28,9 @@ pub fn run(container: &Container, events: u64) -> u64 {
     let put = |ring: &mut Vec<Vec<Event>>, event: Event| {
         ring[(event.at >> SHIFT) as usize % BUCKETS].push(event);
     };
-    first(container).for_each(|event| put(&mut ring, event));
+    for event in first(container) {
+        put(&mut ring, event);
+    }
     let mut nodes = vec![0_u64; container.len()];
     let mut left = events;
     let mut turn = 0;

@@ -295,12 +295,13 @@ fn absolute(path: &Path) -> Result<PathBuf, String> {
 fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
     let (seconds, ended) = timed(|| command.output());
     let ended = ended.map_err(|error| format!("{command:?}: {error}"))?;
-    match ended.status.success() {
-        true => Ok((ended.stdout, seconds)),
-        false => Err(format!(
+    if ended.status.success() {
+        Ok((ended.stdout, seconds))
+    } else {
+        Err(format!(
             "{command:?} failed: {}",
             String::from_utf8_lossy(&ended.stderr)
-        )),
+        ))
     }
 }
 

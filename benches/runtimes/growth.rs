@@ -45,7 +45,9 @@ pub fn chart(cells: &[Cell], machine: &str) -> Option<Scaling> {
             }
         }
         series.retain(|growth| growth.points.len() > 1);
-        series.iter_mut().for_each(fit);
+        for series in &mut series {
+            fit(series);
+        }
         if !series.is_empty() {
             panels.push(ScalingPanel {
                 name: format!("{}: seconds", topology.name()),

@@ -54,13 +54,13 @@ impl Table {
                 });
             format!("| {} |\n", cells.collect::<Vec<_>>().join(" | "))
         };
-        let rule = widths
-            .iter()
-            .enumerate()
-            .map(|(column, width)| match column < self.words {
-                true => "-".repeat(width + 2),
-                false => format!("{}:", "-".repeat(width + 1)),
-            });
+        let rule = widths.iter().enumerate().map(|(column, width)| {
+            if column < self.words {
+                "-".repeat(width + 2)
+            } else {
+                format!("{}:", "-".repeat(width + 1))
+            }
+        });
         let rule = format!("|{}|\n", rule.collect::<Vec<_>>().join("|"));
         let head = line(&self.rows[0]);
         self.rows[1..]

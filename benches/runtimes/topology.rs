@@ -72,7 +72,9 @@ fn random_regular(nodes: u32) -> ContainerBuilder {
 
 fn nodes_alone(nodes: u32) -> ContainerBuilder {
     let mut builder = ContainerBuilder::default();
-    (0..nodes).for_each(|node| _ = builder.node(format!("n{node}")));
+    for node in 0..nodes {
+        builder.node(format!("n{node}"));
+    }
     builder
 }
 

@@ -46,9 +46,9 @@ fn explain(recording: &Recording) {
     let Ok(explainer) = Explainer::new(&PLAN, recording, Settings::default()) else {
         return;
     };
-    explainer
-        .requests()
-        .for_each(|request| drop(explainer.explain(request)));
+    for request in explainer.requests() {
+        explainer.explain(request);
+    }
 }
 
 fn start() {

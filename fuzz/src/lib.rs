@@ -45,13 +45,13 @@ pub fn graph(text: &str, format: Format) {
             let container = imported.builder.build();
             let parts = container.components().iter().map(Vec::len).sum::<usize>();
             assert_eq!(parts, container.len(), "every node is in one part");
-            container.nodes().for_each(|node| {
+            for node in container.nodes() {
                 assert_eq!(
                     container.find(container.name(node)),
                     Some(node),
                     "names are unique"
                 );
-            });
+            }
         }
         Err(found) => refused(found, text),
     }

@@ -187,12 +187,13 @@ impl PythonStrategy {
         for effect in effects {
             match effect {
                 Effect::Send(neighbour, content) => {
-                    world.send(neighbour, Message::new(py, content)?)
+                    world.send(neighbour, Message::new(py, content)?);
                 }
                 Effect::Broadcast(content) => {
                     let message = Message::new(py, content)?;
-                    (0..neighbours.len())
-                        .for_each(|neighbour| world.send(neighbour, message.clone()));
+                    for neighbour in 0..neighbours.len() {
+                        world.send(neighbour, message.clone());
+                    }
                 }
                 Effect::After(seconds, content) => {
                     let number = (0..)

@@ -314,7 +314,9 @@ fn describe_at<'py>(
 }
 
 fn words(words: [u64; 2], state: &mut Description) {
-    words.into_iter().for_each(|word| state.word(word));
+    for word in words {
+        state.word(word);
+    }
 }
 
 fn bytes(kind: u64, bytes: &[u8], state: &mut Description) {

@@ -221,11 +221,10 @@ impl Server {
             handle.stop(false).await;
             Ok::<(), io::Error>(())
         })?;
-        match interrupted.load(Ordering::Relaxed) {
-            true => Ok(()),
-            false => {
-                Err(io::Error::other("the server stopped unexpectedly; start it again").into())
-            }
+        if interrupted.load(Ordering::Relaxed) {
+            Ok(())
+        } else {
+            Err(io::Error::other("the server stopped unexpectedly; start it again").into())
         }
     }
 }

@@ -406,9 +406,10 @@ async fn posted(query: Pairs, shared: Data<Shared>) -> Answer {
         shared.traces.posted(&id)
     })
     .await?;
-    let (kind, name) = match trace.starts_with(&GZIP) {
-        true => (ContentType::octet_stream(), "trace.txt.gz"),
-        false => (ContentType::plaintext(), "trace.txt"),
+    let (kind, name) = if trace.starts_with(&GZIP) {
+        (ContentType::octet_stream(), "trace.txt.gz")
+    } else {
+        (ContentType::plaintext(), "trace.txt")
     };
     let attachment = (
         CONTENT_DISPOSITION,

@@ -152,14 +152,15 @@ impl RunList {
             stamp,
             ..Listed::default()
         };
-        listed.wrong = match is_run {
-            true => Summary::read(folder)
+        listed.wrong = if is_run {
+            Summary::read(folder)
                 .map(|run| listed.run = Some(describe(&run)))
                 .err()
-                .map(|why| why.to_string()),
-            false => Study::read(folder)
+                .map(|why| why.to_string())
+        } else {
+            Study::read(folder)
                 .map(|study| listed.study = Some(study))
-                .err(),
+                .err()
         };
         Some(listed)
     }

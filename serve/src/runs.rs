@@ -175,11 +175,12 @@ impl Runs {
     /// Starts no more runs, stops those in progress, and waits until all are recorded.
     pub fn close(&self) {
         self.handles.lock().is_closed = true;
-        self.all()
-            .iter()
-            .filter(|run| !run.status().is_over())
-            .for_each(|run| run.stop());
-        self.all().iter().for_each(|run| run.wait());
+        for run in self.all().iter().filter(|run| !run.status().is_over()) {
+            run.stop();
+        }
+        for run in &self.all() {
+            run.wait();
+        }
     }
 }
 

@@ -90,8 +90,9 @@ impl Scene {
             // Job, when it lost its node, when it ran again or was given up, where it was, where it is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
         });
-        self.jobs()
-            .for_each(|(state, jobs)| picture[state] = jobs.into());
+        for (state, jobs) in self.jobs() {
+            picture[state] = jobs.into();
+        }
         picture
     }
 

@@ -59,14 +59,14 @@ impl Strategy for Loudest {
             }
         }
         if let Input::Message { message, .. } = input {
-            node.best
-                .iter_mut()
-                .zip(message)
-                .for_each(|(known, heard)| *known = heard.max(*known));
+            for (known, heard) in node.best.iter_mut().zip(message) {
+                *known = heard.max(*known);
+            }
         }
         if node.best != before {
-            (0..self.0.container.neighbours(node.id).len())
-                .for_each(|to| world.send(to, node.best.clone()));
+            for to in 0..self.0.container.neighbours(node.id).len() {
+                world.send(to, node.best.clone());
+            }
         }
     }
 

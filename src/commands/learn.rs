@@ -203,9 +203,10 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         nodes,
     };
     // As with runs, a partial result replaces no earlier one.
-    let output = match pipeline.is_interrupted() && output.exists() {
-        true => output.with_extension("interrupted.json"),
-        false => output,
+    let output = if pipeline.is_interrupted() && output.exists() {
+        output.with_extension("interrupted.json")
+    } else {
+        output
     };
     files::write_new(&output, &learned::write(&table, workload, trained_on), true)?;
     let pictures = picture::draw(&plan, &table, &rounds, &output)?;
@@ -381,12 +382,15 @@ impl Trainer<'_> {
             .filter_map(|other| Difference::of_numbers(&differences(other), is_sample));
         let mut compared = compared.collect_vec();
         holm(compared.iter_mut().filter_map(|found| found.p.as_mut()));
-        let against = |found: &Difference, what: &str| match found.is_certain() {
-            true => format!("{} compared with {what}", change(Unit::Share, found)),
-            false => format!(
-                "no difference shown to {what} ({})",
-                change(Unit::Share, found)
-            ),
+        let against = |found: &Difference, what: &str| {
+            if found.is_certain() {
+                format!("{} compared with {what}", change(Unit::Share, found))
+            } else {
+                format!(
+                    "no difference shown to {what} ({})",
+                    change(Unit::Share, found)
+                )
+            }
         };
         let has_helped = compared[0].is_certain() && compared[0].estimate.mean > 0.0;
         let verdict = if has_helped { "helped" } else { "did not help" };

@@ -243,12 +243,9 @@ fn tables(study: &Study, variants: &[VariantSummary]) -> String {
             room = WIDTH.saturating_sub(width(&names));
         }
         room = room.saturating_sub(width(&column));
-        tables
-            .last_mut()
-            .into_iter()
-            .flatten()
-            .zip(column)
-            .for_each(|(row, cell)| row.push(cell));
+        for (row, cell) in tables.last_mut().into_iter().flatten().zip(column) {
+            row.push(cell);
+        }
     }
     tables
         .iter()

@@ -314,9 +314,9 @@ fn run(
         work,
         |ended| {
             bar.inc(ended);
-            caller
-                .iter()
-                .for_each(|caller| caller.tell(Some((bar.position(), all)), bar.message()));
+            if let Some(caller) = &caller {
+                caller.tell(Some((bar.position(), all)), bar.message());
+            }
             if synced.elapsed() >= SYNC_INTERVAL {
                 synced = Instant::now();
                 journal.lock().sync()?;

@@ -152,9 +152,9 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
             print(&cases, false)
         })?;
     }
-    cases
-        .iter_mut()
-        .for_each(|case| case.give_up(pipeline.is_interrupted()));
+    for case in &mut cases {
+        case.give_up(pipeline.is_interrupted());
+    }
     print(&cases, true)?;
     let wall = started.elapsed();
     console.result(&report::total(&cases, wall, printing))?;

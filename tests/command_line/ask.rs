@@ -417,9 +417,9 @@ fn an_answer_says_that_the_pods_of_a_lost_node_preempt_others() {
 fn pods_may_stay_on_a_cordoned_node_while_the_cluster_shrinks() {
     let mut cluster = Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0"]);
     cluster.items[0]["spec"] = serde_json::json!({"unschedulable": true});
-    cluster.items[1..3]
-        .iter_mut()
-        .for_each(|node| node["status"]["allocatable"]["cpu"] = "1".into());
+    for node in &mut cluster.items[1..3] {
+        node["status"]["allocatable"]["cpu"] = "1".into();
+    }
     let (text, _) = answer(&cluster.place(), "shrink");
     assert!(text.starts_with("2 of 3 nodes can go"), "{text}");
 }
@@ -674,8 +674,9 @@ fn a_budget_covers_the_pods_that_its_selector_matches_of_whichever_workload() {
             .deploy("web", cores("1"), &["a-0"])
             .with_budget("lead", available);
         cluster.items[8]["spec"]["selector"]["matchLabels"] = serde_json::json!({"role": "lead"});
-        pods.iter()
-            .for_each(|pod| cluster.items[*pod]["metadata"]["labels"]["role"] = "lead".into());
+        for pod in pods {
+            cluster.items[*pod]["metadata"]["labels"]["role"] = "lead".into();
+        }
         answer(&cluster.place(), "upgrade").0
     };
     let broken = "No: the disruption budget pdb/lead -n shop is broken";
@@ -762,9 +763,9 @@ fn pods_of_an_earlier_revision_keep_apart_as_those_of_the_template_do() {
     ]);
     let mut cluster = Cluster::with(&["a"], 2).deploy("web", spec, &["a-0", "a-1"]);
     cluster.items[2]["spec"]["template"]["metadata"]["labels"]["version"] = "v2".into();
-    cluster.items[3..]
-        .iter_mut()
-        .for_each(|pod| pod["metadata"]["labels"]["version"] = "v1".into());
+    for pod in &mut cluster.items[3..] {
+        pod["metadata"]["labels"]["version"] = "v1".into();
+    }
     assert_eq!(answer(&cluster.place(), "lose node/a-0").1, Some(1));
 }
 

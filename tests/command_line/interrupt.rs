@@ -198,9 +198,9 @@ fn two_signals_at_once_count_as_one() {
     let place = Place::with(&[("long.yaml", LONG)]);
     let running = start(&place, "run -v --no-charts long.yaml");
     // A stopped process gets both when it goes on, however slowly they are sent.
-    ["STOP", "INT", "TERM", "CONT"]
-        .into_iter()
-        .for_each(|signal| running.signal(signal));
+    for signal in ["STOP", "INT", "TERM", "CONT"] {
+        running.signal(signal);
+    }
     assert_eq!(running.ended().code, Some(130));
     assert!(
         place

@@ -222,14 +222,18 @@ fn steady(text: &str) -> String {
     fn strip(value: &mut Json) {
         if let Some(object) = value.as_object_mut() {
             object.remove("measured");
-            object.values_mut().for_each(strip);
+            for value in object.values_mut() {
+                strip(value);
+            }
         }
     }
     if let Ok(mut values) = serde_json::Deserializer::from_str(text)
         .into_iter()
         .collect::<Result<Vec<Json>, _>>()
     {
-        values.iter_mut().for_each(strip);
+        for value in &mut values {
+            strip(value);
+        }
         return Json::from(values).to_string();
     }
     let is_timed = |line: &&str| {

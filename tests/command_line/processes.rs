@@ -155,7 +155,9 @@ fn all_processes_end_when_one_is_killed() {
     let arguments =
         |process| format!("run -v --no-charts --hosts hosts --process {process} long.yaml");
     let mut processes = [0, 1, 2].map(|process| start(&place, &arguments(process)));
-    processes.iter_mut().for_each(wait_for_run);
+    for process in &mut processes {
+        wait_for_run(process);
+    }
     let [first, mut killed, other] = processes;
     let begun = Instant::now();
     killed.0.kill().unwrap();
@@ -649,7 +651,9 @@ fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_c
     );
 
     let mut processes = [0, 1].map(|process| hosts.start(&place, process, "-v long.yaml"));
-    processes.iter_mut().for_each(wait_for_run);
+    for process in &mut processes {
+        wait_for_run(process);
+    }
     let begun = Instant::now();
     assert!(ip(&format!("-n {} link set eth0 down", hosts.0[1])));
     for (ended, other) in processes.map(Running::ended).into_iter().zip([1, 0]) {

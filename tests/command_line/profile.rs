@@ -77,11 +77,11 @@ fn a_trace_of_100_mb_is_read_in_48_mb_of_memory() {
     };
     let mut trace =
         BufWriter::new(fs::File::create(place.path("large.txt")).expect("a trace is written"));
-    (0..EVENTS).for_each(|ms| {
+    for ms in 0..EVENTS {
         trace
             .write_all(event(ms).as_bytes())
-            .expect("a trace is written")
-    });
+            .expect("a trace is written");
+    }
     drop(trace);
     assert!(fs::metadata(place.path("large.txt")).unwrap().len() > 100_000_000);
     let huddle = assert_cmd::cargo::cargo_bin!("huddle").display();

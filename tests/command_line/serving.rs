@@ -95,9 +95,9 @@ impl Serving {
             "{method} {path} HTTP/1.1\r\nConnection: close\r\nContent-Length: {}\r\n",
             body.len()
         );
-        headers
-            .iter()
-            .for_each(|(name, value)| text.push_str(&format!("{name}: {value}\r\n")));
+        for (name, value) in headers {
+            text.push_str(&format!("{name}: {value}\r\n"));
+        }
         stream
             .write_all(format!("{text}\r\n{body}").as_bytes())
             .expect("it takes a request");

@@ -175,9 +175,10 @@ fn draw(pictures: &[Picture]) -> BTreeMap<&str, Drawn> {
             run(command, output.path());
         }
     }
-    let drawn = |picture: &Picture| match picture.source.contains(".html") {
-        true => photographed(&picture.source, output.path()),
-        false => {
+    let drawn = |picture: &Picture| {
+        if picture.source.contains(".html") {
+            photographed(&picture.source, output.path())
+        } else {
             let svg = read(&output.path().join(&picture.source));
             Some(Drawn {
                 told: title(&svg),

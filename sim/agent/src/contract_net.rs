@@ -955,10 +955,9 @@ impl Step<'_> {
     fn start(&mut self) {
         if !std::mem::replace(&mut self.node.has_started, true) {
             self.node.started = self.now;
-            self.node
-                .neighbours
-                .iter_mut()
-                .for_each(|neighbour| neighbour.is_heard_again(self.now));
+            for neighbour in &mut self.node.neighbours {
+                neighbour.is_heard_again(self.now);
+            }
             let is_back = self.node.incarnation > 0;
             self.skip_arrivals(if is_back {
                 Reliability::takes_jobs_from(self.net.reliability, self.now)
@@ -969,7 +968,9 @@ impl Step<'_> {
             // If the node was drained in this very moment, its jobs have timers already.
             let running = self.node.held.iter().filter(|(_, holding)| holding.runs());
             let running: Vec<u32> = running.map(|(job, _)| *job).collect();
-            running.into_iter().for_each(|job| self.rest(job));
+            for job in running {
+                self.rest(job);
+            }
             self.watch_again();
         }
     }
@@ -979,10 +980,9 @@ impl Step<'_> {
         // It may have stopped before it started.
         self.start();
         self.skip_arrivals(Reliability::takes_jobs_from(self.net.reliability, self.now));
-        self.node
-            .neighbours
-            .iter_mut()
-            .for_each(|neighbour| neighbour.is_heard_again(self.now));
+        for neighbour in &mut self.node.neighbours {
+            neighbour.is_heard_again(self.now);
+        }
         self.claim_all();
         self.watch_again();
     }

@@ -692,11 +692,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             What::Stopped
         };
         let stopped: Vec<u32> = self.node.running.keys().copied().collect();
-        stopped.iter().for_each(|job| self.stop(*job));
+        for job in &stopped {
+            self.stop(*job);
+        }
         self.reopen_server();
-        stopped
-            .into_iter()
-            .for_each(|job| self.tell_leader(job, what));
+        for job in stopped {
+            self.tell_leader(job, what);
+        }
         if self.is_watchful() {
             self.set(self.now, Alarm::Beat);
         }
@@ -948,10 +950,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if !known.is_empty() {
             self.node.unanswered_since = self.now;
         }
-        known
-            .iter()
-            .filter(|news| news.what == What::Arrived)
-            .for_each(|news| self.tell_whether_held(news.job));
+        for news in known.iter().filter(|news| news.what == What::Arrived) {
+            self.tell_whether_held(news.job);
+        }
         let is_new = (term, version) > self.node.orders;
         self.node.orders = (term, version);
         let is_meant = |job: &u32| start.binary_search_by_key(job, |(job, _)| *job).is_ok();
@@ -1067,9 +1068,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             .running
             .iter()
             .partition(|(job, _)| self.is_due(**job));
-        ended
-            .iter()
-            .for_each(|(job, _)| self.world.tell(**job, JobEvent::Finished));
+        for (job, _) in &ended {
+            self.world.tell(**job, JobEvent::Finished);
+        }
         let too_many = self.net.refill(
             &mut room,
             running.into_iter().map(|(job, (held, _))| (*job, held)),
@@ -1078,12 +1079,14 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let leaving: Vec<_> = ended
             .chain(too_many.into_iter().map(|job| (job, What::Refused)))
             .collect();
-        leaving.iter().for_each(|(job, _)| self.stop(*job));
+        for (job, _) in &leaving {
+            self.stop(*job);
+        }
         self.node.room = room;
         // If the leader is on this node, its orders come at once. So the leader must hear of all these jobs together.
-        leaving
-            .into_iter()
-            .for_each(|(job, what)| self.note(job, what));
+        for (job, what) in leaving {
+            self.note(job, what);
+        }
         self.report(false);
     }
 }

@@ -59,7 +59,9 @@ impl Description {
 
     /// Writes several numbers or flags, each as a word.
     pub fn words(&mut self, words: impl IntoIterator<Item: Into<u64>>) {
-        words.into_iter().for_each(|word| self.word(word.into()));
+        for word in words {
+            self.word(word.into());
+        }
     }
 
     /// Writes all of a value. One that cannot be serialized equals no other.
@@ -102,7 +104,9 @@ impl Description {
 
     /// Writes another description as part of this one.
     pub fn part(&mut self, part: &Description) {
-        part.lanes.into_iter().for_each(|word| self.word(word));
+        for word in part.lanes {
+            self.word(word);
+        }
         self.aside(part.aside);
         self.readings.extend_from_slice(&part.readings);
     }
@@ -147,7 +151,9 @@ mod tests {
     fn the_plain_hash_depends_on_the_order_of_words_but_not_on_the_values_of_readings() {
         let written = |words: [u64; 2], value: u64| {
             let mut description = Description::default();
-            words.into_iter().for_each(|word| description.word(word));
+            for word in words {
+                description.word(word);
+            }
             description.reading(7, value);
             description
         };

@@ -145,10 +145,9 @@ impl Election {
         let mut order: Vec<ContainerId> = container.nodes().collect();
         order.sort_by(|one, other| weights[other.index()].total_cmp(&weights[one.index()]));
         let mut ranks = vec![0; container.len()];
-        order
-            .iter()
-            .enumerate()
-            .for_each(|(rank, node)| ranks[node.index()] = rank as u32);
+        for (rank, node) in order.iter().enumerate() {
+            ranks[node.index()] = rank as u32;
+        }
         Self {
             container: container.clone(),
             ranks,
@@ -304,10 +303,9 @@ impl Strategy for Election {
         };
         let heard = Vec::from_iter(self.container.links(node).map(heard));
         let mut mentions = Mentions::default();
-        heard
-            .iter()
-            .flatten()
-            .for_each(|(news, _)| mentions.replace(None, Some(news)));
+        for (news, _) in heard.iter().flatten() {
+            mentions.replace(None, Some(news));
+        }
         Elector {
             node,
             has_started: false,
@@ -365,11 +363,9 @@ impl Strategy for Election {
             }
             // It has heard nobody during the pause, which says nothing about them.
             Input::Disturbed(Disturbance::Resumed) => {
-                elector
-                    .heard
-                    .iter_mut()
-                    .flatten()
-                    .for_each(|(_, at)| *at = now);
+                for (_, at) in elector.heard.iter_mut().flatten() {
+                    *at = now;
+                }
             }
             _ => {}
         }
@@ -473,9 +469,9 @@ impl Insight for Election {
 impl Announcement {
     fn describe(&self, sender: ContainerId, state: &mut Description) {
         state.word(self.known.len() as u64 * 2 + u64::from(self.leaves));
-        self.known
-            .iter()
-            .for_each(|(leader, hops)| state.word(u64::from(leader.0) << 8 | u64::from(*hops)));
+        for (leader, hops) in self.known.iter() {
+            state.word(u64::from(leader.0) << 8 | u64::from(*hops));
+        }
         state.reading(counter(NEWS, u64::from(sender.0), 0), number(self.number));
     }
 }

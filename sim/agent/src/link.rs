@@ -90,9 +90,9 @@ impl Link {
     /// Writes aside everything that the link remembers. A stored state stands for all with the same description, so its numbers
     /// must be those that its neighbours know.
     pub fn set_aside(&self, state: &mut Description) {
-        [self.heard, self.told]
-            .into_iter()
-            .for_each(|fingerprint| state.aside(fingerprint));
+        for fingerprint in [self.heard, self.told] {
+            state.aside(fingerprint);
+        }
         state.aside(u64::from(self.heard_number) << 32 | u64::from(self.told_number));
     }
 

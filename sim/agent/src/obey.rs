@@ -288,12 +288,13 @@ impl Traveller<'_> {
                 .filter(move |(member, _)| member.leader == leader)
         };
         let own: SmallVec<[Curve; 8]> = of_cluster(leader).map(|(_, distance)| *distance).collect();
-        let heard_until = match range.is_finite() {
-            true => leg::covered_until(
+        let heard_until = if range.is_finite() {
+            leg::covered_until(
                 own.iter()
                     .flat_map(|distance| distance.within(range, leg.seconds)),
-            ),
-            false => leg.seconds,
+            )
+        } else {
+            leg.seconds
         };
         let mut others: SmallVec<[ContainerId; 16]> =
             near.iter().map(|(member, _)| member.leader).collect();

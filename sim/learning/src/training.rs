@@ -50,14 +50,15 @@ impl Training {
             };
             let mean = base.rows.iter().map(needs).sum::<f64>() / base.rows.len().max(1) as f64;
             let of_rows = traits.iter_mut().zip(&base.rows);
-            of_rows.for_each(|(traits, row)| {
-                traits.push((needs(row) / mean.max(1.0)).max(TRAIT_LEAST))
-            });
+            for (traits, row) in of_rows {
+                traits.push((needs(row) / mean.max(1.0)).max(TRAIT_LEAST));
+            }
         }
         if workload.has_worth() {
             let of_rows = traits.iter_mut().zip(&base.rows);
-            of_rows
-                .for_each(|(traits, row)| traits.push(worth[row.kind as usize].max(TRAIT_LEAST)));
+            for (traits, row) in of_rows {
+                traits.push(worth[row.kind as usize].max(TRAIT_LEAST));
+            }
         }
         Self {
             plan: plan.clone(),
@@ -100,9 +101,9 @@ impl Training {
                 .product::<f64>();
         }
         let others = table.together.iter_mut().flatten().chain(&mut table.price);
-        others
-            .zip(settings)
-            .for_each(|(number, setting)| *number *= libm::exp(*setting));
+        for (number, setting) in others.zip(settings) {
+            *number *= libm::exp(*setting);
+        }
         table
     }
 
@@ -152,9 +153,10 @@ impl Training {
             .map(|amounts| amounts[self.scarcest])
             .fold(0, u64::saturating_add)
             .max(1) as f64;
-        match outcome.has_run_times() {
-            true => outcome.mean_allocated[self.scarcest] / total,
-            false => last.allocated[self.scarcest] as f64 / total,
+        if outcome.has_run_times() {
+            outcome.mean_allocated[self.scarcest] / total
+        } else {
+            last.allocated[self.scarcest] as f64 / total
         }
     }
 }
@@ -162,9 +164,10 @@ impl Training {
 /// What the reward is, in words.
 pub fn reward_in_words(plan: &Plan) -> String {
     let workload = plan.workload().expect("the plan has a workload");
-    match workload.has_worth() {
-        true => "worth that ran".to_owned(),
-        false => format!("{} allocated", workload.resources[scarcest(plan)].name),
+    if workload.has_worth() {
+        "worth that ran".to_owned()
+    } else {
+        format!("{} allocated", workload.resources[scarcest(plan)].name)
     }
 }
 
@@ -186,8 +189,9 @@ fn scarcest(plan: &Plan) -> usize {
             .filter(|last| *last > 0)
             .unwrap_or(longest);
         shares.fill(0.0);
-        jobs.iter()
-            .for_each(|job| shares[job.kind as usize] += job.runs.unwrap_or(last).min(last) as f64);
+        for job in &jobs {
+            shares[job.kind as usize] += job.runs.unwrap_or(last).min(last) as f64;
+        }
     }
     let asked = |resource: &usize| {
         let wanted = workload

@@ -165,7 +165,7 @@ impl Face {
         for word in text.split_whitespace() {
             match lines.last_mut() {
                 Some(line) if self.width(&format!("{line} {word}")) <= width => {
-                    line.extend([" ", word])
+                    line.extend([" ", word]);
                 }
                 _ => lines.push(self.shorten(word, width)),
             }

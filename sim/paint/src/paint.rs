@@ -166,7 +166,7 @@ fn paint<Backend: DrawingBackend>(
                 }
             }
             Mark::Polygon(corners, color) => {
-                backend.fill_polygon(corners.iter().map(place), color)?
+                backend.fill_polygon(corners.iter().map(place), color)?;
             }
             Mark::Disc {
                 centre,

@@ -88,7 +88,8 @@ pub fn carry(
         while frontier.get() <= call {
             if status.lost().is_some() {
                 // The end of the worker closes the sockets. Others would then take this process for the lost one, so it waits to be closed.
-                return calls.iter().for_each(drop);
+                while calls.recv().is_ok() {}
+                return;
             }
             worker.step_or_park(Some(LOOK));
         }

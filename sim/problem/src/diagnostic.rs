@@ -223,9 +223,9 @@ fn replaced(text: &str, is_unsafe: fn(char) -> bool, escape: fn(char) -> String)
     text.chars()
         .fold(String::with_capacity(text.len()), |mut shown, character| {
             if is_unsafe(character) {
-                shown += &escape(character)
+                shown += &escape(character);
             } else {
-                shown.push(character)
+                shown.push(character);
             }
             shown
         })

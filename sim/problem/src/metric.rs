@@ -458,7 +458,7 @@ fn follow(value: &Value, key: String, path: &[&str], metrics: &mut Metrics) {
         (Value::Array(entries), []) => _ = metrics.insert(key, Some(entries.len() as f64)),
         (_, []) => _ = metrics.insert(key, value.as_f64()),
         (Value::Null, _) if !path.contains(&"*") => {
-            _ = metrics.insert(below(&path.join(".")), None)
+            _ = metrics.insert(below(&path.join(".")), None);
         }
         (Value::Object(entries), [step, rest @ ..]) => {
             for (name, value) in entries

@@ -49,10 +49,11 @@ impl<T> Order<T> for [T] {
             let swaps = swaps(self.len(), &mut |one, other| {
                 compare(&self[one], &self[other])
             });
-            return swaps
-                .into_iter()
-                .enumerate()
-                .for_each(|(position, other)| self.swap(position, other));
+            return {
+                for (position, other) in swaps.into_iter().enumerate() {
+                    self.swap(position, other);
+                }
+            };
         }
         for mut position in 1..self.len() {
             while position > 0 && compare(&self[position], &self[position - 1]).is_lt() {
@@ -112,10 +113,12 @@ pub fn in_groups<T: Copy>(
     values: impl Iterator<Item = (u32, T)> + Clone,
 ) -> (Vec<u32>, Vec<T>) {
     let mut starts = vec![0; count + 1];
-    values
-        .clone()
-        .for_each(|(group, _)| starts[group as usize + 1] += 1);
-    (1..=count).for_each(|group| starts[group] += starts[group - 1]);
+    for (group, _) in values.clone() {
+        starts[group as usize + 1] += 1;
+    }
+    for group in 1..=count {
+        starts[group] += starts[group - 1];
+    }
     let Some((_, first)) = values.clone().next() else {
         return (starts, Vec::new());
     };
@@ -123,14 +126,13 @@ pub fn in_groups<T: Copy>(
     let mut next = starts.clone();
     // Where a value is written depends on what is read just before. The module `prefetch` says why that is slow.
     let mut ahead = values.clone().skip(AHEAD);
-    values.for_each(|(group, value)| {
-        ahead
-            .next()
-            .into_iter()
-            .for_each(|(group, _)| prefetch(&next[group as usize]));
+    for (group, value) in values {
+        if let Some((group, _)) = ahead.next() {
+            prefetch(&next[group as usize]);
+        }
         sorted[next[group as usize] as usize] = value;
         next[group as usize] += 1;
-    });
+    }
     (starts, sorted)
 }
 

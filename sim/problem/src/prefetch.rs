@@ -28,7 +28,9 @@ pub fn prefetch<T: ?Sized>(value: &T) {
 #[inline]
 pub fn prefetch_bytes<T>(start: *const T, bytes: usize) {
     let load = |offset| branches::prefetch_read_data::<T, 0>(start.wrapping_byte_add(offset));
-    (0..bytes.div_ceil(LINE)).for_each(|line| load(line * LINE));
+    for line in 0..bytes.div_ceil(LINE) {
+        load(line * LINE);
+    }
     if bytes > align_of::<u64>() {
         load(bytes - 1);
     }

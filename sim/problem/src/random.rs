@@ -123,9 +123,9 @@ pub fn fingerprint(value: &impl fmt::Debug) -> u64 {
     struct Hashed(u64);
     impl Write for Hashed {
         fn write_str(&mut self, text: &str) -> fmt::Result {
-            text.bytes().for_each(|byte| {
-                self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-            });
+            for byte in text.bytes() {
+                self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+            }
             Ok(())
         }
     }

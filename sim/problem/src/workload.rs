@@ -357,9 +357,9 @@ impl Workload {
             });
             for kind in &mut workload.kinds {
                 let counts_as = kind.counts_as.as_ref().map(|demand| demand[position]);
-                kind.demands
-                    .iter_mut()
-                    .for_each(|demand| demand.push(counts_as.unwrap_or(demand[position])));
+                for demand in &mut kind.demands {
+                    demand.push(counts_as.unwrap_or(demand[position]));
+                }
             }
         }
         Arc::new(workload)
@@ -374,7 +374,9 @@ impl Workload {
         };
         let own = self.resources.iter().take_while(is_own).count();
         let mut room = Room::of(&self.resources[..own], container, node);
-        (own..self.resources.len()).for_each(|_| room.push(Self::UNLIMITED));
+        for _ in own..self.resources.len() {
+            room.push(Self::UNLIMITED);
+        }
         room
     }
 
@@ -461,9 +463,9 @@ impl Workload {
                 .collect(),
             Source::Listed(jobs) | Source::Shuffled(jobs) => {
                 let mut counts = vec![0.0; self.kinds.len()];
-                jobs.iter().for_each(|job| {
-                    counts[job.kind as usize] += f64::from(self.kinds[job.kind as usize].replicas)
-                });
+                for job in jobs {
+                    counts[job.kind as usize] += f64::from(self.kinds[job.kind as usize].replicas);
+                }
                 counts
             }
         };
@@ -476,7 +478,9 @@ impl Workload {
                 .collect();
         }
         let total: f64 = shares.iter().sum();
-        shares.iter_mut().for_each(|share| *share /= total);
+        for share in &mut shares {
+            *share /= total;
+        }
         shares
     }
 }

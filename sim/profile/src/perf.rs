@@ -233,15 +233,16 @@ impl Reader {
                 "read a copy of the file",
             )
         };
-        let mut source: Box<dyn BufRead> =
-            match source.fill_buf().map_err(refused)?.starts_with(&GZIP) {
-                true => Box::new(BufReader::new(MultiGzDecoder::new(source))),
-                false => Box::new(source),
-            };
+        let mut source: Box<dyn BufRead> = if source.fill_buf().map_err(refused)?.starts_with(&GZIP)
+        {
+            Box::new(BufReader::new(MultiGzDecoder::new(source)))
+        } else {
+            Box::new(source)
+        };
         let mut size = 0;
         while let bytes @ 1.. = read_line(&mut source, line).map_err(refused)? {
-            self.lines = self.lines + 1;
-            size = size + bytes as u64;
+            self.lines += 1;
+            size += bytes as u64;
             if size > TRACE_BYTES_MAX {
                 return Err(Mistake::of_line(
                     format!("the trace has more than {TRACE_BYTES_MAX} bytes"),

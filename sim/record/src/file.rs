@@ -136,7 +136,7 @@ pub(crate) fn read_csv(
     take: impl FnMut(&CsvReader) -> Result<(), Damage>,
 ) -> Result<(), ReadError> {
     read_file(path, WHOLE_BYTES_MAX, |file| {
-        CsvReader::new(file)?.for_each(take)
+        CsvReader::new(file)?.try_for_each(take)
     })
 }
 
@@ -179,7 +179,7 @@ impl CsvReader {
     }
 
     /// Moves to each row in turn.
-    pub fn for_each(
+    pub fn try_for_each(
         mut self,
         mut take: impl FnMut(&Self) -> Result<(), Damage>,
     ) -> Result<(), Damage> {

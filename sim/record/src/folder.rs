@@ -272,7 +272,9 @@ mod tests {
             for thread in 0..4 {
                 let output = output.path();
                 scope.spawn(move || {
-                    (0..5).for_each(|_| drop(write_run(output, &thread.to_string())))
+                    for _ in 0..5 {
+                        write_run(output, &thread.to_string());
+                    }
                 });
             }
         });

@@ -75,7 +75,7 @@ impl ParquetWriter {
                 Cell::Empty => {}
                 Cell::Whole(number) => column.bits.push(*number),
                 Cell::Number(number) | Cell::Literal(number, _) => {
-                    column.bits.push(number.to_bits())
+                    column.bits.push(number.to_bits());
                 }
                 Cell::Truth(truth) => column.bits.push(u64::from(*truth)),
                 Cell::Credits(credits) => column.bits.push(credits.micros().cast_unsigned()),

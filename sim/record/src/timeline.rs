@@ -88,7 +88,7 @@ fn read_timeline(path: &Path, requests: usize) -> Result<CourseRecord, ReadError
             requests: request_columns(&table, requests)?,
             ..Default::default()
         };
-        table.for_each(|row| {
+        table.try_for_each(|row| {
             course.time_ms.push(row.finite(0)?);
             course.agreement.push(row.finite(1)?);
             course.welfare.push(row.finite(3)?);

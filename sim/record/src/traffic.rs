@@ -93,7 +93,7 @@ impl TrafficSelection {
                     at,
                     node,
                     up: false,
-                })
+                });
             }
             _ => {}
         }
@@ -160,7 +160,9 @@ mod tests {
 
     fn read(rows: &[EventRow], most: usize) -> TrafficRecord {
         let mut selection = TrafficSelection::new(3, most, most);
-        rows.iter().for_each(|row| selection.take(row).unwrap());
+        for row in rows {
+            selection.take(row).unwrap();
+        }
         selection.finish()
     }
 

@@ -25,9 +25,9 @@ pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
         .into_iter()
         .find(|face| face.width(title) <= WIDTH)
         .unwrap_or(faces[2]);
-    face.wrap(title, WIDTH, 2)
-        .iter()
-        .for_each(|line| scene.text_row(line, face));
+    for line in &face.wrap(title, WIDTH, 2) {
+        scene.text_row(line, face);
+    }
     scene.text_row(which, SUBTITLE);
     scene.text_row(reading, SUBTITLE);
     scene.heading = scene.row(10.0).top;
@@ -59,9 +59,9 @@ pub fn begin_run(summary: &Summary, title: &str, reading: &str) -> Scene {
 pub fn end(mut scene: Scene, notes: impl IntoIterator<Item = impl AsRef<str>>) -> Scene {
     scene.row(6.0);
     for note in notes {
-        NOTE.wrap(note.as_ref(), WIDTH, usize::MAX)
-            .iter()
-            .for_each(|line| scene.text_row(line, NOTE));
+        for line in &NOTE.wrap(note.as_ref(), WIDTH, usize::MAX) {
+            scene.text_row(line, NOTE);
+        }
     }
     scene.row(10.0);
     scene

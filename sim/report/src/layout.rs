@@ -67,10 +67,9 @@ pub fn arrange(nodes: usize, edges: &[Edge], aspect: f64, seed: u64) -> Layout {
             isolated.extend(component);
             continue;
         }
-        component
-            .iter()
-            .enumerate()
-            .for_each(|(position, node)| number[*node] = position as u32);
+        for (position, node) in component.iter().enumerate() {
+            number[*node] = position as u32;
+        }
         let edges = component
             .iter()
             .flat_map(|from| graph.0[*from].iter().map(|to| (number[*from], number[*to])));
@@ -97,9 +96,9 @@ fn upright(places: Vec<Point>) -> Vec<Point> {
     let mut xy = 0.0;
     let mut yy = 0.0;
     for Point { x, y } in places.iter().map(|place| *place - mean) {
-        xx = xx + x * x;
-        xy = xy + x * y;
-        yy = yy + y * y;
+        xx += x * x;
+        xy += x * y;
+        yy += y * y;
     }
     // The larger eigenvector of the covariance matrix [[xx, xy], [xy, yy]].
     let larger = (xx + yy) / 2.0 + ((xx - yy) * (xx - yy) / 4.0 + xy * xy).sqrt();
@@ -142,10 +141,9 @@ fn side_by_side(nodes: usize, mut blocks: Vec<(Vec<usize>, Layout)>, aspect: f64
             {
                 corner = point(0.0, all.height + GAP);
             }
-            members
-                .iter()
-                .zip(&block.places)
-                .for_each(|(node, place)| all.places[*node] = corner + *place);
+            for (node, place) in members.iter().zip(&block.places) {
+                all.places[*node] = corner + *place;
+            }
             (all.width, all.height) = (
                 all.width.max(corner.x + block.width),
                 all.height.max(corner.y + block.height),

@@ -119,7 +119,9 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
         .clusters
         .iter()
         .flat_map(|clusters| clusters.leader_of.iter().flatten());
-    leaders.for_each(|leader| leads[leader.index()] = true);
+    for leader in leaders {
+        leads[leader.index()] = true;
+    }
     let mut nodes = Vec::new();
     let mut position = vec![None; container.len()];
     for (node, place) in container.nodes().zip(&mobility.places) {
@@ -190,9 +192,9 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
     let every = points
         .div_ceil(MapRecord::MOST_POINTS)
         .clamp(1, ways.len().max(1));
-    ways.chunks_mut(every)
-        .flat_map(|chunk| &mut chunk[1..])
-        .for_each(|way| way.trips.clear());
+    for way in ways.chunks_mut(every).flat_map(|chunk| &mut chunk[1..]) {
+        way.trips.clear();
+    }
     (ways, every)
 }
 

@@ -234,10 +234,10 @@ impl Observer for Properties {
             }
             EventKind::Lost { to, .. } => *self.in_flight.entry((node, to)).or_default() -= 1,
             EventKind::Delivered { from, .. } => {
-                *self.in_flight.entry((from, node)).or_default() -= 1
+                *self.in_flight.entry((from, node)).or_default() -= 1;
             }
             EventKind::StateChanged { fingerprint } => {
-                self.fingerprints[node.index()] = Some(fingerprint)
+                self.fingerprints[node.index()] = Some(fingerprint);
             }
             EventKind::Restarted { incarnation } => self.restart(node, incarnation),
             _ => {}

@@ -241,10 +241,9 @@ impl<'a> Cluster<'a> {
         let mut answers: Vec<Answer> = self.moments().map(ask).try_collect()?;
         let moment = worst(&answers, wrong).0 as usize;
         let mut answer = answers.swap_remove(moment);
-        answer
-            .cases
-            .iter_mut()
-            .for_each(|case| case.variant.moment = moment);
+        for case in &mut answer.cases {
+            case.variant.moment = moment;
+        }
         answer.answer.extend(self.at(moment).when.as_deref());
         Ok(answer)
     }
@@ -332,10 +331,9 @@ impl<'a> Cluster<'a> {
         }
         for node in self.awaited(variant) {
             let why = awaits(self.container().name(node));
-            workload
-                .kinds
-                .iter_mut()
-                .for_each(|kind| _ = kind.held.take_if(|held| **held == *why));
+            for kind in &mut workload.kinds {
+                kind.held.take_if(|held| **held == *why);
+            }
         }
         // Those that run already come first, so that others can take their room.
         let mut running = workload
@@ -678,7 +676,9 @@ impl<'a> Cluster<'a> {
                     .cloned(),
             );
         }
-        groups.values_mut().for_each(|group| group.names.sort());
+        for group in groups.values_mut() {
+            group.names.sort();
+        }
         groups
             .into_values()
             .sorted_by_key(|group| (Reverse(group.count), group.of.clone()))
@@ -721,9 +721,10 @@ fn map_while<I: Sync, T: Send>(
 
 /// What became of the jobs, unless the run was interrupted.
 fn whole(outcome: Outcome) -> io::Result<JobsOutcome> {
-    match outcome.partial {
-        true => Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted")),
-        false => Ok(outcome.into_jobs()),
+    if outcome.partial {
+        Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"))
+    } else {
+        Ok(outcome.into_jobs())
     }
 }
 

@@ -107,9 +107,9 @@ mod tests {
 
     fn container(nodes: usize) -> Container {
         let mut builder = ContainerBuilder::default();
-        (0..nodes).for_each(|node| {
+        for node in 0..nodes {
             builder.node(format!("n{node}"));
-        });
+        }
         builder.build()
     }
 
@@ -123,9 +123,9 @@ mod tests {
             assert_eq!(drawn(count, 1).len(), wanted, "{count} asked for");
         }
         let mut times = vec![0; 300];
-        (0..2_000)
-            .flat_map(|seed| drawn(30, seed))
-            .for_each(|node| times[node.index()] += 1);
+        for node in (0..2_000).flat_map(|seed| drawn(30, seed)) {
+            times[node.index()] += 1;
+        }
         // Each is drawn 200 times on average, with a deviation of 13.4.
         assert!(
             times.iter().all(|times| (130..270).contains(times)),

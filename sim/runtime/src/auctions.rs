@@ -212,16 +212,16 @@ pub fn run(
         ..job_tracker.into_inner().finish()
     };
     let mut auctions = trace.close();
-    auctions
-        .iter_mut()
-        .for_each(|auction| auction.job /= frameworks.numbers());
+    for auction in &mut auctions {
+        auction.job /= frameworks.numbers();
+    }
     let mut outcomes = framework_tracker.into_inner().close(found.ended_at);
     let stints = outcomes
         .iter_mut()
         .flat_map(|framework| &mut framework.stints);
-    stints
-        .flat_map(|stint| &mut stint.hosts)
-        .for_each(|host| *host /= frameworks.numbers());
+    for host in stints.flat_map(|stint| &mut stint.hosts) {
+        *host /= frameworks.numbers();
+    }
     let verdict = if is_complete {
         Verdict::Completed
     } else {
@@ -509,7 +509,7 @@ impl<W: World<Message>, M: Into<Message>> JobWorld<M> for Outside<'_, W> {
         if !self.auctions.frameworks.all.is_empty() {
             match &event {
                 JobEvent::Started(places) => {
-                    self.news.push((job, SlotChange::Granted(places[0].node)))
+                    self.news.push((job, SlotChange::Granted(places[0].node)));
                 }
                 JobEvent::Refused => self.news.push((job, SlotChange::Refused)),
                 JobEvent::Interrupted => self.news.push((job, SlotChange::Lost)),

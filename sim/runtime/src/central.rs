@@ -272,9 +272,9 @@ impl Central {
             refusals,
             ..
         } = self;
-        rooms
-            .iter_mut()
-            .for_each(|room| room.truncate(job_tracker.load.allocated.len()));
+        for room in &mut rooms {
+            room.truncate(job_tracker.load.allocated.len());
+        }
         let found = job_tracker.finish();
         let frameworks = framework_tracker.close(found.ended_at);
         let jobs = JobsOutcome {
@@ -517,7 +517,7 @@ impl Central {
         let mut is_changed = false;
         while let Some(scheduler) = &mut self.schedulers[framework] {
             let orders = scheduler.pass(now, &mut |number, note| {
-                self.framework_tracker.enter(number, now, note)
+                self.framework_tracker.enter(number, now, note);
             });
             if orders.is_empty() {
                 break;
@@ -601,9 +601,9 @@ impl Central {
                 if let Step::Down { .. } = step {
                     let scheduler = self.schedulers[number].take();
                     let hosts: Vec<u32> = scheduler.iter().flat_map(Scheduler::hosts).collect();
-                    hosts
-                        .into_iter()
-                        .for_each(|host| self.abandon(host as usize, &steps));
+                    for host in hosts {
+                        self.abandon(host as usize, &steps);
+                    }
                 }
                 if let Step::Up { .. } = step {
                     self.schedulers[number] =
@@ -618,12 +618,14 @@ impl Central {
                 let framework = self.job_tracker.jobs[host].job.kind as usize;
                 if let Some(scheduler) = &mut self.schedulers[framework] {
                     scheduler.lost(host as u32, now, &mut |number, note| {
-                        self.framework_tracker.enter(number, now, note)
+                        self.framework_tracker.enter(number, now, note);
                     });
                 }
                 self.tell(host);
             }
-            (0..self.schedulers.len()).for_each(|framework| self.serve(framework));
+            for framework in 0..self.schedulers.len() {
+                self.serve(framework);
+            }
         }
     }
 
@@ -675,7 +677,9 @@ impl Central {
     /// Looks for other places for jobs that have lost theirs.
     fn place_again(&mut self, jobs: &[usize]) {
         if self.workload.when_full != WhenFull::Refuse {
-            jobs.iter().for_each(|job| self.wait(*job));
+            for job in jobs {
+                self.wait(*job);
+            }
         } else {
             for job in jobs
                 .iter()

@@ -57,9 +57,10 @@ pub fn run(
                 .chain(schedule.link_changes().into_keys());
             let mut faults: Vec<Nanos> = faults.filter(|at| *at < ends).collect();
             faults.order();
-            let spans = match plan.network.impairment.is_unreliable() {
-                true => vec![(0, ends)],
-                false => restless(&faults, margin),
+            let spans = if plan.network.impairment.is_unreliable() {
+                vec![(0, ends)]
+            } else {
+                restless(&faults, margin)
             };
             let beat = Beat {
                 interval,

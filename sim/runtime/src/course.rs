@@ -68,10 +68,9 @@ impl<T: State> Course<T> {
                 self.span = thin(&mut self.samples, self.span, |(state, _)| state.at());
             }
         }
-        self.sums
-            .iter_mut()
-            .zip(state.values())
-            .for_each(|(sum, value)| *sum += time * u128::from(value));
+        for (sum, value) in self.sums.iter_mut().zip(state.values()) {
+            *sum += time * u128::from(value);
+        }
     }
 
     /// The state has changed.

@@ -31,9 +31,10 @@ impl Ending {
     ) -> impl Iterator<Item = String> {
         let most = plan.run.until.messages;
         let is_cut_short = self == Self::Limit;
-        let limit = match traffic.delivered >= most {
-            true => Some(stopped_at(&counted(most, "message"), "messages")),
-            false => plan.jobs().is_none().then(|| time_is_up(plan)),
+        let limit = if traffic.delivered >= most {
+            Some(stopped_at(&counted(most, "message"), "messages"))
+        } else {
+            plan.jobs().is_none().then(|| time_is_up(plan))
         };
         let limit = limit.filter(|_| is_cut_short);
         let has_events = plan.jobs().is_none() && !plan.faults.is_empty();

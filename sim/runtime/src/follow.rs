@@ -215,14 +215,14 @@ impl Follower {
         let Seen { hands, trail, last } = &mut *self.seen.lock();
         // Until the pace allows this time, the run is where it was at the last call.
         let show_last = |is_held| {
-            last.iter().for_each(|glimpse| {
+            for glimpse in last.iter() {
                 see(Sight {
                     glimpse,
                     is_held,
                     hands,
                     trail,
-                })
-            })
+                });
+            }
         };
         while self.keep_pace(place, at, &is_cancelled, |_| show_last(false)) != at {
             self.show_and_hold(PausePoint::Between, &is_cancelled, show_last);
@@ -259,10 +259,10 @@ impl Follower {
         };
         loop {
             let reached = self.keep_pace(place, at, &is_cancelled, |before| {
-                see(glimpse(before), false)
+                see(glimpse(before), false);
             });
             self.show_and_hold(place, &is_cancelled, |is_held| {
-                see(glimpse(reached), is_held)
+                see(glimpse(reached), is_held);
             });
             if reached == at {
                 return;

@@ -395,8 +395,9 @@ impl JobTracker {
             .iter()
             .map(|(job, position)| (*job, faults.reservations[*position].from));
         let held: Vec<(u32, Nanos)> = since.collect();
-        held.iter()
-            .for_each(|(job, since)| self.lost_room(*job as usize, node, *since));
+        for (job, since) in &held {
+            self.lost_room(*job as usize, node, *since);
+        }
         self.sample();
     }
 
@@ -609,11 +610,13 @@ impl JobTracker {
                     let demands = &self.workload.kinds[record.job.kind as usize].demands;
                     for (place, demand) in record.places.iter().zip(demands) {
                         let used = seen.used[place.node.index()].iter_mut();
-                        used.zip(demand).for_each(|(used, amount)| *used += amount);
+                        for (used, amount) in used.zip(demand) {
+                            *used += amount;
+                        }
                     }
                 }
                 JobState::Waiting if self.has_run.contains_key(&(number as u32)) => {
-                    seen.moving += 1
+                    seen.moving += 1;
                 }
                 JobState::Waiting => seen.waiting += 1,
                 JobState::Finished => seen.finished += 1,

@@ -101,7 +101,9 @@ pub(crate) fn run_and_tell(
     let actors = Actors::start(&run)?;
     let mut recorder = Recorder::new(&run, observer);
     let ending = recorder.follow(control, || {
-        passed.into_iter().for_each(|passed| passed(run.horizon()))
+        if let Some(passed) = passed {
+            passed(run.horizon());
+        }
     })?;
     drop(actors);
     recorder.finish(ending)
@@ -155,7 +157,7 @@ impl Run {
         catch_unwind(AssertUnwindSafe(act))
             .map_err(|panic| {
                 self.log
-                    .panicked(self.environment.container().name(node), &*panic)
+                    .panicked(self.environment.container().name(node), &*panic);
             })
             .ok()
     }
@@ -218,9 +220,9 @@ impl Actors {
                             arbiters.iter().map(Arbiter::handle).collect();
                         let _ = ready.send(Ok((System::current(), handles)));
                         let _ = runner.run();
-                        arbiters
-                            .into_iter()
-                            .for_each(|arbiter| drop(arbiter.join()));
+                        for arbiter in arbiters {
+                            _ = arbiter.join();
+                        }
                     }
                     Err(refusal) => drop(ready.send(Err(refusal))),
                 }
@@ -267,9 +269,9 @@ impl Actors {
         let run = Arc::clone(run);
         run.log.expect(reminders.len());
         arbiters[0].spawn_fn(move || {
-            reminders
-                .into_iter()
-                .for_each(|(node, at)| run.send(node, Arrival(None), at));
+            for (node, at) in reminders {
+                run.send(node, Arrival(None), at);
+            }
         });
     }
 }

@@ -105,12 +105,9 @@ pub fn refusals(
             .filter(|_| !waits[kind] && may_have_gained(kind))
         {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
-            refusal.with_open_nodes(match ControlPlane::is_meant(&plan.bidding.parameters) {
-                true => {
-                    "with room when the last was refused, which the scheduler may have given away already"
-                }
-                false => "with room when the last was refused (perhaps out of reach)",
-            })
+            refusal.with_open_nodes(if ControlPlane::is_meant(&plan.bidding.parameters) {
+                "with room when the last was refused, which the scheduler may have given away already"
+            } else { "with room when the last was refused (perhaps out of reach)" })
         } else if !waits[kind] && !found_no_room[kind] && is_complete {
             refusal.with_open_nodes(
                 "with room at the end of the run, but nobody looks after these jobs any more",
@@ -122,12 +119,9 @@ pub fn refusals(
         } else if is_late || !is_complete {
             refusal.with_open_nodes("with room at the end of the run")
         } else if workload.kinds[kind].demands.len() > 1 {
-            refusal.with_open_nodes(match workload.kinds[kind].at_most_once {
-                true => {
-                    "with room for a task, but without permits, or no room for all tasks was found in reach"
-                }
-                false => "with room for a task, but no room for all tasks was found in reach",
-            })
+            refusal.with_open_nodes(if workload.kinds[kind].at_most_once {
+                "with room for a task, but without permits, or no room for all tasks was found in reach"
+            } else { "with room for a task, but no room for all tasks was found in reach" })
         } else if outcome.awards.outbid > 0 && !waits[kind] {
             refusal.with_open_nodes(
                 "with room, but not tried within `attempts`, out of reach or ruled out by conditions",

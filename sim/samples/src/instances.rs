@@ -300,15 +300,15 @@ fn complete(source: &mut ChaCha8Rng, mix: &Mix, types: u32, container: Container
     let credits = source
         .random_bool(mix.expression)
         .then(|| expression(source));
-    let validators = match source.random_bool(mix.promoted) {
-        true => vec![promoted_validator(source, &container, types)],
-        false => Vec::new(),
+    let validators = if source.random_bool(mix.promoted) {
+        vec![promoted_validator(source, &container, types)]
+    } else {
+        Vec::new()
     };
     if source.random_bool(mix.scores) {
-        request
-            .nodes
-            .iter_mut()
-            .for_each(|node| node.scores = scores(source, &container));
+        for node in &mut request.nodes {
+            node.scores = scores(source, &container);
+        }
     }
     Instance {
         container,
@@ -332,9 +332,10 @@ pub fn feasible(seed: u64, mix: &Mix) -> Instance {
 }
 
 fn capacity(source: &mut ChaCha8Rng) -> Capacity {
-    match source.random_bool(0.4) {
-        true => Capacity::Uniform(source.random_range(1..=2)),
-        false => Capacity::Attribute(SLOTS.to_owned()),
+    if source.random_bool(0.4) {
+        Capacity::Uniform(source.random_range(1..=2))
+    } else {
+        Capacity::Attribute(SLOTS.to_owned())
     }
 }
 
@@ -460,15 +461,17 @@ fn expression(source: &mut ChaCha8Rng) -> Expression {
 
 /// A value, sometimes written with a decimal point: 1 as 1.0.
 fn grouping_value(value: u32, source: &mut ChaCha8Rng) -> Value {
-    match source.random_bool(0.2) {
-        true => Value::Float(f64::from(value)),
-        false => Value::Integer(i64::from(value)),
+    if source.random_bool(0.2) {
+        Value::Float(f64::from(value))
+    } else {
+        Value::Integer(i64::from(value))
     }
 }
 
 fn rank(source: &mut ChaCha8Rng, ties: bool) -> Value {
-    match ties {
-        true => Value::Integer(i64::from(source.random_range(0..4_u32))),
-        false => Value::Float(f64::from(source.random_range(0..4000_u32)) / 1000.0),
+    if ties {
+        Value::Integer(i64::from(source.random_range(0..4_u32)))
+    } else {
+        Value::Float(f64::from(source.random_range(0..4000_u32)) / 1000.0)
     }
 }

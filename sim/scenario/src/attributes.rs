@@ -61,8 +61,9 @@ pub fn lay(
     let values = match *overlay {
         Overlay::Choice(ref choices) => {
             let mut thresholds: Vec<f64> = choices.iter().map(|(_, weight)| *weight).collect();
-            (1..thresholds.len())
-                .for_each(|position| thresholds[position] += thresholds[position - 1]);
+            for position in 1..thresholds.len() {
+                thresholds[position] += thresholds[position - 1];
+            }
             drawn(&|_, bits| choices[chosen(&thresholds, bits)].0.clone())
         }
         Overlay::UniformInt(least, most) => {
@@ -84,9 +85,9 @@ pub fn lay(
             .map(|(node, value)| (node, value.clone()))
             .collect(),
     };
-    values
-        .into_iter()
-        .for_each(|(node, value)| builder.attribute(node, attribute, value));
+    for (node, value) in values {
+        builder.attribute(node, attribute, value);
+    }
     Ok(())
 }
 

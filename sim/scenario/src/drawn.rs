@@ -82,14 +82,15 @@ pub fn draw(
     check(recipe)?;
     let drawn = DrawnContainer::new(recipe)?;
     let mut source = stream(recipe.seed, Purpose::Sampling, 2);
-    let problem = match recipe.feasible {
-        true => planted(&mut source, recipe, &drawn.container)?,
-        false => Problem {
+    let problem = if recipe.feasible {
+        planted(&mut source, recipe, &drawn.container)?
+    } else {
+        Problem {
             request: instances::request(&mut source, recipe.requests, recipe.types),
             conditions: conditions::holding(&mut source, recipe, |_| true)
                 .expect("every condition will do"),
             plant: None,
-        },
+        }
     };
     let text = write(name, origin, recipe, &drawn, &problem);
     let plan = writing::read_back(&text, strategies).map_err(|findings| findings.to_string())?;

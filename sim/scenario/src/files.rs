@@ -176,9 +176,9 @@ mod tests {
     fn linked_folders_are_searched_and_broken_links_matter_only_as_scenarios() {
         let place = tempfile::tempdir().unwrap();
         let [folder, other] = ["own", "other"].map(|name| place.path().join(name));
-        [&folder, &other]
-            .into_iter()
-            .for_each(|folder| fs::create_dir(folder).unwrap());
+        for folder in [&folder, &other] {
+            fs::create_dir(folder).unwrap();
+        }
         fs::write(other.join("a.yaml"), "").unwrap();
         let links = [
             ("linked", "../other"),

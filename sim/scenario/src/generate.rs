@@ -116,11 +116,21 @@ pub fn generate_named(
     let count = topology.nodes() as u32;
     let mut builder = ContainerBuilder::default();
     match *topology {
-        _ if !names.is_empty() => names.iter().for_each(|name| _ = builder.node(name)),
-        Topology::FatTree { k } => {
-            regular::fat_tree_nodes(k).for_each(|(name, ..)| _ = builder.node(name))
+        _ if !names.is_empty() => {
+            for name in &names {
+                builder.node(name);
+            }
         }
-        _ => (0..count).for_each(|number| _ = builder.node(format!("n{number}"))),
+        Topology::FatTree { k } => {
+            for (name, ..) in regular::fat_tree_nodes(k) {
+                builder.node(name);
+            }
+        }
+        _ => {
+            for number in 0..count {
+                builder.node(format!("n{number}"));
+            }
+        }
     }
     let draws = &mut stream(seed, Purpose::Topology, 0);
     let mut edges = match *topology {
@@ -146,9 +156,9 @@ pub fn generate_named(
     if connected {
         random::join_components(count, &mut edges, &mut stream(seed, Purpose::Topology, 1));
     }
-    edges
-        .into_iter()
-        .for_each(|(from, to)| builder.undirected(ContainerId(from), ContainerId(to)));
+    for (from, to) in edges {
+        builder.undirected(ContainerId(from), ContainerId(to));
+    }
     builder
 }
 

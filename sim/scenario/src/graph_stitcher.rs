@@ -196,7 +196,7 @@ fn parse(text: &str, at: usize, origin: u16, findings: &Findings) -> Option<Node
             },
             message,
             hint,
-        )
+        );
     };
     literal::parse(Scanner { text, at }, &mark)
         .map_err(refuse)

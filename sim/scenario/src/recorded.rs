@@ -55,9 +55,9 @@ pub fn write(
         head += &format!("# container read from file {}\n", escaped(&path));
         replace_file(&mut root, &folder.join(path), container);
     }
-    KEYED_BY_VALUE
-        .iter()
-        .for_each(|path| spell_values(&mut root, path));
+    for path in &KEYED_BY_VALUE {
+        spell_values(&mut root, path);
+    }
     match serde_yaml::to_string(&root) {
         Ok(document) => head + &document,
         Err(error) => format!("{head}# the changed document cannot be written: {error}\n{text}"),
@@ -106,7 +106,7 @@ fn spell_values(node: &mut Node, path: &[&str]) {
     for (key, value) in entries {
         match path {
             [] if let Some(spelled) = key.scalar.as_ref().and_then(Content::spelled) => {
-                key.text = spelled
+                key.text = spelled;
             }
             [first, rest @ ..] if *first == "*" || key.text == *first => spell_values(value, rest),
             _ => {}

@@ -226,9 +226,9 @@ pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Op
     }
     if !has_jobs {
         instance.find_places();
-        out_of_range::notice(instance)
-            .into_iter()
-            .for_each(|notice| findings.notice(notice));
+        if let Some(notice) = out_of_range::notice(instance) {
+            findings.notice(notice);
+        }
     }
     Some(plan)
 }
@@ -274,9 +274,9 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     at.optional("network", |at| {
         network::check_latencies(at, &plan.network, &problem.conditions)
     });
-    credits
-        .iter()
-        .for_each(|formula| unused::notice_base(&at, formula, &request, &conditions));
+    if let Some(formula) = &credits {
+        unused::notice_base(&at, formula, &request, &conditions);
+    }
     let container = Container::default();
     let resources = at.resources?.to_vec();
     let instance = Arc::new(Instance {

@@ -72,13 +72,13 @@ pub fn of_strategy(
     let read = at
         .optional("bidding", |at| bidding::read(at, has_jobs))
         .unwrap_or_default();
-    let [auction, interval, start] =
-        BIDDING_KEYS.map(
-            |key| match at.get("bidding").is_some_and(|at| at.has(key)) {
-                true => &read,
-                false => &bidding,
-            },
-        );
+    let [auction, interval, start] = BIDDING_KEYS.map(|key| {
+        if at.get("bidding").is_some_and(|at| at.has(key)) {
+            &read
+        } else {
+            &bidding
+        }
+    });
     let auction = auction.auction;
     let gossip_interval = interval.gossip_interval;
     let start = start.start.clone();

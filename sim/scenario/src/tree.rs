@@ -139,21 +139,25 @@ pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
     let mut nodes: Vec<Node> = on_enough_stack(text, || {
         parse().map_err(|error| syntax_error(&error, NODES_MAX))
     })?;
-    nodes
-        .iter_mut()
-        .for_each(|node| spell_overflows(node, text));
+    for node in &mut nodes {
+        spell_overflows(node, text);
+    }
     Ok(nodes)
 }
 
 /// What is too large for a number is a text: `kubectl` prints the commit `1234e567` without quotes.
 fn spell_overflows(node: &mut Node, text: &str) {
     match &mut node.content {
-        Content::List(items) => items
-            .iter_mut()
-            .for_each(|item| spell_overflows(item, text)),
-        Content::Map(entries) => entries
-            .iter_mut()
-            .for_each(|(_, value)| spell_overflows(value, text)),
+        Content::List(items) => {
+            for item in items.iter_mut() {
+                spell_overflows(item, text);
+            }
+        }
+        Content::Map(entries) => {
+            for (_, value) in entries.iter_mut() {
+                spell_overflows(value, text);
+            }
+        }
         Content::Float(number)
             if number.is_infinite()
                 && let Some(word) = written(text, node.mark) =>

@@ -74,9 +74,9 @@ impl<'a> Bidders<'a> {
             .ids()
             .map(|request| bids_on(instance, nodes, request))
             .collect_vec();
-        bids.iter_mut().for_each(|bids| {
-            bids.sort_unstable_by_key(|(node, credits)| (Reverse(*credits), *node))
-        });
+        for bids in &mut bids {
+            bids.sort_unstable_by_key(|(node, credits)| (Reverse(*credits), *node));
+        }
         let compositions = instance
             .composition_conditions()
             .map(|(_, condition)| condition)

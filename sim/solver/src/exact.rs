@@ -182,9 +182,11 @@ fn lower(
                     unexplored: Some(_),
                     ..
                 } => return Proof::Optimal,
-                Found { .. } => tried
-                    .into_iter()
-                    .for_each(|column| left.open[column] = false),
+                Found { .. } => {
+                    for column in tried {
+                        left.open[column] = false;
+                    }
+                }
             }
         }
         left = left.with_only(program, item, choice[item].as_slice());

@@ -41,9 +41,9 @@ pub(super) fn grow(
     }
     // Removing the request nodes of one composition can break another.
     while let Some(requests) = bidders.broken(&stitching).first() {
-        requests
-            .iter()
-            .for_each(|request| stitching.set(*request, None));
+        for request in requests {
+            stitching.set(*request, None);
+        }
     }
     stitching
 }
@@ -55,9 +55,9 @@ fn shuffled<T>(
 ) -> std::vec::IntoIter<T> {
     let mut items = items.collect_vec();
     if let Some(source) = source {
-        (1..items.len())
-            .rev()
-            .for_each(|last| items.swap(last, below(last + 1, source)));
+        for last in (1..items.len()).rev() {
+            items.swap(last, below(last + 1, source));
+        }
     }
     items.into_iter()
 }

@@ -85,9 +85,10 @@ impl Meter {
 
     /// The time until the deadline; none is left once the work is cancelled. `None` if there is no limit.
     pub fn time_left(&self) -> Option<Duration> {
-        match self.is_cancelled() {
-            true => Some(Duration::ZERO),
-            false => Some(self.deadline?.saturating_duration_since(Instant::now())),
+        if self.is_cancelled() {
+            Some(Duration::ZERO)
+        } else {
+            Some(self.deadline?.saturating_duration_since(Instant::now()))
         }
     }
 

@@ -118,14 +118,12 @@ fn a_run_with_the_verdict_oscillating_never_falls_silent() {
         oscillating += 1;
         // With this many more nodes, the run is not watched for recurring states, so it goes on to its limit.
         let mut crowd = copy_nodes(&instance.container, |_| true);
-        instance
-            .container
-            .edges()
-            .iter()
-            .for_each(|edge| crowd.edge(edge.clone()));
-        (0..2_001).for_each(|node| {
+        for edge in instance.container.edges() {
+            crowd.edge(edge.clone());
+        }
+        for node in 0..2_001 {
             crowd.node(format!("idle {node}"));
-        });
+        }
         let crowded = Instance {
             container: crowd.build(),
             ..instance

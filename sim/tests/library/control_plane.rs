@@ -21,7 +21,9 @@ fn plan(servers: &[&str], jobs: u64) -> Plan {
     for number in 0..6 {
         let node = builder.node(format!("n{number}"));
         builder.attribute(node, "cpu", 4);
-        (0..number).for_each(|other| builder.undirected(ContainerId::at(other), node));
+        for other in 0..number {
+            builder.undirected(ContainerId::at(other), node);
+        }
     }
     let workload = Workload {
         resources: vec![Resource {
@@ -381,14 +383,14 @@ fn nodes_obey_servers_that_have_all_lost_their_disks() {
         Fault::Leave(ContainerId(0)),
         Some(SECOND),
     );
-    (0..3).for_each(|it| {
+    for it in 0..3 {
         happens(
             &mut plan,
             50 * SECOND,
             Fault::Crash(ContainerId(it)),
             Some(SECOND),
-        )
-    });
+        );
+    }
     assert!(
         run(&plan, 1).jobs[60..]
             .iter()
@@ -418,7 +420,9 @@ fn the_jobs_of_a_leader_that_leaves_move_within_seconds() {
     let mut plan = small_jobs(&["n0", "n1", "n2"], 3);
     plan.network.latency = Latency::Drawn(Distribution::Uniform(MILLISECOND, 50 * MILLISECOND));
     happens(&mut plan, 30 * SECOND, Fault::Leave(ContainerId(0)), None);
-    (0..30).for_each(|seed| assert!(resumed(&run(&plan, seed)) < 35 * SECOND, "seed {seed}"));
+    for seed in 0..30 {
+        assert!(resumed(&run(&plan, seed)) < 35 * SECOND, "seed {seed}");
+    }
 }
 
 #[test]
@@ -481,14 +485,14 @@ fn a_server_that_is_down_adds_little_traffic_and_catches_up_when_it_is_back() {
         Fault::Crash(ContainerId(2)),
         Some(60 * SECOND),
     );
-    (0..2).for_each(|it| {
+    for it in 0..2 {
         happens(
             &mut plan,
             75 * SECOND,
             Fault::Crash(ContainerId(it)),
             Some(SECOND),
-        )
-    });
+        );
+    }
     let is_kept =
         |job: &JobRecord| job.state == JobState::Running || job.job.entry == ContainerId(2);
     assert!(run(&plan, 1).jobs.iter().all(is_kept));
@@ -629,7 +633,9 @@ fn a_spread_over_the_nodes_that_have_reported_breaks_no_property() {
 resources: {cpu: {}}\nbidding: {strategy: {central: {at: c}}}\nnetwork: {loss: 0.3}
 workload: {jobs: {j: {demand: {cpu: 1}, replicas: 3, where: [{spread: {skew: 1}}]}}, order: listed}";
     let plan = crate::support::plan_of_text("spread", text);
-    (0..20).for_each(|seed| drop(run(&plan, seed)));
+    for seed in 0..20 {
+        run(&plan, seed);
+    }
 }
 
 #[test]
@@ -831,8 +837,9 @@ fn jobs_that_wait_for_a_scheduler_without_a_majority_say_so() {
     let why = |crashed: u32| {
         let mut plan = plan(&["n0", "n1", "n2"], 4);
         plan.run.until.time = 60 * SECOND;
-        (0..crashed)
-            .for_each(|node| happens(&mut plan, SECOND / 2, Fault::Crash(ContainerId(node)), None));
+        for node in 0..crashed {
+            happens(&mut plan, SECOND / 2, Fault::Crash(ContainerId(node)), None);
+        }
         let outcome = run(&plan, 1);
         String::from_iter((0..4).filter_map(|job| Some(outcome.refusal(job)?.to_string())))
     };

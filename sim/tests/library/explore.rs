@@ -194,7 +194,7 @@ fn saved_counterexamples_of_classic_replay_to_the_outcome_that_was_found() {
         }
         match checked.finding {
             Finding::Disagreement => {
-                assert_eq!(outcomes[0].verdict, Verdict::Disagreement, "{name}")
+                assert_eq!(outcomes[0].verdict, Verdict::Disagreement, "{name}");
             }
             Finding::Endless => assert_eq!(outcomes[0].verdict, Verdict::Oscillating, "{name}"),
             Finding::SeveralOutcomes => {

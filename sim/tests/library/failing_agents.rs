@@ -37,8 +37,9 @@ impl Strategy for Counting {
         };
         node.highest = node.highest.max(heard);
         if node.highest < 5 {
-            (0..self.0.container.neighbours(node.id).len())
-                .for_each(|to| world.send(to, node.highest + 1));
+            for to in 0..self.0.container.neighbours(node.id).len() {
+                world.send(to, node.highest + 1);
+            }
         }
     }
 

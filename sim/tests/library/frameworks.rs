@@ -439,14 +439,14 @@ frameworks:
     let mut sum = 0.0;
     let mut time = 0.0;
     for pair in changes.windows(2) {
-        waiting = waiting + pair[0].1;
-        running = running + pair[0].2;
+        waiting += pair[0].1;
+        running += pair[0].2;
         let passed = pair[1]
             .0
             .saturating_sub(pair[0].0.max(outcome.ended_at / 4 * 3)) as f64;
         if waiting > 0 {
-            sum = sum + passed * f64::from(running) / f64::from(waiting);
-            time = time + passed;
+            sum += passed * f64::from(running) / f64::from(waiting);
+            time += passed;
         }
     }
     assert!(

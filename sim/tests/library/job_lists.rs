@@ -721,10 +721,7 @@ proptest! {
         pieces in prop::collection::vec(prop::sample::select(PIECES.to_vec()), 1..40),
     ) {
         let columns = "{demand: {cpu: cores}, parts: cores, arrival: start, lifetime: end - start, estimate: end}";
-        let (name, workload) = match is_log {
-            true => ("jobs.swf", "{file: jobs.swf}".to_owned()),
-            false => ("jobs.txt", format!("{{file: jobs.txt, columns: {columns}}}")),
-        };
+        let (name, workload) = if is_log { ("jobs.swf", "{file: jobs.swf}".to_owned()) } else { ("jobs.txt", format!("{{file: jobs.txt, columns: {columns}}}")) };
         let text = if is_log { pieces.concat() } else { format!("start|end|cores\n{}", pieces.concat()) };
         if let Ok(plan) = plan_of(FOUR, &workload, (name, &text)) {
             let outcome = run(&plan);

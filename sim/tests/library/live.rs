@@ -51,8 +51,9 @@ fn path(nodes: usize) -> Instance {
     let ids: Vec<ContainerId> = (0..nodes)
         .map(|node| builder.node(format!("n{node}")))
         .collect();
-    ids.windows(2)
-        .for_each(|pair| builder.undirected(pair[0], pair[1]));
+    for pair in ids.windows(2) {
+        builder.undirected(pair[0], pair[1]);
+    }
     Instance {
         container: builder.build(),
         ..Instance::default()

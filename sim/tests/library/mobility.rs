@@ -109,7 +109,9 @@ fn linked(count: usize, edges: impl Iterator<Item = (usize, usize)>) -> Containe
     for number in 0..count {
         builder.node(format!("n{number}"));
     }
-    edges.for_each(|(one, other)| builder.undirected(ContainerId::at(one), ContainerId::at(other)));
+    for (one, other) in edges {
+        builder.undirected(ContainerId::at(one), ContainerId::at(other));
+    }
     builder.build()
 }
 
@@ -832,7 +834,7 @@ workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 1s}}, unt
 fn what_does_not_fit_is_reported_where_it_stands() {
     let folder = tempfile::tempdir().expect("there is room");
     let write = |name: &str, text: &str| {
-        std::fs::write(folder.path().join(name), text).expect("there is room")
+        std::fs::write(folder.path().join(name), text).expect("there is room");
     };
     write("short.csv", "time,entity,x\n1,a,2\n");
     write("wrong.csv", "time,entity,x,y\n1,a,2,3\n2,a,2,north\n");
@@ -973,9 +975,9 @@ fn what_does_not_fit_is_reported_where_it_stands() {
 /// The texts are more fields of the trace and of the scenario.
 fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is room");
-    files.iter().for_each(|(name, text)| {
-        std::fs::write(folder.path().join(name), text).expect("there is room")
-    });
+    for (name, text) in files {
+        std::fs::write(folder.path().join(name), text).expect("there is room");
+    }
     let mut trace = format!("{{trace: {{file: {}, {own}}}}}", files[0].0);
     for (name, _) in files[1..].iter().filter(|(name, _)| name.ends_with(".xml")) {
         trace += &format!("\n  person: {{trace: {{file: {name}}}}}");
@@ -1399,16 +1401,10 @@ proptest! {
         let folder = tempfile::tempdir().expect("there is room");
         let row = |row: &[usize; 3]| {
             let [time, x, y] = row.map(|cell| NUMBERS[cell % numbers]);
-            match is_fcd {
-                true => format!("<timestep time=\"{time}\"><vehicle id=\"a\" x=\"{x}\" y=\"{y}\"/></timestep>\n"),
-                false => format!("{time},{x},{y}\n"),
-            }
+            if is_fcd { format!("<timestep time=\"{time}\"><vehicle id=\"a\" x=\"{x}\" y=\"{y}\"/></timestep>\n") } else { format!("{time},{x},{y}\n") }
         };
         let rows: String = rows.iter().map(row).collect();
-        let (name, text) = match is_fcd {
-            true => ("way.xml", format!("<fcd-export>{rows}</fcd-export>")),
-            false => ("way.csv", format!("time,x,y\n{rows}")),
-        };
+        let (name, text) = if is_fcd { ("way.xml", format!("<fcd-export>{rows}</fcd-export>")) } else { ("way.csv", format!("time,x,y\n{rows}")) };
         std::fs::write(folder.path().join(name), text).expect("there is room");
         let trace = format!("{{trace: {{file: {name}}}}}");
         let text = STRAIGHT_DRIVE.replace("{type: car, way: [[0s, 0, 0], [16.667s, 500, 0]]}", &trace);

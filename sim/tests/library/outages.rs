@@ -72,7 +72,9 @@ resources: {cpu: {}}
 workload: {jobs: {a: {demand: {cpu: 0.001}}}, arrivals: {interval: 20ms}, until: {jobs: 150}}
 bidding: {strategy: {contract_net: {reach: 1}}}
 events: [{at: 2s, crash: A, lasts: 100ms}, {at: 2200ms, crash: A, lasts: 1s}]";
-    (0..30).for_each(|seed| drop(run(text, seed)));
+    for seed in 0..30 {
+        run(text, seed);
+    }
 }
 
 #[test]
@@ -223,7 +225,9 @@ resources: {cpu: {}}
 workload: {jobs: {db: {demand: {cpu: 1}, running: [n0], at_most_once: true}}, order: listed, when_full: wait}
 bidding: {strategy: {contract_net: {reach: all}}}
 events: [{at: 20s, drain: n0, lasts: 100s}, {at: 21s, upgrade: {nodes: [n0, n1, n2], at_once: 3, takes: 10s}}]\n";
-    (0..6).for_each(|seed| assert_eq!(run(text, seed).0.jobs().counts.running, 1, "seed {seed}"));
+    for seed in 0..6 {
+        assert_eq!(run(text, seed).0.jobs().counts.running, 1, "seed {seed}");
+    }
 }
 
 #[test]

@@ -144,7 +144,9 @@ fn zones(outcome: &JobsOutcome, zones: usize) -> Vec<usize> {
         .iter()
         .filter(|record| record.state == JobState::Running);
     let mut counts = vec![0; zones];
-    running.for_each(|record| counts[record.places[0].node.index() % zones] += 1);
+    for record in running {
+        counts[record.places[0].node.index() % zones] += 1;
+    }
     counts
 }
 
@@ -180,8 +182,9 @@ fn replicas_spread_over_zones_and_stop_where_a_full_zone_holds_them_up() {
             builder.attribute(node, "zone", number % 3);
             builder.attribute(node, "rank", number);
         }
-        (1..6)
-            .for_each(|node| builder.undirected(ContainerId::at(node - 1), ContainerId::at(node)));
+        for node in 1..6 {
+            builder.undirected(ContainerId::at(node - 1), ContainerId::at(node));
+        }
         let outcome = run(&plan(builder.build(), vec![spread_out], strategy), 1);
         assert_eq!(zones(&outcome, 3), [1, 2, 2], "{strategy}");
         let refused = outcome
@@ -269,7 +272,9 @@ fn copies_that_spread_softly_over_zones_pass_over_a_node_without_one() {
             if number < 2 {
                 builder.attribute(node, "zone", number as i64);
             }
-            (0..number).for_each(|other| builder.undirected(ContainerId::at(other), node));
+            for other in 0..number {
+                builder.undirected(ContainerId::at(other), node);
+            }
         }
         let weight = Enforce::Soft(Credits::from_f64(2.0).expect("it is in range"));
         let soft = Relation {

@@ -50,12 +50,13 @@ fn suffices(instance: &Instance, node: ContainerId, requests: &[RequestId]) -> b
         let wanted = requests
             .iter()
             .map(|request| instance.request.nodes[request.index()].demand[position]);
-        match resource.in_units {
-            false => wanted.sum::<u64>() <= has,
-            true => can_hand_out(
+        if !resource.in_units {
+            wanted.sum::<u64>() <= has
+        } else {
+            can_hand_out(
                 &mut vec![WHOLE; (has / WHOLE) as usize],
                 &wanted.collect::<Vec<u64>>(),
-            ),
+            )
         }
     };
     slots.is_none_or(|slots| requests.len() as u64 * WHOLE <= slots)
@@ -113,11 +114,9 @@ fn for_all(
         capacity: None,
         ..instance.clone()
     };
-    plentiful
-        .request
-        .nodes
-        .iter_mut()
-        .for_each(|request| request.demand.clear());
+    for request in &mut plentiful.request.nodes {
+        request.demand.clear();
+    }
     let bids = |request: RequestId| {
         let bid =
             |node: &ContainerId| Some((Some(*node), plentiful.base_credits(*node, request).ok()?));

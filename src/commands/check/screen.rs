@@ -167,9 +167,10 @@ impl Screen<'_> {
         let rate = (expanded as f64 / self.seconds_exploring()) as u64;
         let [states, expanded, transitions, rate] =
             [states, expanded, transitions, rate].map(count);
-        let states = match whole {
-            true => format!("{states} states (all of them)"),
-            false => format!("{expanded} of the {states} states found so far, then stopped"),
+        let states = if whole {
+            format!("{states} states (all of them)")
+        } else {
+            format!("{expanded} of the {states} states found so far, then stopped")
         };
         let size = self
             .bytes_per_state
@@ -200,13 +201,14 @@ impl Screen<'_> {
                 "messages in any order, but in sending order on each link; any gossip interval"
             }
         };
-        let lost = match has_jobs {
-            true => at_most(losses, ["message", "messages"], " lost or very late"),
-            false => at_most(
+        let lost = if has_jobs {
+            at_most(losses, ["message", "messages"], " lost or very late")
+        } else {
+            at_most(
                 losses,
                 ["loss", "losses"],
                 " of messages or acknowledgements",
-            ),
+            )
         };
         let after_crash = match (restarts, crashes) {
             (false, _) if has_jobs => " without restart; faults only in the first half of a lease",

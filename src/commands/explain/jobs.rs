@@ -627,7 +627,9 @@ impl<'a> Moment<'a> {
             vec![printable(node), format!("{credits:.6}"), losses]
         }));
         if !matches!(workload.rule, Rule::Learned(_)) {
-            table.iter_mut().for_each(|row| row.truncate(2));
+            for row in &mut table {
+                row.truncate(2);
+            }
         }
         let nodes = counted(bids.len() as u64, "node");
         let is_known = reached.is_some()

@@ -206,7 +206,9 @@ fn rivals(explanation: &Explanation) -> String {
         ]
     }));
     if explanation.rivals.iter().all(|rival| rival.bids.is_empty()) {
-        table.iter_mut().for_each(|row| drop(row.remove(2)));
+        for row in &mut table {
+            row.remove(2);
+        }
     }
     let table = aligned(&table, table[0].len());
     let equal = explanation.rivals_more_equal as u64;

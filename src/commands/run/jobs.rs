@@ -252,9 +252,10 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
     if disturbed.doubled > 0 {
         let jobs = counted(disturbed.doubled, "job");
         let time = milliseconds(disturbed.doubled_ms);
-        rows.push(match disturbed.doubled_ms > 0.0 {
-            true => format!("{jobs} ran on two nodes at once, for {time} all together"),
-            false => format!("{jobs} began to run on two nodes at once as the run ended"),
+        rows.push(if disturbed.doubled_ms > 0.0 {
+            format!("{jobs} ran on two nodes at once, for {time} all together")
+        } else {
+            format!("{jobs} began to run on two nodes at once as the run ended")
         });
     }
     if disturbed.repeated > 0 {

@@ -397,9 +397,10 @@ fn facts(
     )];
     // Builds of one version can simulate differently, and save their nodes differently. On one machine the date is enough, and
     // much quicker to read.
-    facts.push(match has_hosts {
-        true => fact("the program (checksum)", checksum_of_program()?),
-        false => fact("the program (date)", format!("{:?}", own::program_date()?)),
+    facts.push(if has_hosts {
+        fact("the program (checksum)", checksum_of_program()?)
+    } else {
+        fact("the program (date)", format!("{:?}", own::program_date()?))
     });
     facts.push(fact(
         "the files of strategies (checksum)",

@@ -77,17 +77,17 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
         format!("{} on {text}", styled_name(WRONG, &violation.condition))
     });
     rows.add("violations", first_rows(violations));
-    let validators = request
-        .validators
-        .iter()
-        .map(|validator| match validator.ok {
-            true => format!("{} {}", printable(&validator.name), styled(GOOD, "ok")),
-            false => format!(
+    let validators = request.validators.iter().map(|validator| {
+        if validator.ok {
+            format!("{} {}", printable(&validator.name), styled(GOOD, "ok"))
+        } else {
+            format!(
                 "{}: {}",
                 styled_name(WRONG, &validator.name),
                 printable(&validator.message)
-            ),
-        });
+            )
+        }
+    });
     rows.add("validators", first_rows(validators));
     let never = "not all request nodes ever had a holder".to_owned();
     let flips = request.flips.map_or(never, |flips| counted(flips, "flip"));

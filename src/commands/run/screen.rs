@@ -116,9 +116,10 @@ fn line(
         summary, folder, ..
     }: &SavedRun,
 ) -> String {
-    let met = match unmet(summary).is_empty() {
-        true => only_if(!summary.expectations.is_empty(), ", as expected"),
-        false => format!(", {}", styled(WRONG, "not as expected")),
+    let met = if unmet(summary).is_empty() {
+        only_if(!summary.expectations.is_empty(), ", as expected")
+    } else {
+        format!(", {}", styled(WRONG, "not as expected"))
     };
     let result = match &summary.placed {
         PlacedSummary::Request(found) => request::line(summary, found),

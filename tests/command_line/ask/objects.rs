@@ -410,9 +410,9 @@ fn a_relative_budget_refers_to_what_controllers_ask_for() {
     );
 
     let mut cluster = one_on_each_node();
-    cluster.items[5..]
-        .iter_mut()
-        .for_each(|pod| pod["metadata"]["labels"]["role"] = "replica".into());
+    for pod in &mut cluster.items[5..] {
+        pod["metadata"]["labels"]["role"] = "replica".into();
+    }
     cluster.items[3]["status"]["updatedReplicas"] = 3.into();
     let (text, _) = ask_about(
         cluster,
@@ -469,9 +469,9 @@ fn pods_of_which_none_is_ready_stop_an_upgrade_unless_their_budget_lets_them_go(
     let upgrade = |policy: &str| {
         let mut cluster = one_on_each_node();
         let status = serde_json::json!({"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]});
-        cluster.items[4..]
-            .iter_mut()
-            .for_each(|pod| pod["status"] = status.clone());
+        for pod in &mut cluster.items[4..] {
+            pod["status"] = status.clone();
+        }
         ask_about(
             cluster,
             &budget_of_web(&format!(

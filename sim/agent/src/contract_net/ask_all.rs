@@ -104,11 +104,9 @@ impl AskAll {
         world.note(EventKind::Started);
         // Most nodes need their bids only later, and looking them up waits for memory.
         if world.is_recorded() {
-            self.rules
-                .problem()
-                .ids_of(agent.node)
-                .iter()
-                .for_each(|bid| self.rules.note_bid(*bid, world));
+            for bid in self.rules.problem().ids_of(agent.node) {
+                self.rules.note_bid(*bid, world);
+            }
         }
         // No neighbour was heard yet, so `waiting` is their number.
         for neighbour in (0..agent.waiting).filter(|neighbour| Some(*neighbour) != agent.parent) {
@@ -256,8 +254,9 @@ impl Message {
             Self::Outcome(bids) => (2, Some(bids)),
         };
         state.word(kind);
-        bids.into_iter()
-            .for_each(|bids| state.word(bids.fingerprint()));
+        if let Some(bids) = bids {
+            state.word(bids.fingerprint());
+        }
     }
 }
 

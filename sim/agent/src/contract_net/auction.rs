@@ -387,15 +387,16 @@ impl Step<'_> {
                 seed: draw(self.net.seed, Purpose::Lot, id.job.into(), id.number.into()),
                 is_for_ties: id.number & AuctionId::TIES_BY_LOT != 0,
             });
-            match affinities.is_plain(kind) {
-                true => keep_best(
+            if affinities.is_plain(kind) {
+                keep_best(
                     &mut auction.bids,
                     &self.net.workload.kinds[kind],
                     shape,
                     container,
                     lot,
-                ),
-                false => keep_best_of_places(&mut auction.bids, kind, affinities, lot),
+                );
+            } else {
+                keep_best_of_places(&mut auction.bids, kind, affinities, lot)
             }
         }
         self.answer_if_complete(position);

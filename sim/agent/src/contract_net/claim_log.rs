@@ -99,7 +99,9 @@ fn valid(entries: &[Entry]) -> impl Iterator<Item = &Entry> {
 impl Hash for ClaimLog {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.positions.len(), self.last, &self.questioned).hash(state);
-        valid(&self.entries).for_each(|entry| entry.hash(state));
+        for entry in valid(&self.entries) {
+            entry.hash(state);
+        }
     }
 }
 
@@ -134,7 +136,9 @@ impl ClaimLog {
             .iter_mut()
             .map(|entry| &mut entry.number)
             .chain([&mut self.last]);
-        own.zip(numbers).for_each(|(own, number)| *own = *number);
+        for (own, number) in own.zip(numbers) {
+            *own = *number;
+        }
     }
 
     /// The number of the last change.
@@ -185,7 +189,9 @@ impl ClaimLog {
             .entries
             .iter_mut()
             .filter(|entry| entry.from == Some(neighbour));
-        told.for_each(|entry| entry.from = None);
+        for entry in told {
+            entry.from = None;
+        }
     }
 
     pub fn forget(&mut self, job: u32) {
@@ -282,7 +288,7 @@ mod tests {
                         list.retain(|entry| entry.job != job);
                     } else if action == 1 {
                         log.renumber(&Vec::from_iter(1..=list.len() as u32 + 1));
-                        list.iter_mut().zip(1..).for_each(|(entry, number)| entry.number = number);
+                        for (entry, number) in list.iter_mut().zip(1..) { entry.number = number; }
                     } else {
                         let is_news = list.iter().all(|entry| entry.job != job || entry.claim.version < version);
                         prop_assert_eq!(log.enter(job, claim, Some(from), now), is_news);
@@ -307,9 +313,9 @@ mod tests {
     #[test]
     fn a_finished_job_is_forgotten_by_the_time_at_which_it_was_first_heard_of() {
         let mut over = Finished::default();
-        [(7, 10), (3, 20), (7, 30)]
-            .into_iter()
-            .for_each(|(job, now)| over.insert(job, now));
+        for (job, now) in [(7, 10), (3, 20), (7, 30)] {
+            over.insert(job, now);
+        }
         assert_eq!(
             [10, 11, 20].map(|moment| over.take_older(moment)),
             [None, Some(7), None]

@@ -415,7 +415,9 @@ impl Step<'_> {
                 .members
                 .iter()
                 .filter(|(_, it)| it.ends.is_none_or(|ends| ends > self.now));
-            running.for_each(|(other, member)| learn(*other, &member.claim));
+            for (other, member) in running {
+                learn(*other, &member.claim);
+            }
         }
         if self.net.has_outages() {
             let is_in_group = |other: &u32| self.net.group(*other) == Some(group);
@@ -424,13 +426,17 @@ impl Step<'_> {
                 .claims
                 .iter()
                 .filter(|(other, _)| is_in_group(other));
-            claimed.for_each(|(other, claim)| learn(other, claim));
+            for (other, claim) in claimed {
+                learn(other, claim);
+            }
             let own = self
                 .node
                 .held
                 .iter()
                 .filter(|(other, _)| is_in_group(other));
-            own.for_each(|(other, holding)| learn(*other, &holding.claim));
+            for (other, holding) in own {
+                learn(*other, &holding.claim);
+            }
         }
         // A job that waits for permits starts as soon as it has them, without asking the coordinator again.
         let has_place = |claim: &Claim| matches!(claim.phase, Phase::Asks | Phase::Runs);
@@ -477,9 +483,9 @@ impl Step<'_> {
         let members: Vec<(u32, Claim)> = members
             .map(|(job, holding)| (*job, holding.claim))
             .collect();
-        members
-            .into_iter()
-            .for_each(|(job, claim)| self.publish(job, claim));
+        for (job, claim) in members {
+            self.publish(job, claim);
+        }
         let is_here = self.node.held.get(&coordinator).is_some_and(Holding::runs);
         if let Some(known) = self
             .node
@@ -491,7 +497,9 @@ impl Step<'_> {
             let now = self.now;
             let placed = std::mem::take(&mut known.members).into_iter();
             let running = placed.filter(|(_, member)| member.ends.is_none_or(|ends| ends > now));
-            running.for_each(|(job, member)| self.publish(job, member.claim));
+            for (job, member) in running {
+                self.publish(job, member.claim);
+            }
         }
     }
 
@@ -608,14 +616,18 @@ impl Step<'_> {
         let waiting = waiting
             .map(|(job, claim)| (job, *claim))
             .ordered_by_key(|(job, _)| *job);
-        waiting.for_each(|(job, claim)| self.claim(job, claim));
+        for (job, claim) in waiting {
+            self.claim(job, claim);
+        }
         let coordinates = self
             .node
             .held
             .range(FIRST..)
             .filter(|(_, holding)| holding.runs());
         let groups: Vec<u32> = coordinates.map(|(job, _)| job - FIRST).collect();
-        groups.into_iter().for_each(|group| self.separate(group));
+        for group in groups {
+            self.separate(group);
+        }
     }
 
     /// Asks for jobs whose holders may be gone together with all that knew them, and claims those for which nobody answers.

@@ -561,9 +561,9 @@ impl Step<'_> {
                 .filter(|(job, _)| self.node.over.contains(job));
             found.extend(over.map(|(job, claim)| (*job, *claim)));
         }
-        found
-            .into_iter()
-            .for_each(|(job, claim)| self.hear(job, claim, None));
+        for (job, claim) in found {
+            self.hear(job, claim, None);
+        }
     }
 
     /// Says hello to a neighbour.
@@ -649,7 +649,9 @@ impl Step<'_> {
 
     /// This node is about to stop. Its neighbours need not find out by themselves.
     pub(super) fn leave(&mut self) {
-        (0..self.node.neighbours.len()).for_each(|neighbour| self.hello(neighbour, false, true));
+        for neighbour in 0..self.node.neighbours.len() {
+            self.hello(neighbour, false, true);
+        }
     }
 
     /// Looks after its neighbours from now on.
@@ -768,10 +770,9 @@ impl Step<'_> {
                 neighbour.held.remove(&job);
                 neighbour.orphans.remove(&job);
             }
-            self.node
-                .groups
-                .values_mut()
-                .for_each(|group| group.forget(job));
+            for group in self.node.groups.values_mut() {
+                group.forget(job);
+            }
         }
     }
 

@@ -252,7 +252,7 @@ impl Step<'_> {
                 .is_some_and(|reliability| reliability.has_duplicates) =>
             {
                 self.net
-                    .send_or_drop(self.world, self.now, next, Message::Packet(packet))
+                    .send_or_drop(self.world, self.now, next, Message::Packet(packet));
             }
             copies => {
                 let serial = self.next_serial();
@@ -307,10 +307,10 @@ impl Step<'_> {
     }
 
     fn send_copies(&mut self, neighbour: u16, copies: usize, message: &Message) {
-        (0..copies).for_each(|_| {
+        for _ in 0..copies {
             self.net
-                .send_or_drop(self.world, self.now, neighbour, message.clone())
-        });
+                .send_or_drop(self.world, self.now, neighbour, message.clone());
+        }
     }
 
     fn next_serial(&mut self) -> Serial {

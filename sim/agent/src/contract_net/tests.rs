@@ -57,9 +57,9 @@ fn no_job_is_lost_whatever_fails() {
         let report = World::new(&draw(seed, mode), mode, None).run();
         settled.push(report.settled);
         let parts = [report.jobs, report.starts, report.excused, 0];
-        sums.iter_mut()
-            .zip(parts)
-            .for_each(|(sum, part)| *sum += u64::from(part));
+        for (sum, part) in sums.iter_mut().zip(parts) {
+            *sum += u64::from(part);
+        }
         if let Some(what) = report.broken.first() {
             broken.push(format!("HUDDLE_SCHEDULE={}:{seed}: {what}", name(mode)));
         }
@@ -78,7 +78,9 @@ fn no_job_is_lost_whatever_fails() {
         "{} jobs at the end, {} starts, {} lost with all nodes that knew them",
         sums[0], sums[1], sums[2]
     );
-    broken.iter().take(20).for_each(|it| println!("{it}"));
+    for it in broken.iter().take(20) {
+        println!("{it}");
+    }
     assert!(
         broken.is_empty(),
         "{} of {schedules} schedules are broken",
@@ -122,8 +124,8 @@ fn the_checker_notices_each_rule_that_is_switched_off() {
         );
     };
     std::thread::scope(|scope| {
-        RULES
-            .into_iter()
-            .for_each(|rule| _ = scope.spawn(move || notice(rule)))
+        for rule in RULES {
+            scope.spawn(move || notice(rule));
+        }
     });
 }

@@ -310,9 +310,9 @@ impl Step<'_> {
         );
         self.expect_renewal(job);
         // They look for other places only now, so that they do not take back this one.
-        victims
-            .into_iter()
-            .for_each(|(victim, holder, version)| self.evict(victim, holder, version));
+        for (victim, holder, version) in victims {
+            self.evict(victim, holder, version);
+        }
         Some(held)
     }
 
@@ -428,9 +428,9 @@ impl Step<'_> {
             stopped.push((job, tenancy.holder, tenancy.version));
         }
         // They look for places only now, so that none counts on the room of another.
-        stopped
-            .into_iter()
-            .for_each(|(job, holder, version)| self.evict(job, holder, version));
+        for (job, holder, version) in stopped {
+            self.evict(job, holder, version);
+        }
         if self.is_drained() {
             self.watch_again();
         }
@@ -469,9 +469,9 @@ impl Step<'_> {
                 .get(&job)
                 .is_some_and(|holding| holding.ends_at(self.now));
             return if is_due {
-                self.end_tasks(job)
+                self.end_tasks(job);
             } else {
-                self.place_again(job)
+                self.place_again(job);
             };
         }
         self.post(

@@ -215,11 +215,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             spare: MOST_REPEATS,
             monitors_at: 0,
         }));
-        self.net
-            .settled
-            .keys()
-            .filter(|_| is_first)
-            .for_each(|job| self.tell_whether_held(*job));
+        for job in self.net.settled.keys().filter(|_| is_first) {
+            self.tell_whether_held(*job);
+        }
         if own == 0 && is_first || is_alone {
             self.lead();
         }
@@ -241,12 +239,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.trusts_until = self.now + self.net.times.takeover;
         let is_known =
             |view: &&mut View| view.heard.is_some() || (self.now > 0 && !view.jobs.is_empty());
-        server
-            .views
-            .open_all()
-            .iter_mut()
-            .filter(is_known)
-            .for_each(|view| view.heard = Some(self.now));
+        for view in server.views.open_all().iter_mut().filter(is_known) {
+            view.heard = Some(self.now);
+        }
         server.cache = None;
         server.watches_at = self.now;
         self.send_beacon();
@@ -266,9 +261,10 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         if !is_pending && (is_watchful || may_be_lost || server.holds_back(now)) {
             server.spare -= u32::from(!is_watchful);
             // If servers only asked for votes at the same regular times, they would split the votes.
-            let next = match server.leads {
-                true => now + WATCH.min(self.net.times.takeover / 2),
-                false => server.asks_next().clamp(now, now + WATCH),
+            let next = if server.leads {
+                now + WATCH.min(self.net.times.takeover / 2)
+            } else {
+                server.asks_next().clamp(now, now + WATCH)
             };
             server.watches_at = next;
             self.set(next, Alarm::Watch);
@@ -456,7 +452,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     view.lost = Some(now);
                 }
                 Some(lost) if now >= lost + net.times.evict => {
-                    evicted.extend(view.jobs.keys().copied())
+                    evicted.extend(view.jobs.keys().copied());
                 }
                 _ => {}
             }
@@ -464,7 +460,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         server.list_lost();
         // A job that must never run twice waits until its node is heard again.
         evicted.retain(|job| !net.kind(*job).at_most_once);
-        evicted.into_iter().for_each(|job| self.take_back(job));
+        for job in evicted {
+            self.take_back(job);
+        }
     }
 
     /// A job must run elsewhere.
@@ -533,12 +531,13 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     server.last = (term, version);
                 }
                 let version = server.last.1 * u32::from(server.last.0 == term);
-                changed
-                    .into_iter()
-                    .for_each(|job| self.tell_whether_held(job));
-                match resigns {
-                    true => self.expect_election(),
-                    false => self.post(
+                for job in changed {
+                    self.tell_whether_held(job);
+                }
+                if resigns {
+                    self.expect_election()
+                } else {
+                    self.post(
                         leader,
                         Route::new(),
                         Content::Appended {
@@ -546,7 +545,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                             term,
                             version,
                         },
-                    ),
+                    );
                 }
             }
             // That server has voted for another one, and will only follow in a later term.
@@ -712,9 +711,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 },
             ));
         }
-        letters
-            .into_iter()
-            .for_each(|(peer, content)| self.post(peer, Route::new(), content));
+        for (peer, content) in letters {
+            self.post(peer, Route::new(), content);
+        }
     }
 
     /// A node has reported.
@@ -781,7 +780,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             view.lost = Some(now);
             let jobs: Vec<u32> = view.jobs.keys().copied().collect();
             server.list_lost();
-            jobs.into_iter().for_each(|job| self.take_back(job));
+            for job in jobs {
+                self.take_back(job);
+            }
         }
         if is_change {
             self.place_waiting();

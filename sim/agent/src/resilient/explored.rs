@@ -33,7 +33,9 @@ pub const TIMELESS: Timing = Timing {
 impl<S: Insight> ResilientAgent<S> {
     /// Treats everything sent as acknowledged.
     pub fn settle(&mut self) {
-        self.lines.iter_mut().for_each(|line| line.settle());
+        for line in &mut self.lines {
+            line.settle();
+        }
         self.tick_at = None;
     }
 
@@ -62,20 +64,19 @@ impl<S: Insight> ResilientAgent<S> {
         if self.has_given_up(neighbour, incarnation) {
             return;
         }
-        match self.started {
-            true => AgentStep {
+        if self.started {
+            AgentStep {
                 agent: self,
                 resilient,
                 now: 0,
                 world,
             }
-            .lose(neighbour),
+            .lose(neighbour);
+        } else {
             // A node that has not started has sent nothing that would have to be repeated. It starts now, because nobody else may
             // be left to wake it.
-            false => {
-                self.lines[neighbour].usable = false;
-                resilient.step(self, Input::Start, 0, world);
-            }
+            self.lines[neighbour].usable = false;
+            resilient.step(self, Input::Start, 0, world);
         }
     }
 
@@ -222,9 +223,9 @@ impl<S: Insight> ResilientAgent<S> {
             // A received number matters only while a copy of that message is, or may still be, in flight.
             let numbers = numbers_on(there, here, self.tag);
             state.aside(u64::from(line.sent));
-            line.received
-                .numbers()
-                .for_each(|number| state.mark(numbers, u64::from(number)));
+            for number in line.received.numbers() {
+                state.mark(numbers, u64::from(number));
+            }
         }
         state.words(self.timers.iter().map(|(_, timer)| timer.0).ordered());
         state.word(u64::MAX);

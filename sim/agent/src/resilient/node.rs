@@ -129,11 +129,11 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                     self.step_inner(Input::Timer(timer));
                 }
             }
-            Input::Disturbed(Disturbance::Resumed) => self
-                .agent
-                .lines
-                .iter_mut()
-                .for_each(|line| line.trust(self.now)),
+            Input::Disturbed(Disturbance::Resumed) => {
+                for line in &mut self.agent.lines {
+                    line.trust(self.now);
+                }
+            }
             Input::Disturbed(Disturbance::ProblemChanged(problem)) => {
                 if problem > self.agent.tag.problem {
                     self.renew(Tag { problem, epoch: 0 });
@@ -173,10 +173,9 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     fn begin(&mut self) {
         let timing = &self.resilient.timing;
         if !self.agent.started {
-            self.agent
-                .lines
-                .iter_mut()
-                .for_each(|line| line.trust(self.now));
+            for line in &mut self.agent.lines {
+                line.trust(self.now);
+            }
             let first = (self.now + timing.probe_interval).min(timing.probe_until);
             self.agent.probe_at = (self.now < timing.probe_until).then_some(first);
             self.step_inner(Input::Start);
@@ -273,10 +272,9 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         agent.inner = self.resilient.strategy(tag.problem).agent(agent.node, 0);
         agent.timers.clear();
         agent.versions.base = agent.versions.highest;
-        agent
-            .lines
-            .iter_mut()
-            .for_each(|line| line.renew(&self.resilient.timing));
+        for line in &mut agent.lines {
+            line.renew(&self.resilient.timing);
+        }
         if agent.started {
             self.step_inner(Input::Start);
         }
@@ -327,7 +325,7 @@ impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
             if line.owes_answer || (line.is_restless() && line.due.is_none()) {
                 match self.world.busy_until(neighbour) {
                     until if until > self.now => {
-                        free_at = Some(until.min(free_at.unwrap_or(until)))
+                        free_at = Some(until.min(free_at.unwrap_or(until)));
                     }
                     _ => self.transmit(neighbour, None),
                 }

@@ -219,7 +219,9 @@ impl Strategy for QRouting {
         }
         if self.learn(agent, world) || is_news {
             let neighbours = self.instance.container.neighbours(agent.node).len();
-            (0..neighbours).for_each(|neighbour| world.send(neighbour, Arc::clone(&agent.rows)));
+            for neighbour in 0..neighbours {
+                world.send(neighbour, Arc::clone(&agent.rows));
+            }
         }
     }
 

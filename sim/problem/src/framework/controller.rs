@@ -341,7 +341,9 @@ mod tests {
                 waiting: 31,
                 ..Queue::default()
             };
-            (0..100).for_each(|_| _ = pid.hosts(&starved, &mut memory));
+            for _ in 0..100 {
+                pid.hosts(&starved, &mut memory);
+            }
             pid.hosts(&crowded, &mut memory);
             pid.hosts(&crowded, &mut memory);
             (0..100_000).map(|_| pid.hosts(&starved, &mut memory)).max()

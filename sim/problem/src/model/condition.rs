@@ -507,13 +507,17 @@ impl Condition {
                 continue;
             };
             let value_of = |node| container.attribute(node, attribute.as_ref()?);
-            let counts = |node: &ContainerId| match values.is_empty() {
-                false => value_of(*node).is_some_and(|value| values.contains(value)),
-                true => condition.nodes.iter().any(|request| {
-                    (attribute.is_none() || value_of(*node).is_some())
-                        && fits(*node, *request)
-                        && Self::base_credits(conditions, container, *request)(*node, 0.0).is_ok()
-                }),
+            let counts = |node: &ContainerId| {
+                if !values.is_empty() {
+                    value_of(*node).is_some_and(|value| values.contains(value))
+                } else {
+                    condition.nodes.iter().any(|request| {
+                        (attribute.is_none() || value_of(*node).is_some())
+                            && fits(*node, *request)
+                            && Self::base_credits(conditions, container, *request)(*node, 0.0)
+                                .is_ok()
+                    })
+                }
             };
             let nodes: Arc<[ContainerId]> = container.nodes().filter(counts).collect();
             let count = match attribute {

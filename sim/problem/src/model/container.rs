@@ -465,7 +465,9 @@ pub struct ContainerBuilder(Container);
 impl ContainerBuilder {
     /// Adds a node. Readers of files check that names are unique.
     pub fn node(&mut self, name: impl AsRef<str>) -> ContainerId {
-        self.0.columns.values_mut().for_each(Column::push_lacking);
+        for column in self.0.columns.values_mut() {
+            column.push_lacking();
+        }
         self.0.names.push(name.as_ref())
     }
 
@@ -493,10 +495,9 @@ impl ContainerBuilder {
     pub fn build(self) -> Container {
         let Self(mut container) = self;
         container.edges.shrink_to_fit();
-        container
-            .columns
-            .values_mut()
-            .for_each(|column| *column = column.compact());
+        for column in container.columns.values_mut() {
+            *column = column.compact();
+        }
         container.lay_links(Vec::new());
         container.follow_edges();
         container

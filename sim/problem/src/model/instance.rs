@@ -231,9 +231,9 @@ impl Instance {
                 })
             });
         let mut held: BTreeMap<ContainerId, Vec<RequestId>> = BTreeMap::new();
-        stitching
-            .stitches()
-            .for_each(|(request, node)| held.entry(node).or_default().push(request));
+        for (request, node) in stitching.stitches() {
+            held.entry(node).or_default().push(request);
+        }
         let limits = held
             .into_iter()
             .flat_map(|(node, requests)| self.limits_broken(node, &requests));

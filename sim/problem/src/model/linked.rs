@@ -33,10 +33,12 @@ pub fn linked_order<'c, K: Ord>(
         items.dedup();
         match condition.composition {
             Composition::Share(_) | Composition::Together | Composition::Near(_) => {
-                links.push(items)
+                links.push(items);
             }
             Composition::Nshare(_) | Composition::Spread { .. } => {
-                items.iter().for_each(|item| apart[*item] += 1)
+                for item in &items {
+                    apart[*item] += 1;
+                }
             }
             Composition::Same | Composition::Diff | Composition::AtMost { .. } => {}
         }
@@ -50,7 +52,9 @@ pub fn linked_order<'c, K: Ord>(
             .unwrap_or(step);
         order[step..=next].rotate_right(1);
         let reached = links.extract_if(.., |items| items.binary_search(&order[step]).is_ok());
-        reached.flatten().for_each(|item| close[item] += 1);
+        for item in reached.flatten() {
+            close[item] += 1;
+        }
     }
     order
 }

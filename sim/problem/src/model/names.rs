@@ -70,7 +70,9 @@ mod tests {
     fn names_come_back_as_they_were_given() {
         let given = ["n0", "", "Zürich", "", "n"];
         let mut names = NodeNames::default();
-        given.iter().for_each(|name| _ = names.push(name));
+        for name in &given {
+            names.push(name);
+        }
         assert_eq!(names.iter().collect::<Vec<_>>(), given);
         assert_eq!((names.len(), names.of(ContainerId(2))), (5, "Zürich"));
         let found = ["", "n", "m"].map(|name| names.find(name));

@@ -76,9 +76,10 @@ impl Room {
     pub fn of(resources: &[Resource], container: &Container, node: ContainerId) -> Self {
         let free = resources.iter().map(|resource| {
             let amount = amount(container, node, &resource.name);
-            match resource.in_units {
-                true => Free::Units(SmallVec::from_elem(WHOLE as u32, (amount / WHOLE) as usize)),
-                false => Free::Amount(amount),
+            if resource.in_units {
+                Free::Units(SmallVec::from_elem(WHOLE as u32, (amount / WHOLE) as usize))
+            } else {
+                Free::Amount(amount)
             }
         });
         Self(free.collect())
@@ -182,10 +183,9 @@ impl Room {
                 held.extend(taken.into_iter().map(|unit| (resource as u8, unit as u16)));
             }
         }
-        demands
-            .iter()
-            .zip(&held)
-            .for_each(|(demand, held)| self.take_held(demand, held));
+        for (demand, held) in demands.iter().zip(&held) {
+            self.take_held(demand, held);
+        }
         Some(held)
     }
 

@@ -172,10 +172,9 @@ impl Affinities {
                     affinity.counted = match (among.nodes.is_empty(), values.is_empty()) {
                         (false, _) => {
                             let mut counted = vec![false; container.len()];
-                            among
-                                .nodes
-                                .iter()
-                                .for_each(|node| counted[node.index()] = true);
+                            for node in among.nodes.iter() {
+                                counted[node.index()] = true;
+                            }
                             Some(counted.into())
                         }
                         (_, false) => Some(container.nodes().map(has_value).collect()),
@@ -203,9 +202,12 @@ impl Affinities {
                 }
             }
         }
-        let wishes = sharing.map(|kind| match has_points && kind.demands.len() == 1 {
-            true => points::wishes(kind, container),
-            false => None,
+        let wishes = sharing.map(|kind| {
+            if has_points && kind.demands.len() == 1 {
+                points::wishes(kind, container)
+            } else {
+                None
+            }
         });
         Self {
             kinds,
@@ -361,9 +363,9 @@ impl Affinities {
         let affinities = &self.kinds[kind][..];
         let count = |(affinity, tally): (&Affinity, &FxHashMap<u32, u32>)| {
             let mut counts = vec![0; affinity.places.count];
-            tally
-                .iter()
-                .for_each(|(place, count)| counts[*place as usize] = *count);
+            for (place, count) in tally {
+                counts[*place as usize] = *count;
+            }
             counts
         };
         let counts: Vec<Vec<u32>> = affinities.iter().zip(tally).map(count).collect();
@@ -467,9 +469,10 @@ impl View<'_> {
                 |(position, is_spread, fewest, most, weight): &(usize, bool, u32, u32, f64)| {
                     let is_passed_over =
                         *is_spread && self.affinities[*position].places.of(node) == NOWHERE;
-                    let count = match is_passed_over {
-                        true => *most,
-                        false => self.count(*position, node).saturating_sub(*fewest),
+                    let count = if is_passed_over {
+                        *most
+                    } else {
+                        self.count(*position, node).saturating_sub(*fewest)
                     };
                     weight * f64::from(count) / f64::from(*most)
                 };

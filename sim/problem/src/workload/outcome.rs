@@ -245,10 +245,9 @@ impl JobsOutcome {
         };
         let mut most: Vec<Demand> = container.nodes().map(at_start).collect();
         for (_, node, amounts) in &self.amounts {
-            most[node.index()]
-                .iter_mut()
-                .zip(amounts)
-                .for_each(|(most, amount)| *most = *amount.max(most));
+            for (most, amount) in most[node.index()].iter_mut().zip(amounts) {
+                *most = *amount.max(most);
+            }
         }
         most
     }

@@ -85,16 +85,14 @@ impl Shape {
                 .map(|task| item_of[task.index()])
                 .collect();
             let first = joined.iter().copied().min().unwrap_or(0);
-            item_of
-                .iter_mut()
-                .filter(|item| joined.contains(item))
-                .for_each(|item| *item = first);
+            for item in item_of.iter_mut().filter(|item| joined.contains(item)) {
+                *item = first;
+            }
         }
         let mut items = vec![Item::new(); count];
-        item_of
-            .iter()
-            .zip(0..count as u16)
-            .for_each(|(item, task)| items[*item].push(task));
+        for (item, task) in item_of.iter().zip(0..count as u16) {
+            items[*item].push(task);
+        }
         items.retain(|item| !item.is_empty());
         let relates = |condition: &CompositionCondition, task: u16| {
             condition.nodes.iter().any(|node| node.0 == u32::from(task))
@@ -220,9 +218,9 @@ pub fn best<'r>(
         let mut step_of = vec![0; kind.demands.len()];
         let mut most = vec![Credits::ZERO; order.len() + 1];
         for (step, item) in order.iter().enumerate().rev() {
-            shape.items[*item]
-                .iter()
-                .for_each(|task| step_of[usize::from(*task)] = step);
+            for task in &shape.items[*item] {
+                step_of[usize::from(*task)] = step;
+            }
             most[step] = most[step + 1] + candidates[*item][0].credits;
         }
         PlacementSearch {

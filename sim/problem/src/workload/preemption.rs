@@ -53,7 +53,9 @@ impl Victims {
             .iter()
             .copied()
             .partition(|(_, kind)| is_missed(*kind));
-        lower.iter().for_each(|(job, _)| node.set_aside(*job, true));
+        for (job, _) in lower {
+            node.set_aside(*job, true);
+        }
         let helps = node.has_place();
         let mut jobs = Vec::new();
         let mut missing = 0;
@@ -65,7 +67,9 @@ impl Victims {
                 missing += usize::from(position < missed.len());
             }
         }
-        jobs.iter().for_each(|job| node.set_aside(*job, false));
+        for job in &jobs {
+            node.set_aside(*job, false);
+        }
         jobs.order_by_key(|job| lower.iter().position(|(other, _)| other == job));
         helps.then_some(Self {
             jobs,

@@ -151,9 +151,9 @@ impl Refusal {
             .map(|task| usize::from(*task));
         let misses = tasks.map(of_task).min_by_key(open).unwrap_or_default();
         let mut obstacles: IndexMap<&Obstacle, u64, FxBuildHasher> = IndexMap::default();
-        misses
-            .iter()
-            .for_each(|miss| *obstacles.entry(&miss.obstacle).or_default() += 1);
+        for miss in &misses {
+            *obstacles.entry(&miss.obstacle).or_default() += 1;
+        }
         let obstacles = obstacles
             .into_iter()
             .ordered_by_key(|(obstacle, count)| (Reverse(*count), obstacle.check));
@@ -207,8 +207,9 @@ impl Refusal {
             .iter_mut()
             .map(|(obstacle, _)| obstacle)
             .chain(nearest);
-        all.filter(|it| it.check == Check::Passed)
-            .for_each(|it| what.clone_into(&mut it.what));
+        for it in all.filter(|it| it.check == Check::Passed) {
+            what.clone_into(&mut it.what);
+        }
         self
     }
 }
@@ -289,10 +290,10 @@ fn obstacle(
             .iter()
             .map(|resource| &*workload.resources[*resource].name)
             .collect();
-        let what = match !workload.has_any(container, node) && workload.has_any(nodes.before, node)
-        {
-            true => "drained".to_owned(),
-            false => format!("with too little {}", names.join(" and ")),
+        let what = if !workload.has_any(container, node) && workload.has_any(nodes.before, node) {
+            "drained".to_owned()
+        } else {
+            format!("with too little {}", names.join(" and "))
         };
         // The scheduler looks at room first, but more of it would be no help.
         return match unmet(true) {

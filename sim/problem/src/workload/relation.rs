@@ -81,10 +81,9 @@ pub(super) fn groups(kinds: &[Kind]) -> Vec<Option<u32>> {
                 [number, *other as usize].map(|kind| groups[kind].unwrap_or(kind as u32));
             let first = one.min(other);
             let joined = [one, other].map(Some);
-            groups
-                .iter_mut()
-                .filter(|group| joined.contains(group))
-                .for_each(|group| *group = Some(first));
+            for group in groups.iter_mut().filter(|group| joined.contains(group)) {
+                *group = Some(first);
+            }
             groups[one as usize] = Some(first);
             groups[other as usize] = Some(first);
         }

@@ -153,9 +153,12 @@ impl Scorer {
         let allocated = Allocated::new(workload);
         // Points are compared with those of all nodes, which one alone does not know.
         let has_worth = |kind: &super::Kind| allocated.is_none() || kind.demands.len() > 1;
-        let worth = sharing.map(|kind| match has_worth(kind) {
-            true => worth(kind, container),
-            false => vec![None],
+        let worth = sharing.map(|kind| {
+            if has_worth(kind) {
+                worth(kind, container)
+            } else {
+                vec![None]
+            }
         });
         let affinities = Affinities::new(workload, container, &sharing, |kind| {
             may_run[kind][0].clone()
@@ -279,9 +282,10 @@ impl Scorer {
 
     /// Whether the only task of a job fits into this room, and a formula or a learned table would give a bid there.
     pub fn has_place(&self, kind: usize, node: ContainerId, room: &Room) -> bool {
-        match self.workload.rule.may_decline() {
-            true => self.bid(0, kind, &[0], node, room).is_some(),
-            false => room.fits(&self.workload.kinds[kind].demands[0]),
+        if self.workload.rule.may_decline() {
+            self.bid(0, kind, &[0], node, room).is_some()
+        } else {
+            room.fits(&self.workload.kinds[kind].demands[0])
         }
     }
 

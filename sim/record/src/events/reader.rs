@@ -113,7 +113,7 @@ fn read_csv(file: File, take: Receiver) -> Result<(), Damage> {
     if !table.header.iter().eq(HEADER.split(',')) {
         return Err(format!("its columns are not {}", HEADER.split(',').join(", ")).into());
     }
-    table.for_each(|row| {
+    table.try_for_each(|row| {
         let credits = row.text(5).map(|_| row.finite(5)).transpose()?;
         take(&EventRow {
             at: row.number(0)?,

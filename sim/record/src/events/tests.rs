@@ -89,7 +89,9 @@ fn many_events() -> Vec<Event> {
 
 fn write(folder: &Path, format: EventFormat, events: &[Event]) -> Vec<u8> {
     let mut log = EventLog::create(folder, format).unwrap();
-    events.iter().for_each(|event| log.observe(event).unwrap());
+    for event in events {
+        log.observe(event).unwrap();
+    }
     log.finish().unwrap();
     fs::read(folder.join(format.file_name())).unwrap()
 }

@@ -59,33 +59,30 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
             course.time_ms.iter().copied().zip(values.iter().copied()),
             end_ms,
         );
-        corners
-            .last()
-            .into_iter()
-            .for_each(|last| scene.disc(*last, 3.0, color));
+        if let Some(last) = corners.last() {
+            scene.disc(*last, 3.0, color);
+        }
         scene.line(corners, 2.0, color);
     }
-    match summary.watches_all_in_flight() {
-        true => draw_in_flight(&mut scene, &in_flight, course),
+    if summary.watches_all_in_flight() {
+        draw_in_flight(&mut scene, &in_flight, course);
+    } else {
         // Nothing is known of the time between two samples.
-        false => {
-            let samples = course.time_ms.iter().zip(&course.in_flight);
-            for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0)
-            {
-                let x = in_flight.x(*at);
-                let top = in_flight.y(*messages as f64);
-                scene.fill(
-                    Area::new(x - 1.0, top, x + 1.0, in_flight.area.bottom),
-                    style::SKY,
-                );
-            }
+        let samples = course.time_ms.iter().zip(&course.in_flight);
+        for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0) {
+            let x = in_flight.x(*at);
+            let top = in_flight.y(*messages as f64);
+            scene.fill(
+                Area::new(x - 1.0, top, x + 1.0, in_flight.area.bottom),
+                style::SKY,
+            );
         }
     }
     in_flight.draw_axis_below(&mut scene);
     let plots = [agreement, welfare, in_flight];
-    plots
-        .iter()
-        .for_each(|plot| disturbances::mark(&mut scene, plot, &summary.disturbances));
+    for plot in &plots {
+        disturbances::mark(&mut scene, plot, &summary.disturbances);
+    }
     mark_moments(&mut scene, &plots, &moments, labels);
     Some(heading::end(scene, notes(summary)))
 }
@@ -181,13 +178,17 @@ fn draw_in_flight(scene: &mut Scene, plot: &Plot, course: &CourseRecord) {
         let left = last.right;
         let right = plot.x(*at).max(last.right);
         let top = plot.y(*messages as f64);
-        match last.width() < 1.0 {
-            true => (last.right, last.top) = (right, last.top.min(top)),
-            false => bars.push(Area::new(left, top, right, plot.area.bottom)),
+        if last.width() < 1.0 {
+            last.right = right;
+            last.top = last.top.min(top);
+        } else {
+            bars.push(Area::new(left, top, right, plot.area.bottom))
         }
     }
     bars.retain(|bar| bar.width() > 0.0 && bar.height() > 0.0);
-    bars.into_iter().for_each(|bar| scene.fill(bar, style::SKY));
+    for bar in bars {
+        scene.fill(bar, style::SKY);
+    }
 }
 
 /// A moment that is marked over all panels.
@@ -258,9 +259,10 @@ fn mark_moments(scene: &mut Scene, plots: &[Plot], moments: &[Moment], labels: A
         }
         let label = format!("{name} {}", time(*at_ms));
         let face = Face::new(12.0).color(*color);
-        match leftwards && at.x - face.width(&label) > style::MARGIN {
-            true => scene.text(&label, at - point(4.0, 0.0), face.right_aligned()),
-            false => scene.text(&label, at + point(4.0, 0.0), face),
+        if leftwards && at.x - face.width(&label) > style::MARGIN {
+            scene.text(&label, at - point(4.0, 0.0), face.right_aligned())
+        } else {
+            scene.text(&label, at + point(4.0, 0.0), face)
         }
     }
 }

@@ -24,9 +24,10 @@ pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
         // Lines that would touch are one line.
         for x in places.dedup_by(|last, next| next - last < 1.5) {
             let ends = [point(x, plot.area.top - 3.0), point(x, plot.area.bottom)];
-            match is_loss {
-                true => scene.line(ends, 1.0, style::MUTED),
-                false => scene.dashes(ends, 3.0, 1.0, style::MUTED),
+            if is_loss {
+                scene.line(ends, 1.0, style::MUTED)
+            } else {
+                scene.dashes(ends, 3.0, 1.0, style::MUTED)
             }
         }
     }
@@ -39,9 +40,12 @@ pub fn note(summary: &Summary) -> Option<String> {
         .iter()
         .take(MOST_NAMED)
         .map(|one| format!("{one} at {}", time(one.at_ms)));
-    let more = (all.len() > MOST_NAMED).then(|| match is_whole(all) {
-        true => format!("and {} more", count(all.len() - MOST_NAMED)),
-        false => format!("and more; only the first {} are drawn", count(all.len())),
+    let more = (all.len() > MOST_NAMED).then(|| {
+        if is_whole(all) {
+            format!("and {} more", count(all.len() - MOST_NAMED))
+        } else {
+            format!("and more; only the first {} are drawn", count(all.len()))
+        }
     });
     (!all.is_empty()).then(|| {
         format!(

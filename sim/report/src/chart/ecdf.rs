@@ -119,9 +119,10 @@ fn draw(
             let at = plot.at(value, share);
             scene.disc(at, 3.5, style::BLUE);
             // A label is below and right of the curve, or above and left of it, so that the curve does not cross it.
-            match at.x + 10.0 + LABEL.width(&label) <= plot.area.right {
-                true => scene.text(&label, at + point(8.0, 11.0), LABEL),
-                false => scene.text(&label, at - point(8.0, 10.0), LABEL.right_aligned()),
+            if at.x + 10.0 + LABEL.width(&label) <= plot.area.right {
+                scene.text(&label, at + point(8.0, 11.0), LABEL)
+            } else {
+                scene.text(&label, at - point(8.0, 10.0), LABEL.right_aligned())
             }
         }
     }

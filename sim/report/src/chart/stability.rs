@@ -71,12 +71,12 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     for row in &rows {
         let plot = plot(scene.row(pitch));
         row.write_name(&mut scene, plot.area, &names, &holders);
-        match row.is_sliced() {
-            true => row.draw_slices(&mut scene, &plot, &holders),
-            false => row
-                .bands
-                .iter()
-                .for_each(|band| draw_band(&mut scene, &plot, band, &holders)),
+        if row.is_sliced() {
+            row.draw_slices(&mut scene, &plot, &holders)
+        } else {
+            for band in &row.bands {
+                draw_band(&mut scene, &plot, band, &holders);
+            }
         }
         row.underline(&mut scene, &plot, &course.time_ms);
     }
@@ -376,9 +376,10 @@ fn draw_changes(scene: &mut Scene, course: &CourseRecord, summary: &Summary, lef
         let sum = counts.entry((at_ms / interval_ms) as u64).or_default();
         *sum = sum.saturating_add(changes);
     }
-    let heading = match counts.is_empty() {
-        true => "Reassignments: none".to_owned(),
-        false => format!("Reassignments per {} {}", number(step, step), across.sign),
+    let heading = if counts.is_empty() {
+        "Reassignments: none".to_owned()
+    } else {
+        format!("Reassignments per {} {}", number(step, step), across.sign)
     };
     let area = Area {
         left,

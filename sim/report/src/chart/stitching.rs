@@ -111,10 +111,9 @@ pub fn draw(
     // Leave room for labels below, more if nodes are large.
     let area = scene.row(drawing.height + if drawing.is_small() { 66.0 } else { 50.0 });
     let mut drawing = drawing.stitched(stitches, area, 20.0);
-    drawing
-        .nodes
-        .iter_mut()
-        .for_each(|node| node.is_stopped = stopped.contains(node.record.name.as_str()));
+    for node in &mut drawing.nodes {
+        node.is_stopped = stopped.contains(node.record.name.as_str());
+    }
     rows.arrange(&drawing);
     let mut labels = drawing.labels(area);
     drawing.draw_edges(scene);

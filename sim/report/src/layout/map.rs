@@ -47,16 +47,16 @@ pub fn arrange(nodes: &[&GraphNode]) -> Option<Layout> {
     if names != COORDINATES[0] {
         // A degree to the east is shorter, the further it is from the equator.
         let latitude = places.iter().map(|place| place.y).sum::<f64>() / count;
-        places
-            .iter_mut()
-            .for_each(|place| place.x *= libm::cos(latitude.to_radians()).max(0.1));
+        for place in &mut places {
+            place.x *= libm::cos(latitude.to_radians()).max(0.1);
+        }
     }
     let area = Area::of(&places);
     let width = area.width().max(area.height() / 20.0);
     let height = area.height().max(area.width() / 20.0);
-    places
-        .iter_mut()
-        .for_each(|place| *place = *place * (count / (width * height).max(1e-300)).sqrt());
+    for place in &mut places {
+        *place = *place * (count / (width * height).max(1e-300)).sqrt();
+    }
     (0..ROUNDS).find(|_| !push_apart(&mut places));
     Some(Layout::shifted(&places))
 }

@@ -85,10 +85,9 @@ fn centred(mut columns: Vec<Vec<f64>>) -> Vec<Vec<f64>> {
     for column in &mut columns {
         let own = mean(column);
         let overall = mean(&row_means);
-        column
-            .iter_mut()
-            .zip(&row_means)
-            .for_each(|(value, row)| *value = -0.5 * (*value - own - row + overall));
+        for (value, row) in column.iter_mut().zip(&row_means) {
+            *value = -0.5 * (*value - own - row + overall);
+        }
     }
     columns
 }
@@ -102,14 +101,13 @@ fn eigenvector(matrix: &[Vec<f64>], other: &[f64]) -> Vec<f64> {
     for _ in 0..ROUNDS {
         vector = matrix.iter().map(|row| dot(row, &vector)).collect();
         let share = dot(&vector, other);
-        vector
-            .iter_mut()
-            .zip(other)
-            .for_each(|(value, along)| *value -= share * along);
+        for (value, along) in vector.iter_mut().zip(other) {
+            *value -= share * along;
+        }
         let length = dot(&vector, &vector).sqrt();
-        vector
-            .iter_mut()
-            .for_each(|value| *value = if length < 1e-12 { 0.0 } else { *value / length });
+        for value in &mut vector {
+            *value = if length < 1e-12 { 0.0 } else { *value / length };
+        }
     }
     vector
 }

@@ -47,16 +47,17 @@ impl<'r> Graph<'r> {
         let holders = summary.request().stitching.values();
         let position = |name: &String| positions.get(name.as_str()).copied();
         let is_grouped = nodes.len() > MOST_NODES;
-        let (place_of, centres) = match is_grouped {
-            true => groups::divide(
+        let (place_of, centres) = if is_grouped {
+            groups::divide(
                 graph,
                 holders.clone().filter_map(position).collect(),
                 summary.seed,
-            ),
-            false => (
+            )
+        } else {
+            (
                 (0..nodes.len() as u32).collect(),
                 (0..nodes.len()).collect(),
-            ),
+            )
         };
         let centres: Vec<&GraphNode> = centres.into_iter().map(|centre| &nodes[centre]).collect();
         let [edges, shortcuts] = [&graph.container_edges, &graph.container_shortcuts]

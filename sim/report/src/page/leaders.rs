@@ -16,9 +16,9 @@ pub(super) fn colors(MobilityRecording { terms, map }: &MobilityRecording) -> Ve
     }
     let mut obeyed: BTreeMap<&str, f64> =
         led.iter().flatten().map(|leader| (*leader, 0.0)).collect();
-    terms
-        .iter()
-        .for_each(|term| *obeyed.entry(&term.leader).or_default() += term.to_ms - term.from_ms);
+    for term in terms {
+        *obeyed.entry(&term.leader).or_default() += term.to_ms - term.from_ms;
+    }
     let changes = terms
         .iter()
         .tuple_windows()

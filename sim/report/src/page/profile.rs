@@ -327,8 +327,9 @@ fn entries(
     column: Nanos,
 ) -> Option<BTreeMap<(u64, u32), u64>> {
     let mut shown = vec![0; profile.stacks().len()];
-    kept.iter()
-        .for_each(|(stack, position)| shown[*stack as usize] = *position);
+    for (stack, position) in kept {
+        shown[*stack as usize] = *position;
+    }
     for (position, stack) in profile.stacks().iter().enumerate() {
         if let (0, Some(caller)) = (shown[position], stack.caller) {
             shown[position] = shown[caller as usize];
@@ -356,9 +357,9 @@ mod tests {
     /// A profile with these samples, and what is shown of it.
     fn views(samples: &[(Nanos, &[&str])], is_run: bool, period: Option<Nanos>) -> Views {
         let mut profile = Profile::default();
-        samples
-            .iter()
-            .for_each(|(at, frames)| profile.add(*at, frames.iter().copied(), 1));
+        for (at, frames) in samples {
+            profile.add(*at, frames.iter().copied(), 1);
+        }
         Views::of(&[Shown {
             is_run,
             period,

@@ -217,7 +217,7 @@ fn a_comparison_lists_only_conditions_on_which_runs_disagree() {
                 vec![condition("same", Some(true)), condition("differs", None)];
         }),
         compared("third", |run| {
-            run.summary.request_mut().conditions = vec![condition("same", Some(true))]
+            run.summary.request_mut().conditions = vec![condition("same", Some(true))];
         }),
     ];
     let data = data_of(&comparison::html(&runs, None));

@@ -158,8 +158,8 @@ impl HeatMap {
                 values.push((text, cell.centre(), face));
             }
         }
-        values
-            .into_iter()
-            .for_each(|(text, at, face)| scene.text(&text, at, face));
+        for (text, at, face) in values {
+            scene.text(&text, at, face);
+        }
     }
 }

@@ -139,8 +139,9 @@ impl Lines {
                 .zip(panel.series[kind].points.iter().copied())
                 .collect()
         };
-        (0..all.len())
-            .for_each(|kind| draw_intervals(scene, &plot, &placed(kind), kind, is_joined));
+        for kind in 0..all.len() {
+            draw_intervals(scene, &plot, &placed(kind), kind, is_joined);
+        }
         for kind in 0..all.len() {
             draw_means(
                 scene,
@@ -214,9 +215,9 @@ fn draw_means(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize, wi
         let places = stretch
             .iter()
             .filter_map(|(x, found)| Some(point(*x, plot.y(found.as_ref()?.mean))));
-        places
-            .clone()
-            .for_each(|place| shape::mark_series(scene, kind, place, radius));
+        for place in places.clone() {
+            shape::mark_series(scene, kind, place, radius);
+        }
         if let Some(wider) = wider {
             scene.line(Vec::from_iter(places), 1.8 + wider, style::kind(kind));
         }

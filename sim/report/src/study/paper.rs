@@ -509,11 +509,9 @@ mod tests {
             .collect_vec();
         let mut paper = Paper::read(&text, names).unwrap();
         let Results { study, summary, .. } = &mut paper.results;
-        summary
-            .variants
-            .iter_mut()
-            .zip(0..)
-            .for_each(|(variant, number)| variant.values = study.values(number));
+        for (variant, number) in summary.variants.iter_mut().zip(0..) {
+            variant.values = study.values(number);
+        }
         paper
     }
 

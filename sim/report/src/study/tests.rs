@@ -50,9 +50,9 @@ fn texts_of_heat_maps_never_overlap() {
 fn a_cell_does_not_show_100_percent_if_one_run_is_missing() {
     let mut maps = heat_maps(3);
     maps.maps.truncate(2);
-    maps.maps
-        .iter_mut()
-        .for_each(|map| map.cells.fill(Some(0.999)));
+    for map in &mut maps.maps {
+        map.cells.fill(Some(0.999));
+    }
     let scene = maps.compose();
     let told: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
     assert_eq!(told.iter().filter(|text| **text == ">99").count(), 2 * 9);

@@ -515,7 +515,7 @@ pub fn results(
         let place = study.place(run);
         let seed = place.repetition;
         let variant = place.variant as f64;
-        let converges = lost == 0 || seed % lost != 0;
+        let converges = lost == 0 || !seed.is_multiple_of(lost);
         let messages = 100.0 + 7.0 * (seed % 13) as f64 + 30.0 * variant;
         let values = [
             Some(f64::from(converges)),

@@ -91,13 +91,14 @@ impl Judge {
         let judged = |(key, expected): &(String, _)| {
             let judged = is_met(key, *expected, *metrics.get(key).unwrap_or(&None), is_calm);
             // An outage that has not ended is within no bounds, and `null` does not fit it either.
-            match is_open && key == "disturbed.longest_outage_ms" {
-                true => ExpectationSummary {
+            if is_open && key == "disturbed.longest_outage_ms" {
+                ExpectationSummary {
                     ok: false,
                     found: json!("one that has not ended"),
                     ..judged
-                },
-                false => judged,
+                }
+            } else {
+                judged
             }
         };
         let (truths, numbers): (Vec<_>, Vec<_>) = expect

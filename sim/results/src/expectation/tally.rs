@@ -42,7 +42,7 @@ impl Tally {
             self.whole
                 .entry(key.to_owned())
                 .or_default()
-                .add(&value, true)
+                .add(&value, true);
         };
         add("verdict", json!(summary.verdict));
         if let PlacedSummary::Request(request) = &summary.placed {

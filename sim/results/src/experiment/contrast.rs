@@ -285,9 +285,9 @@ fn difference(
     }?;
     if metric.unit == Unit::Truth {
         let Estimate { low, high, .. } = &mut difference.estimate;
-        low.iter_mut()
-            .chain(high)
-            .for_each(|end| *end = end.clamp(-1.0, 1.0));
+        for end in low.iter_mut().chain(high) {
+            *end = end.clamp(-1.0, 1.0);
+        }
     }
     let mean = |values: Vec<f64>| Estimate::mean(&values, false).map(|found| found.mean);
     let mut alike: IndexMap<u64, (Vec<f64>, Vec<f64>)> = IndexMap::new();
@@ -397,7 +397,7 @@ impl Contrast {
             }
             match found.p_corrected {
                 _ if found.is_certain() => {
-                    certain.push(format!("{name} {}", change(metric.unit, &found.difference)))
+                    certain.push(format!("{name} {}", change(metric.unit, &found.difference)));
                 }
                 Some(p) => open.push(format!("{name} (p = {})", decimal(p, 2))),
                 None if found.difference.estimate.runs == 1 => untested.push(name),
@@ -449,9 +449,10 @@ impl Contrast {
         let cut = cut.map(|runs| {
             format!("; in {runs}, at least one of the two stopped at a limit before it was done")
         });
-        let pooled = match self.others.is_empty() {
-            true => String::new(),
-            false => format!(", on average over {}", list(&self.others)),
+        let pooled = if self.others.is_empty() {
+            String::new()
+        } else {
+            format!(", on average over {}", list(&self.others))
         };
         format!(
             "{to} instead of {from}{pooled}: {shown}{}{}",

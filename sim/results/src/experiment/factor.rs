@@ -168,9 +168,10 @@ impl Levels {
             ));
         }
         let Some(step) = step else {
-            return match low.at(MOST_DIGITS) < high.at(MOST_DIGITS) {
-                true => Ok(Self::Between { low, high, unit }),
-                false => refuse("the range is empty: the first number must be the lower one"),
+            return if low.at(MOST_DIGITS) < high.at(MOST_DIGITS) {
+                Ok(Self::Between { low, high, unit })
+            } else {
+                refuse("the range is empty: the first number must be the lower one")
             };
         };
         let (step, of_step) = quantity(step)?;

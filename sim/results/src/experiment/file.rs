@@ -144,12 +144,14 @@ fn read(at: &At, path: &Path) -> Option<Study> {
         .map(|stem| stem.to_string_lossy().into_owned())
         .unwrap_or_default();
     let folder = path.parent().unwrap_or(Path::new(""));
-    let texts = |at: &At| match at.is_list() {
-        true => at
-            .list()?
-            .map(|entry| entry.text().map(str::to_owned))
-            .collect(),
-        false => Some(vec![at.text()?.to_owned()]),
+    let texts = |at: &At| {
+        if at.is_list() {
+            at.list()?
+                .map(|entry| entry.text().map(str::to_owned))
+                .collect()
+        } else {
+            Some(vec![at.text()?.to_owned()])
+        }
     };
     let scenarios: Option<Vec<String>> = fields.required("scenario", texts);
     let seed = fields.optional("seed", At::integer).unwrap_or(1);

@@ -386,8 +386,9 @@ impl VariantSummary {
     fn of(study: &Study, variant: u64, runs: &[Run]) -> Self {
         let values = study.values(variant);
         let mut verdicts = BTreeMap::new();
-        runs.iter()
-            .for_each(|run| *verdicts.entry(run.verdict.clone()).or_default() += 1);
+        for run in runs {
+            *verdicts.entry(run.verdict.clone()).or_default() += 1;
+        }
         let expects = runs.iter().any(|run| run.expectations_met.is_some());
         let count =
             |judge: &dyn Fn(&Run) -> bool| runs.iter().filter(|run| judge(run)).count() as u64;
@@ -474,8 +475,8 @@ pub(super) fn by_unit(study: &Study, values: impl Iterator<Item = (u64, f64)>) -
             place.repetition
         };
         let (sum, size) = units.entry(unit).or_default();
-        *sum = *sum + value;
-        *size = *size + 1.0;
+        *sum += value;
+        *size += 1.0;
     }
     units.into_values().map(|(sum, size)| sum / size).collect()
 }

@@ -536,9 +536,10 @@ impl<'a> Runner<'a> {
     /// The exact solution of the problem that a run ends with, and the seconds that it took.
     fn exact(&self, task: &Task, seed: u64, control: &Control) -> io::Result<(Solved, f64)> {
         let problem = final_problem(&task.plan, seed)?;
-        let key = match Arc::ptr_eq(&problem, &task.plan.instance) {
-            true => *task.fingerprint.get_or_init(|| fingerprint(&problem)),
-            false => fingerprint(&problem),
+        let key = if Arc::ptr_eq(&problem, &task.plan.instance) {
+            *task.fingerprint.get_or_init(|| fingerprint(&problem))
+        } else {
+            fingerprint(&problem)
         };
         Ok(self.solve_exactly(key, &problem, control))
     }
@@ -632,9 +633,10 @@ impl<'a> Runner<'a> {
 /// The problem with which a run ends. Events may change it, and some changes are drawn from the seed. Container nodes and links that are
 /// lost for good are no part of it. Fails if no node is left.
 fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
-    match plan.faults.is_empty() {
-        true => Ok(Arc::clone(&plan.instance)),
-        false => Ok(Arc::clone(FaultTimeline::new(plan, seed)?.final_problem())),
+    if plan.faults.is_empty() {
+        Ok(Arc::clone(&plan.instance))
+    } else {
+        Ok(Arc::clone(FaultTimeline::new(plan, seed)?.final_problem()))
     }
 }
 

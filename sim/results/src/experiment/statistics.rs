@@ -361,10 +361,9 @@ mod tests {
                 test.p,
             );
         }
-        known
-            .quantiles
-            .iter()
-            .for_each(|quantile| near(student_quantile(quantile.freedom), quantile.t));
+        for quantile in &known.quantiles {
+            near(student_quantile(quantile.freedom), quantile.t);
+        }
     }
 
     #[test]
@@ -384,10 +383,9 @@ mod tests {
         let mut values = [0.02, 0.01, 0.03, 0.5];
         holm(values.iter_mut());
         let expected = [0.06, 0.04, 0.06, 0.5];
-        values
-            .iter()
-            .zip(expected)
-            .for_each(|(found, expected)| near(*found, expected));
+        for (found, expected) in values.iter().zip(expected) {
+            near(*found, expected);
+        }
     }
 
     #[test]

@@ -30,19 +30,19 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
         let is_number = levels.numbers().is_some()
             || matches!(levels, Levels::Between { unit, .. } if unit.is_empty());
         if is_number {
-            columns.literal(field, value)
+            columns.literal(field, value);
         } else {
-            columns.text(field, value)
+            columns.text(field, value);
         }
     }
     columns.text("verdict", |run| run.verdict.clone());
     for (at, key) in study.metrics.iter().enumerate() {
         match metric::find(key).map(|metric| metric.unit) {
             Some(Unit::Truth) => {
-                columns.truth(key, move |run| run.values[at].map(|value| value == 1.0))
+                columns.truth(key, move |run| run.values[at].map(|value| value == 1.0));
             }
             Some(Unit::Count | Unit::Bytes) => {
-                columns.whole(key, move |run| Some(run.values[at]? as u64))
+                columns.whole(key, move |run| Some(run.values[at]? as u64));
             }
             _ => columns.number(key, move |run| run.values[at]),
         }

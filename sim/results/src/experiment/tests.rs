@@ -210,7 +210,9 @@ fn fill(
 ) -> PathBuf {
     fs::create_dir_all(folder).unwrap();
     let (mut journal, _) = Journal::open(folder, heading).unwrap();
-    order.for_each(|run| journal.append(&rows[run as usize]).unwrap());
+    for run in order {
+        journal.append(&rows[run as usize]).unwrap();
+    }
     folder.join(Journal::FILE_NAME)
 }
 
@@ -248,8 +250,9 @@ fn a_journal_that_ends_at_any_byte_is_completed_to_the_same_table() {
             lines.saturating_sub(1),
             "cut at {cut}: only incomplete lines are lost"
         );
-        (0..todo.missing())
-            .for_each(|n| journal.append(&swept.rows[todo.run(n) as usize]).unwrap());
+        for n in 0..todo.missing() {
+            journal.append(&swept.rows[todo.run(n) as usize]).unwrap();
+        }
         drop(journal);
         let read = InOrder::open(&[folder.join(Journal::FILE_NAME)])
             .unwrap()
@@ -274,7 +277,9 @@ fn more_seeds_keep_the_runs_of_a_finished_sweep() {
         let path = fill(&folder, &heading(&few, Shard::WHOLE), &few.rows, 0..18);
         let (mut journal, todo) = Journal::open(&folder, &heading(&more, Shard::WHOLE)).unwrap();
         assert_eq!((todo.done(), todo.missing()), (18, 12));
-        (0..todo.missing()).for_each(|n| journal.append(&more.rows[todo.run(n) as usize]).unwrap());
+        for n in 0..todo.missing() {
+            journal.append(&more.rows[todo.run(n) as usize]).unwrap();
+        }
         drop(journal);
         let read: Vec<Run> = InOrder::open(&[path])
             .unwrap()

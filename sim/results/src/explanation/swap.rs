@@ -32,9 +32,9 @@ pub fn of(
     node: ContainerId,
 ) -> Swap {
     let mut swapped = stitching.clone();
-    together(instance, request)
-        .into_iter()
-        .for_each(|moved| swapped.set(moved, Some(node)));
+    for moved in together(instance, request) {
+        swapped.set(moved, Some(node));
+    }
     let mut before = instance.violations(stitching);
     let mut breaks = Vec::new();
     let mut still_broken = Vec::new();

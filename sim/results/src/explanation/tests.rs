@@ -142,9 +142,9 @@ fn a_swap_has_a_gain_exactly_if_it_breaks_nothing_and_it_is_the_difference_in_we
                     .find(&rival.node)
                     .expect("it exists");
                 let mut swapped = explainer.stitching.clone();
-                together
-                    .iter()
-                    .for_each(|request| swapped.set(*request, Some(node)));
+                for request in &together {
+                    swapped.set(*request, Some(node));
+                }
                 let violations = plan.instance.violations(&swapped);
                 assert_eq!(
                     rival.gain.is_some(),
@@ -347,9 +347,9 @@ fn what_a_swap_mends_and_breaks_agrees_with_the_violations_before_and_after_it()
                 let node = instance.container.find(&rival.node).expect("it exists");
                 let mut swapped = stitching.clone();
                 let moved = obstacle::together(instance, request);
-                moved
-                    .iter()
-                    .for_each(|request| swapped.set(*request, Some(node)));
+                for request in &moved {
+                    swapped.set(*request, Some(node));
+                }
                 let after = instance.violations(&swapped).len();
                 assert_eq!(rival.valid, after == 0, "seed {seed}: {rival:?}");
                 assert_eq!(

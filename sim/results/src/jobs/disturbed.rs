@@ -203,11 +203,12 @@ pub(super) fn doubled(plan: &Plan, outcome: &JobsOutcome) -> Vec<(u32, Nanos, Na
         last = (task, known.max(to));
     }
     // A moment counts once for a job, however many of its tasks ran twice.
-    let join = |one: (u32, Nanos, Nanos), next: (u32, Nanos, Nanos)| match one.0 == next.0
-        && next.1 <= one.2
-    {
-        true => Ok((one.0, one.1, one.2.max(next.2))),
-        false => Err((one, next)),
+    let join = |one: (u32, Nanos, Nanos), next: (u32, Nanos, Nanos)| {
+        if one.0 == next.0 && next.1 <= one.2 {
+            Ok((one.0, one.1, one.2.max(next.2)))
+        } else {
+            Err((one, next))
+        }
     };
     doubled
         .into_iter()

@@ -303,9 +303,9 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
         });
         (micros(stay.started), end(stay.ended), places.collect())
     };
-    outcome
-        .stays()
-        .for_each(|stay| ran[stay.job as usize].push(line(&stay)));
+    for stay in outcome.stays() {
+        ran[stay.job as usize].push(line(&stay));
+    }
     let jobs = outcome.jobs.iter().zip(ran).map(|(record, mut ran)| {
         ran.sort();
         let state = JobState::ALL
@@ -568,8 +568,8 @@ mod tests {
                     (nearly - used).abs() <= 3.0 + has / 60.0,
                     "{nearly}, not {used}"
                 );
-                empty = empty + u32::from(used == 0.0);
-                full = full + u32::from(used == has);
+                empty += u32::from(used == 0.0);
+                full += u32::from(used == has);
             }
         }
         assert!(empty > 50 && full > 50, "the run has both: {empty}, {full}");

@@ -51,9 +51,9 @@ pub(super) fn with_failing_jobs(
         failed.extend(more);
         let mut plan = cluster.plan(variant);
         let workload = plan.workload_mut();
-        failed
-            .iter()
-            .for_each(|(kind, why)| workload.kinds[*kind].held = Some(why.as_str().into()));
+        for (kind, why) in &failed {
+            workload.kinds[*kind].held = Some(why.as_str().into());
+        }
         let end = |job: &Job| Job {
             runs: failed.contains_key(&(job.kind as usize)).then_some(CHANGE),
             ..*job

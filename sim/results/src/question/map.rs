@@ -68,7 +68,9 @@ impl Cluster<'_> {
         let mut zones = Vec::new();
         let mut others = BTreeSet::from_iter(0..container.len());
         for (zone, nodes) in self.directory.nodes_by("zone").into_iter().flatten() {
-            nodes.iter().for_each(|node| _ = others.remove(node));
+            for node in &nodes {
+                others.remove(node);
+            }
             zones.push((
                 format!("zone {zone}"),
                 nodes.into_iter().map(node).collect_vec(),

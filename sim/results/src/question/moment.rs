@@ -69,7 +69,9 @@ pub fn fits_empty_nodes<'p>(
     let workload = plan.workload().expect("a cluster has jobs");
     let container = &plan.instance.container;
     let mut is_up = vec![true; container.len()];
-    gone.iter().for_each(|node| is_up[node.index()] = false);
+    for node in gone {
+        is_up[node.index()] = false;
+    }
     // `shrink` asks this for many sets of nodes, and only jobs of several tasks need a search.
     let empty = LazyCell::new(move || {
         let workload = workload.with_counts();

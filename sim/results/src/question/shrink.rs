@@ -313,10 +313,9 @@ impl Needs {
                 let (needed, apart) = sets
                     .entry(set)
                     .or_insert_with(|| (vec![0; resources.len()], 0));
-                needed
-                    .iter_mut()
-                    .zip(demand)
-                    .for_each(|(sum, amount)| *sum += amount * copies as u64);
+                for (sum, amount) in needed.iter_mut().zip(demand) {
+                    *sum += amount * copies as u64;
+                }
                 // Pods that already share a node may go on doing so.
                 let sharing = kind.running.len() - kind.running.iter().unique().count();
                 *apart = if is_apart {

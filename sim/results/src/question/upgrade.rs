@@ -238,9 +238,10 @@ fn at_one_moment(cluster: &Cluster, at_once: usize) -> io::Result<Answer> {
             } else {
                 "stay"
             };
-            let why = match copies.is_stuck() {
-                true => "no copy is ready, so none may be evicted".to_owned(),
-                false => format!("{up} of {all} {verb} up, and it asks for {least}"),
+            let why = if copies.is_stuck() {
+                "no copy is ready, so none may be evicted".to_owned()
+            } else {
+                format!("{up} of {all} {verb} up, and it asks for {least}")
             };
             format!("No: the disruption budget {of}{first} is broken{more}: {why}.")
         }

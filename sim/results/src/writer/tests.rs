@@ -51,9 +51,9 @@ fn finish(writer: RunWriter, plan: &Plan, outcome: &Outcome) -> io::Result<Summa
 
 fn write_run(folder: &Path, level: RecordLevel, format: EventFormat, plan: &Plan) -> Summary {
     let mut writer = RunWriter::begin(folder, level, format).unwrap();
-    events()
-        .iter()
-        .for_each(|event| writer.observe(event).unwrap());
+    for event in &events() {
+        writer.observe(event).unwrap();
+    }
     finish(writer, plan, &samples::outcome()).unwrap()
 }
 

@@ -53,7 +53,7 @@ impl Auctions {
         match &self.journal {
             // Hosts must be entered in the order of their numbers.
             Some(_) if self.is_live && matches!(entry, Entry::Taken(_)) => {
-                self.enter(now, node, entry)
+                self.enter(now, node, entry);
             }
             Some(journal) => journal.lock().push((now, node, entry)),
             None => self.enter(now, node, entry),
@@ -75,9 +75,9 @@ impl Auctions {
             }
             Entry::Sent { link, bytes, about } => {
                 self.links.add(link, bytes, now);
-                about
-                    .into_iter()
-                    .for_each(|job| self.job_tracker().sent_about(now, job as usize));
+                if let Some(job) = about {
+                    self.job_tracker().sent_about(now, job as usize);
+                }
             }
             Entry::Stopped => {
                 self.job_tracker().stopped(now, node);
@@ -94,7 +94,7 @@ impl Auctions {
             Entry::Noted(framework, note) => {
                 self.framework_tracker
                     .lock()
-                    .enter(framework as usize, now, note)
+                    .enter(framework as usize, now, note);
             }
             Entry::Said(remark) => self.trace.enter(remark, now),
             Entry::Ended(job) => self.trace.ended(job),
@@ -141,7 +141,8 @@ impl Auctions {
 
     fn enter_in_order(&self, mut all: Vec<Dated>) {
         all.order_by_key(|(at, node, _)| (*at, *node));
-        all.into_iter()
-            .for_each(|(at, node, entry)| self.enter(at, node, entry));
+        for (at, node, entry) in all {
+            self.enter(at, node, entry);
+        }
     }
 }

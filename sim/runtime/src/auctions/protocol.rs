@@ -145,10 +145,9 @@ impl Protocol {
                         None
                     }
                 };
-                input
-                    .with(own)
-                    .into_iter()
-                    .for_each(|input| net.step(node, input, now, world));
+                if let Some(input) = input.with(own) {
+                    net.step(node, input, now, world);
+                }
             }
             (Self::Central(net), Node::Central(node)) => {
                 let own = |message| {
@@ -158,10 +157,9 @@ impl Protocol {
                         None
                     }
                 };
-                input
-                    .with(own)
-                    .into_iter()
-                    .for_each(|input| net.step(node, input, now, world));
+                if let Some(input) = input.with(own) {
+                    net.step(node, input, now, world);
+                }
             }
             _ => unreachable!("a node belongs to the protocol that made it"),
         }

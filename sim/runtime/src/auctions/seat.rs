@@ -76,9 +76,9 @@ impl Seat {
         let id = node.id();
         let mut note =
             |number: usize, note| auctions.report(now, id, Entry::Noted(number as u32, note));
-        self.schedulers
-            .iter_mut()
-            .for_each(|own| own.serve(&auctions.frameworks));
+        for own in &mut self.schedulers {
+            own.serve(&auctions.frameworks);
+        }
         loop {
             for (host, news) in std::mem::take(&mut outside.news) {
                 let own = self

@@ -112,9 +112,9 @@ impl Central {
             true
         };
         let mut waiting = std::mem::take(&mut self.waiting);
-        waiting
-            .values_mut()
-            .for_each(|jobs| jobs.retain(|job| !starts(self, *job as usize)));
+        for jobs in waiting.values_mut() {
+            jobs.retain(|job| !starts(self, *job as usize));
+        }
         self.waiting = waiting;
         // Jobs that wait for others like these may have a place now.
         if is_watched {
@@ -317,7 +317,9 @@ impl Central {
             });
             gains.sum()
         };
-        gone.iter().for_each(|job| free += gain(*job));
+        for job in gone {
+            free += gain(*job);
+        }
         let mut at = Nanos::MAX;
         for (end, job) in ends {
             if end > at {

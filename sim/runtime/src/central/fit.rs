@@ -134,7 +134,9 @@ impl Central {
             .steps
             .iter()
             .filter(|step| matches!(step.step, Step::Up { .. }));
-        returns.for_each(|step| is_up[step.node.index()] = true);
+        for step in returns {
+            is_up[step.node.index()] = true;
+        }
         is_up
     }
 

@@ -61,9 +61,9 @@ impl Queue {
         let before = first(&self.kinds[kind]);
         change(&mut self.kinds[kind]);
         if !self.stuck.contains(&kind) {
-            before
-                .iter()
-                .for_each(|before| _ = self.ready.remove(before));
+            if let Some(before) = &before {
+                self.ready.remove(before);
+            }
             self.ready.extend(first(&self.kinds[kind]));
         }
     }

@@ -108,7 +108,9 @@ impl Central {
             });
         }
         self.waiting = waiting;
-        others.into_iter().for_each(|job| self.wait(job as usize));
+        for job in others {
+            self.wait(job as usize);
+        }
     }
 
     /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other. Where new jobs
@@ -128,9 +130,9 @@ impl Central {
         }
         loop {
             // Those that have just been preempted may come before all that wait.
-            std::mem::take(&mut self.evicted)
-                .into_iter()
-                .for_each(|job| self.wait(job));
+            for job in std::mem::take(&mut self.evicted) {
+                self.wait(job);
+            }
             if let Some((_, line)) = self
                 .first_in_line()
                 .filter(|(job, _)| self.start(*job as usize))

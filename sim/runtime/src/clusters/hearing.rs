@@ -36,9 +36,12 @@ pub fn hear(
     }
     for node in (0..history.at_start.len()).map(ContainerId::at) {
         // A node that goes down again before its next beat is not heard in between.
-        let join = |one: (Nanos, Nanos), next: (Nanos, Nanos)| match next_beat(one.1) >= next.0 {
-            true => Ok((one.0, next.1)),
-            false => Err((one, next)),
+        let join = |one: (Nanos, Nanos), next: (Nanos, Nanos)| {
+            if next_beat(one.1) >= next.0 {
+                Ok((one.0, next.1))
+            } else {
+                Err((one, next))
+            }
         };
         for (down, up) in schedule.outages(node).into_iter().coalesce(join) {
             // Nothing is sent in the moment in which a node goes down. Entities give it up at a beat, which also tells them of a new leader.

@@ -93,12 +93,9 @@ impl History {
         };
         first.run.until.time = Nanos::MAX;
         first.network.impairment.loss = 0.0;
-        first
-            .network
-            .impairment
-            .links
-            .values_mut()
-            .for_each(|link| link.loss = None);
+        for link in first.network.impairment.links.values_mut() {
+            link.loss = None;
+        }
         let mut is_open = Vec::new();
         for (node, link) in container
             .nodes()
@@ -129,12 +126,13 @@ impl History {
         // Nodes may watch each other for as long as entities move.
         let mut later = plan.clone();
         later.run.until.messages = u64::MAX;
-        let changes = match beat.spans.is_empty() {
-            true => Vec::new(),
-            false => run(
+        let changes = if beat.spans.is_empty() {
+            Vec::new()
+        } else {
+            run(
                 Election::new(container, preference).after(leaders, is_open, beat),
                 &later,
-            )?,
+            )?
         };
         Ok(Self {
             at_start,

@@ -264,33 +264,26 @@ impl<'a> Agents<'a> {
         let message = &in_flight.message.value;
         let node = in_flight.arrival.node;
         let neighbour = in_flight.neighbour();
-        let effect = match self.pruned && strategy.is_spent(&agent.value, neighbour, message) {
-            true => {
-                let mut after = agent.value.clone();
-                strategy.absorb(&mut after, neighbour, message);
-                Effect::Absorbed(self.agent(node, after))
+        let effect = if self.pruned && strategy.is_spent(&agent.value, neighbour, message) {
+            let mut after = agent.value.clone();
+            strategy.absorb(&mut after, neighbour, message);
+            Effect::Absorbed(self.agent(node, after))
+        } else {
+            let mut effect = Description::default();
+            effect.word(in_flight.channel());
+            // Without a description of the agent, its states are never compared.
+            if agent.summary.is_some() {
+                strategy.describe_message((node, &agent.value), neighbour, message, &mut effect);
             }
-            false => {
-                let mut effect = Description::default();
-                effect.word(in_flight.channel());
-                // Without a description of the agent, its states are never compared.
-                if agent.summary.is_some() {
-                    strategy.describe_message(
-                        (node, &agent.value),
-                        neighbour,
-                        message,
-                        &mut effect,
-                    );
-                }
-                Effect::Pending(match self.remembers {
-                    true => Rc::clone(
-                        self.effects
-                            .entry(effect.exact())
-                            .or_insert_with(|| effect.into()),
-                    ),
-                    false => effect.into(),
-                })
-            }
+            Effect::Pending(if self.remembers {
+                Rc::clone(
+                    self.effects
+                        .entry(effect.exact())
+                        .or_insert_with(|| effect.into()),
+                )
+            } else {
+                effect.into()
+            })
         };
         if let Some(memory) = self.memories.get_mut(id) {
             memory.effects.insert(key, effect.clone());

@@ -159,9 +159,9 @@ impl Bare {
         };
         let position =
             self.arrivals.start + self.events[self.arrivals.clone()].partition_point(is_before);
-        self.positions
-            .values_mut()
-            .for_each(|other| *other += u32::from(*other as usize >= position));
+        for other in self.positions.values_mut() {
+            *other += u32::from(*other as usize >= position);
+        }
         self.positions
             .insert(awaited.in_flight.id as MessageId, position as u32);
         self.events.insert(

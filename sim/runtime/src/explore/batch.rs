@@ -90,7 +90,9 @@ impl Open {
             }
         });
         shared.clone().for_each(prefetch);
-        shared.for_each(|before| prefetch(&before.locals[..]));
+        for before in shared {
+            prefetch(&before.locals[..]);
+        }
         let state = |(id, open)| match open {
             Self::Whole(state) => (id, state),
             Self::After(before, burst) => (id, before.after(burst, pool)),
@@ -144,11 +146,9 @@ impl Batches {
         let mut batch = Batch::default();
         let mut batches = Vec::new();
         while let Some(((id, state), nodes)) = states.next() {
-            states
-                .peek()
-                .iter()
-                .flat_map(|(_, nodes)| *nodes)
-                .for_each(|node| prefetch(&*node.bursts));
+            for node in states.peek().iter().flat_map(|(_, nodes)| *nodes) {
+                prefetch(&*node.bursts);
+            }
             batch.add(&state, nodes, pool);
             batch.states.push(state);
             batch.ends.push((id, batch.successors.len()));
@@ -172,9 +172,9 @@ impl Batches {
     /// Makes the keys of the successors, and enters them. All earlier batches of the pool must be entered.
     pub fn enter(self, keys: &mut Keys, graph: &mut Graph<Open>) {
         keys.add(self.new_locals);
-        self.batches
-            .iter()
-            .for_each(|batch| batch.enter(keys, graph));
+        for batch in &self.batches {
+            batch.enter(keys, graph);
+        }
     }
 }
 
@@ -188,9 +188,9 @@ pub fn enter_on_second_thread(
     thread::scope(|scope| {
         let (sender, receiver) = sync_channel::<Batches>(WAITING_MAX.div_ceil(nodes));
         let enter = || {
-            receiver
-                .into_iter()
-                .for_each(|batches| batches.enter(keys, graph))
+            for batches in receiver {
+                batches.enter(keys, graph);
+            }
         };
         if thread::Builder::new().spawn_scoped(scope, enter).is_ok() {
             // This only fails if the thread has panicked, and then the scope panics too.
@@ -271,16 +271,15 @@ impl Batch {
     }
 
     fn enter(&self, keys: &mut Keys, graph: &mut Graph<Open>) {
-        self.states
-            .iter()
-            .flat_map(|state| &state.locals)
-            .for_each(|local| keys.prefetch(*local));
-        self.successors
-            .iter()
-            .for_each(|next| keys.prefetch(next.burst.1.after));
-        self.changes
-            .iter()
-            .for_each(|change| keys.prefetch(change.new));
+        for local in self.states.iter().flat_map(|state| &state.locals) {
+            keys.prefetch(*local);
+        }
+        for next in &self.successors {
+            keys.prefetch(next.burst.1.after);
+        }
+        for change in &self.changes {
+            keys.prefetch(change.new);
+        }
         let before = Vec::from_iter(
             self.states
                 .iter()
@@ -332,12 +331,13 @@ impl Batch {
             let Successor { before, burst, .. } = self.successors[position];
             let state = &self.states[before as usize];
             let shared = &mut shared[before as usize];
-            match state.locals.spilled() {
-                true => Open::After(
+            if state.locals.spilled() {
+                Open::After(
                     Arc::clone(shared.get_or_insert_with(|| Arc::new(state.clone()))),
                     burst,
-                ),
-                false => Open::Whole(self.successor(position)),
+                )
+            } else {
+                Open::Whole(self.successor(position))
             }
         });
     }

@@ -489,7 +489,9 @@ impl Model for Convergence<'_> {
         if takes_several {
             enter_on_second_thread(&mut work, nodes, &mut keys, graph);
         }
-        work.for_each(|batches| batches.enter(&mut keys, graph));
+        for batches in work {
+            batches.enter(&mut keys, graph);
+        }
         self.keys = keys;
         self.failed.take()
     }
@@ -506,15 +508,16 @@ impl Model for Convergence<'_> {
             expanded, whole, ..
         } = checked.explored;
         if !self.pool.is_described || self.pool.is_too_large {
-            let why = match self.pool.is_described {
-                true => format!(
+            let why = if self.pool.is_described {
+                format!(
                     "one node can reach more than {} without a message",
                     counted(MOST_SILENT as u64, "state")
-                ),
-                false => format!(
+                )
+            } else {
+                format!(
                     "`{}` cannot describe its states here",
                     self.rules.plan.bidding.strategy
-                ),
+                )
             };
             checked
                 .notices
@@ -547,8 +550,9 @@ impl Model for Convergence<'_> {
                     .push("there may be a shorter counterexample".to_owned());
             }
             checked.finding = finding;
-            ends.iter()
-                .for_each(|end| self.show(&graph.way_to(end.state), end, checked));
+            for end in &ends {
+                self.show(&graph.way_to(end.state), end, checked);
+            }
         } else if whole && may_be_endless {
             checked.notices.push(NO_FAIR_CYCLE.to_owned());
         } else if whole && !self.endings.found.is_empty() {
@@ -595,7 +599,9 @@ impl Model for Convergence<'_> {
                 });
                 if let Some((finding, ends)) = self.endings.counterexample(self.rules) {
                     checked.finding = finding;
-                    ends.iter().for_each(|end| self.show(&[], end, checked));
+                    for end in &ends {
+                        self.show(&[], end, checked);
+                    }
                 } else {
                     checked.outcomes = self.endings.outcomes();
                 }

@@ -56,10 +56,9 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> 
     let states = 0..graph.explored().states as StateId;
     let mut is_seen = vec![false; states.len()];
     let mut is_done = vec![true; states.len()];
-    graph
-        .expanded
-        .iter()
-        .for_each(|state| is_done[*state as usize] = false);
+    for state in &graph.expanded {
+        is_done[*state as usize] = false;
+    }
     let mut path = Vec::new();
     // A depth-first search meets its own path at least once in each component with a cycle. Most edges lead to later states, so
     // from the last state backwards it seldom goes deep, and reads memory in order.
@@ -71,13 +70,14 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> 
         loop {
             match next {
                 Some(state) if replace(&mut is_seen[state as usize], true) => {
-                    _ = known.states.insert(state)
+                    _ = known.states.insert(state);
                 }
                 Some(state) => path.push((state, graph.successors(state).iter())),
-                None => path
-                    .pop()
-                    .into_iter()
-                    .for_each(|(state, _)| is_done[state as usize] = true),
+                None => {
+                    if let Some((state, _)) = path.pop() {
+                        is_done[state as usize] = true;
+                    }
+                }
             }
             let Some((_, targets)) = path.last_mut() else {
                 break;
@@ -107,9 +107,9 @@ pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
     let components = kosaraju_scc(&graph);
     let mut component_of = vec![0; graph.node_count()];
     for (position, states) in components.iter().enumerate() {
-        states
-            .iter()
-            .for_each(|state| component_of[state.index()] = position);
+        for state in states {
+            component_of[state.index()] = position;
+        }
     }
     let mut parts = Vec::from_iter(components.iter().map(|_| Vec::new()));
     for edge in edges {

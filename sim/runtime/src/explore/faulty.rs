@@ -153,7 +153,7 @@ impl Strategy for Faulty {
                     }
                 }
                 Wire::Overdue(packet) if agent.must_probe(neighbour, &packet) => {
-                    probed = Some(neighbour)
+                    probed = Some(neighbour);
                 }
                 Wire::Overdue(packet) => agent.time_out(resilient, neighbour, packet, &mut outbox),
                 Wire::Crashed(incarnation) => {
@@ -184,7 +184,9 @@ impl Strategy for Faulty {
         {
             world.wake_after(0, kind);
         }
-        outbox.notes.into_iter().for_each(|note| world.note(note));
+        for note in outbox.notes {
+            world.note(note);
+        }
         agent.settle();
         if let Some(neighbour) = probed {
             world.send(neighbour, Wire::Probe(agent.probe(resilient, neighbour)));

@@ -140,9 +140,9 @@ impl<T> Graph<T> {
             // The rest waits, since the strides before it may lead to more states of this distance.
             for _ in 0..(states.len() / length).clamp(1, STRIDES_MAX) {
                 let mut stride = Vec::from_iter(states.drain(..length.min(states.len())));
-                stride
-                    .iter()
-                    .for_each(|(id, _)| prefetch(&self.vertices[*id as usize].distance));
+                for (id, _) in &stride {
+                    prefetch(&self.vertices[*id as usize].distance);
+                }
                 // A state that was reached again on a shorter way is already expanded.
                 stride
                     .retain(|(id, _)| self.vertices[*id as usize].distance == self.stride_distance);
@@ -166,9 +166,9 @@ impl<T> Graph<T> {
         ends: &[(StateId, usize)],
         mut state: impl FnMut(usize) -> T,
     ) {
-        successors
-            .iter()
-            .for_each(|next| self.ids.prefetch(bits(next.key)));
+        for next in successors {
+            self.ids.prefetch(bits(next.key));
+        }
         let likely = Vec::from_iter(successors.iter().map(|next| {
             let id = self.ids.get(bits(next.key)).unwrap_or(0);
             prefetch(&self.vertices[id as usize].distance);

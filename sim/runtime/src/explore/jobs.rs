@@ -100,8 +100,9 @@ fn check_against(
         (Nanos::MAX, Nanos::MAX)
     };
     let mut promises = Promises::new(promised, container, &jobs, lease);
-    net.settled()
-        .for_each(|(job, place)| promises.begin_with(job, place));
+    for (job, place) in net.settled() {
+        promises.begin_with(job, place);
+    }
     let nodes = Nodes::new(net);
     let promises = Rc::new(promises);
     let last_restart = lease * LEASES_DOWN;
@@ -185,7 +186,9 @@ impl State<'_> {
     fn reached(&self) -> Reached {
         let mut all = Description::default();
         all.word(hash_of(&(self.now, &self.timers, &self.promises)));
-        self.nodes.iter().for_each(|node| all.word(node.summary));
+        for node in &self.nodes {
+            all.word(node.summary);
+        }
         // The order of messages does not matter.
         let hashes = self.in_flight.iter().map(
             |InFlight {
@@ -235,9 +238,9 @@ impl<'a> Jobs<'a> {
             faults,
             promises: Rc::clone(&self.promises),
         };
-        self.container
-            .nodes()
-            .for_each(|id| drop(self.apply(&mut state, Event::Start(id))));
+        for id in self.container.nodes() {
+            self.apply(&mut state, Event::Start(id));
+        }
         state
     }
 
@@ -267,14 +270,13 @@ impl<'a> Jobs<'a> {
         let has_work = next.is_some() || !state.in_flight.is_empty();
         let may_crash = may_fail && has_work && state.faults.crashes < self.budget.crashes;
         let may_restart = self.budget.restarts && state.now <= self.last_restart;
-        events.extend(
-            self.container
-                .nodes()
-                .filter_map(|id| match state.promises.is_down(id) {
-                    true => may_restart.then_some(Event::Restart(id)),
-                    false => may_crash.then_some(Event::Crash(id)),
-                }),
-        );
+        events.extend(self.container.nodes().filter_map(|id| {
+            if state.promises.is_down(id) {
+                may_restart.then_some(Event::Restart(id))
+            } else {
+                may_crash.then_some(Event::Crash(id))
+            }
+        }));
         events
     }
 
@@ -434,11 +436,12 @@ fn prefetch_states(coming: &[(StateId, Box<State<'_>>)]) {
     };
     prefetch(&**third);
     prefetch(&*second.promises);
-    second.nodes.iter().for_each(|node| prefetch(&**node));
-    second
-        .in_flight
-        .iter()
-        .for_each(|one| prefetch(&*one.message));
+    for node in &second.nodes {
+        prefetch(&**node);
+    }
+    for one in &second.in_flight {
+        prefetch(&*one.message);
+    }
     // In most states, a timer expires.
     if let Some((_, id, _)) = first.timers.first() {
         prefetch(&*first.nodes[id.index()].value);

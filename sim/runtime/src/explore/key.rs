@@ -216,9 +216,9 @@ mod tests {
 
     fn key_with_marks(values: [(u64, u64); 4], marked: &[(u64, u64)]) -> Key {
         let mut nodes = [(); 3].map(|()| Description::default());
-        marked
-            .iter()
-            .for_each(|(counter, value)| nodes[0].mark(*counter, *value));
+        for (counter, value) in marked {
+            nodes[0].mark(*counter, *value);
+        }
         for (position, (counter, value)) in values.into_iter().enumerate() {
             nodes[1 + position / 2].reading(counter, value);
         }
@@ -240,11 +240,11 @@ mod tests {
                 }
                 let locals: Vec<_> = (keys.signatures.len() as LocalId..).take(nodes.len()).collect();
                 let mut described = Described::default();
-                nodes.iter().zip(0..).for_each(|(local, node)| described.push(ContainerId(node), local));
+                for (local, node) in nodes.iter().zip(0..) { described.push(ContainerId(node), local); }
                 keys.add(described);
                 prop_assert_eq!(keys.key(&locals), super::key(&nodes));
                 let mut sum = keys.signature(&vec![0; locals.len()]);
-                locals.iter().for_each(|local| keys.replace(&mut sum, 0, *local));
+                for local in &locals { keys.replace(&mut sum, 0, *local); }
                 prop_assert_eq!(keys.known_key(sum), Some(super::key(&nodes)));
             }
         }

@@ -221,9 +221,9 @@ impl Local {
         if self.start_pending {
             events.push(StepKind::Start);
         }
-        self.timers
-            .chunk_by(Timer::eq)
-            .for_each(|equal| events.push(StepKind::Timer(equal[0])));
+        for equal in self.timers.chunk_by(Timer::eq) {
+            events.push(StepKind::Timer(equal[0]));
+        }
         let next = self
             .inbox()
             .filter(|in_flight| in_flight.may_arrive(self.inbox.iter(), order));
@@ -430,9 +430,9 @@ impl Local {
     ) -> Option<Description> {
         let mut state = Description::default();
         state.word(u64::from(self.node.0) << 32 | u64::from(self.status()));
-        self.timers
-            .iter()
-            .for_each(|timer| state.word(timer.0.into()));
+        for timer in &self.timers {
+            state.word(timer.0.into());
+        }
         state.word(u64::MAX);
         if !self.is_gone(rules) {
             state.part(self.agent.summary.as_ref()?);

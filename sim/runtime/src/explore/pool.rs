@@ -168,9 +168,9 @@ impl<'a> Pool<'a> {
 
     /// Starts to load what it takes to find the bursts of these local states.
     pub fn prefetch<'l>(&self, locals: impl Iterator<Item = &'l LocalId> + Clone) {
-        locals
-            .clone()
-            .for_each(|local| prefetch(&self.bursts[*local as usize]));
+        for local in locals.clone() {
+            prefetch(&self.bursts[*local as usize]);
+        }
         for local in locals.clone() {
             match &self.bursts[*local as usize] {
                 Some(known) => known.prefetch(),

@@ -39,9 +39,9 @@ impl<'a> Run<'a> {
             &plan.bidding.start,
             None,
         );
-        starts
-            .iter()
-            .for_each(|(node, _)| locals[node.index()].start_pending = true);
+        for (node, _) in &starts {
+            locals[node.index()].start_pending = true;
+        }
         Self {
             agents,
             locals,
@@ -85,16 +85,16 @@ impl<'a> Run<'a> {
 
     /// Takes steps that are known to be possible.
     pub fn take_all(&mut self, steps: &[Step]) {
-        steps
-            .iter()
-            .for_each(|step| assert!(self.take(*step).is_some(), "{step:?} is not pending"));
+        for step in steps {
+            assert!(self.take(*step).is_some(), "{step:?} is not pending");
+        }
     }
 
     /// Takes the steps of a graph with these agents.
     pub fn follow(&mut self, graph: &Agents<'_>, steps: &[Step]) {
-        steps
-            .iter()
-            .for_each(|step| self.take_all(&[self.numbered(graph, *step)]));
+        for step in steps {
+            self.take_all(&[self.numbered(graph, *step)]);
+        }
     }
 
     /// A step of a graph as this run calls it. If several copies of a [named](Agents::name) message are in flight, the oldest
@@ -199,9 +199,12 @@ impl<'a> Run<'a> {
                 .or_default()
                 .push(container.name(in_flight.arrival.node));
         }
-        line.extend(receivers.iter().map(|(what, to)| match what.is_empty() {
-            true => format!("; sends to {}", to.join(", ")),
-            false => format!("; tells {}: {what}", to.join(", ")),
+        line.extend(receivers.iter().map(|(what, to)| {
+            if what.is_empty() {
+                format!("; sends to {}", to.join(", "))
+            } else {
+                format!("; tells {}: {what}", to.join(", "))
+            }
         }));
         line
     }

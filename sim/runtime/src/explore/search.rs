@@ -61,10 +61,9 @@ pub trait Model {
 /// Checks a model.
 pub fn search(model: &mut impl Model, settings: &Settings, control: &Control) -> Checked {
     let tell = |checked: &Checked| {
-        settings
-            .listener
-            .iter()
-            .for_each(|listener| listener(&checked.explored))
+        if let Some(listener) = &settings.listener {
+            listener(&checked.explored);
+        }
     };
     let mut checked = Checked::default();
     let mut graph = Graph::new(model.start());

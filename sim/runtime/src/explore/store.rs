@@ -53,9 +53,9 @@ impl<K: Hash + Eq, T, D> Store<K, T, D> {
                 value,
             });
             self.count += 1;
-            self.all
-                .iter_mut()
-                .for_each(|all| all.push(Rc::clone(&stored)));
+            if let Some(all) = &mut self.all {
+                all.push(Rc::clone(&stored));
+            }
             stored
         };
         match key {

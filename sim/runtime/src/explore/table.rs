@@ -51,8 +51,9 @@ impl<K: Copy + Default + Eq + Into<u128>, V: Copy + Default> Table<K, V> {
         if self.count * 2 > self.slots.len() {
             let larger = vec![Slot::default(); self.slots.len() * 2];
             let old = std::mem::replace(&mut self.slots, larger).into_iter();
-            old.filter(|&Slot(key, _)| key != K::default())
-                .for_each(|slot| self.place(slot));
+            for slot in old.filter(|&Slot(key, _)| key != K::default()) {
+                self.place(slot);
+            }
         }
         self.place(Slot(key, value));
     }
@@ -94,7 +95,7 @@ mod tests {
         #[test]
         fn a_table_finds_what_was_added_and_nothing_else(added in vec((1_u32..300, 0_u8..3), 0..200)) {
             let mut table = Table::default();
-            added.iter().for_each(|(key, value)| table.add(*key, *value));
+            for (key, value) in &added { table.add(*key, *value); }
             for (key, value) in itertools::iproduct!(1..300, 0..3) {
                 prop_assert_eq!(table.find(key, |it| it == value), added.contains(&(key, value)).then_some(value));
             }

@@ -547,11 +547,11 @@ fn a_bare_node_remembers_the_fates_of_early_and_of_late_messages() {
         None,
     ];
     let fate = |message: u32| fates[message as usize % fates.len()];
-    (0..5_000).rev().for_each(|message| {
-        fate(message)
-            .into_iter()
-            .for_each(|it| bare.add_fate(message, it))
-    });
+    for message in (0..5_000).rev() {
+        if let Some(it) = fate(message) {
+            bare.add_fate(message, it);
+        }
+    }
     assert!((0..5_000).all(|message| bare.fate(message) == fate(message)));
     assert!(bare.fate(5_000).is_none());
 }

@@ -147,7 +147,9 @@ mod tests {
         let nodes: Vec<ContainerId> = (0..10)
             .map(|node| builder.node(format!("n{node}")))
             .collect();
-        (1..10).for_each(|node| builder.undirected(nodes[usize::from(node > 5)], nodes[node]));
+        for node in 1..10 {
+            builder.undirected(nodes[usize::from(node > 5)], nodes[node]);
+        }
         let kind = ChurnKind::Link;
         let nodes = Vec::new();
         let churn = Churn {
@@ -173,9 +175,9 @@ mod tests {
         let nodes: Vec<ContainerId> = (0..10)
             .map(|node| builder.node(format!("n{node}")))
             .collect();
-        nodes
-            .windows(2)
-            .for_each(|pair| builder.undirected(pair[0], pair[1]));
+        for pair in nodes.windows(2) {
+            builder.undirected(pair[0], pair[1]);
+        }
         let churn = Churn {
             per_second: 100.0,
             from: 0,

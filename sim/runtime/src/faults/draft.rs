@@ -62,9 +62,9 @@ pub fn timeline(plan: &Plan, seed: u64) -> Result<FaultTimeline, String> {
         draft.timeline.last = at;
         let fault = &events[number].fault;
         if is_end {
-            draft.end(number, fault)?
+            draft.end(number, fault)?;
         } else {
-            draft.begin(number, fault)?
+            draft.begin(number, fault)?;
         }
     }
     draft.finish()
@@ -143,10 +143,11 @@ impl<'a> Draft<'a> {
             }
             Fault::Restart { node, memory } => self.start(node, memory),
             Fault::Join(node) => self.start(node, false),
-            Fault::LinkDown(from, to) => self
-                .pair(from, to)
-                .into_iter()
-                .for_each(|pair| self.cut(pair, number)),
+            Fault::LinkDown(from, to) => {
+                if let Some(pair) = self.pair(from, to) {
+                    self.cut(pair, number);
+                }
+            }
             Fault::LinkUp(from, to) => {
                 let Some(pair) = self.pair(from, to) else {
                     return Ok(());
@@ -170,16 +171,20 @@ impl<'a> Draft<'a> {
                 let border: Vec<LinkId> = border
                     .map(|link| link.min(container.reverse(link)))
                     .collect();
-                border.iter().for_each(|pair| self.cut(*pair, number));
+                for pair in &border {
+                    self.cut(*pair, number);
+                }
                 self.partitions.insert(number, border);
             }
             Fault::Heal => {
                 for (number, border) in std::mem::take(&mut self.partitions) {
-                    border.into_iter().for_each(|pair| self.mend(pair, number));
+                    for pair in border {
+                        self.mend(pair, number);
+                    }
                 }
             }
             Fault::Drain(node) if self.add_cause(Outage::Resources(node), number) => {
-                self.drain(node)?
+                self.drain(node)?;
             }
             Fault::Drain(_) => {}
             Fault::Attributes { node, ref values } => {
@@ -194,7 +199,7 @@ impl<'a> Draft<'a> {
                         None => {
                             self.problem()?
                                 .container
-                                .set_attribute(node, attribute, value.clone())
+                                .set_attribute(node, attribute, value.clone());
                         }
                     }
                 }
@@ -218,14 +223,18 @@ impl<'a> Draft<'a> {
                     .into_iter()
                     .flat_map(|it| &it.conditions);
                 if is_looked_up || conditions.any(is_spread) {
-                    self.container.nodes().for_each(|node| self.tell(node));
+                    for node in self.container.nodes() {
+                        self.tell(node);
+                    }
                 }
             }
             Fault::Request(ref change) => {
                 let problem = self.problem()?;
                 problem.request = change.request.clone();
                 problem.conditions = change.conditions.clone();
-                self.container.nodes().for_each(|node| self.tell(node));
+                for node in self.container.nodes() {
+                    self.tell(node);
+                }
             }
         }
         Ok(())
@@ -255,16 +264,15 @@ impl<'a> Draft<'a> {
                 }
                 self.tell(node);
             }
-            Fault::LinkDown(from, to) => self
-                .pair(from, to)
-                .into_iter()
-                .for_each(|pair| self.mend(pair, number)),
+            Fault::LinkDown(from, to) => {
+                if let Some(pair) = self.pair(from, to) {
+                    self.mend(pair, number);
+                }
+            }
             Fault::Partition(_) => {
-                self.partitions
-                    .remove(&number)
-                    .into_iter()
-                    .flatten()
-                    .for_each(|pair| self.mend(pair, number));
+                for pair in self.partitions.remove(&number).into_iter().flatten() {
+                    self.mend(pair, number);
+                }
             }
             _ => {}
         }
@@ -432,11 +440,9 @@ impl<'a> Draft<'a> {
                 container.name(node)
             ));
         }
-        timeline
-            .problems
-            .iter_mut()
-            .skip(1)
-            .for_each(|problem| Arc::make_mut(problem).find_places());
+        for problem in timeline.problems.iter_mut().skip(1) {
+            Arc::make_mut(problem).find_places();
+        }
         // Nothing happens after the time limit, so a request is judged by what is there then.
         let limit = plan.run.until.time;
         let is_cut_short = limit < timeline.last && matches!(plan.work, Work::Request);

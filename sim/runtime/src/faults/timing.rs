@@ -149,9 +149,10 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     let loss = plan.network.impairment.worst_loss();
     let parameters = &plan.bidding.parameters;
     let has_servers = ControlPlane::is_meant(parameters);
-    let lease = match has_servers {
-        true => ControlPlane::patience(parameters) / (LEASES_AFTER - 2),
-        false => ContractNet::lease(parameters),
+    let lease = if has_servers {
+        ControlPlane::patience(parameters) / (LEASES_AFTER - 2)
+    } else {
+        ContractNet::lease(parameters)
     };
     let lease = lease.max(round_trip.saturating_mul(ROUND_TRIPS_PER_LEASE));
     let loses_nodes = plan

@@ -431,9 +431,10 @@ impl Scheduler {
     fn lacks(&self) -> u32 {
         let wants_some = !self.waiting.is_empty() || self.controller().holds_idle_hosts();
         let wanted = self.wanted.min(self.frameworks.most[self.number]);
-        match wants_some && !self.is_over() {
-            true => wanted.saturating_sub(self.held() + self.asked.len() as u32),
-            false => 0,
+        if wants_some && !self.is_over() {
+            wanted.saturating_sub(self.held() + self.asked.len() as u32)
+        } else {
+            0
         }
     }
 

@@ -170,7 +170,9 @@ impl FrameworkTracker {
                 .copied()
                 .filter(|job| is_sure && is_due(job))
                 .collect();
-            due.into_iter().for_each(|job| record.finished(job));
+            for job in due {
+                record.finished(job);
+            }
             for (job, number) in record
                 .jobs
                 .iter_mut()
@@ -324,7 +326,7 @@ impl Ratio {
         let passed = now.saturating_sub(last.at);
         match self.spans.last_mut() {
             Some((_, until, same)) if (*until, *same) == (last.at, ratio) => {
-                *until = now.max(last.at)
+                *until = now.max(last.at);
             }
             _ => self.spans.push((last.at, now.max(last.at), ratio)),
         }
@@ -356,8 +358,8 @@ impl Ratio {
             .take_while(|(start, ..)| *start < to)
         {
             let passed = to.min(*end).saturating_sub(from.max(*start)) as f64;
-            sum = sum + ratio * passed;
-            time = time + passed;
+            sum += ratio * passed;
+            time += passed;
         }
         (time > 0.0).then(|| sum / time)
     }

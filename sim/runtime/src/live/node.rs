@@ -113,7 +113,7 @@ impl Node {
                     );
                 }
                 Task::Fault(step) => {
-                    nodes.apply(strategy, environment, NodeStep { at, node, step })
+                    nodes.apply(strategy, environment, NodeStep { at, node, step });
                 }
             }
             (!nodes.report.changes.is_empty()).then(|| strategy.snapshot(nodes.agent(node.0)))

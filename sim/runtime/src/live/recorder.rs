@@ -150,9 +150,9 @@ impl<'a> Recorder<'a> {
             };
             self.latest = (at, traffic);
             self.snapshots[node.index()] = snapshot;
-            changes
-                .into_iter()
-                .for_each(|(_, node, change)| self.tracker.enter(at, node, change));
+            for (_, node, change) in changes {
+                self.tracker.enter(at, node, change);
+            }
         }
         Ok(())
     }

@@ -57,12 +57,12 @@ impl Links {
         let mut links = Vec::with_capacity(count);
         let first_id = container.links(nodes[0]).start;
         links.extend(ids.clone().map(link));
-        let moved = match environment.slots.0.is_empty() {
-            true => Vec::new(),
-            false => ids
-                .zip(&links)
+        let moved = if environment.slots.0.is_empty() {
+            Vec::new()
+        } else {
+            ids.zip(&links)
                 .map(|(id, link)| (id, environment.slots.of(link.target)))
-                .collect(),
+                .collect()
         };
         let is_limited = environment
             .plan
@@ -223,7 +223,9 @@ impl Links {
     /// Frees links whose sender goes down.
     pub fn free(&mut self, first: u32, count: usize, at: Nanos) {
         let limited = self.free_at.iter_mut().skip(first as usize).take(count);
-        limited.for_each(|free_at| *free_at = at.min(*free_at));
+        for free_at in limited {
+            *free_at = at.min(*free_at);
+        }
     }
 
     /// Loads a link, and the next few.

@@ -221,9 +221,9 @@ impl Replayer<'_> {
         } = self;
         let strategy = run.agents.rules.strategy;
         let mut footprints = Footprints::default();
-        run.locals
-            .iter()
-            .for_each(|local| footprints.add(&strategy.footprint(&local.agent.value)));
+        for local in &run.locals {
+            footprints.add(&strategy.footprint(&local.agent.value));
+        }
         let ended = Ended {
             ending,
             at,

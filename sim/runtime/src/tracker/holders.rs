@@ -92,8 +92,8 @@ impl Holders {
 /// For each of so many request nodes, whether a request leaves it out.
 fn absent(request: &Request, requests: usize) -> Vec<bool> {
     let mut is_absent = vec![true; requests];
-    request
-        .requested()
-        .for_each(|there| is_absent[there.index()] = false);
+    for there in request.requested() {
+        is_absent[there.index()] = false;
+    }
     is_absent
 }

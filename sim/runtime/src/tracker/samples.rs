@@ -80,9 +80,9 @@ impl Samples {
             samples: Vec::new(),
             phases: Vec::new(),
         };
-        (0..)
-            .zip(sizes)
-            .for_each(|(component, size)| samples.count(component, view, size));
+        for (component, size) in (0..).zip(sizes) {
+            samples.count(component, view, size);
+        }
         samples
     }
 
@@ -138,9 +138,9 @@ impl Samples {
     /// Keeps fewer samples, also from now on. Small containers are still sampled at every change.
     fn thin(&mut self) {
         self.kept_every = longer_span(self.kept_every, self.samples.iter().map(|it| it.sample.at));
-        std::mem::take(&mut self.samples)
-            .into_iter()
-            .for_each(|sample| self.keep(sample));
+        for sample in std::mem::take(&mut self.samples) {
+            self.keep(sample);
+        }
         if !self.is_exact {
             let even = self.last_at().unwrap_or(0) / Course::MOST_SAMPLES as Nanos;
             self.interval = (self.interval * 2).max(even.next_power_of_two());

@@ -48,13 +48,12 @@ fn nodes_that_are_down_are_not_sampled() {
         .container
         .nodes()
         .partition(|node| node.0.is_multiple_of(2));
-    stays
-        .iter()
-        .chain(&falls)
-        .for_each(|node| tracker.enter(1, *node, ViewChange::State(node.0.into())));
-    falls
-        .iter()
-        .for_each(|node| tracker.enter(1, *node, ViewChange::Gone));
+    for node in stays.iter().chain(&falls) {
+        tracker.enter(1, *node, ViewChange::State(node.0.into()));
+    }
+    for node in &falls {
+        tracker.enter(1, *node, ViewChange::Gone);
+    }
     let asked = std::cell::Cell::new(0);
     let mut decide = |states: &[ChangedState]| {
         assert!(
@@ -153,10 +152,9 @@ fn many_components_with_costly_decisions_agree() {
         ..Instance::default()
     });
     let mut tracker = Tracker::new(&instance, instance.container.division().clone());
-    instance
-        .container
-        .nodes()
-        .for_each(|node| tracker.enter(1, node, ViewChange::State((node.0 / 2).into())));
+    for node in instance.container.nodes() {
+        tracker.enter(1, node, ViewChange::State((node.0 / 2).into()));
+    }
     let mut decide = |states: &[ChangedState]| {
         let mut decision = Decision {
             steps: SAMPLE_STEPS,

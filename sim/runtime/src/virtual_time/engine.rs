@@ -56,8 +56,9 @@ pub fn prepare(
     }
     if let Some(peers) = control.peers() {
         let all: Vec<FixedBitSet> = gather(peers, || environment.observed.clone())?;
-        all.iter()
-            .for_each(|observed| environment.observed.union_with(observed));
+        for observed in &all {
+            environment.observed.union_with(observed);
+        }
     }
     let division = Division::new(container, windows, control.peers());
     environment.slots = division.slots.clone();
@@ -145,7 +146,7 @@ impl Engine<'_> {
         let mut starts = self.environment.starts();
         starts.sort_unstable();
         self.workers.share(self.division.own.clone(), move |shard| {
-            simulation.begin(shard, &starts)
+            simulation.begin(shard, &starts);
         });
         self.end_turn(Vec::new())?;
         loop {
@@ -344,9 +345,9 @@ impl Engine<'_> {
     fn end_turn(&mut self, mut reports: Vec<Report>) -> io::Result<()> {
         let windows = self.division.windows;
         if let Some(steps) = &mut self.steps {
-            reports
-                .iter_mut()
-                .for_each(|report| steps.append(&mut report.steps));
+            for report in &mut reports {
+                steps.append(&mut report.steps);
+            }
             self.steps
                 .take_if(|steps| steps.len() > REMEMBERED_STEPS_MAX);
         }
@@ -354,9 +355,9 @@ impl Engine<'_> {
         if windows.is_some() {
             reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
             // Whatever an event causes at the same moment happens at the same node. So this restores the order of the run.
-            reports
-                .iter_mut()
-                .for_each(|report| report.notes.sort_by_cached_key(|event| event.at));
+            for report in &mut reports {
+                report.notes.sort_by_cached_key(|event| event.at);
+            }
         }
         self.next = self.simulation.next(0..self.division.shards());
         if let Some(team) = &mut self.team {
@@ -370,9 +371,9 @@ impl Engine<'_> {
                 let order = |(at, node, _): &(Nanos, ContainerId, _)| {
                     windows.map_or(*at, |_| node.0.into())
                 };
-                reports
-                    .iter_mut()
-                    .for_each(|report| report.changes.sort_by_key(order));
+                for report in &mut reports {
+                    report.changes.sort_by_key(order);
+                }
             }
         }
         if let (Some(windows), Some(next)) = (windows, &mut self.next) {
@@ -403,10 +404,9 @@ impl Engine<'_> {
         });
         self.traffic.most_in_flight = self.traffic.most_in_flight.max(peak);
         self.traffic.add(&report.traffic);
-        report
-            .changes
-            .into_iter()
-            .for_each(|(at, node, change)| self.tracker.enter(at, node, change));
+        for (at, node, change) in report.changes {
+            self.tracker.enter(at, node, change);
+        }
         let Some(observer) = &mut self.observer else {
             return Ok(());
         };

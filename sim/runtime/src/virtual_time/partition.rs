@@ -59,10 +59,9 @@ fn stream(container: &Container, processes: usize) -> Vec<u32> {
         let mut loads = vec![0; processes];
         for node in container.nodes() {
             counts.fill(0);
-            container
-                .neighbours(node)
-                .iter()
-                .for_each(|other| counts[owners[other.index()] as usize] += 1);
+            for other in container.neighbours(node) {
+                counts[owners[other.index()] as usize] += 1;
+            }
             let most = loads.iter().min().map_or(0, |least| least + lead);
             let rank = |process: &usize| {
                 (
@@ -103,9 +102,12 @@ mod tests {
     /// A tree in which each node but the first has an earlier one as its parent.
     fn tree(parent: impl Fn(u32) -> u32) -> Container {
         let mut builder = ContainerBuilder::default();
-        (0..NODES).for_each(|node| _ = builder.node(node.to_string()));
-        (1..NODES)
-            .for_each(|node| builder.undirected(ContainerId(node), ContainerId(parent(node))));
+        for node in 0..NODES {
+            builder.node(node.to_string());
+        }
+        for node in 1..NODES {
+            builder.undirected(ContainerId(node), ContainerId(parent(node)));
+        }
         builder.build()
     }
 
@@ -127,9 +129,9 @@ mod tests {
             // The first nodes have the most links.
             for first in [tree.len() / 10, tree.len()] {
                 let mut loads = vec![0; processes];
-                tree.nodes()
-                    .take(first)
-                    .for_each(|node| loads[owners[node.index()] as usize] += load(&tree, node));
+                for node in tree.nodes().take(first) {
+                    loads[owners[node.index()] as usize] += load(&tree, node);
+                }
                 loads.sort_unstable();
                 assert!(loads[processes - 1] * 100 < loads[0] * 102, "{loads:?}");
             }

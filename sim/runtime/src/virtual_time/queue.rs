@@ -315,7 +315,7 @@ mod tests {
             events in prop::collection::btree_set((0_u64..6_000, 0_u32..5), 1..300),
         ) {
             let mut queue = Queue::new(Order::Node, 1 << 10);
-            events.iter().for_each(|(at, node)| queue.push(start(*at, *node)));
+            for (at, node) in &events { queue.push(start(*at, *node)); }
             let mut expected: Vec<_> = events.into_iter().collect();
             expected.sort_by_key(|(at, node)| (at >> 10, *node, *at));
             let left = std::iter::from_fn(|| next(&mut queue)).map(|key| (key.at, key.receiver.0));
@@ -333,12 +333,12 @@ mod tests {
             };
             let mut queue = Queue::new(order, 100);
             let keys = (0..200).map(key);
-            keys.clone().for_each(|key| {
+            for key in keys.clone() {
                 queue.push(Scheduled {
                     key,
                     event: Pending::Start,
-                })
-            });
+                });
+            }
             assert!(
                 std::iter::from_fn(|| next(&mut queue)).eq(BTreeSet::from_iter(keys)),
                 "{order:?}"
@@ -349,13 +349,13 @@ mod tests {
     #[test]
     fn a_timer_within_the_window_expires_before_the_next_node_has_its_turn() {
         let mut queue = Queue::new(Order::Node, 100);
-        [start(10, 0), start(30, 0), start(5, 1)]
-            .into_iter()
-            .for_each(|event| queue.push(event));
+        for event in [start(10, 0), start(30, 0), start(5, 1)] {
+            queue.push(event);
+        }
         next(&mut queue);
-        [start(40, 0), start(20, 0)]
-            .into_iter()
-            .for_each(|event| queue.push(event));
+        for event in [start(40, 0), start(20, 0)] {
+            queue.push(event);
+        }
         let times: Vec<Nanos> = std::iter::from_fn(|| next(&mut queue))
             .map(|key| key.at)
             .collect();

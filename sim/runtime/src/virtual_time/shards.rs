@@ -199,10 +199,9 @@ impl<'a, S: Speed> Shards<'a, S> {
     fn take_own_mail(&self, position: usize, shard: &mut Shard<S>) {
         let mut mailbox = self.mailboxes[position].lock();
         mailbox.next = None;
-        mailbox
-            .messages
-            .drain(..)
-            .for_each(|message| shard.queue.push(message));
+        for message in mailbox.messages.drain(..) {
+            shard.queue.push(message);
+        }
         mailbox.messages.shrink_to(KEPT_CAPACITY);
     }
 
@@ -266,9 +265,9 @@ impl<'a, S: Speed> Shards<'a, S> {
             }
             self.handle(position, shard, scheduled);
         }
-        left_over
-            .into_iter()
-            .for_each(|scheduled| shard.queue.push(scheduled));
+        for scheduled in left_over {
+            shard.queue.push(scheduled);
+        }
     }
 
     /// See [`Simulation::state`].
@@ -376,7 +375,7 @@ impl<S: Speed> Simulation for Shards<'_, S> {
         };
         for shard in self.division.own.clone() {
             self.visit(shard, |shard| {
-                keys.extend(shard.queue.until(last).filter_map(key))
+                keys.extend(shard.queue.until(last).filter_map(key));
             });
         }
         keys
@@ -438,9 +437,9 @@ impl<S: Speed> Simulation for Shards<'_, S> {
         let mut footprints = Footprints::default();
         for shard in &self.own {
             let nodes = &shard.lock().nodes;
-            nodes
-                .agents()
-                .for_each(|agent| footprints.add(&self.strategy.footprint(agent)));
+            for agent in nodes.agents() {
+                footprints.add(&self.strategy.footprint(agent));
+            }
             footprints.backlog = footprints.backlog.max(nodes.backlog(self.environment, now));
         }
         footprints

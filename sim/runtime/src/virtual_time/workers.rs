@@ -34,8 +34,11 @@ impl<'scope> Workers<'scope> {
     /// Lets all threads share these pieces of work, and returns when all are done. If a piece panics, this panics too.
     pub fn share(&self, pieces: Range<usize>, work: impl Fn(usize) + Send + Sync + 'scope) {
         let pieces = Mutex::new(pieces);
-        let job: Job<'scope> =
-            Arc::new(move || std::iter::from_fn(|| pieces.lock().next()).for_each(&work));
+        let job: Job<'scope> = Arc::new(move || {
+            for piece in std::iter::from_fn(|| pieces.lock().next()) {
+                work(piece);
+            }
+        });
         let busy: Vec<_> = self
             .0
             .iter()

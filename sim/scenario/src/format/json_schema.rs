@@ -45,10 +45,9 @@ impl Renderer<'_> {
         for key in section.keys.iter().filter(|key| key.is_required) {
             push(&mut schema["required"], json!(key.name));
         }
-        section
-            .rules
-            .iter()
-            .for_each(|rule| apply(rule, &mut schema));
+        for rule in section.rules {
+            apply(rule, &mut schema);
+        }
         schema
     }
 
@@ -59,9 +58,9 @@ impl Renderer<'_> {
         if let Some(default) = key.default {
             schema["default"] = from_yaml(default);
         }
-        key.examples
-            .iter()
-            .for_each(|example| push(&mut schema["examples"], from_yaml(example)));
+        for example in key.examples {
+            push(&mut schema["examples"], from_yaml(example));
+        }
         schema
     }
 

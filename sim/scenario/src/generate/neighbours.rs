@@ -27,20 +27,21 @@ impl Neighbours {
                 .map(|word| u64::from(word == node / 64) << (node % 64))
                 .collect()
         };
-        let pairs = match edges.len() as u64 * 16 > u64::from(nodes).pow(2) {
-            true => Pairs::Dense((0..nodes).map(row).collect()),
-            false => Pairs::Sparse(FxHashSet::with_capacity_and_hasher(
+        let pairs = if edges.len() as u64 * 16 > u64::from(nodes).pow(2) {
+            Pairs::Dense((0..nodes).map(row).collect())
+        } else {
+            Pairs::Sparse(FxHashSet::with_capacity_and_hasher(
                 edges.len(),
                 FxBuildHasher,
-            )),
+            ))
         };
         let mut neighbours = Self {
             degrees: vec![0; nodes as usize],
             pairs,
         };
-        edges
-            .iter()
-            .for_each(|&(from, to)| neighbours.set(from, to, true));
+        for &(from, to) in edges {
+            neighbours.set(from, to, true);
+        }
         neighbours
     }
 
@@ -60,7 +61,7 @@ impl Neighbours {
                 let mut before = draw_below(free, stream);
                 while let Some(rest) = before.checked_sub(row[word].count_zeros() as usize) {
                     before = rest;
-                    word = word + 1;
+                    word += 1;
                 }
                 (0..64)
                     .filter(|bit| row[word] & (1 << bit) == 0)

@@ -40,8 +40,8 @@ pub(super) fn erdos_renyi(nodes: u32, probability: f64, stream: &mut impl Rng) -
         // The conversion saturates at the largest number, which is more pairs than there are.
         lower = lower.saturating_add((libm::log(draw_unit(stream)) / log_missing).floor() as u64);
         while lower >= u64::from(upper) && upper < nodes {
-            lower = lower - u64::from(upper);
-            upper = upper + 1;
+            lower -= u64::from(upper);
+            upper += 1;
         }
         if upper >= nodes {
             return edges;
@@ -191,16 +191,16 @@ fn try_regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Option<Edges> 
 /// earlier one, both uniform. So the components form a random recursive tree, whose depth grows only with the logarithm of their number.
 pub(super) fn join_components(nodes: u32, edges: &mut Edges, stream: &mut impl Rng) {
     let mut union = UnionFind::new(nodes as usize);
-    edges
-        .iter()
-        .for_each(|&(from, to)| _ = union.union(from, to));
+    for &(from, to) in edges.iter() {
+        union.union(from, to);
+    }
     let mut components: IndexMap<u32, Vec<u32>, FxBuildHasher> = IndexMap::default();
-    (0..nodes).for_each(|node| {
+    for node in 0..nodes {
         components
             .entry(union.find_mut(node))
             .or_default()
-            .push(node)
-    });
+            .push(node);
+    }
     let mut joined = Vec::new();
     for component in components.into_values() {
         if !joined.is_empty() {

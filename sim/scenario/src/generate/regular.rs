@@ -54,8 +54,9 @@ pub(super) fn fat_tree_nodes(k: u32) -> impl Iterator<Item = (String, &'static s
 pub(super) fn fat_tree(k: u32, builder: &mut ContainerBuilder) -> Edges {
     for (node, (_, layer, pod)) in (0..).map(ContainerId).zip(fat_tree_nodes(k)) {
         builder.attribute(node, "layer", Value::text(layer));
-        pod.into_iter()
-            .for_each(|pod| builder.attribute(node, "pod", i64::from(pod)));
+        if let Some(pod) = pod {
+            builder.attribute(node, "pod", i64::from(pod));
+        }
     }
     let half = k / 2;
     let mut edges = Vec::new();

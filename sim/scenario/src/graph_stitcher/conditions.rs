@@ -65,13 +65,13 @@ pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node>
                 conditions[0] = items
                     .iter()
                     .filter_map(|item| attribute(item, findings))
-                    .collect()
+                    .collect();
             }
             (Some(_), Content::List(items)) => {
                 conditions[1] = items
                     .iter()
                     .filter_map(|item| composition(item, findings))
-                    .collect()
+                    .collect();
             }
             (Some(_), other) => {
                 let message = format!(

@@ -230,10 +230,10 @@ impl<'t> Parser<'t> {
                 scanner.advance(scanner.rest().find('"').ok_or_else(unclosed)? + 1);
             }
             Some(first) if starts_key(first) => {
-                _ = scanner.take_while(|next| starts_key(next) || next.is_ascii_digit())
+                _ = scanner.take_while(|next| starts_key(next) || next.is_ascii_digit());
             }
             Some(first) if starts_number(first) => {
-                _ = scanner.take_while(|next| starts_number(next) || next.is_ascii_alphabetic())
+                _ = scanner.take_while(|next| starts_number(next) || next.is_ascii_alphabetic());
             }
             Some(other) => {
                 let message = format!("found `{other}`, which has no meaning here");

@@ -132,7 +132,7 @@ fn add_nodes(graph: Node, keys: &Keys, draft: &mut Draft) -> Result<(), Mistake>
             ] {
                 match text {
                     Some(_) if attributes.contains_key(name) => {
-                        draft.leave_out(format!("the group of nodes that have their own `{name}`"))
+                        draft.leave_out(format!("the group of nodes that have their own `{name}`"));
                     }
                     Some(text) => _ = attributes.insert(name.to_owned(), draft.text(&text)),
                     None => {}

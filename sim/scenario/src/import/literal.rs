@@ -219,7 +219,7 @@ impl Parser<'_> {
                         ));
                     }
                     '\\' if rest.starts_with(['r', 'R']) => {
-                        text.extend(['\\'].into_iter().chain(self.scanner.take_char()))
+                        text.extend(['\\'].into_iter().chain(self.scanner.take_char()));
                     }
                     '\\' => self.escape(text)?,
                     character => text.push(character),

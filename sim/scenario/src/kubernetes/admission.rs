@@ -38,11 +38,9 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
         .iter_mut()
         .map(|([kind, namespace, name], controller)| {
             // `kubectl` prints these as pending, although no such claim exists yet.
-            controller
-                .spec
-                .volume_claim_templates
-                .iter_mut()
-                .for_each(|claim| claim.status.phase.clear());
+            for claim in &mut controller.spec.volume_claim_templates {
+                claim.status.phase.clear();
+            }
             let template = &mut controller.spec.template;
             template.metadata.namespace = Some(namespace.clone());
             template.place = controller.place.clone();
@@ -87,7 +85,9 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     let (made, written): (Vec<_>, Vec<_>) = pods
         .values_mut()
         .partition(|pod| !pod.metadata.is_written());
-    made.into_iter().for_each(merge_spread_keys);
+    for pod in made {
+        merge_spread_keys(pod);
+    }
     for pod in chain(written, templates) {
         merge_affinity_keys(pod);
         merge_spread_keys(pod);
@@ -141,10 +141,9 @@ fn renew_pods(objects: &mut Objects) {
                 .filter_map(|pod| renew(pod, &family.origin().spec)),
         );
     }
-    objects
-        .pods
-        .values_mut()
-        .for_each(|pod| pod.spec.renewed = renewed.remove(&pod.number));
+    for pod in objects.pods.values_mut() {
+        pod.spec.renewed = renewed.remove(&pod.number);
+    }
 }
 
 /// Removes the amounts that a LimitRange gave to a pod of the template `origin`. An annotation names them:
@@ -424,9 +423,9 @@ fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
         let requests = whole.requests();
         let containers = chain(&mut whole.containers, &mut whole.init_containers)
             .map(|each| &mut each.resources);
-        containers
-            .chain([&mut whole.resources])
-            .for_each(|own| own.requests.clear());
+        for own in containers.chain([&mut whole.resources]) {
+            own.requests.clear();
+        }
         // Without requests, limits count in their place.
         let limits = overlaid(&[&whole.requests(), &spec.resources.limits]);
         broken.extend(out_of_bounds(&Resources { requests, limits }, limit));

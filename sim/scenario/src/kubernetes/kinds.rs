@@ -111,9 +111,9 @@ pub(super) fn gather<'o>(
     let selected = selected_labels(objects, interest);
     let scaled = autoscalers(objects);
     // Questions about lost nodes compare with what runs now, so there the old pods stay.
-    families
-        .values_mut()
-        .for_each(|it| it.is_replaced = it.is_changed() && interest != Interest::Moves);
+    for it in families.values_mut() {
+        it.is_replaced = it.is_changed() && interest != Interest::Moves;
+    }
     for (owner, family) in &mut families {
         settle_number(owner, family, scaled.get(owner), objects, cluster, notices);
     }
@@ -212,17 +212,16 @@ pub(super) fn gather<'o>(
             }
             _ => kind == "StatefulSet" && is_stuck(pod, objects, cluster),
         };
-        replicas
-            .iter_mut()
-            .filter(is_held)
-            .for_each(|it| it.reach.held = Some(awaits(&it.pod.spec.node_name)));
+        for it in replicas.iter_mut().filter(is_held) {
+            it.reach.held = Some(awaits(&it.pod.spec.node_name));
+        }
         // Without a template, more pods are like the one that is named.
         let is_named = |it: &Replica| {
             family.controller.is_none() && interest == Interest::More(&it.pod.metadata.name)
         };
-        replicas
-            .iter_mut()
-            .for_each(|it| it.is_model |= is_named(it));
+        for it in &mut replicas {
+            it.is_model |= is_named(it);
+        }
         let made = kinds_of(
             &family,
             owner,
@@ -270,9 +269,9 @@ fn place_fixed<'o>(
         .filter_map(|pod| Some((cluster.node_of(&pod.spec)?, *pod)))
         .into_group_map();
     let bound = objects.pods.values().filter(|pod| !pod.has_ended());
-    bound
-        .filter_map(|pod| cluster.node_of(&pod.spec))
-        .for_each(|node| _ = others.entry(node).or_default());
+    for node in bound.filter_map(|pod| cluster.node_of(&pod.spec)) {
+        others.entry(node).or_default();
+    }
     // Those that run keep their room. Where it is short, those of a higher priority get the rest.
     let mut all = on_each_node
         .into_iter()
@@ -484,22 +483,22 @@ fn replicas<'o>(
             .filter(|name| waits || !serving.contains(name));
         reach.held = held(&pod.spec, scheduler).or(rejected).or(reach.held);
         let mut requests = demand(pod);
-        reach
-            .takes
-            .iter()
-            .for_each(|disk| requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0);
+        for disk in &reach.takes {
+            requests.entry(disk.clone()).or_default().0 += Quantity::ONE.0;
+        }
         // Other controllers replace a pod whose node is not ready.
         let stays = node.is_some()
             || (kind == "StatefulSet" && pod.spec.is_bound())
             || is_never_evicted(pod, objects);
         let is_ready = !stays || pod.is_ready();
-        let budgets = match family.has_outdated_pods(kind) && !family.is_written() {
-            true => objects
+        let budgets = if family.has_outdated_pods(kind) && !family.is_written() {
+            objects
                 .budgets
                 .values()
                 .positions(|budget| budgets::selects(budget, pod))
-                .collect(),
-            false => Vec::new(),
+                .collect()
+        } else {
+            Vec::new()
         };
         Replica {
             pod,

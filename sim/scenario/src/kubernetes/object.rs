@@ -480,7 +480,9 @@ impl PodSpec {
                             .into_iter()
                             .chain([&*own])
                             .flat_map(PodContainer::requested);
-                        set.for_each(|(resource, _)| _ = added.remove(&resource));
+                        for (resource, _) in set {
+                            added.remove(&resource);
+                        }
                         own.resources.requests.extend(added);
                     }
                     (None, None) => own.insert(position.min(own.len()), container.clone()),

@@ -185,9 +185,10 @@ impl Objects {
     /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace that is being deleted.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
-        let selected = match objects.controllers.values().all(|it| it.saved.is_none()) {
-            true => Vec::new(),
-            false => objects.selected_labels().into_keys().cloned().collect(),
+        let selected = if objects.controllers.values().all(|it| it.saved.is_none()) {
+            Vec::new()
+        } else {
+            objects.selected_labels().into_keys().cloned().collect()
         };
         for (id, manifest) in &mut objects.controllers {
             let Some(saved) = manifest.saved.take() else {
@@ -202,7 +203,9 @@ impl Objects {
             apply(&id[0], manifest, &saved, has_new_defaults, &selected);
             manifest.saved = Some(saved);
         }
-        objects.budgets.values_mut().for_each(apply_budget);
+        for budget in objects.budgets.values_mut() {
+            apply_budget(budget);
+        }
         let controllers = objects.controllers.values_mut().map(|it| &mut it.metadata);
         for metadata in objects
             .pods

@@ -341,10 +341,9 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
             let family = owner.and_then(|it| {
                 families.get_mut(&root(objects, &identity(&it.kind, namespace, &it.name)))
             });
-            family
-                .into_iter()
-                .filter(|it| it.controller.is_some())
-                .for_each(|family| family.gone.push(pod));
+            for family in family.into_iter().filter(|it| it.controller.is_some()) {
+                family.gone.push(pod);
+            }
             continue;
         }
         // `kubectl get pods,deployments` prints no ReplicaSets, which are the owners of most pods. So where the owner is unknown, it is

@@ -196,9 +196,10 @@ fn too_much(
 /// The sections `network` and `container`.
 fn container(cluster: &Cluster) -> String {
     let links = network::links(cluster);
-    let latency = match links.iter().any(|(_, latency)| latency.is_some()) {
-        true => format!("{{attribute: delay, default: {WITHIN_ZONE}}}"),
-        false => WITHIN_ZONE.to_owned(),
+    let latency = if links.iter().any(|(_, latency)| latency.is_some()) {
+        format!("{{attribute: delay, default: {WITHIN_ZONE}}}")
+    } else {
+        WITHIN_ZONE.to_owned()
     };
     let edges = writing::edges(links.iter().map(|(ends, latency)| {
         let [from, to] = ends.map(|node| writing::name(cluster.nodes[node].name));

@@ -84,7 +84,9 @@ pub(super) fn of_all(
             notices,
             rules: Rules::default(),
         };
-        taints.iter().for_each(|attribute| writer.taints(attribute));
+        for attribute in &taints {
+            writer.taints(attribute);
+        }
         writer.nodes();
         // Affinity to pods is checked last, but closes nodes that a spread would count.
         let count = writer.rules.conditions.len();
@@ -141,11 +143,10 @@ fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
                     value(first)
                 });
                 node.marks.push((name.clone(), shown.clone()));
-                match is_hard {
-                    true => values.push((shown, taints)),
-                    false => {
-                        values.extend(taints.into_iter().map(|taint| (value(&taint), vec![taint])))
-                    }
+                if is_hard {
+                    values.push((shown, taints))
+                } else {
+                    values.extend(taints.into_iter().map(|taint| (value(&taint), vec![taint])));
                 }
             }
             TaintAttribute {
@@ -259,9 +260,9 @@ impl Writer<'_, '_> {
                     },
                 ],
             ) if match_fields.is_empty() && !match_expressions.is_empty() => {
-                match_expressions
-                    .iter()
-                    .for_each(|expression| self.label(expression, None));
+                for expression in match_expressions {
+                    self.label(expression, None);
+                }
             }
             Some(_) => self.marked(
                 "fits",
@@ -279,7 +280,7 @@ impl Writer<'_, '_> {
                 ([], []) => {}
                 // Soft conditions that something is missing count as taints do.
                 ([only], []) if !["NotIn", "DoesNotExist"].contains(&&*only.operator) => {
-                    self.label(only, Some(*weight))
+                    self.label(only, Some(*weight));
                 }
                 _ => self.marked(
                     "suits",
@@ -318,10 +319,9 @@ impl Writer<'_, '_> {
     }
 
     fn marked_as(&mut self, name: &str, nodes: &[bool], weight: Option<f64>) {
-        self.open
-            .iter_mut()
-            .zip(nodes)
-            .for_each(|(open, holds)| *open &= *holds || weight.is_some());
+        for (open, holds) in self.open.iter_mut().zip(nodes) {
+            *open &= *holds || weight.is_some();
+        }
         let attribute = self.cluster.mark(name, nodes);
         self.add_test("exists", &attribute, None, weight);
     }
@@ -387,10 +387,9 @@ impl Writer<'_, '_> {
 
     /// Rules out nodes without a label.
     fn needs_label(&mut self, label: &str) {
-        self.open
-            .iter_mut()
-            .zip(&self.cluster.nodes)
-            .for_each(|(open, node)| *open &= node.labels.contains_key(label));
+        for (open, node) in self.open.iter_mut().zip(&self.cluster.nodes) {
+            *open &= node.labels.contains_key(label);
+        }
         self.rules
             .conditions
             .push(test("exists", &self.cluster.name_of(label), None, None));

@@ -61,10 +61,9 @@ impl Reach {
         let nodes = cluster.which(holds);
         if nodes.contains(&false) {
             self.nodes.resize(nodes.len(), true);
-            self.nodes
-                .iter_mut()
-                .zip(nodes)
-                .for_each(|(reached, holds)| *reached &= holds);
+            for (reached, holds) in self.nodes.iter_mut().zip(nodes) {
+                *reached &= holds;
+            }
         }
     }
 }
@@ -234,12 +233,12 @@ impl Volumes {
             let mut assumed = None;
             match (claim, volume) {
                 (None, _) if !is_excused => {
-                    reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"))
+                    reach.held = Some(format!("the PersistentVolumeClaim {name} is in no file"));
                 }
                 (Some(claim), _) if is_gone(claim) => {
                     reach.held = Some(format!(
                         "the PersistentVolumeClaim {name} is being deleted, or has lost its volume"
-                    ))
+                    ));
                 }
                 (Some(claim), _) if claim.spec.volume_name.is_empty() => {
                     assumed = self.bind((&key, claim), runs, &mut reach, objects, cluster);
@@ -261,7 +260,7 @@ impl Volumes {
                 _ => {
                     assumed = Some(format!(
                         "the volume of the claim {name} is in no file: its pods can use it on any node"
-                    ))
+                    ));
                 }
             }
             let is_shared = template.is_none() && (!self.named.insert(key) || is_planned);
@@ -409,7 +408,7 @@ impl Volumes {
                 ));
             }
             _ if !is_made => {
-                reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume"))
+                reach.held = Some(format!("the PersistentVolumeClaim {name} has no volume"));
             }
             None => {
                 let class = wanted.map_or("the default StorageClass".to_owned(), |name| {

@@ -83,7 +83,7 @@ fn choose(node: &mut Node, values: &[Written]) {
                     .map(Written::node)
                     .sorted_by_key(|item| !same(item, node))
                     .collect(),
-            )
+            );
         }
     }
 }
@@ -95,10 +95,10 @@ fn bound(node: &mut Node, least: f64, most: f64) {
     for (key, Node { content, .. }) in entries {
         match key.text.as_str() {
             "at_least" if content.number().is_none_or(|bound| bound > least) => {
-                *content = Content::Float(least)
+                *content = Content::Float(least);
             }
             "at_most" if content.number().is_none_or(|bound| bound < most) => {
-                *content = Content::Float(most)
+                *content = Content::Float(most);
             }
             _ => {}
         }

@@ -34,7 +34,7 @@ pub fn edited(text: &str, old: Option<&Node>, new: Option<&Node>) -> Result<Stri
     ) {
         (Some((key, value)), Some(old), Some(new)) => editor.change(key, value, old, new)?,
         (None, _, Some(new)) if root.is_flow => {
-            editor.insert(root.inner_end().unwrap_or(0), format!(", expect: {new}"))
+            editor.insert(root.inner_end().unwrap_or(0), format!(", expect: {new}"));
         }
         (
             None,
@@ -170,9 +170,9 @@ impl Editor<'_> {
                     let lines = text[start..end]
                         .match_indices('\n')
                         .map(|(at, _)| start + at + 1);
-                    lines
-                        .filter(|at| !text[*at..].starts_with(['\n', '\r']))
-                        .for_each(|at| self.insert(at, "  ".to_owned()));
+                    for at in lines.filter(|at| !text[*at..].starts_with(['\n', '\r'])) {
+                        self.insert(at, "  ".to_owned());
+                    }
                     self.add_lines(end, &format!("{}- ", own_indent()?), more);
                 }
             }

@@ -81,10 +81,10 @@ pub fn read(text: &str) -> Result<Layout, RewriteError> {
             Event::Comment(comment, _) => comments.push(comment.into_owned()),
             Event::DocumentEnd if !range.is_empty() => end = range.start,
             Event::SequenceStart(style, ..) => {
-                open.push(extent(Style::List, style == StructureStyle::Flow))
+                open.push(extent(Style::List, style == StructureStyle::Flow));
             }
             Event::MappingStart(style, ..) => {
-                open.push(extent(Style::Map, style == StructureStyle::Flow))
+                open.push(extent(Style::Map, style == StructureStyle::Flow));
             }
             Event::SequenceEnd | Event::MappingEnd if let Some(mut ended) = open.pop() => {
                 ended.range.end = ended
@@ -103,7 +103,7 @@ pub fn read(text: &str) -> Result<Layout, RewriteError> {
                 complete = Some(extent(style, false));
             }
             Event::Alias(_) | Event::UnresolvedAlias(_) => {
-                complete = Some(extent(Style::Scalar(String::new()), false))
+                complete = Some(extent(Style::Scalar(String::new()), false));
             }
             _ => {}
         }

@@ -97,9 +97,9 @@ pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &F
         }
         last = last.max(date + times.iter().map(|time| **time).max().unwrap_or(0) as f64 / 1e9);
         let delay = (((date - first) * 1e6).round() as Nanos).saturating_mul(1_000);
-        times
-            .into_iter()
-            .for_each(|time| *time = time.saturating_add(delay));
+        for time in times {
+            *time = time.saturating_add(delay);
+        }
         if delay > 0 {
             let later = milliseconds(delay as f64 / 1e6);
             findings.notice(format!(

@@ -103,7 +103,9 @@ pub fn read(
     });
     if let Some(limit) = limit {
         entities.retain(|entity| entity.way[0].at < limit);
-        entities.iter_mut().for_each(|entity| entity.stop(limit));
+        for entity in &mut entities {
+            entity.stop(limit);
+        }
     }
     Some(Mobility {
         entities,

@@ -33,12 +33,13 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
     }
     let found: BTreeSet<&str> = values().map(kind).collect();
     // A string on one side that is a boolean in YAML 1.1, where the other side has booleans.
-    let misread = match wanted.contains("booleans") {
-        true => values().find_map(misread),
-        false => given
+    let misread = if wanted.contains("booleans") {
+        values().find_map(misread)
+    } else {
+        given
             .iter()
             .find_map(misread)
-            .filter(|_| found.contains("booleans")),
+            .filter(|_| found.contains("booleans"))
     };
     let result = match test {
         Test::Neq(_) | Test::NotIn(_) => "it is true for every container node",

@@ -228,9 +228,10 @@ fn read_on_nodes(at: &At, nodes: Vec<RequestId>) -> Option<Vec<Condition>> {
     let attribute: String = at.field("attribute")?;
     let test = test?;
     let named = at.get("attribute")?;
-    match test.passes(None) || matches!(test, Test::Exists) {
-        true => named.notice_attribute(&attribute, test.key()),
-        false => _ = named.check_attribute(&attribute),
+    if test.passes(None) || matches!(test, Test::Exists) {
+        named.notice_attribute(&attribute, test.key());
+    } else {
+        _ = named.check_attribute(&attribute);
     }
     comparable::check(&attribute, &test, enforce, at);
     let condition = AttributeCondition {
@@ -284,9 +285,8 @@ fn read_test(at: &At) -> Option<Test> {
 /// Reads the formula for credits; findings point into it.
 pub fn read_credits(at: &At) -> Option<Expression> {
     at.formula().inspect(|formula| {
-        formula
-            .attributes()
-            .iter()
-            .for_each(|name| at.notice_input(name))
+        for name in formula.attributes() {
+            at.notice_input(name);
+        }
     })
 }

@@ -114,9 +114,12 @@ choice! {
 pub fn read(at: &At, run_seed: u64) -> Option<Built> {
     let source = Source::read(at)?;
     let seed = source.seed.unwrap_or(run_seed);
-    let mut builder = read_graph(at, source, seed).and_then(|builder| match builder.is_empty() {
-        true => at.fail("the container graph has no nodes", None),
-        false => Some(builder),
+    let mut builder = read_graph(at, source, seed).and_then(|builder| {
+        if builder.is_empty() {
+            at.fail("the container graph has no nodes", None)
+        } else {
+            Some(builder)
+        }
     });
     let written = ["nodes", "pools"]
         .iter()
@@ -176,7 +179,9 @@ fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
             .flat_map(At::items)
             .filter_map(|item| read_edge(&item))
             .collect_vec();
-        edges.into_iter().for_each(|edge| builder.edge(edge));
+        for edge in edges {
+            builder.edge(edge);
+        }
         return Some(builder);
     }
     let nodes = || {
@@ -192,12 +197,16 @@ fn read_graph(at: &At, source: Source, seed: u64) -> Option<ContainerBuilder> {
     match at.get("generate") {
         Some(generate) => builder = topology::generate(&generate, names, seed)?,
         None if names.is_empty() => return None,
-        None => names.into_iter().for_each(|name| _ = builder.node(name)),
+        None => {
+            for name in names {
+                builder.node(name);
+            }
+        }
     }
     for (node, ((.., attributes), _)) in builder.nodes().zip(nodes()) {
-        attributes
-            .iter()
-            .for_each(|(name, value)| builder.attribute(node, name, value.clone()));
+        for (name, value) in attributes {
+            builder.attribute(node, name, value.clone());
+        }
     }
     Some(builder)
 }
@@ -229,12 +238,15 @@ fn import_file(
 ) -> Option<ContainerBuilder> {
     let imported = import::read(&at.findings.file(path), format, directed);
     let imported = imported
-        .map_err(|found| found.into_iter().for_each(|finding| at.report(finding)))
+        .map_err(|found| {
+            for finding in found {
+                at.report(finding);
+            }
+        })
         .ok()?;
-    imported
-        .notices
-        .iter()
-        .for_each(|notice| at.findings.notice(format!("{path}: {notice}")));
+    for notice in &imported.notices {
+        at.findings.notice(format!("{path}: {notice}"));
+    }
     Some(imported.builder)
 }
 
@@ -243,10 +255,9 @@ fn read_nodes(at: &At) -> Option<ContainerBuilder> {
     for entry in at.entries()? {
         let node = builder.node(entry.key());
         for attribute in entry.each_entry() {
-            attribute
-                .value()
-                .into_iter()
-                .for_each(|value| builder.attribute(node, attribute.key(), value));
+            if let Some(value) = attribute.value() {
+                builder.attribute(node, attribute.key(), value);
+            }
         }
     }
     Some(builder)
@@ -292,9 +303,10 @@ fn lay(at: &At, builder: Option<&mut ContainerBuilder>, seed: u64) -> Option<()>
 
 /// Weights by value. Keys are strings, unless they are written as numbers or booleans.
 fn read_choice(at: &At) -> Option<Overlay> {
-    let weights = match at.is_mapping() {
-        true => at.strictly(|at| at.read_entries(|entry| entry.key_value().zip(entry.number())))?,
-        false => at.all()?.into_iter().map(|value| (value, 1.0)).collect(),
+    let weights = if at.is_mapping() {
+        at.strictly(|at| at.read_entries(|entry| entry.key_value().zip(entry.number())))?
+    } else {
+        at.all()?.into_iter().map(|value| (value, 1.0)).collect()
     };
     Some(Overlay::Choice(weights))
 }

@@ -159,9 +159,9 @@ pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
         has_rates,
         faults: Faults::default(),
     };
-    at.list()?
-        .sorted_by_cached_key(|entry| time_of(entry.node))
-        .for_each(|entry| _ = events.read(&entry));
+    for entry in at.list()?.sorted_by_cached_key(|entry| time_of(entry.node)) {
+        events.read(&entry);
+    }
     Some(events.faults)
 }
 
@@ -263,7 +263,7 @@ impl Events {
                     faults
                         .into_iter()
                         .map(|fault| FaultEvent { at, fault, lasts }),
-                )
+                );
         })
     }
 
@@ -349,11 +349,9 @@ impl Events {
             return entry.fail(message, None);
         }
         if let Some(listed) = listed {
-            latest
-                .request
-                .nodes
-                .iter_mut()
-                .for_each(|node| node.fits.clear());
+            for node in &mut latest.request.nodes {
+                node.fits.clear();
+            }
             for node in listed {
                 let position = at.requests?.names.get_index_of(&*node.name)?;
                 latest.request.nodes[position] = node;

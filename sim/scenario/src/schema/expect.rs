@@ -223,7 +223,7 @@ pub fn read(at: &At, subject: Subject) -> Option<Expectations> {
             ),
             ("stitching", ..) => expect.stitching = each(&at, read_stitching),
             ("validators", Subject::Request(known), _) => {
-                expect.validators = known.and_then(|known| read_validators(&at, known))
+                expect.validators = known.and_then(|known| read_validators(&at, known));
             }
             _ => _ = read_metrics(&at, key, subject, &mut expect.metrics),
         }
@@ -291,15 +291,15 @@ fn read_metrics(
                 .inspect(|entry| {
                     _ = entry
                         .on_key()
-                        .find(unknown, entry.key(), known.iter().copied())
+                        .find(unknown, entry.key(), known.iter().copied());
                 })
                 .collect()
         }
         (None, Subject::Request(_)) => return None,
     };
-    entries.iter().for_each(|entry| {
-        _ = read_metrics(entry, &format!("{key}.{}", entry.key()), subject, found)
-    });
+    for entry in &entries {
+        _ = read_metrics(entry, &format!("{key}.{}", entry.key()), subject, found);
+    }
     Some(())
 }
 

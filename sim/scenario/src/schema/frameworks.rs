@@ -183,7 +183,9 @@ fn read_workload(at: &At) -> Option<Workload> {
             "counts_as",
             "mapping",
         ];
-        jobs.each_entry().for_each(|kind| refuse_idle(&kind, &keys));
+        for kind in jobs.each_entry() {
+            refuse_idle(&kind, &keys);
+        }
     }
     if workload.kinds.iter().any(|kind| kind.priority != 0) {
         at.refuse(

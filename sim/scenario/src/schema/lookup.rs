@@ -230,10 +230,10 @@ pub fn read_nodes(at: &At) -> Option<Vec<ContainerId>> {
                 .map(|(_, value)| value.to_string())
                 .collect();
             let wanted = values.first().map_or(String::new(), Value::to_string);
-            let hint = match known.contains(&wanted) && !matches!(values[..], [Value::Text(_), ..])
-            {
-                true => Some(format!("its values are text; write \"{wanted}\" in quotes")),
-                false => at.findings.hint(&wanted, known.iter().map(String::as_str)),
+            let hint = if known.contains(&wanted) && !matches!(values[..], [Value::Text(_), ..]) {
+                Some(format!("its values are text; write \"{wanted}\" in quotes"))
+            } else {
+                at.findings.hint(&wanted, known.iter().map(String::as_str))
             };
             entry.refuse(format!("no container node has this {}", quoted(name)), hint);
         }

@@ -80,15 +80,16 @@ type Fitting = (fn(f64) -> bool, String);
 
 fn amounts(in_units: bool) -> Fitting {
     const UNITS: f64 = Room::MOST_UNITS as f64;
-    match in_units {
-        true => (
+    if in_units {
+        (
             |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,
             format!("a whole number of units from 0 to {UNITS}"),
-        ),
-        false => (
+        )
+    } else {
+        (
             |number| (0.0..=MOST).contains(&number),
             format!("a number from 0 to {MOST:e}"),
-        ),
+        )
     }
 }
 

@@ -260,7 +260,7 @@ fn check_count(at: &At, jobs: f64) -> Option<()> {
         at.refuse(
             format!("this takes about {jobs:.0} jobs; at most {most} are drawn"),
             None,
-        )
+        );
     })
 }
 
@@ -319,7 +319,7 @@ pub fn read_rule(at: &At, workload: &Workload) -> Option<Rule> {
                     "unknown resource",
                     free,
                     resources.iter().map(|resource| &*resource.name),
-                )
+                );
             }
             None => at.notice_input(attribute),
         }

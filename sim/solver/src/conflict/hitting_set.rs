@@ -99,9 +99,9 @@ impl HittingSet {
             }
             states[*number] = Membership::Excluded;
         }
-        narrowest
-            .iter()
-            .for_each(|number| states[*number] = Membership::Open);
+        for number in &narrowest {
+            states[*number] = Membership::Open;
+        }
         Ok(false)
     }
 }
@@ -152,7 +152,9 @@ mod tests {
                 })
                 .collect();
             let mut hitting = HittingSet::new(count);
-            sets.iter().for_each(|set| hitting.add(set.clone()));
+            for set in &sets {
+                hitting.add(set.clone());
+            }
             let all = (0..1_u32 << count).filter(|chosen| hits(&sets, *chosen));
             let least = all
                 .map(u32::count_ones)

@@ -96,13 +96,13 @@ impl<'a> Lifting<'a> {
             .capacity
             .clone()
             .filter(|_| keeps(Demand::Capacity));
-        lifted.credits = instance
-            .credits
-            .as_ref()
-            .map(|credits| match keeps(Demand::Expression) {
-                true => credits.clone(),
-                false => Expression::parse("0").expect("a number is an expression"),
-            });
+        lifted.credits = instance.credits.as_ref().map(|credits| {
+            if keeps(Demand::Expression) {
+                credits.clone()
+            } else {
+                Expression::parse("0").expect("a number is an expression")
+            }
+        });
         lifted.find_places();
         // Request nodes that are left out of a question have no types here, but the places that they fit still count.
         let kept = instance

@@ -108,7 +108,9 @@ fn can_be_met(instance: &Instance) -> Vec<bool> {
     // What can be met can be met without one of its demands.
     for set in (0..met.len()).rev() {
         if met[set] {
-            (0..demands.len()).for_each(|position| met[set & !(1 << position)] = true);
+            for position in 0..demands.len() {
+                met[set & !(1 << position)] = true;
+            }
         }
     }
     met

@@ -73,7 +73,9 @@ pub fn compile(instance: &Instance, nodes: &[ContainerId]) -> Vec<Program> {
             .collect();
         program.add_item(members, demands, columns);
     }
-    rules.iter().for_each(|rule| rule.add_rows(&mut program));
+    for rule in &rules {
+        rule.add_rows(&mut program);
+    }
     if limited {
         limit_room(instance, &mut program);
     }
@@ -208,11 +210,11 @@ impl<'a> ItemCondition<'a> {
     fn add_rows(&self, program: &mut Program) {
         match (self.composition, self.weight) {
             (Composition::Same | Composition::Share(_), Some(weight)) => {
-                self.gather_softly(program, weight)
+                self.gather_softly(program, weight);
             }
             (Composition::Share(_) | Composition::Together, None) => self.keep_together(program),
             (Composition::Spread { skew, among, .. }, _) => {
-                self.spread(program, i64::from(*skew), among.count)
+                self.spread(program, i64::from(*skew), among.count);
             }
             (Composition::Near(most), _) => self.near(program, *most),
             _ => {

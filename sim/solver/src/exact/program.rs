@@ -138,10 +138,9 @@ impl Program {
         let mut sums = vec![0_i64; self.rows.len()];
         let mut taken: BTreeMap<ContainerId, Vec<&Demand>> = BTreeMap::new();
         for column in choice.iter().flatten().map(|column| &self.columns[*column]) {
-            column
-                .rows
-                .iter()
-                .for_each(|(row, coefficient)| sums[*row] += coefficient);
+            for (row, coefficient) in &column.rows {
+                sums[*row] += coefficient;
+            }
             if self.rooms.contains_key(&column.node) {
                 taken
                     .entry(column.node)

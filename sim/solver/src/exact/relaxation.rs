@@ -68,8 +68,9 @@ impl Subproblem {
     /// The subproblem in which an item takes one of these ascending columns, or is left out if there are none.
     pub fn with_only(&self, program: &Program, item: usize, columns: &[usize]) -> Self {
         let mut only = self.clone();
-        self.columns(program, item)
-            .for_each(|column| only.open[column] = columns.binary_search(&column).is_ok());
+        for column in self.columns(program, item) {
+            only.open[column] = columns.binary_search(&column).is_ok();
+        }
         only.may_rest[item] = columns.is_empty();
         only
     }
@@ -140,9 +141,9 @@ impl<'a> Relaxation<'a> {
                 let first_best = subproblem
                     .columns(program, item)
                     .min_by_key(|column| Reverse(self.objective[*column]));
-                first_best
-                    .into_iter()
-                    .for_each(|column| self.pool[column] = true);
+                if let Some(column) = first_best {
+                    self.pool[column] = true;
+                }
             }
             let Some((multipliers, assumed)) = self.suggest_multipliers(subproblem) else {
                 break;
@@ -159,9 +160,9 @@ impl<'a> Relaxation<'a> {
                     .k_smallest(ADDED_AT_ONCE)
             });
             let missing = missing.collect_vec();
-            missing
-                .iter()
-                .for_each(|(_, column)| self.pool[*column] = true);
+            for (_, column) in &missing {
+                self.pool[*column] = true;
+            }
             best = std::cmp::min_by_key(best, self.evaluate(subproblem, multipliers), |bound| {
                 bound.total
             });
@@ -228,10 +229,9 @@ impl<'a> Relaxation<'a> {
 
     /// The optimum of a floating-point program; `None` if there is no optimum, or the time is up.
     fn solve(&self, mut problem: Problem) -> Option<Solution> {
-        self.meter
-            .time_left()
-            .into_iter()
-            .for_each(|time| problem.set_time_limit(time));
+        if let Some(time) = self.meter.time_left() {
+            problem.set_time_limit(time);
+        }
         problem.solve().ok()?.into_solution().ok()
     }
 
@@ -297,7 +297,9 @@ impl<'a> Relaxation<'a> {
         let touched = self
             .pooled(subproblem)
             .flat_map(|column| &self.program.columns[column].rows);
-        touched.for_each(|(row, _)| is_needed[*row] = true);
+        for (row, _) in touched {
+            is_needed[*row] = true;
+        }
         let rows = self.program.rows.iter().zip(is_needed);
         let rows = rows.map(|(row, is_needed)| {
             is_needed.then(|| problem.add_var(row.bound as f64, range(row.equal)))

@@ -130,7 +130,9 @@ fn split(program: &Program, subproblem: &Subproblem, shares: &[f64]) -> Option<[
         ranked.reduce(|best, next| if next.0 < best.0 { next } else { best })?;
     let inside = subproblem.with_only(program, item, &side);
     let mut outside = subproblem.clone();
-    side.iter().for_each(|column| outside.open[*column] = false);
+    for column in &side {
+        outside.open[*column] = false;
+    }
     let is_inside = if kind == SplitKind::LeftOut {
         share_of(&side) > 0.5
     } else {

@@ -24,7 +24,7 @@ pub fn mutations(document: &Value, pointer: &str, first: usize, step: usize) -> 
     };
     for value in others().into_iter().skip(first % step).step_by(step) {
         add(&format!("replaced by {value}"), &|place| {
-            *place = value.clone()
+            *place = value.clone();
         });
     }
     let Some(place) = document.pointer(pointer) else {
@@ -49,7 +49,7 @@ pub fn mutations(document: &Value, pointer: &str, first: usize, step: usize) -> 
     }
     if place.is_array() {
         add("with one entry more", &|place| {
-            place.as_array_mut().expect("a list").push(json!(1))
+            place.as_array_mut().expect("a list").push(json!(1));
         });
         add("without its last entry", &|place| {
             place.as_array_mut().expect("a list").pop();

@@ -175,11 +175,9 @@ fn event(instance: &Instance, dice: &mut Dice) -> FaultEvent {
                 .cloned()
                 .collect();
             let mut request = instance.request.clone();
-            request
-                .nodes
-                .iter_mut()
-                .filter(|_| dice.chance(0.2))
-                .for_each(|node| node.fits.clear());
+            for node in request.nodes.iter_mut().filter(|_| dice.chance(0.2)) {
+                node.fits.clear();
+            }
             Fault::Request(Arc::new(RequestChange {
                 request,
                 conditions,
@@ -254,7 +252,7 @@ fn left(plan: &Plan) -> (Instance, BTreeSet<ContainerId>) {
     for event in events {
         match (&event.fault, event.lasts) {
             (Fault::Crash(node) | Fault::Pause(node) | Fault::Leave(node), None) => {
-                drop(dead.insert(*node))
+                dead.insert(*node);
             }
             (Fault::Restart { node, .. } | Fault::Join(node), _) => drop(dead.remove(node)),
             (Fault::LinkDown(from, to), None) => drop(broken.insert(pair(*from, *to))),

@@ -224,9 +224,10 @@ impl Step<'_> {
         let workers = self
             .net
             .choose(self.node.problem, job, &holding.bids, &others);
-        match workers.is_empty() {
-            true => self.has_no_room(job, may_change),
-            false => self.offer(job, workers),
+        if workers.is_empty() {
+            self.has_no_room(job, may_change)
+        } else {
+            self.offer(job, workers)
         }
     }
 
@@ -252,7 +253,7 @@ impl Step<'_> {
         holding.reserved = holding.claim.version + 1;
         if !stays {
             holding.turn(State::Awards, now);
-            self.repeat_award(job)
+            self.repeat_award(job);
         } else if self.net.is_once(job) {
             holding.turn(State::Asks, now);
             self.ask_for_permits(job);
@@ -437,15 +438,16 @@ impl Step<'_> {
         }
         self.node.list += 1;
         let giver = Some((from, back, self.node.list));
-        let (state, claim) = match self.net.is_once(job) {
-            true => (
+        let (state, claim) = if self.net.is_once(job) {
+            (
                 State::Asks,
                 Claim {
                     phase: Phase::Asks,
                     ..claim
                 },
-            ),
-            false => (State::Reserves, claim),
+            )
+        } else {
+            (State::Reserves, claim)
         };
         let is_claimed = award.is_claimed;
         let holding = Holding {
@@ -486,7 +488,7 @@ impl Step<'_> {
             State::Awards => self.try_next(job, node),
             // Once the job ends, a node also refuses a late renewal. It says by itself whether it lasted.
             State::Runs if holding.workers.iter().any(|worker| worker.node == node) => {
-                self.place_again(job)
+                self.place_again(job);
             }
             State::Reserves => {
                 let workers = std::mem::take(&mut holding.workers);
@@ -556,11 +558,9 @@ impl Step<'_> {
             let had_room = |bid: &Bid| bid.node == refused && bid.credits > Some(BEST_LAST_RESORT);
             may_miss_room = holding.announced < net.attempts && holding.bids.iter().any(had_room);
             // Its bid may be the only sign of its place, which still counts for a `spread`.
-            holding
-                .bids
-                .iter_mut()
-                .filter(|bid| bid.node == refused)
-                .for_each(|bid| bid.credits = None);
+            for bid in holding.bids.iter_mut().filter(|bid| bid.node == refused) {
+                bid.credits = None;
+            }
         }
         let workers = net.choose(self.node.problem, job, &holding.bids, &others);
         if workers

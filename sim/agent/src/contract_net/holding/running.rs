@@ -95,10 +95,9 @@ impl Step<'_> {
         // Leases and permits run out, and whoever handed over the job loses patience. So if it takes long, all others are asked at once.
         let is_slow = self.net.has_outages() && now >= holding.since + self.net.lease / 8;
         let count = if is_slow { usize::MAX } else { 1 };
-        holding.workers[next..]
-            .iter_mut()
-            .take(count)
-            .for_each(|worker| worker.since = Some(now));
+        for worker in holding.workers[next..].iter_mut().take(count) {
+            worker.since = Some(now);
+        }
         self.remind_workers(job);
     }
 
@@ -330,9 +329,10 @@ impl Step<'_> {
             return;
         };
         let is_open = holding.workers.iter().any(|worker| worker.since.is_some());
-        match is_open && self.now < self.next_round(job, holding) {
-            true => self.remind_workers(job),
-            false => self.renew_leases(job),
+        if is_open && self.now < self.next_round(job, holding) {
+            self.remind_workers(job)
+        } else {
+            self.renew_leases(job)
         }
     }
 
@@ -356,7 +356,9 @@ impl Step<'_> {
         if others.peek().is_none() {
             return self.rest(job);
         }
-        others.for_each(|worker| _ = worker.since.get_or_insert(now));
+        for worker in others {
+            worker.since.get_or_insert(now);
+        }
         if holding.state == State::Runs {
             holding.since = now;
         }

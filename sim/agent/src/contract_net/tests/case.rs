@@ -250,8 +250,9 @@ pub fn draw(seed: u64, mode: Mode) -> Case {
     }
     if mode == Mode::Zones {
         faults.clear();
-        jobs.iter_mut()
-            .for_each(|job| job.arrives += dice.below(2 * LEASE));
+        for job in &mut jobs {
+            job.arrives += dice.below(2 * LEASE);
+        }
         let mut from = 3 * LEASE + dice.below(LEASE);
         for _ in 0..1 + dice.below(3) {
             let zone = dice.below(zones as u64) as usize;

@@ -551,9 +551,9 @@ impl<'a> World<'a> {
         self.trace(|| format!("BEGINS {kind:?}"));
         match kind {
             Fault::Crash { node, memory } => {
-                tenants(&self.parties[node].node)
-                    .into_iter()
-                    .for_each(|job| self.has_lost_task(job, node));
+                for job in tenants(&self.parties[node].node) {
+                    self.has_lost_task(job, node);
+                }
                 self.parties[node].down += 1;
                 self.parties[node].epoch += 1;
                 if !memory && !std::mem::replace(&mut self.parties[node].has_forgotten, true) {
@@ -741,9 +741,10 @@ impl<'a> World<'a> {
                 continue;
             }
             let Some(holder) = waits.first() else {
-                match self.excused.contains(&job) {
-                    true => self.report.excused += 1,
-                    false => broken.push(format!("job {job} is lost")),
+                if self.excused.contains(&job) {
+                    self.report.excused += 1
+                } else {
+                    broken.push(format!("job {job} is lost"))
                 }
                 continue;
             };
@@ -772,7 +773,9 @@ impl<'a> World<'a> {
             }
         }
         broken.extend(self.crowded_zone(end));
-        broken.into_iter().for_each(|it| self.breaks(it));
+        for it in broken {
+            self.breaks(it);
+        }
     }
 
     /// Two jobs of the group share a zone, though the coordinator can reach another one with room.

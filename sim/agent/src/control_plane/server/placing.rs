@@ -36,9 +36,9 @@ impl Cache {
             without_room: BTreeSet::new(),
         };
         for (node, view) in views.iter().enumerate() {
-            view.jobs
-                .keys()
-                .for_each(|job| cache.count(net, *job, ContainerId::at(node), true));
+            for job in view.jobs.keys() {
+                cache.count(net, *job, ContainerId::at(node), true);
+            }
         }
         cache
     }

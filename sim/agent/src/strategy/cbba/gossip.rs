@@ -328,13 +328,14 @@ impl CbbaAgent {
             if [earlier, holder].contains(&Some(self.node)) {
                 self.versions[request.index()] += 1;
                 let version = self.versions[request.index()];
-                world.note(match holder == Some(self.node) {
-                    true => EventKind::Bid {
+                world.note(if holder == Some(self.node) {
+                    EventKind::Bid {
                         request,
                         credits,
                         version,
-                    },
-                    false => EventKind::BidWithdrawn { request, version },
+                    }
+                } else {
+                    EventKind::BidWithdrawn { request, version }
                 });
             }
             world.note(EventKind::Assigned {

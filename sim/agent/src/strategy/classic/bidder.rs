@@ -56,12 +56,12 @@ impl Bidder {
         let before = self.knowledge.holders().collect_vec();
         if let Some((neighbour, message)) = heard {
             let of_others = message.bids.iter().filter(|bid| bid.node != self.node);
-            of_others.for_each(|bid| self.knowledge.learn(*bid, Some(neighbour)));
-            message
-                .claims
-                .iter()
-                .flatten()
-                .for_each(|claim| self.knowledge.consider(*claim));
+            for bid in of_others {
+                self.knowledge.learn(*bid, Some(neighbour));
+            }
+            for claim in message.claims.iter().flatten() {
+                self.knowledge.consider(*claim);
+            }
         }
         self.bid_and_claim(rules, now, world);
         for ((request, before), claim) in rules

@@ -60,9 +60,9 @@ impl Insight for Classic {
                 told_claims,
                 heard_claims,
             } = &agent.exchanges[position];
-            knowledge
-                .news_for(position, *told_bids)
-                .for_each(|bid| state.words([bid.node.0, bid.request.0]));
+            for bid in knowledge.news_for(position, *told_bids) {
+                state.words([bid.node.0, bid.request.0]);
+            }
             state.word(u64::MAX);
             // The claims behind the fingerprints that the link remembers, if this node can still come to hold them.
             for (fingerprint, claims) in [(link.heard(), heard_claims), (link.told(), told_claims)]
@@ -169,9 +169,9 @@ pub fn recurrence(
     let ranked = |bid: ClassicBid| (bid.key(), bid.credits, ranks.of(bid.key(), bid.version));
     let mut hasher = FxHasher::default();
     for (knowledge, rest) in nodes {
-        knowledge
-            .bids()
-            .for_each(|bid| ranked(bid).hash(&mut hasher));
+        for bid in knowledge.bids() {
+            ranked(bid).hash(&mut hasher);
+        }
         (
             knowledge
                 .claims
@@ -183,10 +183,9 @@ pub fn recurrence(
             .hash(&mut hasher);
     }
     for (message, rest) in messages {
-        message
-            .bids
-            .iter()
-            .for_each(|bid| ranked(*bid).hash(&mut hasher));
+        for bid in message.bids.iter() {
+            ranked(*bid).hash(&mut hasher);
+        }
         (
             message
                 .claims

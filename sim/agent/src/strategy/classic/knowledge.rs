@@ -78,15 +78,16 @@ impl ClassicMessage {
 
     pub(super) fn topic(&self) -> Topic {
         let request = |bid: &ClassicBid| bid.request.0;
-        let (kind, about) = match self.bids.is_empty() {
-            true => (
+        let (kind, about) = if self.bids.is_empty() {
+            (
                 MessageKind::Claims,
                 self.claims.iter().flatten().map(request).all_equal_value(),
-            ),
-            false => (
+            )
+        } else {
+            (
                 MessageKind::Bids,
                 self.bids.iter().map(request).all_equal_value(),
-            ),
+            )
         };
         Topic {
             kind,

@@ -72,12 +72,12 @@ pub(super) fn bids(
             .and_then(|name| instance.container.attribute(node, name));
         match (composition, value) {
             (Composition::Same, _) if has_all(&draft.bids, members) => {
-                draft.boost(members, rules.assigned_boost)
+                draft.boost(members, rules.assigned_boost);
             }
             (Composition::Diff, _) => draft.diff(members),
             (Composition::Share(attribute), Some(value)) => draft.share(members, attribute, value),
             (Composition::Nshare(attribute), Some(value)) => {
-                draft.nshare(members, attribute, value)
+                draft.nshare(members, attribute, value);
             }
             _ => draft.drop(members),
         }

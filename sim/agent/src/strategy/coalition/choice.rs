@@ -288,7 +288,9 @@ impl<'a> Contest<'a> {
         steps: &mut Steps,
     ) -> Option<Vec<Bid>> {
         let mut options = Options::new(self, GroupStatus::Filled);
-        (0..self.slots.len()).for_each(|slot| options.keep(slot, &is_free));
+        for slot in 0..self.slots.len() {
+            options.keep(slot, &is_free);
+        }
         let find = |(slot, bid): (&ItemSlot, &Bid)| {
             slot.candidates
                 .clone()

@@ -44,10 +44,9 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
         };
         let mut stitching = Stitching::empty(instance.request.len());
         for bid in choose(&mut steps) {
-            problem.items[bid.item]
-                .requests
-                .iter()
-                .for_each(|request| stitching.set(*request, Some(bid.node)));
+            for request in &problem.items[bid.item].requests {
+                stitching.set(*request, Some(bid.node));
+            }
         }
         Decision {
             stitching,
@@ -58,11 +57,12 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let by_ties = |steps: &mut Steps| {
         let decide = |component: &Vec<usize>| {
             let found = decide_component(problem, retained, &by_item, component, steps);
-            match steps.ran_out {
-                true => max_by_key(greedy(problem, &by_item, component), found, |bids| {
+            if steps.ran_out {
+                max_by_key(greedy(problem, &by_item, component), found, |bids| {
                     total_merit(problem, bids)
-                }),
-                false => found,
+                })
+            } else {
+                found
             }
         };
         problem.components.iter().flat_map(decide).collect()
@@ -84,10 +84,9 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
         } in chain([search(&by_ties)], linked.as_deref().map(in_order))
         {
             while let Some(violation) = instance.violations(&other).pop() {
-                violation
-                    .nodes
-                    .into_iter()
-                    .for_each(|request| other.set(request, None));
+                for request in violation.nodes {
+                    other.set(request, None);
+                }
             }
             found.steps += steps;
             let rank = |stitching: &Stitching| stitching.rank(instance.welfare(stitching));

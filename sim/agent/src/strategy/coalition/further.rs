@@ -271,9 +271,9 @@ pub fn linked(problem: &Problem) -> Vec<ItemId> {
     let instance = problem.instance();
     let mut item_of = vec![0; instance.request.len()];
     for (position, item) in problem.items.iter().enumerate() {
-        item.requests
-            .iter()
-            .for_each(|request| item_of[request.index()] = position);
+        for request in &item.requests {
+            item_of[request.index()] = position;
+        }
     }
     let conditions = instance
         .composition_conditions()

@@ -149,10 +149,9 @@ impl CoalitionAgent {
             }
             Coming::Timer(FLUSH) => {
                 prefetch(&self.links[..]);
-                self.unread
-                    .iter()
-                    .take(PREFETCHED)
-                    .for_each(|(_, message)| message.retained.prefetch());
+                for (_, message) in self.unread.iter().take(PREFETCHED) {
+                    message.retained.prefetch();
+                }
             }
             Coming::Start | Coming::Timer(_) => {}
         }
@@ -176,7 +175,9 @@ impl CoalitionAgent {
         if strategy.clock.is_none() {
             let own = strategy.problem.ids_of(self.node);
             self.announced = own.len() as u32;
-            own.iter().for_each(|id| strategy.note_bid(*id, world));
+            for id in own {
+                strategy.note_bid(*id, world);
+            }
             self.offer_own(&strategy.problem);
         }
         self.await_clock(strategy, now, world);

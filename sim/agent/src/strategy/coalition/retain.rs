@@ -99,7 +99,9 @@ impl Retained {
             sets.iter().map(|set| set.ids()).chain([&*news]).collect();
         let ids = union(&lists);
         let mut open = BTreeSet::new();
-        sets.iter().for_each(|set| open.extend(&set.head().open));
+        for set in sets {
+            open.extend(&set.head().open);
+        }
         // The cap can drop bids that a ceiling depends on.
         let ceilings_rise = ids.len() <= problem.cap
             || problem
@@ -191,15 +193,17 @@ impl Retained {
     /// The set of these bids, with the ceilings and open bundles of `head`; one of `sets` if that is equal.
     fn from_parts(problem: &Problem, mut head: Head, by_item: &[&[BidId]], sets: &[&Self]) -> Self {
         let mut ids = Ids::new();
-        by_item
-            .iter()
-            .for_each(|of_item| ids.extend_from_slice(of_item));
+        for of_item in by_item {
+            ids.extend_from_slice(of_item);
+        }
         head.fingerprint = EMPTY_FINGERPRINT;
         let mut add = |word| head.fingerprint = head.fingerprint.wrapping_add(mix(word));
-        ids.iter().for_each(|id| add(u64::from(id.0) ^ BID_SALT));
-        head.open
-            .iter()
-            .for_each(|bundle| add(*bundle as u64 ^ OPEN_SALT));
+        for id in &ids {
+            add(u64::from(id.0) ^ BID_SALT);
+        }
+        for bundle in &head.open {
+            add(*bundle as u64 ^ OPEN_SALT);
+        }
         if let Some(same) = sets
             .iter()
             .find(|set| set.fingerprint() == head.fingerprint)

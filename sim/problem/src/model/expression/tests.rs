@@ -211,9 +211,12 @@ impl Tree {
     }
 
     fn print(&self) -> String {
-        let within = |tree: &Tree, least: u8| match tree.priority() < least {
-            true => format!("({})", tree.print()),
-            false => tree.print(),
+        let within = |tree: &Tree, least: u8| {
+            if tree.priority() < least {
+                format!("({})", tree.print())
+            } else {
+                tree.print()
+            }
         };
         match self {
             Self::Number(number) => format!("{number}"),

@@ -125,10 +125,9 @@ pub(super) fn points(
         }
     }
     let mut add = |factor: i64, more: Vec<i64>| {
-        points
-            .iter_mut()
-            .zip(more)
-            .for_each(|(points, more)| *points += factor * more);
+        for (points, more) in points.iter_mut().zip(more) {
+            *points += factor * more;
+        }
     };
     let soft = |is: fn(Sort) -> bool| -> Vec<usize> {
         let all = view.affinities.iter().enumerate();

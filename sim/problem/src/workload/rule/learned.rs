@@ -293,11 +293,9 @@ impl Class {
             if position == class.worth.len() {
                 class.worth.push(0.0);
                 class.kinds.push(row.kind);
-                class
-                    .needs
-                    .iter_mut()
-                    .zip(needs)
-                    .for_each(|(of_kinds, need)| of_kinds.push(*need));
+                for (of_kinds, need) in class.needs.iter_mut().zip(needs) {
+                    of_kinds.push(*need);
+                }
             }
             class.worth[position] += row.worth;
         }
@@ -347,7 +345,8 @@ fn fits(needs: &[Need], free: &Free) -> Counts {
             *fits = fits.saturating_add(rest / need.amount as u32);
         }
     }
-    fits.iter_mut()
-        .for_each(|fits| *fits = (*fits).min(JOBS_MAX as u32));
+    for fits in &mut fits {
+        *fits = (*fits).min(JOBS_MAX as u32);
+    }
     fits
 }

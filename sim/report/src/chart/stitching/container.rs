@@ -220,9 +220,10 @@ impl<'a> Drawing<'a> {
                 (0.5, style::PAPER)
             };
             shape::draw(scene, shape, node.at, node.radius + outline, ink);
-            match node.is_stopped {
-                true => draw_stopped(scene, shape, node.at, node.radius),
-                false => shape::draw(scene, shape, node.at, node.radius, color),
+            if node.is_stopped {
+                draw_stopped(scene, shape, node.at, node.radius)
+            } else {
+                shape::draw(scene, shape, node.at, node.radius, color)
             }
         }
     }
@@ -312,7 +313,7 @@ impl<'a> Drawing<'a> {
         let mut legend = Legend::below(scene, above);
         for (meaning, is_stitched) in [("stitched request node", true), ("not stitched", false)] {
             legend.add(meaning, 14.0, |scene, key| {
-                request::draw_node(scene, key.centre(), is_stitched)
+                request::draw_node(scene, key.centre(), is_stitched);
             });
         }
         legend.add("its container node", 14.0, |scene, key| {
@@ -344,11 +345,12 @@ impl<'a> Drawing<'a> {
         if let Some((low, high)) = self.amounts {
             let name = LABEL.shorten(self.attribute, 150.0);
             let ends = [format!("{name} {}", amount(low)), amount(high)];
-            match low < high {
-                true => legend.add("", legend::scale_width(&ends), |scene, key| {
-                    legend::draw_scale(scene, key, &ends)
-                }),
-                false => legend.add_color(&ends[0], style::sequential(low, (low, high))),
+            if low < high {
+                legend.add("", legend::scale_width(&ends), |scene, key| {
+                    legend::draw_scale(scene, key, &ends);
+                });
+            } else {
+                legend.add_color(&ends[0], style::sequential(low, (low, high)))
             }
             if self
                 .nodes
@@ -367,7 +369,7 @@ impl<'a> Drawing<'a> {
             (self.types.others > 0).then(|| format!("{} other types", count(self.types.others)));
         for (meaning, shape) in own.chain(others).zip(0..SHAPES.len()) {
             legend.add(&meaning, 12.0, |scene, key| {
-                shape::draw(scene, shape, key.centre(), 5.0, style::MUTED)
+                shape::draw(scene, shape, key.centre(), 5.0, style::MUTED);
             });
         }
     }

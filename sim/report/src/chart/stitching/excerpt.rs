@@ -45,9 +45,9 @@ pub fn choose(
     };
     // Holders come first, so that they are kept even if the paths between them are too long.
     let mut chosen: BTreeSet<usize> = holders.iter().copied().take(format.whole).collect();
-    holders
-        .iter()
-        .for_each(|holder| add_with_path(&mut chosen, *holder, format.whole));
+    for holder in holders {
+        add_with_path(&mut chosen, *holder, format.whole);
+    }
     for holder in holders {
         chosen.extend(
             adjacency.0[*holder]

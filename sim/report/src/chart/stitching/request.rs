@@ -137,18 +137,16 @@ impl<'a> Rows<'a> {
             } else {
                 ROW - 2.0 * RADIUS - 24.0
             };
-            let line = match apart % self.rows == 0 && apart > self.rows {
-                true => bent(
+            let line = if apart % self.rows == 0 && apart > self.rows {
+                bent(
                     left - up,
                     right - up,
                     -highest.min(12.0 + 6.0 * (apart / self.rows) as f64),
-                ),
-                false => {
-                    let others = (0..self.order.len()).filter(|other| ![from, to].contains(other));
-                    let obstacles =
-                        others.map(|other| Area::around(self.place(other), RADIUS + 2.0));
-                    avoiding(left, right, &obstacles.collect_vec())
-                }
+                )
+            } else {
+                let others = (0..self.order.len()).filter(|other| ![from, to].contains(other));
+                let obstacles = others.map(|other| Area::around(self.place(other), RADIUS + 2.0));
+                avoiding(left, right, &obstacles.collect_vec())
             };
             scene.line(line, 1.5, style::FRAME);
         }

@@ -51,7 +51,9 @@ fn run(plan: &Plan, change: impl Fn(&mut huddle_problem::outcome::Outcome)) -> S
 
 fn tally(runs: &[Summary]) -> Tally {
     let mut tally = Tally::default();
-    runs.iter().for_each(|run| tally.add(run));
+    for run in runs {
+        tally.add(run);
+    }
     tally
 }
 

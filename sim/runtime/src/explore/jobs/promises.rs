@@ -72,9 +72,9 @@ impl Hash for Promises<'_> {
             self.settles_until,
         )
             .hash(state);
-        self.nodes
-            .iter()
-            .for_each(|(_, is_down)| is_down.hash(state));
+        for (_, is_down) in &self.nodes {
+            is_down.hash(state);
+        }
     }
 }
 
@@ -196,7 +196,7 @@ impl<'a> Promises<'a> {
             // An entry does not look after a job that runs from the start.
             JobEvent::Arrived if self.stages[job as usize] != Stage::New => {}
             JobEvent::Arrived | JobEvent::Waits if !self.keepers.contains(&(job, id)) => {
-                self.keepers.push((job, id))
+                self.keepers.push((job, id));
             }
             JobEvent::LetGo => {
                 self.keepers.retain(|keeper| *keeper != (job, id));

@@ -134,10 +134,7 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
         (family.saved.is_some_and(is_refused) && !family.controller.is_some_and(is_refused)).then(|| {
             format!("the cluster has refused pods of {name} (ReplicaFailure); here, it accepts those of the manifest")
         }),
-        family.is_changed().then(|| match family.is_replaced {
-            true => format!("the manifest changes the pods of {name}; here, they are all replaced at once"),
-            false => format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit"),
-        }),
+        family.is_changed().then(|| if family.is_replaced { format!("the manifest changes the pods of {name}; here, they are all replaced at once") } else { format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit") }),
         family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
             format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
         }),

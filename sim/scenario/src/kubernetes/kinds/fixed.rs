@@ -31,9 +31,9 @@ pub(super) fn keep_running<'o>(
     let running = pods
         .filter_map(|pod| Some((*pod, cluster.node_of(&pod.spec)?)))
         .collect_vec();
-    running
-        .iter()
-        .for_each(|(pod, node)| cluster.nodes[*node].take(&demand(pod)));
+    for (pod, node) in &running {
+        cluster.nodes[*node].take(&demand(pod));
+    }
     running
 }
 

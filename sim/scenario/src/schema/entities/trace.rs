@@ -283,10 +283,11 @@ impl Stops<'_> {
 
     /// Reads a coordinate: the first or the second one, in the order of the columns.
     fn coordinate(&self, text: &str, axis: usize) -> Result<f64, String> {
-        match self.plane.is_on_earth() && text.parse() != Ok(NOWHERE) {
-            true => parse(text, DEGREES[axis])
-                .map_err(|expected| expected + ", since nodes are placed in degrees"),
-            false => parse(text, METRES),
+        if self.plane.is_on_earth() && text.parse() != Ok(NOWHERE) {
+            parse(text, DEGREES[axis])
+                .map_err(|expected| expected + ", since nodes are placed in degrees")
+        } else {
+            parse(text, METRES)
         }
     }
 
@@ -330,9 +331,10 @@ impl Stops<'_> {
         let time = find(&columns.time)?;
         let has_entities = columns.entity != "entity" || heading.contains(&"entity");
         let entity = has_entities.then(|| find(&columns.entity)).transpose()?;
-        let [one, other] = match self.plane.is_on_earth() {
-            true => [find(&columns.latitude)?, find(&columns.longitude)?],
-            false => [find(&columns.x)?, find(&columns.y)?],
+        let [one, other] = if self.plane.is_on_earth() {
+            [find(&columns.latitude)?, find(&columns.longitude)?]
+        } else {
+            [find(&columns.x)?, find(&columns.y)?]
         };
         // The other columns that may have names. Each has its different names, and the position among them for each point.
         let others = (0..heading.len())
@@ -418,12 +420,13 @@ impl Stops<'_> {
             let value = node.attribute(name).unwrap_or_default();
             parse(value).map_err(|expected| {
                 let place = document.text_pos_at(node.range().start);
-let tag = node.tag_name().name();
-                let message = match node.has_attribute(name) {
-                    true => format!("`{name}` of <{tag}> is {}, {expected}", quoted(value)),
-                    false => {
-                        format!("<{tag}> has no `{name}`; `--fcd-output.attributes` must not leave it out")
-                    }
+                let tag = node.tag_name().name();
+                let message = if node.has_attribute(name) {
+                    format!("`{name}` of <{tag}> is {}, {expected}", quoted(value))
+                } else {
+                    format!(
+                        "<{tag}> has no `{name}`; `--fcd-output.attributes` must not leave it out"
+                    )
                 };
                 mistake((place.row as usize, place.col as usize, message))
             })

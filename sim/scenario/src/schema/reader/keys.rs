@@ -167,7 +167,9 @@ impl<'a> At<'a> {
                 .on_key()
                 .find("unknown key", entry.key(), section.names());
         }
-        section.rules.iter().for_each(|rule| _ = fields.check(rule));
+        for rule in section.rules {
+            fields.check(rule);
+        }
         Some(fields)
     }
 
@@ -269,7 +271,9 @@ impl<'a> At<'a> {
 
     /// Refuses duplicate keys, here and below.
     pub fn refuse_duplicate_keys(&self) {
-        (0..self.node.items().len()).for_each(|index| self.item(index).refuse_duplicate_keys());
+        for index in 0..self.node.items().len() {
+            self.item(index).refuse_duplicate_keys();
+        }
         let mut first = HashMap::new();
         for (position, entry) in self
             .node

@@ -276,9 +276,11 @@ fn read_single(at: &At, demand: Demand, names: &IndexSet<&str>, kind: &mut Kind)
     } = Kind::single(at.key(), demand);
     let Some(at) = at.get("where") else { return };
     if at.is_list() {
-        return at
-            .items()
-            .for_each(|item| _ = condition::read_of_job(&item, names, kind));
+        return {
+            for item in at.items() {
+                condition::read_of_job(&item, names, kind);
+            }
+        };
     }
     for entry in at.each_entry() {
         entry.check_attribute(entry.key());
@@ -314,9 +316,9 @@ fn read_tasks(at: &At, kind: &mut Kind) -> Option<()> {
         .iter_mut()
         .map(|node| std::mem::take(&mut node.demand))
         .collect();
-    kind.demands
-        .iter_mut()
-        .for_each(|demand| demand.resize(at.resources.map_or(0, <[_]>::len), 0));
+    for demand in &mut kind.demands {
+        demand.resize(at.resources.map_or(0, <[_]>::len), 0);
+    }
     kind.request = Request {
         nodes,
         edges: Vec::new(),

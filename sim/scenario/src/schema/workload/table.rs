@@ -91,10 +91,13 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     let is_log = [".swf", ".swf.gz"]
         .iter()
         .any(|end| name.to_lowercase().ends_with(end));
-    let text = source::read_bytes(&path, BYTES_MAX).and_then(|bytes| match is_log {
-        // Logs name their authors in other encodings; only comments have such letters.
-        true => Ok(String::from_utf8_lossy(&bytes).into_owned()),
-        false => source::decode(&path, bytes),
+    let text = source::read_bytes(&path, BYTES_MAX).and_then(|bytes| {
+        if is_log {
+            // Logs name their authors in other encodings; only comments have such letters.
+            Ok(String::from_utf8_lossy(&bytes).into_owned())
+        } else {
+            source::decode(&path, bytes)
+        }
     });
     let text = text.map_err(|finding| at.report(finding)).ok()?;
     if is_log {
@@ -470,7 +473,7 @@ impl Table<'_> {
                 Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
                 Err(Unfit::Idle) => left_out.push(("that need nothing and take no time", name())),
                 Err(Unfit::Wrong(why)) => {
-                    wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why)))
+                    wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why)));
                 }
             }
         }
@@ -517,10 +520,10 @@ impl Table<'_> {
                 .findings
                 .notice(format!("{}: {size} {notice}", self.at.path()));
         }
-        wrong.iter().for_each(|(line, why)| {
+        for (line, why) in &wrong {
             self.at
-                .refuse(format!("line {line} of the table: {why}"), None)
-        });
+                .refuse(format!("line {line} of the table: {why}"), None);
+        }
         list.kinds.retain(|kind| kind.weight > 0.0);
         finish(
             &self.at,
@@ -860,10 +863,9 @@ fn read_formula(at: &At) -> Option<Expression> {
             "a column of this name is written `{base}`",
         );
     }
-    formula
-        .attributes()
-        .iter()
-        .for_each(|name| _ = find_column(at, name));
+    for name in formula.attributes() {
+        find_column(at, name);
+    }
     Some(formula)
 }
 

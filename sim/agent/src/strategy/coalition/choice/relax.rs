@@ -44,10 +44,9 @@ impl Relaxer<'_> {
             }
             let mut is_possible = exclude_unsupported(options, group);
             if let Some(beat) = beat.filter(|_| is_possible && contest.groups.len() == 1) {
-                group
-                    .classes
-                    .iter()
-                    .for_each(|class| self.exclude_values_below(options, group, class, beat));
+                for class in &group.classes {
+                    self.exclude_values_below(options, group, class, beat);
+                }
                 is_possible = exclude_unsupported(options, group);
             }
             match (is_possible, options.status[position]) {
@@ -112,10 +111,9 @@ impl Relaxer<'_> {
             .chunks(class.slots.len())
             .map(|best| best.iter().flatten().copied().sum::<Worth>() > needed);
         let suffices = suffices.collect_vec();
-        class
-            .candidates
-            .iter()
-            .for_each(|member| options.alive[member.candidate] &= suffices[member.value]);
+        for member in &class.candidates {
+            options.alive[member.candidate] &= suffices[member.value];
+        }
     }
 
     /// Adjusts the worths of the candidates in the first class of a group that still has several values.
@@ -206,9 +204,9 @@ impl Relaxer<'_> {
                 may_stay_empty,
                 worths: vec![None; targets.len()],
             };
-            wanted.iter().for_each(|candidate| {
-                offers.worths[position_of(candidate)] = Some(worths[*candidate])
-            });
+            for candidate in wanted {
+                offers.worths[position_of(candidate)] = Some(worths[*candidate]);
+            }
             offers
         });
         let capacities = targets

@@ -48,7 +48,9 @@ impl<'a> BranchAndBound<'a> {
             best: None,
             steps,
         };
-        known.into_iter().for_each(|choice| search.accept(choice));
+        if let Some(choice) = known {
+            search.accept(choice);
+        }
         search.run(options);
         search.best.map(|(_, choice)| choice)
     }
@@ -124,10 +126,9 @@ impl<'a> BranchAndBound<'a> {
             } else {
                 GroupStatus::LeftOut
             };
-            class
-                .candidates
-                .iter()
-                .for_each(|member| branch.alive[member.candidate] &= Some(member.value) == value);
+            for member in &class.candidates {
+                branch.alive[member.candidate] &= Some(member.value) == value;
+            }
             branches.extend(
                 self.bound(&mut branch)
                     .map(|relaxed| (relaxed.worth, branch)),

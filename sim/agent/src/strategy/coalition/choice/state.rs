@@ -91,7 +91,9 @@ impl<'a> Options<'a> {
             let fits = |bid: &Bid| {
                 bid.node != chosen.node || on_node.contains(bid) || problem.has_room(&on_node, bid)
             };
-            (0..contest.slots.len()).for_each(|slot| self.keep(slot, fits));
+            for slot in 0..contest.slots.len() {
+                self.keep(slot, fits);
+            }
         }
     }
 }

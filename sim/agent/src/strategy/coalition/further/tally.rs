@@ -138,9 +138,9 @@ impl<'a> Tally<'a> {
         // A place takes no more request nodes than have a bid there, and than its nodes have room for.
         let mut bidding = vec![0; places.len()];
         let mut fitting = vec![0_usize; places.len()];
-        wanted
-            .into_iter()
-            .for_each(|(place, count)| bidding[place] += count as usize);
+        for (place, count) in wanted {
+            bidding[place] += count as usize;
+        }
         let capacity = problem
             .rooms
             .capacity_for(condition.nodes.iter().map(std::slice::from_ref).collect());

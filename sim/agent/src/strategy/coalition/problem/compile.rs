@@ -81,9 +81,10 @@ impl Problem {
                     CeilingRule::of(&problem, &problem.bundles[position]);
             }
         }
-        match has_further_conditions {
-            true => problem.compare_within_equal_nodes(),
-            false => problem.compare_within_shared_values(),
+        if has_further_conditions {
+            problem.compare_within_equal_nodes()
+        } else {
+            problem.compare_within_shared_values()
         }
         problem.components = problem.find_components();
         problem.number_bids();
@@ -93,9 +94,9 @@ impl Problem {
     fn hard_compositions(&self, attributes: &[&str]) -> Vec<HardComposition> {
         let mut item_of = vec![0; self.instance.request.len()];
         for (position, item) in self.items.iter().enumerate() {
-            item.requests
-                .iter()
-                .for_each(|request| item_of[request.index()] = position);
+            for request in &item.requests {
+                item_of[request.index()] = position;
+            }
         }
         let conditions = self
             .instance
@@ -147,9 +148,9 @@ impl Problem {
             .into_iter()
             .ordered()
         {
-            items
-                .iter()
-                .for_each(|item| self.items[*item].bundle = self.bundles.len());
+            for item in &items {
+                self.items[*item].bundle = self.bundles.len();
+            }
             self.bundles.push(Bundle {
                 items,
                 ..Bundle::default()
@@ -168,10 +169,9 @@ impl Problem {
     /// Adds the constraints between items, and the attributes that bidders must have.
     fn constrain_items(&mut self, compositions: &[HardComposition]) {
         for composition in compositions {
-            composition
-                .items
-                .iter()
-                .for_each(|item| self.items[*item].needs.extend(composition.attribute));
+            for item in &composition.items {
+                self.items[*item].needs.extend(composition.attribute);
+            }
         }
         let ties = compositions
             .iter()
@@ -432,7 +432,9 @@ fn join(count: usize, lists: impl Iterator<Item: AsRef<[usize]>>) -> Vec<Vec<usi
         }
     }
     let mut sets: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-    (0..count).for_each(|member| sets.entry(union.find_mut(member)).or_default().push(member));
+    for member in 0..count {
+        sets.entry(union.find_mut(member)).or_default().push(member);
+    }
     sets.into_values().collect()
 }
 

@@ -74,7 +74,9 @@ impl Rooms {
                 .iter()
                 .map(|item| item.iter().map(demand).fold(0, u64::saturating_add));
             let mut needs = needs.ordered().collect_vec();
-            (1..needs.len()).for_each(|nth| needs[nth] = needs[nth].saturating_add(needs[nth - 1]));
+            for nth in 1..needs.len() {
+                needs[nth] = needs[nth].saturating_add(needs[nth - 1]);
+            }
             needs
         };
         let needs = (0..self.demands.first().map_or(0, Demand::len))

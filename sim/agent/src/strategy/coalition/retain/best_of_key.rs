@@ -104,18 +104,18 @@ fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut 
         // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
         let mut taken = [0_u8; 256];
         // With millions of bids, even these keys can miss the cache. This prefetch and that of `in_groups` together save another 9 %.
-        ids.iter()
-            .take(BATCH)
-            .for_each(|id| prefetch(&problem.short_keys[id.0 as usize]));
+        for id in ids.iter().take(BATCH) {
+            prefetch(&problem.short_keys[id.0 as usize]);
+        }
         let finds_place = |id: &&BidId| {
             let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
             usize::from(std::mem::replace(taken, taken.saturating_add(1))) < places
         };
-        return ids
-            .iter()
-            .filter(finds_place)
-            .take(item.key_count * places)
-            .for_each(|id| kept.push(*id));
+        return {
+            for id in ids.iter().filter(finds_place).take(item.key_count * places) {
+                kept.push(*id);
+            }
+        };
     }
     with_key_sums(problem, ids.iter().map(|id| problem.bid(*id)), |sums| {
         for id in ids {
@@ -139,6 +139,8 @@ pub fn is_among_best_of_key(problem: &Problem, better: &[BidId], bid: &Bid) -> b
         return better.nth(item.node_ties).is_none();
     }
     let mut rivals = Rivals::new(problem, item.node_ties, &item.value_ties);
-    better.for_each(|rival| rivals.add(rival));
+    for rival in better {
+        rivals.add(rival);
+    }
     rivals.can_be_taken(Some(bid))
 }

@@ -136,7 +136,9 @@ fn the_sums_of_keys_begin_at_nothing_each_time() {
     with_tied_items(|_, problem, _, bids| {
         with_key_sums(problem, bids.iter(), |sums| {
             assert!(bids.iter().all(|bid| sums[bid.key as usize].bids == 0));
-            bids.iter().for_each(|bid| sums[bid.key as usize].add(bid));
+            for bid in bids {
+                sums[bid.key as usize].add(bid);
+            }
         });
     });
 }
