@@ -9,7 +9,7 @@ use crate::exit::{Exit, Failure, ensure};
 use crate::{files, shell};
 
 /// The longest name of a scenario.
-const NAME_MAX: usize = 100;
+const MAX_NAME: usize = 100;
 
 /// Options of commands that write a new scenario.
 #[derive(Debug, clap::Args)]
@@ -36,7 +36,7 @@ impl ScenarioOutput {
             (name, _) => name.as_deref().unwrap_or(usual).to_owned(),
         };
         ensure!(
-            (1..=NAME_MAX).contains(&name.len())
+            (1..=MAX_NAME).contains(&name.len())
                 && !name.starts_with('.')
                 && name.chars().all(is_allowed),
             "--name: `{name}` cannot be the name of a scenario; use at most 100 letters, digits, `.`, `_` and `-`, \
@@ -85,7 +85,7 @@ pub fn name_of(file: &Path) -> Result<String, Failure> {
         .trim_start_matches('.')
         .chars()
         .map(allowed)
-        .take(NAME_MAX)
+        .take(MAX_NAME)
         .collect();
     ensure!(
         name.chars()

@@ -8,10 +8,10 @@ use crate::console::{FAINT, GOOD, WRONG, printable, styled};
 use crate::wording::{count, decimal, only_if};
 
 /// Stitchings with more stitches than this are shown without those that are as expected.
-const COMPLETE_MAX: usize = 12;
+const MAX_COMPLETE: usize = 12;
 
 /// The most differing stitches that are shown.
-const ROWS_MAX: usize = 20;
+const MAX_ROWS: usize = 20;
 
 /// The rows for an unmet expectation: for a stitching one per request node, otherwise one sentence.
 pub fn rows(expectation: &ExpectationSummary) -> Vec<String> {
@@ -96,20 +96,20 @@ fn stitching(wanted: &Map<String, Json>, found: &Map<String, Json>, note: &str) 
         let stitch = |node: &Json| printable(&format!("{request} → {}", in_words(node)));
         if found.get(request) != Some(node) {
             differing += 1;
-            if differing <= ROWS_MAX {
+            if differing <= MAX_ROWS {
                 rows.push(styled(WRONG, format!("- {}", stitch(node))));
                 rows.push(styled(
                     GOOD,
                     format!("+ {}", stitch(found.get(request).unwrap_or(&Json::Null))),
                 ));
             }
-        } else if wanted.len() > COMPLETE_MAX {
+        } else if wanted.len() > MAX_COMPLETE {
             hidden += 1;
         } else {
             rows.push(format!("  {}", stitch(node)));
         }
     }
-    let more = differing.saturating_sub(ROWS_MAX) as u64;
+    let more = differing.saturating_sub(MAX_ROWS) as u64;
     rows.extend((more > 0).then(|| format!("  and {} more that differ", count(more))));
     rows.extend((hidden > 0).then(|| format!("  {} stitches as expected", count(hidden))));
     rows
@@ -196,7 +196,7 @@ mod tests {
             Json::Object(stitches(0)),
             Json::Object(stitches(1)),
         )));
-        assert_eq!(rows.len(), 1 + 2 * ROWS_MAX + 2);
+        assert_eq!(rows.len(), 1 + 2 * MAX_ROWS + 2);
         assert_eq!(
             rows[41..],
             ["  and 10 more that differ", "  70 stitches as expected"]

@@ -17,7 +17,7 @@ use crate::own::registry;
 use crate::wording::at_most;
 
 /// The most runs that an error lists.
-const LISTED_MAX: usize = 10;
+const MAX_LISTED: usize = 10;
 
 /// Reads a file: its plan, or its mistakes.
 pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<Plan, Diagnostics> {
@@ -169,7 +169,7 @@ pub fn run_folder(path: &Path) -> Result<PathBuf, Failure> {
         .sorted();
     if runs.len() > 1 {
         let names = runs.map(|run| run.display().to_string());
-        let names = at_most(LISTED_MAX, names, |more| format!("and {more} more"));
+        let names = at_most(MAX_LISTED, names, |more| format!("and {more} more"));
         bail!(
             "{shown} contains several runs; name one of them:\n  {}",
             names.join("\n  ")

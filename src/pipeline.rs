@@ -12,7 +12,7 @@ use crate::progress::ProgressLine;
 use crate::{interrupt, own};
 
 /// The most container nodes in all parallel runs together, so that they need at most a few gigabytes of memory.
-const PARALLEL_NODES_MAX: usize = 2_000_000;
+const MAX_PARALLEL_NODES: usize = 2_000_000;
 
 /// What all runs of a command share.
 pub struct Pipeline {
@@ -102,7 +102,7 @@ pub fn last_seed(first: u64, runs: u64) -> Result<u64, Failure> {
 pub fn threads(plan: &Plan, runs: u64, parallel: Option<u32>) -> usize {
     let most = match plan.run.runtime {
         RuntimeKind::Live => 1,
-        _ => PARALLEL_NODES_MAX / plan.instance.container.len().max(1),
+        _ => MAX_PARALLEL_NODES / plan.instance.container.len().max(1),
     };
     // Python runs one thread at a time.
     let cores = if own::is_any() {

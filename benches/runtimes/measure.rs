@@ -15,7 +15,7 @@ use super::{floor, machine};
 
 /// Least number of messages that bare actors deliver. Shorter runs mostly measure how
 /// threads wake up.
-const LEAST_FORWARDED: u64 = 1_000_000;
+const MIN_FORWARDED: u64 = 1_000_000;
 
 /// Measures a subject. `deliveries` is the number of messages that the subject it follows has delivered.
 ///
@@ -44,7 +44,7 @@ pub fn measure(
             }
         }
         Subject::Actix => {
-            let forward = Forward::spread(&plan.instance, deliveries.max(LEAST_FORWARDED));
+            let forward = Forward::spread(&plan.instance, deliveries.max(MIN_FORWARDED));
             let (seconds, deliveries) = Bare::assemble(forward).run();
             Measurement {
                 seconds,

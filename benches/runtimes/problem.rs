@@ -18,7 +18,7 @@ use super::setting::{Problem, Setting};
 use super::topology::{self, SEED};
 
 /// Message limit for strategies that may never settle.
-const MOST_MESSAGES: u64 = 200_000;
+const MAX_MESSAGES: u64 = 200_000;
 
 /// The plan of a setting: latencies uniform from 1 to 10 ms (virtual only), gossip interval 5 ms.
 ///
@@ -44,7 +44,7 @@ pub fn plan(setting: &Setting, runtime: RuntimeKind, threads: u32) -> Result<Pla
     plan.run.threads = threads;
     let may_not_settle = ["classic", "cbba"].contains(&&*setting.strategy);
     let messages = if may_not_settle {
-        MOST_MESSAGES
+        MAX_MESSAGES
     } else {
         u64::MAX
     };

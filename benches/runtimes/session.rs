@@ -21,7 +21,7 @@ const QUICK_SECONDS: f64 = 10.0;
 
 /// A measurement is stopped after this many times the expected time of its round, but not before it has had a few seconds.
 const LATE: f64 = 5.0;
-const LEAST_LIMIT_SECONDS: f64 = 10.0;
+const MIN_LIMIT_SECONDS: f64 = 10.0;
 
 /// Largest share of the available memory that a measurement may use.
 const MEMORY_SHARE: f64 = 0.8;
@@ -249,7 +249,7 @@ impl Session<'_> {
         let expected = LATE * self.expected_seconds(position);
         let left = self.arguments.seconds() - self.begun.elapsed().as_secs_f64();
         let tenth = self.arguments.seconds() / 10.0;
-        Duration::from_secs_f64(expected.max(tenth).min(left).max(LEAST_LIMIT_SECONDS))
+        Duration::from_secs_f64(expected.max(tenth).min(left).max(MIN_LIMIT_SECONDS))
     }
 
     /// Whether memory suffices, estimated from the next smaller graph. `true` if nothing is known.

@@ -17,12 +17,12 @@ use libfuzzer_sys::fuzz_target;
 static REGISTRY: LazyLock<Registry> = LazyLock::new(Registry::default);
 
 /// Sizes up to which a scenario is run.
-const NODES_MAX: usize = 30;
-const REQUESTS_MAX: usize = 8;
-const CONDITIONS_MAX: usize = 12;
+const MAX_NODES: usize = 30;
+const MAX_REQUESTS: usize = 8;
+const MAX_CONDITIONS: usize = 12;
 
 /// Most messages of a run.
-const MESSAGES_MAX: u64 = 300;
+const MAX_MESSAGES: u64 = 300;
 
 fuzz_target!(|text: &str| {
     let plan = match load(text) {
@@ -36,9 +36,9 @@ fuzz_target!(|text: &str| {
         );
     }
     let instance = &plan.instance;
-    let is_small = instance.container.len() <= NODES_MAX
-        && instance.request.len() <= REQUESTS_MAX
-        && instance.conditions.len() <= CONDITIONS_MAX;
+    let is_small = instance.container.len() <= MAX_NODES
+        && instance.request.len() <= MAX_REQUESTS
+        && instance.conditions.len() <= MAX_CONDITIONS;
     if is_small {
         run(text, plan);
     }
@@ -47,7 +47,7 @@ fuzz_target!(|text: &str| {
 fn run(text: &str, mut plan: Plan) {
     plan.run.runtime = RuntimeKind::Virtual;
     plan.run.threads = 1;
-    plan.run.until.messages = plan.run.until.messages.min(MESSAGES_MAX);
+    plan.run.until.messages = plan.run.until.messages.min(MAX_MESSAGES);
     plan.run.until.time = plan.run.until.time.min(5 * SECOND);
     let Ok(outcome) = REGISTRY.run(&plan, plan.run.seed, None, &Control::default()) else {
         return;

@@ -63,7 +63,7 @@ pub fn refused(found: Vec<Finding>, text: &str) {
 }
 
 /// Most findings to render with their source, because that takes longer than reading.
-const DRAWN_MAX: usize = 3;
+const MAX_DRAWN: usize = 3;
 
 /// Checks that every finding lies within the text, and that no output can control a terminal.
 pub fn shown(diagnostics: &Diagnostics, text: &str) {
@@ -85,7 +85,7 @@ pub fn shown(diagnostics: &Diagnostics, text: &str) {
         );
     }
     harmless(&diagnostics.to_string());
-    let first = found.iter().take(DRAWN_MAX).cloned().collect();
+    let first = found.iter().take(MAX_DRAWN).cloned().collect();
     harmless(
         &Diagnostics::new(first)
             .with_source(Path::new(FILE), text)

@@ -20,7 +20,7 @@ use crate::node::{Effect, Node, Site, as_text};
 use crate::value::{copied, describe, describe_sent, pickled, size, unpickled};
 
 /// The longest text of a message in a story.
-const SUMMARY_MAX: usize = 80;
+const MAX_SUMMARY: usize = 80;
 
 /// The first exception of a strategy, for the program that called the command.
 pub type Raised = Arc<Mutex<Option<PyErr>>>;
@@ -383,7 +383,7 @@ impl Insight for PythonStrategy {
         let told =
             Python::attach(|py| message.content.bind(py).repr().map(|text| text.to_string()));
         let told = told.unwrap_or_default();
-        match told.char_indices().nth(SUMMARY_MAX) {
+        match told.char_indices().nth(MAX_SUMMARY) {
             Some((end, _)) => format!("{}...", &told[..end]),
             None => told,
         }

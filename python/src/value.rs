@@ -13,7 +13,7 @@ use pyo3::types::{
 };
 
 /// Containers that are nested more deeply are left to Python's own functions, which know objects that contain themselves.
-const DEPTH_MAX: u32 = 32;
+const MAX_DEPTH: u32 = 32;
 
 /// Puts a value of a scenario into a dict.
 pub fn set_item(dict: &Bound<'_, PyDict>, key: &str, value: &Value) -> PyResult<()> {
@@ -92,7 +92,7 @@ pub fn deep_copy<'py>(
 
 /// The next level of nesting. Fails if there are too many.
 fn deeper(depth: u32) -> PyResult<u32> {
-    if depth > DEPTH_MAX {
+    if depth > MAX_DEPTH {
         Err(PyRecursionError::new_err("it is nested too deeply"))
     } else {
         Ok(depth + 1)
@@ -101,7 +101,7 @@ fn deeper(depth: u32) -> PyResult<u32> {
 
 /// Whether it is a constant, or made of nothing but constants, tuples and frozen sets.
 fn is_frozen(value: &Bound<'_, PyAny>, depth: u32) -> bool {
-    let inner = |item: Bound<'_, PyAny>| depth < DEPTH_MAX && is_frozen(&item, depth + 1);
+    let inner = |item: Bound<'_, PyAny>| depth < MAX_DEPTH && is_frozen(&item, depth + 1);
     is_constant(value)
         || value
             .cast_exact::<PyTuple>()

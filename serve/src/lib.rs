@@ -56,7 +56,7 @@ use traces::Traces;
 const WORKERS: usize = 2;
 
 /// Connections that each worker accepts at once; others wait.
-const CONNECTIONS_MAX: usize = 128;
+const MAX_CONNECTIONS: usize = 128;
 
 /// How long the server waits at the end for browsers to receive the results of their runs.
 const FAREWELL: Duration = Duration::from_secs(2);
@@ -200,7 +200,7 @@ impl Server {
         System::new().block_on(async {
             let server = HttpServer::new(app)
                 .workers(WORKERS)
-                .max_connections(CONNECTIONS_MAX);
+                .max_connections(MAX_CONNECTIONS);
             let serving = server.disable_signals().listen(listener)?.run();
             let handle = serving.handle();
             let serving = spawn(serving);

@@ -24,7 +24,7 @@ use super::scene::Scene;
 pub const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 /// The most nodes times resources that have series of their own.
-const NODE_SERIES_MAX: usize = 5_000;
+const MAX_NODE_SERIES: usize = 5_000;
 
 type Labels = Vec<(&'static str, String)>;
 type Share = Gauge<f64, AtomicU64>;
@@ -121,7 +121,7 @@ impl Metrics {
                 .get_or_create(&with(&[("resource", resource)]))
                 .set(share);
         }
-        if scene.nodes.len() * stage.resources.len() > NODE_SERIES_MAX {
+        if scene.nodes.len() * stage.resources.len() > MAX_NODE_SERIES {
             return;
         }
         for (node, (name, (state, has))) in stage.names.iter().zip(&scene.nodes).enumerate() {

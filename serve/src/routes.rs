@@ -18,7 +18,7 @@ use huddle_sim::diagnostic::Diagnostics;
 use huddle_sim::plan::RuntimeKind;
 use huddle_sim::profile::perf::GZIP;
 use huddle_sim::record::{Measured, Recording, Summary};
-use huddle_sim::report::page::comparison::{self, CompareError, RUNS_MAX};
+use huddle_sim::report::page::comparison::{self, CompareError, MAX_RUNS};
 use huddle_sim::report::page::{self, Live, Sheet, served};
 use huddle_sim::results::{RunWriter, auctions, summarise};
 use huddle_sim::runtime::Control;
@@ -36,10 +36,10 @@ use super::runs::StartRequest;
 use super::{Shared, metrics, socket, study, traces};
 
 /// The largest request body, in bytes.
-const BODY_BYTES_MAX: usize = 16 << 10;
+const MAX_BODY_BYTES: usize = 16 << 10;
 
 /// The largest report that is shown, in bytes.
-const REPORT_BYTES_MAX: u64 = 256 << 20;
+const MAX_REPORT_BYTES: u64 = 256 << 20;
 
 /// What all pages of the server have.
 const STYLE: &str = include_str!("page/style.css");
@@ -77,7 +77,7 @@ pub fn configure(config: &mut ServiceConfig) {
     config
         .app_data(
             JsonConfig::default()
-                .limit(BODY_BYTES_MAX)
+                .limit(MAX_BODY_BYTES)
                 .error_handler(|error, _| invalid_body(&error).into()),
         )
         .app_data(QueryConfig::default().error_handler(|_, request| invalid_query(request).into()))
@@ -106,7 +106,7 @@ fn invalid_body(error: &JsonPayloadError) -> Refusal {
         JsonPayloadError::Deserialize(error) => format!("The request is not understood: {error}."),
         JsonPayloadError::ContentType => "The request must be sent as application/json.".to_owned(),
         JsonPayloadError::Overflow { .. } | JsonPayloadError::OverflowKnownLength { .. } => {
-            format!("The request is too long; the limit is {BODY_BYTES_MAX} bytes.")
+            format!("The request is too long; the limit is {MAX_BODY_BYTES} bytes.")
         }
         _ => "The request is incomplete.".to_owned(),
     };
@@ -273,7 +273,7 @@ async fn report(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
                 .symlink_metadata()
                 .is_ok_and(|metadata| metadata.is_file())
         {
-            let text = source::read_text_up_to(&file, REPORT_BYTES_MAX);
+            let text = source::read_text_up_to(&file, MAX_REPORT_BYTES);
             return Ok(text.map_err(|finding| Diagnostics::new(vec![finding]))?);
         }
         let mut recording = Recording::read(&folder).map_err(Refusal::invalid)?;
@@ -348,8 +348,8 @@ async fn study(query: Query<RunQuery>, shared: Data<Shared>) -> Answer {
 async fn compare(query: Pairs, shared: Data<Shared>) -> Answer {
     let names = values(query, "run");
     let wrong = |reason| Err(Refusal::new(StatusCode::BAD_REQUEST, reason));
-    if !(2..=RUNS_MAX).contains(&names.len()) {
-        return wrong(format!("Choose 2 to {RUNS_MAX} runs, not {}.", names.len()));
+    if !(2..=MAX_RUNS).contains(&names.len()) {
+        return wrong(format!("Choose 2 to {MAX_RUNS} runs, not {}.", names.len()));
     }
     if let Some(twice) = names.iter().duplicates().next() {
         return wrong(format!("{twice} is chosen twice; choose different runs."));

@@ -21,10 +21,10 @@ use super::refusal::Refusal;
 use super::study::Study;
 
 /// The most runs that a page lists.
-const LISTED_MAX: usize = 1_000;
+const MAX_LISTED: usize = 1_000;
 
 /// How deep folders are searched; `huddle run` records two levels deep.
-const DEPTH_MAX: usize = 32;
+const MAX_DEPTH: usize = 32;
 
 /// The runs under a folder.
 pub struct RunList {
@@ -66,7 +66,7 @@ impl RunList {
         runs.sort_by(|one, other| {
             (Reverse(one.when), &one.id).cmp(&(Reverse(other.when), &other.id))
         });
-        let (newest, older) = runs.split_at(runs.len().min(LISTED_MAX));
+        let (newest, older) = runs.split_at(runs.len().min(MAX_LISTED));
         json!({"folder": self.folder.to_string_lossy(), "runs": newest, "more": older.len()})
     }
 
@@ -92,7 +92,7 @@ impl RunList {
             entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".")
         };
         let mut walk = WalkDir::new(&self.folder)
-            .max_depth(DEPTH_MAX)
+            .max_depth(MAX_DEPTH)
             .into_iter()
             .filter_entry(is_shown);
         while let Some(entry) = walk.next() {

@@ -17,7 +17,7 @@ use super::scene::Scene;
 use super::{micros, run_list};
 
 /// The most request nodes whose holders are shown.
-const REQUESTS_MAX: usize = 500;
+const MAX_REQUESTS: usize = 500;
 
 /// The phase of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
@@ -261,7 +261,7 @@ impl RunStatus {
 fn holders(problem: &Instance, nodes: &[Option<ContainerId>]) -> Vec<Option<String>> {
     nodes
         .iter()
-        .take(REQUESTS_MAX)
+        .take(MAX_REQUESTS)
         .map(|node| name(problem, *node))
         .collect()
 }

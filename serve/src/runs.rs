@@ -18,10 +18,10 @@ use super::refusal::Refusal;
 use super::run_handle::{self, RunHandle, check_pace};
 
 /// The most runs in progress at once.
-const RUNNING_MAX: usize = 4;
+const MAX_RUNNING: usize = 4;
 
 /// Ended runs that can still be viewed live; the list of runs shows all.
-const ENDED_MAX: usize = 20;
+const MAX_ENDED: usize = 20;
 
 /// The highest pace that the page offers: 10,000 s a second.
 const FASTEST_PACE: Nanos = 10_000 * SECOND;
@@ -142,9 +142,9 @@ impl Runs {
                 "The same run is already in progress; both would be recorded in one folder.",
             ));
         }
-        if in_progress().count() >= RUNNING_MAX {
+        if in_progress().count() >= MAX_RUNNING {
             let reason =
-                format!("{RUNNING_MAX} runs are in progress; wait for one to end, or stop one.");
+                format!("{MAX_RUNNING} runs are in progress; wait for one to end, or stop one.");
             return Err(Refusal::busy(reason));
         }
         *started += 1;
@@ -155,7 +155,7 @@ impl Runs {
         runs.push(run.map_err(Refusal::system)?);
         let mut ends = Vec::from_iter(runs.iter().filter_map(|run| run.ended_at.get().copied()));
         ends.sort();
-        if let Some(oldest_kept) = ends.iter().nth_back(ENDED_MAX - 1) {
+        if let Some(oldest_kept) = ends.iter().nth_back(MAX_ENDED - 1) {
             runs.retain(|run| run.ended_at.get().is_none_or(|at| at >= oldest_kept));
         }
         self.ended.send_modify(|_| {});

@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 /// The largest summary and the largest chart that are read, in bytes.
-const FILE_BYTES_MAX: u64 = 32 << 20;
+const MAX_FILE_BYTES: u64 = 32 << 20;
 
 /// The chart that a page starts with.
 const FIRST: &str = "study.svg";
@@ -102,7 +102,7 @@ pub fn page(folder: &Path) -> io::Result<String> {
 
 fn read(path: &Path) -> io::Result<String> {
     match fs::metadata(path)?.len() {
-        bytes if bytes > FILE_BYTES_MAX => Err(io::Error::other("the file is too large")),
+        bytes if bytes > MAX_FILE_BYTES => Err(io::Error::other("the file is too large")),
         _ => fs::read_to_string(path),
     }
 }

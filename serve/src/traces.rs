@@ -22,13 +22,13 @@ use super::milliseconds;
 use super::refusal::Refusal;
 
 /// The most traces that are kept.
-const TRACES_MAX: usize = 100;
+const MAX_TRACES: usize = 100;
 
 /// The largest trace, in bytes.
-const TRACE_BYTES_MAX: u64 = 256 << 20;
+const MAX_TRACE_BYTES: u64 = 256 << 20;
 
 /// The most bytes of a name. Names of files have up to 255, and each byte may be encoded with three.
-const NAME_BYTES_MAX: usize = 75;
+const MAX_NAME_BYTES: usize = 75;
 
 /// The header with the name of a trace.
 pub const NAME_HEADER: &str = "x-name";
@@ -94,10 +94,10 @@ impl Traces {
         while let Some(chunk) = body.next().await {
             let chunk = chunk.map_err(|error| Refusal::new(StatusCode::BAD_REQUEST, cut(error)))?;
             bytes += chunk.len() as u64;
-            if bytes > TRACE_BYTES_MAX {
+            if bytes > MAX_TRACE_BYTES {
                 let reason = format!(
                     "The trace is too large; the limit is {} MiB.",
-                    TRACE_BYTES_MAX >> 20
+                    MAX_TRACE_BYTES >> 20
                 );
                 return Err(Refusal::new(StatusCode::PAYLOAD_TOO_LARGE, reason));
             }
@@ -111,10 +111,10 @@ impl Traces {
         let _placing = self.placing.lock();
         fs::create_dir_all(&self.folder).map_err(refused)?;
         let entries = fs::read_dir(&self.folder).map_err(refused)?.flatten();
-        if entries.filter(takes_a_place).count() >= TRACES_MAX {
+        if entries.filter(takes_a_place).count() >= MAX_TRACES {
             let folder = self.folder.display();
             let reason = format!(
-                "{TRACES_MAX} traces are kept, and no more. To make room, delete files in {folder}."
+                "{MAX_TRACES} traces are kept, and no more. To make room, delete files in {folder}."
             );
             return Err(Refusal::new(StatusCode::INSUFFICIENT_STORAGE, reason));
         }
@@ -130,7 +130,7 @@ impl Traces {
     /// # Errors
     /// When it is no trace, or the system refuses. Nothing is left of it then.
     pub fn keep(&self, file: NamedTempFile, name: &str) -> Result<String, Refusal> {
-        let shown = &name.trim()[..name.trim().floor_char_boundary(NAME_BYTES_MAX)];
+        let shown = &name.trim()[..name.trim().floor_char_boundary(MAX_NAME_BYTES)];
         let shown = if shown.is_empty() { "trace" } else { shown };
         let _checking = self.checking.lock();
         read(file.path(), shown)?;
@@ -300,7 +300,7 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let traces = Traces::new(place.path());
         let text = "fn 1 [000] 1.5: cycles:\n";
-        for _ in 1..TRACES_MAX {
+        for _ in 1..MAX_TRACES {
             traces.keep(posted(&traces, text), "x").unwrap();
         }
         let arriving = posted(&traces, text);
@@ -309,7 +309,7 @@ mod tests {
             StatusCode::INSUFFICIENT_STORAGE
         );
         traces.keep(arriving, "x").unwrap();
-        assert_eq!(traces.list().len(), TRACES_MAX);
+        assert_eq!(traces.list().len(), MAX_TRACES);
         assert_eq!(
             traces.place().unwrap_err().status,
             StatusCode::INSUFFICIENT_STORAGE
@@ -320,7 +320,7 @@ mod tests {
     fn uploads_that_were_given_up_long_ago_make_room() {
         let place = tempfile::tempdir().unwrap();
         let traces = Traces::new(place.path());
-        let left: Vec<_> = (0..TRACES_MAX).map(|_| posted(&traces, "fn")).collect();
+        let left: Vec<_> = (0..MAX_TRACES).map(|_| posted(&traces, "fn")).collect();
         assert!(traces.place().is_err());
         left[0]
             .as_file()

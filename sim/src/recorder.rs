@@ -28,10 +28,10 @@ use crate::runtime::schedule::{Replay, StepKind};
 
 /// Runs on larger containers are recorded without events by default: events would take most of the time of the run, and
 /// gigabytes.
-const NODES_WITH_EVENTS_MAX: usize = 20_000;
+const MAX_NODES_WITH_EVENTS: usize = 20_000;
 
 /// The same for jobs, which need many more messages.
-const NODES_WITH_JOB_EVENTS_MAX: usize = 1_000;
+const MAX_NODES_WITH_JOB_EVENTS: usize = 1_000;
 
 /// How a run is done, what is recorded of it, and where.
 pub struct Recorder<'a> {
@@ -279,7 +279,7 @@ pub fn run_unrecorded(
     judge: &Judge,
     control: &Control,
 ) -> io::Result<Summary> {
-    let is_checked = plan.instance.container.len() <= NODES_WITH_EVENTS_MAX;
+    let is_checked = plan.instance.container.len() <= MAX_NODES_WITH_EVENTS;
     let mut properties = if is_checked {
         properties_of_request(registry, plan, seed)?
     } else {
@@ -304,10 +304,10 @@ pub fn run_unrecorded(
 /// notice to the plan.
 pub fn default_level(plan: &mut Plan) -> RecordLevel {
     let nodes = plan.instance.container.len();
-    if plan.workload().is_some() && nodes > NODES_WITH_JOB_EVENTS_MAX {
+    if plan.workload().is_some() && nodes > MAX_NODES_WITH_JOB_EVENTS {
         return RecordLevel::Metrics;
     }
-    if nodes <= NODES_WITH_EVENTS_MAX {
+    if nodes <= MAX_NODES_WITH_EVENTS {
         return RecordLevel::Events;
     }
     let notice = "events are not recorded, as the container has more than 20,000 nodes; `--record events` records them";

@@ -53,7 +53,7 @@ The exit code is 0 if all is well, and 1 if a pod does not run again, a pod
 waits, no copy fits, or a disruption budget is broken.";
 
 /// The most cases of which a page shows maps.
-const MOST_MAPS: usize = 20;
+const MAX_MAPS: usize = 20;
 
 /// Arguments of `huddle ask`.
 #[derive(Debug, Args)]
@@ -172,7 +172,7 @@ pub fn ask(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure>
         let maps = answer
             .cases
             .iter()
-            .take(MOST_MAPS)
+            .take(MAX_MAPS)
             .map(|case| cluster.before_and_after(&case.variant));
         let maps = maps.collect::<io::Result<Vec<_>>>()?;
         files::write(

@@ -79,7 +79,7 @@ Exit codes of a check:
   does not end, it ends with 1";
 
 /// With fewer states, most of the memory of a check is the program itself.
-const MEASURED_STATES_MIN: u64 = 10_000;
+const MIN_MEASURED_STATES: u64 = 10_000;
 
 /// Arguments of `huddle check`.
 #[derive(Debug, clap::Args)]
@@ -184,7 +184,7 @@ pub fn check(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         // The peak tells nothing about a check that needed less than an earlier one.
         let peak = peak_memory();
         let found = checked.explored.states;
-        let is_measured = peak > memory_before && found >= MEASURED_STATES_MIN;
+        let is_measured = peak > memory_before && found >= MIN_MEASURED_STATES;
         let bytes_per_state = is_measured.then(|| (peak - memory_at_start) / found);
         let saved = &save(&arguments.output, plan, checked)?;
         let options = &shell::options(&overrides);

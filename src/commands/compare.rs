@@ -473,17 +473,17 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
 /// The names of variants as a part of a folder's name. Characters that some system refuses are replaced. A changed or long
 /// name ends in a hash, so that different variants have different folders.
 fn for_a_folder(names: &str) -> String {
-    const CHARACTERS_MAX: usize = 120;
+    const MAX_CHARACTERS: usize = 120;
     let safe = names.replace(
         |letter: char| !letter.is_ascii_alphanumeric() && !"._-=+".contains(letter),
         "_",
     );
-    if safe == names && safe.len() <= CHARACTERS_MAX {
+    if safe == names && safe.len() <= MAX_CHARACTERS {
         return safe;
     }
     let fnv = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     format!(
-        "{safe:.CHARACTERS_MAX$}-{:08x}",
+        "{safe:.MAX_CHARACTERS$}-{:08x}",
         names.bytes().fold(0xcbf2_9ce4_8422_2325, fnv) >> 32
     )
 }

@@ -37,7 +37,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME", default_value = "barabasi-albert", value_parser = topologies())]
     topology: String,
     /// The number of request nodes
-    #[arg(long, value_name = "NUMBER", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=i64::from(drawn::COUNT_MAX)))]
+    #[arg(long, value_name = "NUMBER", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=i64::from(drawn::MAX_COUNT)))]
     requests: u32,
     /// The number of container types, and of request types
     #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=26))]
@@ -46,7 +46,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NUMBER", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     groups: u32,
     /// The number of conditions on attributes
-    #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(..=i64::from(drawn::COUNT_MAX)))]
+    #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(..=i64::from(drawn::MAX_COUNT)))]
     conditions: u32,
     /// The kinds of these conditions, each with an optional weight: gte=3,eq [default: all kinds, equally often]
     #[arg(long, value_name = "KIND[=WEIGHT],...", value_delimiter = ',', value_parser = kind)]

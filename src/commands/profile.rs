@@ -5,7 +5,7 @@ use std::io::{self, BufReader};
 use std::path::{Path, PathBuf};
 
 use huddle_sim::profile::perf::{self, Trace};
-use huddle_sim::profile::{Profile, SAMPLES_MAX};
+use huddle_sim::profile::{MAX_SAMPLES, Profile};
 use huddle_sim::record::{Recording, Summary};
 use huddle_sim::report::page::profile::{self, Shown};
 use itertools::Itertools;
@@ -195,8 +195,8 @@ fn read(path: &Path, event: Option<&str>) -> Result<Source, Failure> {
         ..
     } = Recording::read(&folder).map_err(Failure::input)?;
     let Some(deliveries) = deliveries else {
-        let too_many = (summary.messages > SAMPLES_MAX as u64)
-            .then(|| format!(", or more than {SAMPLES_MAX} deliveries"));
+        let too_many = (summary.messages > MAX_SAMPLES as u64)
+            .then(|| format!(", or more than {MAX_SAMPLES} deliveries"));
         let events = "events, which `huddle run --record events` records";
         bail!(
             "{} has no {events}{}",

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use huddle_sim::record::Recording;
 use huddle_sim::report::page;
-use huddle_sim::report::page::comparison::{self, CompareError, RUNS_MAX};
+use huddle_sim::report::page::comparison::{self, CompareError, MAX_RUNS};
 use itertools::Itertools;
 
 use crate::console::Console;
@@ -52,8 +52,8 @@ pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
     let given = runs.len();
     let hint = "to summarise many runs, use huddle compare or huddle sweep";
     ensure!(
-        given <= RUNS_MAX,
-        "one page can compare {RUNS_MAX} runs, not {given}; {hint}"
+        given <= MAX_RUNS,
+        "one page can compare {MAX_RUNS} runs, not {given}; {hint}"
     );
     output.check("omit --output to write the page beside the recording")?;
     let runs: Vec<PathBuf> = runs.iter().map(|run| run_folder(run)).try_collect()?;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use huddle_sim::plan::{Plan, RecordLevel, RuntimeKind};
 use huddle_sim::record::{CourseRecord, EventFormat, RunFolder};
 use huddle_sim::recorder::{Recorder, SavedRun, default_level, settings_name};
-use huddle_sim::report::charts::{MOST_COURSES, draw_seeds};
+use huddle_sim::report::charts::{MAX_COURSES, draw_seeds};
 use huddle_sim::results::Scope;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::Repetition;
@@ -260,7 +260,7 @@ impl Session<'_> {
                     if !options.no_charts
                         && !summary.has_jobs()
                         && !summary.partial
-                        && courses.len() < MOST_COURSES
+                        && courses.len() < MAX_COURSES
                     {
                         let course =
                             CourseRecord::read(&folder, &summary).map_err(Failure::system)?;

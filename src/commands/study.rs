@@ -24,14 +24,14 @@ use crate::wording::{at_most, count, counted, decimal, list, only_if, with_inter
 pub const NO_OPTIMUM: &str = "solvers find the optimum of a request, and this scenario has jobs";
 
 /// With more variants than this, no table is shown.
-const VARIANTS_MAX: usize = 24;
+const MAX_VARIANTS: usize = 24;
 
 /// The most sentences on differences, and the most outcomes, that are shown.
-const SENTENCES_MAX: usize = 12;
-const OUTCOMES_MAX: usize = 10;
+const MAX_SENTENCES: usize = 12;
+const MAX_OUTCOMES: usize = 10;
 
 /// The most stitches of an outcome that are shown.
-const STITCHES_MAX: usize = 6;
+const MAX_STITCHES: usize = 6;
 
 /// The width of the screen, and that of the name of a variant.
 const WIDTH: usize = 98;
@@ -86,7 +86,7 @@ fn screen(results: &Results, folder: &str) -> String {
     let sentences = summary
         .contrasts
         .iter()
-        .take(SENTENCES_MAX)
+        .take(MAX_SENTENCES)
         .map(|contrast| contrast.sentence());
     let facts = summary.problem.iter().flat_map(|problem| {
         let best = problem.optimum.as_ref().map(optimum);
@@ -99,7 +99,7 @@ fn screen(results: &Results, folder: &str) -> String {
         .join("");
     let table = match summary.variants.as_slice() {
         [only] => distribution(only),
-        variants if variants.len() <= VARIANTS_MAX => tables(&results.study, variants),
+        variants if variants.len() <= MAX_VARIANTS => tables(&results.study, variants),
         _ => String::new(),
     };
     format!(
@@ -314,7 +314,7 @@ fn outcome(outcome: &OutcomeCount, all: u64) -> String {
         .into_iter();
     let stitches = stitches
         .map(|(request, node)| format!("{request} → {}", node.as_str().unwrap_or_default()));
-    let stitches = printable(&at_most(STITCHES_MAX, stitches, |_| "...".to_owned()).join(", "));
+    let stitches = printable(&at_most(MAX_STITCHES, stitches, |_| "...".to_owned()).join(", "));
     let stitches = if stitches.is_empty() {
         "nothing stitched"
     } else {
@@ -339,7 +339,7 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
     for (number, variant) in variants
         .iter()
         .enumerate()
-        .filter(|_| variants.len() <= VARIANTS_MAX)
+        .filter(|_| variants.len() <= MAX_VARIANTS)
     {
         short_name(number, variant)
             .inspect(|short| rows.add(short, wrapped(&printable(&variant.name))));
@@ -349,7 +349,7 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
         summary
             .outcomes
             .iter()
-            .take(OUTCOMES_MAX)
+            .take(MAX_OUTCOMES)
             .map(|one| outcome(one, summary.runs)),
     );
     let cycle = |(seed, cycle)| {

@@ -27,7 +27,7 @@ const QUICK: [&str; 6] = [
 ];
 
 /// The least size of text in pixels.
-const TEXT_MIN: f64 = 11.0;
+const MIN_TEXT: f64 = 11.0;
 
 /// Notes the size of all text that is written on canvases, before the page does anything.
 const WATCH: &str = "window.written = Infinity;
@@ -120,7 +120,7 @@ fn is_fit(tab: &mut Tab, name: &str) {
         );
         let smallest = tab.value(SMALLEST).as_f64().expect("there is text");
         assert!(
-            smallest >= TEXT_MIN,
+            smallest >= MIN_TEXT,
             "{name} has text of {smallest} px in a window of {width}"
         );
         tab.picture(&format!("{name}-{width}-{scheme}"));

@@ -21,7 +21,7 @@ use crate::browser::Browser;
 use crate::page::workspace;
 
 /// Most bytes that all pictures together may have.
-const BYTES_MAX: u64 = 1_700_000;
+const MAX_BYTES: u64 = 1_700_000;
 
 /// The width of the window in which pages are photographed.
 const WIDTH: u32 = 1000;
@@ -141,7 +141,7 @@ fn every_picture_is_there_with_its_commands_and_no_other_lies_beside_them() {
         bytes += entry.metadata().expect("the file is there").len();
     }
     assert_eq!(named, there);
-    assert!(bytes < BYTES_MAX, "the pictures have {bytes} bytes");
+    assert!(bytes < MAX_BYTES, "the pictures have {bytes} bytes");
 }
 
 /// What the page of a run shows: everything down to the band, and its numbers in words. `None` without a browser.

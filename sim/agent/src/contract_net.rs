@@ -485,7 +485,7 @@ impl From<Timer> for Alarm {
 
 const REACH: &str = "reach";
 /// The greatest `reach`. The nodes of a job can be twice as far apart, and must still answer each other within a quarter of a lease.
-pub const MOST_HOPS: u8 = 32;
+pub const MAX_HOPS: u8 = 32;
 const ATTEMPTS: &str = "attempts";
 const LEASE: &str = "lease";
 
@@ -514,7 +514,7 @@ impl ContractNet {
                 parameter(
                     REACH,
                     "how many hops a job is announced; `all` for 32. One request is always announced to all nodes",
-                    ParameterKind::IntegerOr(1, MOST_HOPS.into(), "all"),
+                    ParameterKind::IntegerOr(1, MAX_HOPS.into(), "all"),
                     3,
                 ),
                 parameter(
@@ -538,7 +538,7 @@ impl ContractNet {
     /// How many hops these parameters let a job be announced.
     pub fn reach(parameters: &Parameters) -> u8 {
         match parameters.get(REACH) {
-            Some(Value::Text(_)) => MOST_HOPS,
+            Some(Value::Text(_)) => MAX_HOPS,
             _ => whole(parameters, REACH, 3) as u8,
         }
     }
@@ -573,7 +573,7 @@ impl ContractNet {
             // The way around a broken link can be long.
             Some(Reliability {
                 has_outages: true, ..
-            }) => usize::from(MOST_HOPS),
+            }) => usize::from(MAX_HOPS),
             _ => hops_max(&problems[0].instance.container),
         };
         let mut net = Self {

@@ -287,7 +287,7 @@ const TAKEOVER_AFTER: &str = "takeover_after";
 const REPEAT: Nanos = SECOND;
 
 /// Some time after the last fault, what nobody confirms after so many times is given up, so that the run can end.
-const MOST_REPEATS: u32 = 30;
+const MAX_REPEATS: u32 = 30;
 
 /// Each report has all updates that are not confirmed. With more than these, a node reports less often while it gets no answer.
 const FEW_UPDATES: usize = 64;
@@ -829,7 +829,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
         let (at, times) = self.node.repeats;
         let may_be_lost =
-            self.is_watchful() || self.net.reliability.is_some() && times < MOST_REPEATS;
+            self.is_watchful() || self.net.reliability.is_some() && times < MAX_REPEATS;
         if may_be_lost && !self.node.news.is_empty() && at <= self.now {
             let pause = (REPEAT << times.min(10)).min(self.net.times.heartbeat);
             self.node.repeats = (self.now + pause, times + u32::from(!is_put_off));

@@ -26,7 +26,7 @@ pub use relay::relay;
 use leg::{Curve, Lead, Leg, SHORTEST, Span, Spans, nanos, seconds};
 
 /// At one moment, an entity can lose its leader and find others, one better than the other. More steps than this are none of these.
-const STEPS_AT_ONCE_MAX: u32 = 8;
+const MAX_STEPS_AT_ONCE: u32 = 8;
 
 /// A node that can be heard.
 type Mast = GeomWithData<[f64; 2], ContainerId>;
@@ -112,7 +112,7 @@ impl Listener {
                 let reached = traveller.go([from, to], now, until, &clusters[next - 1].leader_of);
                 steps_now = if reached > now { 0 } else { steps_now + 1 };
                 // Who crosses many borders within a nanosecond goes on to the next one.
-                now = reached.max(now + u64::from(steps_now > STEPS_AT_ONCE_MAX));
+                now = reached.max(now + u64::from(steps_now > MAX_STEPS_AT_ONCE));
             }
         }
         traveller.lose_leader(now);

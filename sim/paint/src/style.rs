@@ -61,7 +61,7 @@ pub const KINDS: [Color; 7] = [
 ];
 
 /// Maximum number of distinguishable lines: the last of [`KINDS`] is too pale for one.
-pub const MOST_SERIES: usize = KINDS.len() - 1;
+pub const MAX_SERIES: usize = KINDS.len() - 1;
 
 /// Anchors of the sequential scale viridis (van der Walt and Smith, 2015), dark to bright: even in lightness, and
 /// readable with every common colour-vision deficiency.

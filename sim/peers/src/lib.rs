@@ -40,7 +40,7 @@ const PATIENCE: Duration = Duration::from_secs(1);
 const NOTICE: Duration = Duration::from_millis(500);
 
 /// The longest time that a process waits for an answer without sleeping.
-const POLLING_MAX: Duration = Duration::from_millis(20);
+const MAX_POLLING: Duration = Duration::from_millis(20);
 
 /// If other threads keep the core for this long, it has enough to do. Then polling pauses.
 const BUSY: Duration = Duration::from_millis(2);
@@ -74,7 +74,7 @@ impl Carrier {
     /// about a sixth of a run of 10,000 to 50,000 nodes in two processes. Much larger runs gain nothing.
     fn receive(&mut self) -> Result<Option<Exchanged>, RecvTimeoutError> {
         let began = Instant::now();
-        let worked = self.answered.elapsed().min(POLLING_MAX);
+        let worked = self.answered.elapsed().min(MAX_POLLING);
         let mut answer = None;
         while answer.is_none() && self.answered <= began && began.elapsed() < worked {
             let yielded = Instant::now();

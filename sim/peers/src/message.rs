@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 const MARK: [u8; 8] = *b"huddle\x00\x01";
 
 /// The most bytes of a text.
-const LENGTH_MAX: usize = 1 << 20;
+const MAX_LENGTH: usize = 1 << 20;
 
 /// How long a text that has begun to arrive may take.
 const TEXT_TIME: Duration = Duration::from_secs(2);
@@ -37,7 +37,7 @@ pub fn receive<T: DeserializeOwned>(mut socket: &TcpStream) -> io::Result<T> {
     let length = length
         .iter()
         .fold(0, |length, byte| length << 8 | usize::from(*byte));
-    if mark != MARK || length > LENGTH_MAX {
+    if mark != MARK || length > MAX_LENGTH {
         return Err(io::ErrorKind::InvalidData.into());
     }
     let mut text = vec![0; length];

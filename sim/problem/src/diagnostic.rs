@@ -30,10 +30,10 @@ use annotate_snippets::Renderer;
 use crate::order::{Order, Ordered};
 
 /// The most findings to print; others are only counted.
-pub const PRINTED_MAX: usize = 50;
+pub const MAX_PRINTED: usize = 50;
 
 /// The most characters of a quoted text.
-const QUOTED_MAX: usize = 60;
+const MAX_QUOTED: usize = 60;
 
 /// A place in a file; lines and columns count from 1, columns in characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -132,7 +132,7 @@ impl Diagnostics {
         let printed = self
             .findings
             .iter()
-            .take(PRINTED_MAX)
+            .take(MAX_PRINTED)
             .filter(|finding| finding.file == file);
         let wanted: BTreeSet<usize> = printed
             .filter_map(|finding| Some(finding.place?.line))
@@ -165,7 +165,7 @@ impl Diagnostics {
         } else {
             Renderer::plain()
         };
-        let printed = self.findings.iter().take(PRINTED_MAX).map(|finding| {
+        let printed = self.findings.iter().take(MAX_PRINTED).map(|finding| {
             let line = finding
                 .place
                 .and_then(|place| self.lines.get(&(finding.file.clone(), place.line)));
@@ -183,7 +183,7 @@ impl Diagnostics {
         let rest = self
             .findings
             .len()
-            .checked_sub(PRINTED_MAX)
+            .checked_sub(MAX_PRINTED)
             .filter(|rest| *rest > 0)?;
         Some(format!("and {rest} more"))
     }
@@ -195,7 +195,7 @@ impl fmt::Display for Diagnostics {
         let printed = self
             .findings
             .iter()
-            .take(PRINTED_MAX)
+            .take(MAX_PRINTED)
             .map(Finding::to_string);
         let lines: Vec<String> = printed.chain(self.rest()).collect();
         formatter.write_str(&lines.join("\n"))
@@ -206,7 +206,7 @@ impl std::error::Error for Diagnostics {}
 
 /// A user's text for a message: in backquotes, escaped, and shortened if it is long.
 pub fn quoted(text: &str) -> String {
-    match text.char_indices().nth(QUOTED_MAX) {
+    match text.char_indices().nth(MAX_QUOTED) {
         Some((end, _)) => format!("`{}...`", escaped(&text[..end])),
         None => format!("`{}`", escaped(text)),
     }

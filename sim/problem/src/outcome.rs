@@ -198,7 +198,7 @@ pub struct ComponentOutcome {
     pub agreement: f64,
 }
 
-/// The course of a run: at most [`Course::MOST_SAMPLES`] samples.
+/// The course of a run: at most [`Course::MAX_SAMPLES`] samples.
 #[derive(Clone, Debug, Default)]
 pub struct Course {
     /// The shortest time between two samples; 0 means one sample whenever a view changes.
@@ -211,7 +211,7 @@ pub struct Course {
 
 impl Course {
     /// The most samples.
-    pub const MOST_SAMPLES: usize = 1024;
+    pub const MAX_SAMPLES: usize = 1024;
 
     /// The largest container that the virtual runtime samples whenever a view changes.
     pub const EXACT_NODES: usize = 256;

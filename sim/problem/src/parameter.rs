@@ -52,7 +52,7 @@ pub enum ParameterKind {
     Integer(i64, i64),
     /// Such a number, or a word.
     IntegerOr(i64, i64, &'static str),
-    /// A whole number of seconds, from 1 to [`SECONDS_MAX`]. A scenario may also give a duration, such as `5min`.
+    /// A whole number of seconds, from 1 to [`MAX_SECONDS`]. A scenario may also give a duration, such as `5min`.
     Seconds,
     /// A number between two bounds, both included.
     Number(f64, f64),
@@ -65,7 +65,7 @@ pub enum ParameterKind {
 }
 
 /// The most [seconds](ParameterKind::Seconds) of a parameter: a day.
-pub const SECONDS_MAX: i64 = 86_400;
+pub const MAX_SECONDS: i64 = 86_400;
 
 /// The description of a strategy.
 #[derive(Clone, Debug)]

@@ -279,7 +279,7 @@ impl Job {
 
 impl Workload {
     /// The most jobs of a run.
-    pub const MOST_JOBS: u64 = 50_000_000;
+    pub const MAX_JOBS: u64 = 50_000_000;
 
     /// The resources that the scores of Kubernetes look at, each with the name of what jobs count as there.
     pub const SCORED: [[&str; 2]; 2] =

@@ -30,7 +30,7 @@ use serde::Serialize;
 pub const ROWS: u32 = 50;
 
 /// The most samples of a profile, so that it fits into the memory.
-pub const SAMPLES_MAX: usize = 20_000_000;
+pub const MAX_SAMPLES: usize = 20_000_000;
 
 /// Time in one cell of a heat map.
 pub const CELL: Nanos = 20 * MILLISECOND;

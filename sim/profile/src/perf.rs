@@ -25,19 +25,19 @@ use huddle_problem::plan::{Nanos, SECOND};
 use indexmap::IndexMap;
 use regex::Regex;
 
-use crate::{Profile, SAMPLES_MAX};
+use crate::{MAX_SAMPLES, Profile};
 
 /// The most bytes of a line that are read; of a longer line, the rest is skipped.
-const LINE_BYTES_MAX: u64 = 64 << 10;
+const MAX_LINE_BYTES: u64 = 64 << 10;
 
 /// The most bytes of a trace, so that a small compressed one cannot take hours.
-const TRACE_BYTES_MAX: u64 = 64 << 30;
+const MAX_TRACE_BYTES: u64 = 64 << 30;
 
 /// The most different stacks and beginnings of stacks, so that no trace can fill the memory.
-const STACKS_MAX: usize = 10_000_000;
+const MAX_STACKS: usize = 10_000_000;
 
 /// The most frames of an event. `perf script` prints up to 127 unless it is told otherwise.
-const FRAMES_MAX: usize = 1_000;
+const MAX_FRAMES: usize = 1_000;
 
 /// `perf script` pads periods to this width, and threads to less.
 const PERIOD_WIDTH: usize = 10;
@@ -75,7 +75,7 @@ const RECORD: &str = "PERF_RECORD_";
 const USER_AREAS: [&str; 6] = ["[unknown", "[heap", "[stack", "[anon", "[JIT", "[uprobes"];
 
 /// The most kinds of events that an error lists.
-const KINDS_LISTED_MAX: usize = 10;
+const MAX_KINDS_LISTED: usize = 10;
 
 /// What would fit.
 const EXPECTED: &str = "expected what `perf script` prints: `program 8192 [000] 5076.100000: cpu-clock:`, then its frames";
@@ -161,10 +161,10 @@ pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Tr
 /// Reads a line without its end. Returns the number of bytes: 0 at the end of the file.
 fn read_line(source: &mut impl BufRead, line: &mut Vec<u8>) -> io::Result<usize> {
     line.clear();
-    let bytes = source.take(LINE_BYTES_MAX).read_until(b'\n', line)?;
+    let bytes = source.take(MAX_LINE_BYTES).read_until(b'\n', line)?;
     if line.ends_with(b"\n") {
         line.pop();
-    } else if bytes as u64 == LINE_BYTES_MAX {
+    } else if bytes as u64 == MAX_LINE_BYTES {
         return Ok(bytes + source.skip_until(b'\n')?);
     }
     Ok(bytes)
@@ -243,9 +243,9 @@ impl Reader {
         while let bytes @ 1.. = read_line(&mut source, line).map_err(refused)? {
             self.lines += 1;
             size += bytes as u64;
-            if size > TRACE_BYTES_MAX {
+            if size > MAX_TRACE_BYTES {
                 return Err(Mistake::of_line(
-                    format!("the trace has more than {TRACE_BYTES_MAX} bytes"),
+                    format!("the trace has more than {MAX_TRACE_BYTES} bytes"),
                     SHORTER,
                 ));
             }
@@ -303,10 +303,10 @@ impl Reader {
             return Ok(());
         };
         frames.extend(frame.into_iter().flat_map(Frame::names));
-        if frames.len() > FRAMES_MAX {
-            let hint = format!("print fewer: `perf script --max-stack {FRAMES_MAX}`");
+        if frames.len() > MAX_FRAMES {
+            let hint = format!("print fewer: `perf script --max-stack {MAX_FRAMES}`");
             return Err(Mistake::of_line(
-                format!("the event has more than {FRAMES_MAX} frames"),
+                format!("the event has more than {MAX_FRAMES} frames"),
                 &hint,
             ));
         }
@@ -328,8 +328,8 @@ impl Reader {
         let Trace {
             profile, others, ..
         } = &mut self.trace;
-        if profile.samples().len() > SAMPLES_MAX || profile.stacks().len() > STACKS_MAX {
-            let limits = format!("{SAMPLES_MAX} events, or {STACKS_MAX} different stacks");
+        if profile.samples().len() > MAX_SAMPLES || profile.stacks().len() > MAX_STACKS {
+            let limits = format!("{MAX_SAMPLES} events, or {MAX_STACKS} different stacks");
             return Err(Mistake::of_line(
                 format!("the trace has more than {limits}"),
                 SHORTER,
@@ -432,7 +432,7 @@ impl Reader {
         if others.values().sum::<u64>() == self.events {
             let kinds: Vec<String> = others
                 .keys()
-                .take(KINDS_LISTED_MAX)
+                .take(MAX_KINDS_LISTED)
                 .map(|kind| quoted(kind))
                 .collect();
             let hint = format!("it has {}", kinds.join(", "));
@@ -1168,14 +1168,14 @@ mod tests {
     fn an_endless_stack_is_an_error() {
         let event = |frames| format!("fn 1 1.5: cycles:\n{}", "\t1 f (/fn)\n".repeat(frames));
         assert_eq!(
-            read_text(&event(FRAMES_MAX))
+            read_text(&event(MAX_FRAMES))
                 .unwrap()
                 .profile
                 .stacks()
                 .len(),
-            FRAMES_MAX + 1
+            MAX_FRAMES + 1
         );
-        let error = read_text(&event(FRAMES_MAX + 1)).unwrap_err().to_string();
+        let error = read_text(&event(MAX_FRAMES + 1)).unwrap_err().to_string();
         assert!(
             error.starts_with("trace.txt:1002:1: the event has more than 1000 frames"),
             "{error}"
@@ -1184,10 +1184,10 @@ mod tests {
 
     #[test]
     fn a_line_without_end_is_cut_and_does_not_fill_the_memory() {
-        let long = "x".repeat(3 * LINE_BYTES_MAX as usize);
+        let long = "x".repeat(3 * MAX_LINE_BYTES as usize);
         let text = format!("fn 1 1.5: cycles:\n\t1 {long}\n\t2 main (/fn)\n");
         let folded = read_text(&text).unwrap().profile.folded();
-        assert!(folded.starts_with("fn;main;xxx") && folded.len() < LINE_BYTES_MAX as usize + 20);
+        assert!(folded.starts_with("fn;main;xxx") && folded.len() < MAX_LINE_BYTES as usize + 20);
     }
 
     /// Pieces of traces, which land in any order.

@@ -14,7 +14,7 @@ use std::thread::{self, JoinHandle};
 const BATCH_ROWS: usize = 1 << 12;
 
 /// The most batches that wait. They hold a whole Parquet group of events, so that a run can go on while the last group is compressed.
-const BATCHES_MAX: usize = 16;
+const MAX_BATCHES: usize = 16;
 
 /// A thread that takes rows of type `R`, and has a state of type `S`.
 pub struct Background<R, S> {
@@ -33,7 +33,7 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
         mut state: S,
         take: impl Fn(&mut S, &R) -> io::Result<()> + Send + 'static,
     ) -> io::Result<Self> {
-        let (sender, batches) = sync_channel::<Vec<R>>(BATCHES_MAX);
+        let (sender, batches) = sync_channel::<Vec<R>>(MAX_BATCHES);
         let thread = thread::Builder::new().spawn(move || {
             for batch in batches {
                 batch.iter().try_for_each(|row| take(&mut state, row))?;
@@ -110,7 +110,7 @@ mod tests {
     use super::*;
 
     /// More rows than can wait.
-    const MANY: usize = (BATCHES_MAX + 3) * BATCH_ROWS;
+    const MANY: usize = (MAX_BATCHES + 3) * BATCH_ROWS;
 
     /// A thread that lists its rows, and fails at one of them.
     fn failing_at(bad: usize) -> Background<usize, Vec<usize>> {

@@ -1,6 +1,6 @@
 //! Reads the bids back from the events of a run, up to as many as charts can show.
 //!
-//! Rows are read once, in file order, with at most about four times [`BidRecord::MOST_BIDS`] in memory. If there are too
+//! Rows are read once, in file order, with at most about four times [`BidRecord::MAX_BIDS`] in memory. If there are too
 //! many, request nodes take turns: each keeps every bidder's highest bid first, then a random sample of the rest. So the
 //! sample covers the whole run, and no bidder crowds out another. A withdrawal is kept with the bid that it ends.
 

@@ -2,7 +2,7 @@
 //! the node, the kind of the message, and the request node or job that it is about.
 
 use huddle_problem::event::MessageKind;
-use huddle_profile::{Profile, SAMPLES_MAX, Sample, Stack};
+use huddle_profile::{MAX_SAMPLES, Profile, Sample, Stack};
 use rustc_hash::FxHashMap;
 
 use crate::events::EventRow;
@@ -11,7 +11,7 @@ use crate::recording::GraphRecord;
 /// Collects deliveries.
 pub struct Deliveries<'a> {
     graph: Option<&'a GraphRecord>,
-    /// `None` if there are more than [`SAMPLES_MAX`] deliveries.
+    /// `None` if there are more than [`MAX_SAMPLES`] deliveries.
     pub profile: Option<Profile>,
     /// Positions of stacks without their last frame, by node and kind of message.
     callers: FxHashMap<(u32, Option<MessageKind>), u32>,
@@ -36,7 +36,7 @@ impl<'a> Deliveries<'a> {
             return;
         }
         self.profile
-            .take_if(|profile| profile.samples().len() == SAMPLES_MAX);
+            .take_if(|profile| profile.samples().len() == MAX_SAMPLES);
         let Some(profile) = &mut self.profile else {
             return;
         };

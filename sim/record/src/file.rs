@@ -99,7 +99,7 @@ pub struct ReadError {
 }
 
 /// The largest file that is read into memory as a whole, in bytes.
-pub(crate) const WHOLE_BYTES_MAX: u64 = 1 << 30;
+pub(crate) const MAX_WHOLE_BYTES: u64 = 1 << 30;
 
 /// Opens a file of at most `most` bytes and reads it. Adds the path to every error.
 pub(crate) fn read_file<T>(
@@ -115,7 +115,7 @@ pub(crate) fn read_file<T>(
 }
 
 pub(crate) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, ReadError> {
-    read_file(path, WHOLE_BYTES_MAX, |file| {
+    read_file(path, MAX_WHOLE_BYTES, |file| {
         Ok(serde_json::from_reader(BufReader::new(file))?)
     })
 }
@@ -127,7 +127,7 @@ pub(crate) fn read_rows<T: DeserializeOwned>(path: &Path) -> Result<Vec<T>, Read
             .into_deserialize()
             .collect::<csv::Result<_>>()
     };
-    read_file(path, WHOLE_BYTES_MAX, |file| Ok(rows(file)?))
+    read_file(path, MAX_WHOLE_BYTES, |file| Ok(rows(file)?))
 }
 
 /// Passes on each row of a CSV file whose columns depend on the run.
@@ -135,7 +135,7 @@ pub(crate) fn read_csv(
     path: &Path,
     take: impl FnMut(&CsvReader) -> Result<(), Damage>,
 ) -> Result<(), ReadError> {
-    read_file(path, WHOLE_BYTES_MAX, |file| {
+    read_file(path, MAX_WHOLE_BYTES, |file| {
         CsvReader::new(file)?.try_for_each(take)
     })
 }

@@ -17,14 +17,14 @@ impl GraphRecord {
     pub const FILE_NAME: &str = "graph.json";
 
     /// Maximum number of container nodes; a larger graph is not recorded.
-    pub const MOST_NODES: usize = 200_000;
+    pub const MAX_NODES: usize = 200_000;
 
     /// Maximum number of failures of links; later ones are not recorded.
-    pub const MOST_CUTS: usize = 20_000;
+    pub const MAX_CUTS: usize = 20_000;
 
-    /// The record of an instance; `None` if its container has more than [`GraphRecord::MOST_NODES`] nodes.
+    /// The record of an instance; `None` if its container has more than [`GraphRecord::MAX_NODES`] nodes.
     pub fn of(instance: &Instance) -> Option<Self> {
-        (instance.container.len() <= Self::MOST_NODES).then(|| Self {
+        (instance.container.len() <= Self::MAX_NODES).then(|| Self {
             container: instance
                 .container
                 .nodes()
@@ -99,7 +99,7 @@ impl GraphRecord {
     /// The notice to the user if the graph is too large to be recorded.
     pub fn notice(nodes: usize) -> Option<String> {
         let file = Self::FILE_NAME;
-        let most = Self::MOST_NODES;
+        let most = Self::MAX_NODES;
         (nodes > most).then(|| {
             format!(
                 "{file} is left out: the container has {nodes} nodes, at most {most} are recorded"
@@ -227,8 +227,8 @@ mod tests {
 
     #[test]
     fn a_container_that_is_too_large_is_left_out_with_a_notice() {
-        assert_eq!(GraphRecord::notice(GraphRecord::MOST_NODES), None);
-        let notice = GraphRecord::notice(GraphRecord::MOST_NODES + 1).unwrap();
+        assert_eq!(GraphRecord::notice(GraphRecord::MAX_NODES), None);
+        let notice = GraphRecord::notice(GraphRecord::MAX_NODES + 1).unwrap();
         assert_eq!(
             notice,
             "graph.json is left out: the container has 200001 nodes, at most 200000 are recorded"

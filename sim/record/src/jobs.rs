@@ -135,7 +135,7 @@ pub struct Quantiles {
 
 impl JobsSummary {
     /// The most kinds in `unplaced`.
-    pub const MOST_UNPLACED: usize = 20;
+    pub const MAX_UNPLACED: usize = 20;
 
     /// Whether it is about jobs, and not only about entities.
     pub fn has_jobs(&self) -> bool {

@@ -82,7 +82,7 @@ pub struct MapRecord {
 
 impl MapRecord {
     /// About the most points of all ways together.
-    pub const MOST_POINTS: usize = 100_000;
+    pub const MAX_POINTS: usize = 100_000;
 
     /// Whether it lists every node that its links and leaders name.
     pub(crate) fn has_all_nodes(&self) -> bool {

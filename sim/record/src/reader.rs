@@ -24,12 +24,12 @@ impl Recording {
         let mut bids = BidSelection::new(
             summary.nodes,
             summary.request_nodes_named(),
-            BidRecord::MOST_BIDS,
+            BidRecord::MAX_BIDS,
         );
         let mut traffic = TrafficSelection::new(
             summary.nodes,
-            TrafficRecord::MOST_MESSAGES,
-            TrafficRecord::MOST_CHANGES,
+            TrafficRecord::MAX_MESSAGES,
+            TrafficRecord::MAX_CHANGES,
         );
         let mut deliveries = Deliveries::new(graph);
         let mut sent = 0;

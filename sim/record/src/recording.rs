@@ -115,7 +115,7 @@ pub struct RequestCourse {
 /// The bids of a run in time order.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct BidRecord {
-    /// At most [`BidRecord::MOST_BIDS`] bids: of each request node every bidder's highest, then a random sample of the rest.
+    /// At most [`BidRecord::MAX_BIDS`] bids: of each request node every bidder's highest, then a random sample of the rest.
     pub bids: Vec<RecordedBid>,
     /// The number of bids recorded.
     pub total: u64,
@@ -123,7 +123,7 @@ pub struct BidRecord {
 
 impl BidRecord {
     /// Maximum number of bids read back for charts.
-    pub const MOST_BIDS: usize = 50_000;
+    pub const MAX_BIDS: usize = 50_000;
 }
 
 /// One bid, changed bid or withdrawal.
@@ -143,15 +143,15 @@ pub struct RecordedBid {
 /// kept.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TrafficRecord {
-    /// Messages; at most [`TrafficRecord::MOST_MESSAGES`].
+    /// Messages; at most [`TrafficRecord::MAX_MESSAGES`].
     pub flights: Vec<Flight>,
     /// The number of messages sent.
     pub messages: u64,
-    /// Changes of a node's shared state; at most [`TrafficRecord::MOST_CHANGES`].
+    /// Changes of a node's shared state; at most [`TrafficRecord::MAX_CHANGES`].
     pub states: Vec<StateChange>,
     /// The number of state changes recorded.
     pub states_total: u64,
-    /// Starts, stops and restarts; at most [`TrafficRecord::MOST_CHANGES`].
+    /// Starts, stops and restarts; at most [`TrafficRecord::MAX_CHANGES`].
     pub statuses: Vec<StatusChange>,
     /// The number of starts, stops and restarts recorded.
     pub statuses_total: u64,
@@ -159,10 +159,10 @@ pub struct TrafficRecord {
 
 impl TrafficRecord {
     /// Maximum number of messages read back.
-    pub const MOST_MESSAGES: usize = 20_000;
+    pub const MAX_MESSAGES: usize = 20_000;
 
     /// Maximum number of state changes, and of starts and stops.
-    pub const MOST_CHANGES: usize = 20_000;
+    pub const MAX_CHANGES: usize = 20_000;
 }
 
 /// One message.

@@ -55,7 +55,7 @@ pub struct Summary {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event_nodes: Option<Vec<String>>,
     /// When nodes stop and start, and when links fail and work again, until the end of the run and in time order. At most
-    /// [`Summary::MOST_DISTURBANCES`]; absent if there are none.
+    /// [`Summary::MAX_DISTURBANCES`]; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbances: Vec<Disturbance>,
     /// The scenario's expectations, and whether they were met.
@@ -107,7 +107,7 @@ pub struct RequestSummary {
     pub unstitched: Vec<String>,
     /// Sum of base credits of the stitching, in credits.
     pub welfare: f64,
-    /// Every condition with its verdict, in file order; at most [`RequestSummary::MOST_CONDITIONS`].
+    /// Every condition with its verdict, in file order; at most [`RequestSummary::MAX_CONDITIONS`].
     pub conditions: Vec<ConditionSummary>,
     /// The conditions, mappings and capacities that the stitching violates.
     pub violations: Vec<ViolationSummary>,
@@ -140,16 +140,16 @@ pub struct RequestSummary {
     pub decision_budget_exhausted: bool,
     /// One period of an oscillation; `null` if none was found.
     pub cycle: Option<CycleSummary>,
-    /// One entry per part; the largest [`RequestSummary::MOST_PARTS`] if there are more.
+    /// One entry per part; the largest [`RequestSummary::MAX_PARTS`] if there are more.
     pub parts: Vec<ComponentSummary>,
 }
 
 impl RequestSummary {
     /// Maximum number of parts listed.
-    pub const MOST_PARTS: usize = 100;
+    pub const MAX_PARTS: usize = 100;
 
     /// Maximum number of conditions listed.
-    pub const MOST_CONDITIONS: usize = 1_000;
+    pub const MAX_CONDITIONS: usize = 1_000;
 
     /// What the limits of searches have changed in the result, one sentence for each limit that was reached.
     pub fn limits_reached(&self) -> Vec<String> {
@@ -187,7 +187,7 @@ impl Summary {
     pub const FILE_NAME: &str = "summary.json";
 
     /// Maximum number of disturbances listed.
-    pub const MOST_DISTURBANCES: usize = 1_000;
+    pub const MAX_DISTURBANCES: usize = 1_000;
 
     /// Reads `summary.json` from a run's folder.
     ///
@@ -352,7 +352,7 @@ pub struct CycleSummary {
     pub period_ms: f64,
     /// How often a node's view changes within it.
     pub view_changes: u64,
-    /// Reassignments within it, in time order; at most [`CycleSummary::MOST_CHANGES`].
+    /// Reassignments within it, in time order; at most [`CycleSummary::MAX_CHANGES`].
     pub changes: Vec<CycleChange>,
     /// The number of reassignments within it.
     pub changes_total: usize,
@@ -360,7 +360,7 @@ pub struct CycleSummary {
 
 impl CycleSummary {
     /// Maximum number of reassignments listed.
-    pub const MOST_CHANGES: usize = 1_000;
+    pub const MAX_CHANGES: usize = 1_000;
 }
 
 /// The reassignment of a request node.

@@ -12,7 +12,7 @@ use huddle_problem::outcome::{Course, Sample};
 use huddle_problem::plan::MILLISECOND;
 use itertools::Itertools;
 
-use crate::file::{CsvReader, Damage, ReadError, WHOLE_BYTES_MAX, if_present, read_file};
+use crate::file::{CsvReader, Damage, MAX_WHOLE_BYTES, ReadError, if_present, read_file};
 use crate::recording::{CourseRecord, RequestCourse};
 use crate::summary::Summary;
 use crate::table::Columns;
@@ -82,7 +82,7 @@ impl CourseRecord {
 
 /// Reads the samples of a run with this number of request nodes.
 fn read_timeline(path: &Path, requests: usize) -> Result<CourseRecord, ReadError> {
-    read_file(path, WHOLE_BYTES_MAX, |file| {
+    read_file(path, MAX_WHOLE_BYTES, |file| {
         let table = CsvReader::new(file)?;
         let mut course = CourseRecord {
             requests: request_columns(&table, requests)?,

@@ -7,11 +7,11 @@ use crate::style::NOTE;
 use crate::wording::{exponent, number, power_of_ten, time_unit};
 
 /// The largest exponent of a logarithmic axis. Values beyond it are at the ends.
-const MOST_EXPONENT: f64 = 18.0;
+const MAX_EXPONENT: f64 = 18.0;
 /// Maximum width of a name on an axis.
 const NAME_WIDTH: f64 = 90.0;
 /// Names below an axis take turns in at most so many rows.
-const MOST_ROWS: f64 = 4.0;
+const MAX_ROWS: f64 = 4.0;
 
 /// What the values of an axis are.
 #[derive(Clone, PartialEq, Debug)]
@@ -85,7 +85,7 @@ impl Axis {
     pub fn logarithmic(values: impl IntoIterator<Item = f64>) -> Self {
         let exponents = range(values.into_iter().map(libm::log10)).unwrap_or((0.0, 1.0));
         let [low, high] =
-            [exponents.0, exponents.1].map(|end| end.clamp(-MOST_EXPONENT, MOST_EXPONENT));
+            [exponents.0, exponents.1].map(|end| end.clamp(-MAX_EXPONENT, MAX_EXPONENT));
         // Ignore rounding errors of powers of ten.
         let low = (low + 1e-9).floor();
         let high = (high - 1e-9).ceil();
@@ -272,7 +272,7 @@ impl Axis {
             {
                 (width(names) * names.len() as f64 / length)
                     .ceil()
-                    .clamp(1.0, MOST_ROWS) as usize
+                    .clamp(1.0, MAX_ROWS) as usize
             }
             _ => 1,
         }

@@ -22,7 +22,7 @@ pub struct ChartError {
 }
 
 /// Maximum number of runs in the `seeds` chart; the first seeds are drawn.
-pub const MOST_COURSES: usize = seeds::MOST_PANELS;
+pub const MAX_COURSES: usize = seeds::MAX_PANELS;
 
 /// A chart of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

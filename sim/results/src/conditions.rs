@@ -11,7 +11,7 @@ use crate::summarise::names;
 /// Whether a condition is met (`None` if it does not apply), and the facts behind that.
 type Verdict = (Option<bool>, String);
 
-/// One verdict per condition, in the order of the scenario; at most [`RequestSummary::MOST_CONDITIONS`].
+/// One verdict per condition, in the order of the scenario; at most [`RequestSummary::MAX_CONDITIONS`].
 pub fn judge_conditions(instance: &Instance, stitching: &Stitching) -> Vec<ConditionSummary> {
     let verdicts = instance
         .conditions
@@ -35,7 +35,7 @@ pub fn judge_conditions(instance: &Instance, stitching: &Stitching) -> Vec<Condi
                 message,
             }
         });
-    verdicts.take(RequestSummary::MOST_CONDITIONS).collect()
+    verdicts.take(RequestSummary::MAX_CONDITIONS).collect()
 }
 
 /// Whether a condition on one request node is met, and the value that decides.

@@ -108,13 +108,13 @@ pub struct RuledOut {
     pub reason: String,
     /// Number of container nodes.
     pub nodes: usize,
-    /// The first of them, at most [`RuledOut::MOST_NAMES`].
+    /// The first of them, at most [`RuledOut::MAX_NAMES`].
     pub names: Vec<String>,
 }
 
 impl RuledOut {
     /// Bound on the number of names.
-    pub const MOST_NAMES: usize = 5;
+    pub const MAX_NAMES: usize = 5;
 }
 
 /// A bidder that does not hold the request node.
@@ -163,7 +163,7 @@ pub fn rule_out(
     let ruled_out = obstacles.into_iter().map(|(reason, nodes)| RuledOut {
         reason,
         nodes: nodes.len(),
-        names: nodes.iter().take(RuledOut::MOST_NAMES).map(name).collect(),
+        names: nodes.iter().take(RuledOut::MAX_NAMES).map(name).collect(),
     });
     (
         bidders,
@@ -209,7 +209,7 @@ pub enum ExplainError {
 /// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it would take long.
 pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
     let requests = plan.instance.request.len();
-    if plan.instance.container.len() * requests > MOST_PAIRS || requests > MOST_REQUESTS {
+    if plan.instance.container.len() * requests > MAX_PAIRS || requests > MAX_REQUESTS {
         return Reasons::default();
     }
     let recording = Recording {
@@ -233,7 +233,7 @@ pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
                 None,
             )
         };
-        let rivals = explainer.rivals(request).0.into_iter().take(MOST_RIVALS);
+        let rivals = explainer.rivals(request).0.into_iter().take(MAX_RIVALS);
         let named = rivals.map(|node| (instance.container.name(node).to_owned(), why(node)));
         (instance.request.name(request).to_owned(), named.collect())
     };
@@ -241,13 +241,13 @@ pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
 }
 
 /// The most rivals of each request node on a page.
-const MOST_RIVALS: usize = 40;
+const MAX_RIVALS: usize = 40;
 
 /// The most pairs of a container node and a request node for which a page says why they are not stitched.
-const MOST_PAIRS: usize = 20_000;
+const MAX_PAIRS: usize = 20_000;
 
 /// The same for request nodes. Each pair judges the whole stitching, so the time grows with their square.
-const MOST_REQUESTS: usize = 500;
+const MAX_REQUESTS: usize = 500;
 
 /// Explains the request nodes of one run.
 pub struct Explainer<'a> {

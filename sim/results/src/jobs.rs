@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::Path;
 
-use huddle_agent::contract_net::{ContractNet, MOST_HOPS};
+use huddle_agent::contract_net::{ContractNet, MAX_HOPS};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_problem::mobility::Leaders;
 use huddle_problem::model::ContainerId;
@@ -327,7 +327,7 @@ fn late_servers(plan: &Plan) -> Option<String> {
 /// Says if the first job without a place was not announced to all nodes, although the scenario asks for the greatest reach.
 fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let reach =
-        Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MOST_HOPS)?;
+        Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MAX_HOPS)?;
     let job = (0..outcome.jobs.len()).find(|job| outcome.refusal(*job).is_some_and(has_room))?;
     let nodes = plan
         .instance
@@ -412,7 +412,7 @@ fn unplaced(workload: &Workload, outcome: &JobsOutcome) -> Vec<Unplaced> {
     kinds
         .into_values()
         .sorted_by_key(|kind| Reverse(kind.jobs))
-        .take(JobsSummary::MOST_UNPLACED)
+        .take(JobsSummary::MAX_UNPLACED)
         .collect()
 }
 

@@ -85,7 +85,7 @@ fn cuts(
         });
     cuts.flatten()
         .sorted_by_key(|(_, from, _)| *from)
-        .take(GraphRecord::MOST_CUTS)
+        .take(GraphRecord::MAX_CUTS)
         .collect()
 }
 

@@ -16,7 +16,7 @@ use crate::milliseconds;
 const NEAR: f64 = 1.0 / 400.0;
 
 /// The most that this can be in metres, since one wrong point of a trace can make the map huge.
-const NEAR_MAX: f64 = 30.0;
+const MAX_NEAR: f64 = 30.0;
 
 /// Summarises what became of entities.
 pub fn summarise(
@@ -161,9 +161,9 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
             .into_option()
             .map_or(0.0, |(low, high)| high - low)
     };
-    let is_thinned = points().count() > MapRecord::MOST_POINTS;
+    let is_thinned = points().count() > MapRecord::MAX_POINTS;
     let near = is_thinned
-        .then(|| NEAR_MAX.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
+        .then(|| MAX_NEAR.min(NEAR * size(|point| point.place.x).max(size(|point| point.place.y))));
     let way = |entity: &Entity| {
         let trips = entity
             .way
@@ -190,7 +190,7 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
     let mut ways = entities.iter().map(way).collect_vec();
     let points: usize = ways.iter().flat_map(|way| &way.trips).map(Vec::len).sum();
     let every = points
-        .div_ceil(MapRecord::MOST_POINTS)
+        .div_ceil(MapRecord::MAX_POINTS)
         .clamp(1, ways.len().max(1));
     for way in ways.chunks_mut(every).flat_map(|chunk| &mut chunk[1..]) {
         way.trips.clear();

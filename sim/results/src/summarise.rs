@@ -247,7 +247,7 @@ fn disturbances(plan: &Plan, seed: u64, ended_at: Nanos) -> Vec<Disturbance> {
         }
     };
     all.sorted_by_key(|(at, ..)| *at)
-        .take(Summary::MOST_DISTURBANCES)
+        .take(Summary::MAX_DISTURBANCES)
         .map(named)
         .collect()
 }
@@ -258,7 +258,7 @@ fn cycle_summary(instance: &Instance, cycle: &Cycle) -> CycleSummary {
     let changes = cycle
         .changes
         .iter()
-        .take(CycleSummary::MOST_CHANGES)
+        .take(CycleSummary::MAX_CHANGES)
         .map(|change| CycleChange {
             at_ms: milliseconds(change.at),
             request: instance.request.name(change.request).to_owned(),
@@ -336,10 +336,7 @@ fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummar
         welfare: part.welfare.to_f64(),
         agreement: part.agreement,
     };
-    order
-        .take(RequestSummary::MOST_PARTS)
-        .map(summary)
-        .collect()
+    order.take(RequestSummary::MAX_PARTS).map(summary).collect()
 }
 
 /// The stitches to nodes that are down for good. Only a strategy that names holders without their bids makes any.
@@ -367,8 +364,7 @@ fn notices_of(outcome: &RequestOutcome, plan: &Plan) -> Vec<String> {
         .flatten();
     let out_of_range = out_of_range.filter(|notice| !plan.notices.contains(notice));
     let out_of_range = out_of_range.map(|notice| format!("at the end of the run, {notice}"));
-    let [most_parts, most_conditions] =
-        [RequestSummary::MOST_PARTS, RequestSummary::MOST_CONDITIONS];
+    let [most_parts, most_conditions] = [RequestSummary::MAX_PARTS, RequestSummary::MAX_CONDITIONS];
     let parts = outcome.components.len();
     let cut = (parts > most_parts)
         .then(|| format!("`parts` lists the {most_parts} largest of {parts} parts"));
@@ -466,7 +462,7 @@ mod tests {
         };
         let listed = parts(&instance, &(0..150).map(part).collect::<Vec<_>>());
         let lowest: Vec<&str> = listed.iter().map(|part| &*part.lowest).collect();
-        assert_eq!(lowest.len(), RequestSummary::MOST_PARTS);
+        assert_eq!(lowest.len(), RequestSummary::MAX_PARTS);
         assert_eq!(lowest[..3], ["n149", "n0", "n1"]);
     }
 

@@ -175,7 +175,7 @@ impl Frameworks {
 fn hosts_on(framework: &Framework, container: &Container, node: ContainerId) -> u32 {
     let mut room = Room::of(&framework.workload.resources, container, node);
     let mut hosts = 0;
-    while room.fits(&framework.host) && hosts < MOST_HOSTS_ON_NODE {
+    while room.fits(&framework.host) && hosts < MAX_HOSTS_ON_NODE {
         room.take(&framework.host, None);
         hosts += 1;
     }
@@ -183,4 +183,4 @@ fn hosts_on(framework: &Framework, container: &Container, node: ContainerId) -> 
 }
 
 /// Nobody divides a node into more hosts.
-const MOST_HOSTS_ON_NODE: u32 = 100_000;
+const MAX_HOSTS_ON_NODE: u32 = 100_000;

@@ -71,7 +71,7 @@ impl JobTracker {
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
-            course: Course::new(&load, JobsOutcome::MOST_LOADS),
+            course: Course::new(&load, JobsOutcome::MAX_LOADS),
             load,
             rooms: empty_rooms(workload, container),
             awards: ReservationCounts::default(),
@@ -592,7 +592,7 @@ impl JobTracker {
     pub fn glimpse(&self) -> JobsGlimpse {
         let nothing = Demand::from_elem(0, self.workload.resources.len());
         let mut seen = JobsGlimpse {
-            course: self.course.rows(&self.load, JobsGlimpse::MOST_LOADS),
+            course: self.course.rows(&self.load, JobsGlimpse::MAX_LOADS),
             at: self.load.at,
             arrived: self.load.arrived,
             running: self.load.running,
@@ -627,7 +627,7 @@ impl JobTracker {
         let first = self
             .interrupted
             .len()
-            .saturating_sub(JobsGlimpse::MOST_MOVES);
+            .saturating_sub(JobsGlimpse::MAX_MOVES);
         for Stay {
             job,
             ended: lost,
@@ -709,7 +709,7 @@ impl JobTracker {
     pub fn finish(mut self) -> JobsOutcome {
         let ended_at = self.load.at;
         let reservations = self.settle();
-        let course = self.course.rows(&self.load, JobsOutcome::MOST_LOADS);
+        let course = self.course.rows(&self.load, JobsOutcome::MAX_LOADS);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use huddle_problem::diagnostic::located;
 
 /// No more bytes are held in memory. Runs that soon end leave no file.
-const MOST_HELD: usize = 1 << 23;
+const MAX_HELD: usize = 1 << 23;
 
 /// Bytes of the length and the checksum of an entry.
 const HEAD: u64 = 12;
@@ -49,7 +49,7 @@ impl Log {
         self.held.extend((entry.len() as u64).to_le_bytes());
         self.held.extend(crc32fast::hash(entry).to_le_bytes());
         self.held.extend_from_slice(entry);
-        if self.held.len() > MOST_HELD {
+        if self.held.len() > MAX_HELD {
             self.write().map(drop)
         } else {
             Ok(())

@@ -18,7 +18,7 @@ use crate::faults::{FaultTimeline, NodeStep, Step};
 const FEW_KINDS: usize = 20;
 
 /// More kinds are looked at if their passes take no more steps than this together.
-const MOST_STEPS: usize = 10_000_000;
+const MAX_STEPS: usize = 10_000_000;
 
 const NO_MAJORITY: &str = "with room (but too many servers of the scheduler are down or cut off)";
 
@@ -77,7 +77,7 @@ pub fn refusals(
     };
     let totals: Vec<u64> = (0..workload.resources.len()).map(total).collect();
     let most_kinds =
-        FEW_KINDS.max(MOST_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
+        FEW_KINDS.max(MAX_STEPS / (outcome.jobs.len() + before.len() * workload.kinds.len()));
     // Nodes also become better for a job when others start that it must be near.
     let may_have_gained =
         |kind: usize| has_gained_room || !workload.kinds[kind].relations.is_empty();

@@ -39,7 +39,7 @@ use crate::follow::Glimpse;
 use crate::traffic::Traffic;
 
 /// Most decisions cached by fingerprint.
-pub const MOST_DECISIONS: usize = 200_000;
+pub const MAX_DECISIONS: usize = 200_000;
 
 /// Search steps for the decisions of one sample. Only the last decision may exceed them.
 pub const SAMPLE_STEPS: u64 = 2_000_000;
@@ -48,10 +48,10 @@ pub const SAMPLE_STEPS: u64 = 2_000_000;
 const FINAL_STEPS: u64 = 20_000_000;
 
 /// This many decisions may take all steps of a sample before samples become rarer. Together they take some seconds.
-const MOST_COSTLY: u32 = 100;
+const MAX_COSTLY: u32 = 100;
 
 /// If more nodes are judged, only some are watched.
-const MOST_WATCHED: usize = 16_384;
+const MAX_WATCHED: usize = 16_384;
 
 /// About this many nodes are watched then.
 const WATCHED: u64 = 8_192;
@@ -143,7 +143,7 @@ impl Tracker {
     pub fn new(instance: &Arc<Instance>, judged: Components) -> Self {
         let count = judged.nodes();
         let bound =
-            (count > MOST_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
+            (count > MAX_WATCHED).then(|| (u64::MAX / count as u64).saturating_mul(WATCHED));
         let mut nodes = vec![TrackedNode::default(); instance.container.len()];
         let mut views = Views::new(instance);
         let mut sizes = Vec::new();
@@ -414,7 +414,7 @@ impl Tracker {
                     self.list(node);
                     continue;
                 }
-                if self.decisions.len() >= MOST_DECISIONS {
+                if self.decisions.len() >= MAX_DECISIONS {
                     self.decisions.clear();
                 }
                 let decision = decide(&states[position..])?;
@@ -433,7 +433,7 @@ impl Tracker {
                 self.view_changes += 1;
             }
         }
-        if self.has_changes() || self.costly > costly_before.max(MOST_COSTLY) {
+        if self.has_changes() || self.costly > costly_before.max(MAX_COSTLY) {
             self.samples.interval = (self.samples.interval * 2).max(GRID);
         }
         Ok(())
@@ -441,7 +441,7 @@ impl Tracker {
 
     /// From now on, looks at all nodes of a very large container.
     fn look_at_all(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
-        if self.covers_unwatched || self.judged.nodes() <= MOST_WATCHED {
+        if self.covers_unwatched || self.judged.nodes() <= MAX_WATCHED {
             return Ok(());
         }
         let is_missing = |node: &ContainerId| {

@@ -10,7 +10,7 @@ use super::tree::{self, Content, Node};
 use super::unparsed;
 
 /// Characters of a value that is shown.
-const SHOWN_MAX: usize = 160;
+const MAX_SHOWN: usize = 160;
 
 /// The fields that differ between documents.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -133,7 +133,7 @@ fn items<'n>(nodes: &[Option<&'n Node>]) -> Option<Inside<'n>> {
 
 fn shortened(text: String) -> String {
     text.char_indices()
-        .nth(SHOWN_MAX)
+        .nth(MAX_SHOWN)
         .map(|(end, _)| format!("{}…", &text[..end]))
         .unwrap_or(text)
 }
@@ -206,7 +206,7 @@ mod tests {
         let values = rows(&[&format!("a: {long}"), "a: 1"]);
         assert_eq!(
             values[0].1[0].as_ref().unwrap().chars().count(),
-            SHOWN_MAX + 1
+            MAX_SHOWN + 1
         );
         let many = |value: u32| {
             (0..Differing::MOST + 7)

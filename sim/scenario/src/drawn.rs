@@ -31,13 +31,13 @@ pub use conditions::{CompositionKind, TestKind};
 use container::DrawnContainer;
 
 /// The most request nodes, conditions and compositions, and the most types.
-pub const COUNT_MAX: u32 = 1_000;
+pub const MAX_COUNT: u32 = 1_000;
 
 /// How many requests are tried: two nodes of a request may have no container type in common, which `same` needs.
-const REQUESTS_MAX: u32 = 20;
+const MAX_REQUESTS: u32 = 20;
 
 /// How many stitchings are tried for each request.
-const PLANTS_MAX: u32 = 50;
+const MAX_PLANTS: u32 = 50;
 
 /// What a random scenario is made of.
 #[derive(Clone, PartialEq, Debug)]
@@ -48,7 +48,7 @@ pub struct Recipe {
     pub nodes: u32,
     /// The name of a topology.
     pub topology: String,
-    /// How many request nodes, from 1 to [`COUNT_MAX`].
+    /// How many request nodes, from 1 to [`MAX_COUNT`].
     pub requests: u32,
     /// How many container types, and as many request types; from 1 to 26, and at most as many as nodes.
     pub types: u32,
@@ -113,15 +113,15 @@ fn check(recipe: &Recipe) -> Result<(), String> {
             )),
         }
     }
-    within("request nodes", recipe.requests, 1, COUNT_MAX)?;
+    within("request nodes", recipe.requests, 1, MAX_COUNT)?;
     within("types", recipe.types, 1, 26)?;
     within("values of groups", recipe.groups, 1, 1_000_000)?;
-    within("conditions", recipe.conditions, 0, COUNT_MAX)?;
+    within("conditions", recipe.conditions, 0, MAX_COUNT)?;
     within(
         "compositions",
         recipe.compositions.len() as u32,
         0,
-        COUNT_MAX,
+        MAX_COUNT,
     )?;
     within("the share of soft comparisons", recipe.soft, 0, 1)?;
     if recipe.requests < 2 && !recipe.compositions.is_empty() {
@@ -149,10 +149,10 @@ fn planted(
     recipe: &Recipe,
     container: &Container,
 ) -> Result<Problem, String> {
-    for _ in 0..REQUESTS_MAX {
+    for _ in 0..MAX_REQUESTS {
         let request = instances::request(source, recipe.requests, recipe.types);
         let candidates = candidates(container, &request);
-        for _ in 0..PLANTS_MAX {
+        for _ in 0..MAX_PLANTS {
             let Some(plant) = plant(source, container, &candidates) else {
                 continue;
             };
@@ -169,7 +169,7 @@ fn planted(
     Err(format!(
         "none of {} stitchings that were tried meets such conditions; try fewer conditions, other compositions, more groups, \
          more nodes or a larger capacity",
-        REQUESTS_MAX * PLANTS_MAX
+        MAX_REQUESTS * MAX_PLANTS
     ))
 }
 

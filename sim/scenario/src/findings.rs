@@ -13,11 +13,11 @@ use super::pattern::Patterns;
 use super::tree::{self, Mark, Node};
 
 /// Names that a hint lists.
-const LISTED_MAX: usize = 24;
+const MAX_LISTED: usize = 24;
 
 /// The most names that all hints of one reading compare. With a million nodes and a thousand unknown names, hints would
 /// otherwise take minutes.
-const COMPARED_MAX: usize = 2_000_000;
+const MAX_COMPARED: usize = 2_000_000;
 
 /// A place and the field at it.
 #[derive(Clone, PartialEq, Debug)]
@@ -165,10 +165,10 @@ impl<'t> Findings<'t> {
         let nearest = self
             .nearest(name, known.clone())
             .map(|near| format!("did you mean {}?", quoted(near)));
-        let listed: Vec<String> = known.take(LISTED_MAX + 1).map(quoted).dedup().collect();
+        let listed: Vec<String> = known.take(MAX_LISTED + 1).map(quoted).dedup().collect();
         let fits = match listed.len() {
             1 => Some(format!("only {} fits", listed[0])),
-            2..=LISTED_MAX => Some(format!("these fit: {}", listed.join(", "))),
+            2..=MAX_LISTED => Some(format!("these fit: {}", listed.join(", "))),
             _ => None,
         };
         nearest
@@ -185,7 +185,7 @@ impl<'t> Findings<'t> {
     ) -> Option<&'n str> {
         let length = name.chars().count();
         known
-            .take(COMPARED_MAX.saturating_sub(self.compared.get()))
+            .take(MAX_COMPARED.saturating_sub(self.compared.get()))
             .inspect(|_| self.compared.update(|compared| compared + 1))
             .filter(|other| {
                 other.len().abs_diff(name.len()) <= length.max(3) && other.len().max(length) < 200

@@ -16,7 +16,7 @@ use huddle_problem::model::{ContainerBuilder, ContainerId};
 use huddle_problem::random::{Purpose, stream};
 
 pub use limits::Limits;
-pub use shortcuts::{MOST_SHORTCUTS, shortcuts};
+pub use shortcuts::{MAX_SHORTCUTS, shortcuts};
 
 /// Undirected edges by the numbers of their nodes, each pair at most once.
 type Edges = Vec<(u32, u32)>;

@@ -96,7 +96,7 @@ pub fn adopt(
         files.conditions.as_ref(),
     ];
     let mut read = |path: &Path| {
-        source::read_text_up_to(path, import::FILE_BYTES_MAX).map_err(|finding| found.push(finding))
+        source::read_text_up_to(path, import::MAX_FILE_BYTES).map_err(|finding| found.push(finding))
     };
     let [request, mapping, conditions] = paths.map(|path| path.and_then(|path| read(path).ok()));
     let findings = Findings::of_files(paths.into_iter().flatten().cloned());

@@ -33,11 +33,11 @@ use huddle_problem::diagnostic::Finding;
 use huddle_problem::model::ContainerBuilder;
 
 use super::source;
-use draft::{Draft, VALUES_MAX};
+use draft::{Draft, MAX_VALUES};
 use scanner::Mistake;
 
 /// The largest graph file that is read, in bytes.
-pub const FILE_BYTES_MAX: u64 = 256 << 20;
+pub const MAX_FILE_BYTES: u64 = 256 << 20;
 
 /// A graph read from a file.
 #[derive(Clone, Debug, Default)]
@@ -113,7 +113,7 @@ impl Format {
 /// read, is no regular file, is empty, binary or too large; ids that are missing or given twice; edges to nodes
 /// that do not exist; values that are not of their kind.
 pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Imported, Vec<Finding>> {
-    let text = source::read_text_up_to(path, FILE_BYTES_MAX).map_err(|finding| vec![finding])?;
+    let text = source::read_text_up_to(path, MAX_FILE_BYTES).map_err(|finding| vec![finding])?;
     let Some(format) = format.or_else(|| Format::from_extension(path)) else {
         let hint = format!(
             "name it with `format:`, one of {}",
@@ -143,7 +143,7 @@ pub fn parse(
         Format::Csv => csv_edges::read,
         Format::EdgeList => edge_list::read,
     };
-    let mut draft = Draft::new(directed, VALUES_MAX);
+    let mut draft = Draft::new(directed, MAX_VALUES);
     read(text, &mut draft).unwrap_or_else(|mistake| draft.report(mistake));
     draft
         .finish()

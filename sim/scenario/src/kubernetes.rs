@@ -41,7 +41,7 @@ pub(crate) use object::Selector;
 use objects::Objects;
 
 /// The largest file of objects: some 400,000 pods.
-const FILE_BYTES_MAX: u64 = 4 << 30;
+const MAX_FILE_BYTES: u64 = 4 << 30;
 
 /// What a plan is needed for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -72,7 +72,7 @@ impl Source {
     pub fn read(path: &Path) -> Result<Self, Finding> {
         Ok(Self {
             file: path.to_owned(),
-            text: source::read_text_up_to(path, FILE_BYTES_MAX)?,
+            text: source::read_text_up_to(path, MAX_FILE_BYTES)?,
         })
     }
 

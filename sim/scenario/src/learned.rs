@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::source;
 
 /// The largest file that is read, in bytes.
-const BYTES_MAX: u64 = 16 << 20;
+const MAX_BYTES: u64 = 16 << 20;
 
 /// The version of the format.
 const VERSION: u32 = 1;
@@ -139,7 +139,7 @@ pub fn read(
     workload: &Workload,
     container: &Container,
 ) -> Result<(Learned, TrainedOn), (String, String)> {
-    let text = source::read_text_up_to(path, BYTES_MAX).map_err(|finding| finding.message);
+    let text = source::read_text_up_to(path, MAX_BYTES).map_err(|finding| finding.message);
     let table = text.and_then(|text| parse(&text, workload, container));
     table.map_err(|message| {
         (

@@ -157,7 +157,7 @@ pub fn located(found: Vec<Finding>, file: &Path, text: &str) -> Diagnostics {
     let texts = others.iter().filter_map(|other| {
         Some((
             other,
-            source::read_text_up_to(other, import::FILE_BYTES_MAX).ok()?,
+            source::read_text_up_to(other, import::MAX_FILE_BYTES).ok()?,
         ))
     });
     let diagnostics = Diagnostics::new(found).with_source(file, text);

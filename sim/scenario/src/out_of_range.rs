@@ -5,17 +5,17 @@ use huddle_problem::model::{Credits, Instance};
 use itertools::Itertools;
 
 /// The most bids that are computed for it; of larger problems only the first container nodes are checked.
-const BIDS_MAX: usize = 20_000_000;
+const MAX_BIDS: usize = 20_000_000;
 
 /// Request nodes that it names.
-const NAMED_MAX: usize = 5;
+const MAX_NAMED: usize = 5;
 
 /// One sentence on the bids of a problem that are out of range; `None` where none is.
 pub fn notice(instance: &Instance) -> Option<String> {
     let nodes = instance.container.len();
-    let looked_at = nodes.min(BIDS_MAX / instance.request.len().max(1)).max(1);
+    let looked_at = nodes.min(MAX_BIDS / instance.request.len().max(1)).max(1);
     let found = instance.out_of_range(looked_at);
-    let mut named = found.iter().take(NAMED_MAX).map(|out| {
+    let mut named = found.iter().take(MAX_NAMED).map(|out| {
         let request = quoted(instance.request.name(out.request));
         let first = quoted(instance.container.name(out.first));
         match out.nodes {
@@ -25,9 +25,9 @@ pub fn notice(instance: &Instance) -> Option<String> {
     });
     let more = match found.len() {
         0 => return None,
-        1..=NAMED_MAX => String::new(),
-        count if count == NAMED_MAX + 1 => ", and for 1 more request node".to_owned(),
-        count => format!(", and for {} more request nodes", count - NAMED_MAX),
+        1..=MAX_NAMED => String::new(),
+        count if count == MAX_NAMED + 1 => ", and for 1 more request node".to_owned(),
+        count => format!(", and for {} more request nodes", count - MAX_NAMED),
     };
     let some = if looked_at < nodes {
         format!(", of the first {looked_at} nodes")

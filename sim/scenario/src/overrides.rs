@@ -54,7 +54,7 @@ pub struct Edit {
 }
 
 /// The longest name of a variant, in characters.
-const VARIANT_MAX: usize = 80;
+const MAX_VARIANT: usize = 80;
 
 /// Settings that change no result, or that the name of a run's folder gives anyway. `run.seed` is not one of them: unlike `--seed`,
 /// it draws another container.
@@ -81,12 +81,12 @@ impl Overrides {
             .chars()
             .map(|letter| if is_plain(letter) { letter } else { '_' })
             .collect();
-        if name == all && name.len() <= VARIANT_MAX {
+        if name == all && name.len() <= MAX_VARIANT {
             return name;
         }
         let mut checksum = DefaultHasher::new();
         all.hash(&mut checksum);
-        let short: String = name.chars().take(VARIANT_MAX - 20).collect();
+        let short: String = name.chars().take(MAX_VARIANT - 20).collect();
         format!("{short}~{:08x}", checksum.finish() as u32)
     }
 

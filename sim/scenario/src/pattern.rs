@@ -6,14 +6,14 @@ use huddle_problem::diagnostic::quoted;
 use regex::{Regex, RegexBuilder};
 
 /// The most characters of a pattern.
-const LENGTH_MAX: usize = 1_000;
+const MAX_LENGTH: usize = 1_000;
 
 /// How large a compiled pattern may be, in bytes. Tried in turn, since the crate takes a limit but does not report the size.
 const SIZES: [usize; 4] = [64 << 10, 512 << 10, 4 << 20, 10 << 20];
 
 /// How large all compiled patterns of a scenario may be together, in bytes. Patterns that turn out too large count with what was
 /// tried, so that the time is limited, too.
-const TOTAL_MAX: usize = 64 << 20;
+const MAX_TOTAL: usize = 64 << 20;
 
 /// Compiles the patterns of one scenario.
 #[derive(Debug, Default)]
@@ -34,16 +34,16 @@ impl Patterns {
             ))
         };
         let length = pattern.chars().count();
-        if length > LENGTH_MAX {
+        if length > MAX_LENGTH {
             return refused(&format!(
-                "it has {length} characters, at most {LENGTH_MAX} fit"
+                "it has {length} characters, at most {MAX_LENGTH} fit"
             ));
         }
         let before = self.spent.get();
         for size in SIZES {
-            if self.spent.get() + size > TOTAL_MAX {
-                self.spent.set(TOTAL_MAX);
-                let most = TOTAL_MAX >> 20;
+            if self.spent.get() + size > MAX_TOTAL {
+                self.spent.set(MAX_TOTAL);
+                let most = MAX_TOTAL >> 20;
                 return refused(&format!(
                     "with those before it, it takes more than {most} MiB when compiled"
                 ));
@@ -137,7 +137,7 @@ mod tests {
         let refused = (0..10_000)
             .filter(|_| patterns.compile(r"(\w{100}){100}").is_err())
             .count();
-        assert_eq!((refused, patterns.spent.get()), (10_000, TOTAL_MAX));
+        assert_eq!((refused, patterns.spent.get()), (10_000, MAX_TOTAL));
         assert!(patterns.compile("a").is_err());
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! - Without overrides and without a graph file it is the text that was read, including comments.
 //! - Otherwise it is the edited document, below comments that say what was changed. A graph from a file is written into it,
-//!   so that the copy does not depend on other files. Graphs of more than [`INLINED_MAX`] nodes and edges, or with very many
+//!   so that the copy does not depend on other files. Graphs of more than [`MAX_INLINED`] nodes and edges, or with very many
 //!   attributes, would make the copy too large to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the
 //!   copy has the absolute path of the file. Lists of jobs, traces and learned tables are always named by their absolute paths.
 
@@ -17,10 +17,10 @@ use super::tree::{Content, Key, Node};
 use super::writing;
 
 /// Nodes and edges that are written into the copy.
-const INLINED_MAX: usize = 100_000;
+const MAX_INLINED: usize = 100_000;
 
 /// The most attribute values that are written into the copy. With its key, each counts twice towards the limit of a document.
-const INLINED_VALUES_MAX: usize = 1_000_000;
+const MAX_INLINED_VALUES: usize = 1_000_000;
 
 /// Mappings whose keys are values and not names; `*` is any key.
 const KEYED_BY_VALUE: [&[&str]; 5] = [
@@ -147,10 +147,10 @@ pub(super) fn fits_inline(container: &Container) -> bool {
         .chain(ends)
         .map(|node| container.name(node).len());
     let bytes = names.chain(values().map(|(name, value)| name.len() + value.to_string().len()));
-    container.len() + container.edges().len() <= INLINED_MAX
-        && values().count() <= INLINED_VALUES_MAX
+    container.len() + container.edges().len() <= MAX_INLINED
+        && values().count() <= MAX_INLINED_VALUES
         // Quotes and indentation take room too.
-        && bytes.sum::<usize>() as u64 <= crate::source::BYTES_MAX / 4
+        && bytes.sum::<usize>() as u64 <= crate::source::MAX_BYTES / 4
         && !of_edges().any(|(name, _)| ["from", "to", "directed"].contains(&name))
 }
 

@@ -51,7 +51,7 @@ use prelude::*;
 const VERSION: i128 = 1;
 
 /// Most characters of a scenario's name.
-const MOST_OF_NAME: usize = 100;
+const MAX_OF_NAME: usize = 100;
 
 const NAME_IN_WORDS: &str = "letters, digits, `.`, `_` and `-`, at most 100, not starting with `.`";
 
@@ -463,7 +463,7 @@ fn read_version(at: &At) -> Option<i64> {
 fn read_name(at: &At) -> Option<String> {
     let name = at.name()?;
     let is_safe = |character: char| character.is_ascii_alphanumeric() || "._-".contains(character);
-    if (1..=MOST_OF_NAME).contains(&name.len())
+    if (1..=MAX_OF_NAME).contains(&name.len())
         && !name.starts_with('.')
         && name.chars().all(is_safe)
     {

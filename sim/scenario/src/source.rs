@@ -2,7 +2,7 @@
 //!
 //! Devices and pipes are refused before they are read, since they could block or never end, and so are files of no length: those
 //! of Linux's `/proc`, such as `kmsg`, can do the same. So are files beyond a limit
-//! ([`BYTES_MAX`] for scenarios), which would fill the memory.
+//! ([`MAX_BYTES`] for scenarios), which would fill the memory.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -12,14 +12,14 @@ use flate2::read::MultiGzDecoder;
 use huddle_problem::diagnostic::Finding;
 
 /// The largest scenario that is read, in bytes.
-pub const BYTES_MAX: u64 = 64 << 20;
+pub const MAX_BYTES: u64 = 64 << 20;
 
-/// The text of a scenario: [`read_text_up_to`] the limit [`BYTES_MAX`].
+/// The text of a scenario: [`read_text_up_to`] the limit [`MAX_BYTES`].
 ///
 /// # Errors
 /// As for [`read_text_up_to`].
 pub fn read_text(path: &Path) -> Result<String, Finding> {
-    read_text_up_to(path, BYTES_MAX)
+    read_text_up_to(path, MAX_BYTES)
 }
 
 /// The text of a file of at most `most` bytes, in UTF-8 or, with a byte-order mark, in UTF-16. The mark is left out.

@@ -16,25 +16,25 @@ use serde_yaml::options::DuplicateKeyPolicy;
 use super::writing;
 
 /// The most values (scalars, lists and mappings) of a document, with those behind aliases counted each time.
-const NODES_MAX: usize = 4_000_000;
+const MAX_NODES: usize = 4_000_000;
 
 /// The most values behind all aliases of a document together.
-const ALIASED_MAX: usize = 500_000;
+const MAX_ALIASED: usize = 500_000;
 
 /// The most bytes of all keys and scalars together, with those behind aliases counted each time.
-const TEXT_BYTES_MAX: usize = 256 << 20;
+const MAX_TEXT_BYTES: usize = 256 << 20;
 
 /// How the message about a document begins that is too large.
 pub(crate) const TOO_LARGE: &str = "the document holds more than";
 
 /// How deep lists and mappings may be nested.
-const DEPTH_MAX: usize = 48;
+const MAX_DEPTH: usize = 48;
 
 /// The stack for reading lists and mappings that deep, in bytes. Without optimisation, a level takes much of it.
 const STACK_BYTES: usize = 32 << 20;
 
 /// The most characters of a key, or of a name in a graph file: some tables repeat names in every row.
-pub const NAME_MAX: usize = 1_000;
+pub const MAX_NAME: usize = 1_000;
 
 /// Where a value comes from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -117,7 +117,7 @@ pub struct SyntaxError {
 /// # Errors
 /// The first syntax error, or the first limit on size, depth or aliases that the text breaks.
 pub fn parse(text: &str, origin: u16) -> Result<Node, SyntaxError> {
-    parse_up_to(NODES_MAX, text, origin)
+    parse_up_to(MAX_NODES, text, origin)
 }
 
 /// Like [`parse`], with another limit on the number of values.
@@ -135,9 +135,9 @@ pub(crate) fn parse_up_to(values: usize, text: &str, origin: u16) -> Result<Node
 /// # Errors
 /// As for [`parse`]; the limits are on all documents together.
 pub fn parse_all(text: &str) -> Result<Vec<Node>, SyntaxError> {
-    let parse = || serde_yaml::from_multiple_with_options(text, options(NODES_MAX, NODES_MAX));
+    let parse = || serde_yaml::from_multiple_with_options(text, options(MAX_NODES, MAX_NODES));
     let mut nodes: Vec<Node> = on_enough_stack(text, || {
-        parse().map_err(|error| syntax_error(&error, NODES_MAX))
+        parse().map_err(|error| syntax_error(&error, MAX_NODES))
     })?;
     for node in &mut nodes {
         spell_overflows(node, text);
@@ -191,16 +191,16 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
         budget: serde_yaml::budget! {
             max_nodes: values,
             max_events: 2 * values,
-            max_depth: DEPTH_MAX,
+            max_depth: MAX_DEPTH,
             max_documents: documents,
-            max_total_scalar_bytes: TEXT_BYTES_MAX,
+            max_total_scalar_bytes: MAX_TEXT_BYTES,
             // The limit on what aliases stand for is enough against bombs. One anchor may well serve all nodes of a container.
             max_aliases: values,
             max_anchors: values,
             max_merge_keys: values,
             enforce_alias_anchor_ratio: false,
         },
-        alias_limits: serde_yaml::alias_limits! { max_total_replayed_events: ALIASED_MAX },
+        alias_limits: serde_yaml::alias_limits! { max_total_replayed_events: MAX_ALIASED },
         duplicate_keys: DuplicateKeyPolicy::PassThrough,
         non_finite_float_policy: serde_yaml::options::NonFiniteFloatPolicy::PassThrough,
         strict_booleans: true,
@@ -241,7 +241,7 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
     Some(match error.without_snippet() {
         AliasError { error, .. } => return own_words(error, values),
         AliasReplayLimitExceeded { .. } => {
-            format!("aliases stand for more than {ALIASED_MAX} values, as in an alias bomb")
+            format!("aliases stand for more than {MAX_ALIASED} values, as in an alias bomb")
         }
         UnknownAnchor { .. } => "there is no anchor of this name above".to_owned(),
         UnsupportedTag { tag, .. } => {
@@ -251,11 +251,11 @@ fn own_words(error: &serde_yaml::Error, values: usize) -> Option<String> {
             )
         }
         Budget { breach, .. } => match breach {
-            Depth { .. } => format!("lists and mappings are nested more than {DEPTH_MAX} deep"),
+            Depth { .. } => format!("lists and mappings are nested more than {MAX_DEPTH} deep"),
             Documents { .. } => "a second document starts here; a scenario has only one".to_owned(),
             Nodes { .. } | Events { .. } => format!("{TOO_LARGE} {values} values"),
             ScalarBytes { .. } => {
-                format!("{TOO_LARGE} {} MiB of text", TEXT_BYTES_MAX >> 20)
+                format!("{TOO_LARGE} {} MiB of text", MAX_TEXT_BYTES >> 20)
             }
             _ => return None,
         },
@@ -308,10 +308,10 @@ impl Node {
             Content::Map(entries) => {
                 for (key, value) in entries {
                     let length = key.text.chars().count();
-                    if length > NAME_MAX {
+                    if length > MAX_NAME {
                         let name = quoted(&key.text);
                         let message = format!(
-                            "the name {name} has {length} characters, at most {NAME_MAX} fit"
+                            "the name {name} has {length} characters, at most {MAX_NAME} fit"
                         );
                         return Err(SyntaxError {
                             place: Some(key.mark.place()),

@@ -18,7 +18,7 @@ use itertools::Itertools;
 use crate::{Overrides, load_text};
 
 /// The widest line where the writer has a choice, in characters.
-pub(crate) const WIDTH_MAX: usize = 110;
+pub(crate) const MAX_WIDTH: usize = 110;
 
 /// Reads a scenario that was just written, so that none is handed out that cannot be run.
 pub(crate) fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan, Diagnostics> {
@@ -111,7 +111,7 @@ pub(crate) fn edges(edges: impl Iterator<Item = String>) -> String {
     const START: &str = "  edges: [";
     let indent = " ".repeat(START.len());
     let mut lines = edges.coalesce(|line, edge| {
-        let fits = START.len() + line.chars().count() + edge.chars().count() + 3 <= WIDTH_MAX;
+        let fits = START.len() + line.chars().count() + edge.chars().count() + 3 <= MAX_WIDTH;
         if fits {
             Ok(line + ", " + &edge)
         } else {

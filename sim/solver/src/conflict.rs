@@ -27,10 +27,10 @@ use hitting_set::HittingSet;
 use lifting::Lifting;
 
 /// Fewer demands than these are lifted one by one.
-const LEAST_BLOCK: usize = 32;
+const MIN_BLOCK: usize = 32;
 
 /// With more demands than these, finding a single correction takes seconds.
-const MOST_CORRECTED: usize = 600;
+const MAX_CORRECTED: usize = 600;
 
 /// A restriction on complete stitchings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -118,7 +118,7 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let mut lifting = Lifting::new(instance);
     let corrections = HittingSet::new(demands.len());
     let is_monotone = lifting.is_monotone();
-    let has_corrections = is_monotone && demands.len() <= MOST_CORRECTED;
+    let has_corrections = is_monotone && demands.len() <= MAX_CORRECTED;
     let mut search = ConflictSearch {
         lifting,
         has_corrections,
@@ -234,7 +234,7 @@ impl ConflictSearch<'_> {
     /// Reduces a large conflict by lifting halves of it, then quarters, and so on. With thousands of copies, one by one would take minutes.
     fn delete_blocks(&mut self, mut kept: Vec<usize>) -> Vec<usize> {
         let mut size = kept.len() / 2;
-        while size >= LEAST_BLOCK {
+        while size >= MIN_BLOCK {
             for start in (0..kept.len()).step_by(size).rev() {
                 let rest = [&kept[..start], &kept[kept.len().min(start + size)..]].concat();
                 if self.complete(&rest) == Completion::Impossible {

@@ -19,7 +19,7 @@ use super::solved::Solved;
 use super::solver::{number, whole};
 
 /// The largest population.
-const MOST_ALIVE: usize = 100_000;
+const MAX_ALIVE: usize = 100_000;
 
 /// A stitching with its score.
 type Individual = (Score, Stitching);
@@ -69,7 +69,7 @@ impl Evolution {
             whole(
                 "population",
                 1,
-                MOST_ALIVE as i64,
+                MAX_ALIVE as i64,
                 population,
                 first_generation,
             ),
@@ -145,7 +145,7 @@ impl Evolution {
             (score.broken * (bidders.bids.len() + 1) + score.left_out) as u64
         };
         let drawn = (0..self.population)
-            .take(MOST_ALIVE)
+            .take(MAX_ALIVE)
             .map(|_| bidders.draw_all(source));
         let mut population = drawn
             .map(|stitching| (bidders.score(&stitching), stitching))
@@ -182,7 +182,7 @@ impl Evolution {
         // Otherwise a small population would die out, or never mutate.
         let some =
             |length: usize, part: f64| share(length, part).max(length.min(usize::from(part > 0.0)));
-        let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MOST_ALIVE);
+        let size = ((next.len() as f64 * self.growth.max(0.0)) as usize).min(MAX_ALIVE);
         let mut unfit = next.split_off(some(next.len(), self.cutoff));
         for _ in 0..share(unfit.len(), self.diversity) {
             next.push(unfit.swap_remove(below(unfit.len(), source)));

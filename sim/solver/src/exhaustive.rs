@@ -16,13 +16,13 @@ use super::limits::{Limits, Meter};
 use super::solved::{Bound, Solved, SolvedComponent, Status};
 
 /// The most stitchings that the solver tries; components with more are not solved.
-const MOST_STEPS: u64 = 20_000_000;
+const MAX_STEPS: u64 = 20_000_000;
 
 /// The best valid stitching of every component. A step is one stitching. Components with too many of them stay unstitched, with an
 /// upper bound, and so do all once the work is cancelled. There is no time limit.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
     let meter = Meter::new(Limits {
-        steps: limits.steps.min(MOST_STEPS),
+        steps: limits.steps.min(MAX_STEPS),
         ..limits
     });
     Solved::part_by_part(&instance.container, meter, |_, nodes, meter| {

@@ -12,7 +12,7 @@ use huddle_sim::solver::exhaustive;
 use crate::support::{files, outcome, plan_of_text, run, stitches, workspace};
 
 /// The most stitchings that brute force tries for one part.
-const MOST_CANDIDATES: u64 = 2_000_000;
+const MAX_CANDIDATES: u64 = 2_000_000;
 
 /// A folder of real input, if it exists.
 fn data(folder: &str) -> Option<PathBuf> {
@@ -69,7 +69,7 @@ fn every_part_of_every_real_network_converges_to_its_best_stitching() {
                 plan.instance.is_valid(&reached.stitching),
                 "{what}, part {part}"
             );
-            let best = exhaustive::best_of_part(&plan.instance, part, MOST_CANDIDATES);
+            let best = exhaustive::best_of_part(&plan.instance, part, MAX_CANDIDATES);
             let best =
                 best.unwrap_or_else(|| panic!("{what}, part {part}: too large for brute force"));
             assert_eq!(

@@ -17,7 +17,7 @@ use crate::support::{
 };
 
 /// The most stitchings that brute force tries for one part.
-const MOST_CANDIDATES: u64 = 4_000_000;
+const MAX_CANDIDATES: u64 = 4_000_000;
 
 fn unmet(summary: &Summary) -> Vec<String> {
     let unmet = summary
@@ -149,7 +149,7 @@ fn coalition_stitches_what_brute_force_finds_best() {
         let outcome = outcome(&plan, None);
         for (part, reached) in outcome.request().components.iter().enumerate() {
             if let Some((best, welfare)) =
-                exhaustive::best_of_part(&outcome.request().problem, part, MOST_CANDIDATES)
+                exhaustive::best_of_part(&outcome.request().problem, part, MAX_CANDIDATES)
             {
                 assert_eq!(reached.stitching, best, "{}, part {part}", path.display());
                 assert_eq!(reached.welfare, welfare, "{}, part {part}", path.display());
@@ -343,7 +343,7 @@ fn best_pair(
 }
 
 /// The most container nodes of a scenario for the live runtime.
-const LIVE_NODES_MAX: usize = 400;
+const MAX_LIVE_NODES: usize = 400;
 
 #[test]
 fn coalition_finds_the_same_outcome_on_the_live_and_the_virtual_runtime() {
@@ -351,7 +351,7 @@ fn coalition_finds_the_same_outcome_on_the_live_and_the_virtual_runtime() {
     for path in with_a_request() {
         let mut plan = plan_with(&path, &[]);
         // Fault events would take seconds of real time; `faults.rs` has its own live test.
-        let too_much = plan.instance.container.len() > LIVE_NODES_MAX || !plan.faults.is_empty();
+        let too_much = plan.instance.container.len() > MAX_LIVE_NODES || !plan.faults.is_empty();
         if plan.bidding.strategy != "coalition" || too_much {
             continue;
         }

@@ -9,7 +9,7 @@ use crate::wording::{at_most, count, counted, list, only_if, wrapped};
 
 /// The most groups of pods of a case, and the most names of a group: of several cases, of one, and of one with a single group.
 const MOST: [(usize, usize); 3] = [(3, 5), (20, 10), (1, 200)];
-const MOST_NOTICES: usize = 5;
+const MAX_NOTICES: usize = 5;
 
 /// The answer as one line of JSON.
 pub fn json_line(answer: &Answer, changes: Option<&[String]>, notices: &[String]) -> String {
@@ -87,7 +87,7 @@ pub fn whole(answer: &Answer, changes: Option<&[String]>, notices: &[String]) ->
             counted(more, "notice")
         )
     };
-    let notices = at_most(MOST_NOTICES, notices.iter().cloned(), rest);
+    let notices = at_most(MAX_NOTICES, notices.iter().cloned(), rest);
     let sure = sure(answer, &notices)
         .into_iter()
         .flat_map(|line| wrapped(&printable(&line)));

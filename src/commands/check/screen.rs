@@ -18,7 +18,7 @@ use crate::shell;
 use crate::wording::{bytes, count, counted, decimal};
 
 /// The most steps of a schedule that the screen shows; all are in its file.
-const STEPS_MAX: usize = 40;
+const MAX_STEPS: usize = 40;
 
 /// The result of a check, and what it depends on.
 pub struct Screen<'a> {
@@ -363,19 +363,19 @@ impl fmt::Display for Screen<'_> {
                     &format!("huddle run {scenario}{} --schedule {file}", self.options),
                 )?;
             }
-            for (position, line) in schedule.story.iter().take(STEPS_MAX).enumerate() {
+            for (position, line) in schedule.story.iter().take(MAX_STEPS).enumerate() {
                 let round = schedule.rounds.iter().position(|start| *start == position);
                 let mark = round.map_or(String::new(), |round| {
                     format!(" [round {} begins]", round + 1)
                 });
                 row("", &format!("{}.{mark} {line}", position + 1))?;
             }
-            if schedule.story.len() > STEPS_MAX {
+            if schedule.story.len() > MAX_STEPS {
                 row(
                     "",
                     &format!(
                         "... and {} more in the file",
-                        schedule.story.len() - STEPS_MAX
+                        schedule.story.len() - MAX_STEPS
                     ),
                 )?;
             }

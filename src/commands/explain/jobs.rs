@@ -33,7 +33,7 @@ const LOSSES: usize = 3;
 const OF_KIND: usize = 10;
 
 /// The most tasks of one job on the screen.
-const MOST_TASKS: usize = 20;
+const MAX_TASKS: usize = 20;
 
 /// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind. The run must
 /// end as the `recorded` one did.
@@ -428,7 +428,7 @@ impl<'a> Moment<'a> {
             );
         }
         let mut table = vec![heads(&["task", "node", "nodes with room for it alone"])];
-        table.extend(tasks.take(MOST_TASKS).map(|(task, node, nodes)| {
+        table.extend(tasks.take(MAX_TASKS).map(|(task, node, nodes)| {
             vec![
                 printable(task),
                 printable(node.unwrap_or("–")),
@@ -436,7 +436,7 @@ impl<'a> Moment<'a> {
             ]
         }));
         let why = why.map(|why| format!("  no place for jobs of this kind: {}\n", printable(&why)));
-        let more = match kind.demands.len().saturating_sub(MOST_TASKS) {
+        let more = match kind.demands.len().saturating_sub(MAX_TASKS) {
             0 => String::new(),
             more => format!(
                 "  and {} more; `--format json` lists all\n",

@@ -9,13 +9,13 @@ use crate::table::{aligned, heads};
 use crate::wording::{at_most, count, counted, decimal, list, milliseconds, only_if};
 
 /// The most bids in a cell; of more, the first and the last ones are shown.
-const BIDS_MAX: usize = 4;
+const MAX_BIDS: usize = 4;
 
 /// The most reassignments in a line.
-const REASSIGNMENTS_MAX: usize = 6;
+const MAX_REASSIGNMENTS: usize = 6;
 
 /// The most violations in the heading.
-const VIOLATIONS_MAX: usize = 8;
+const MAX_VIOLATIONS: usize = 8;
 
 /// What was run, whether its stitching is valid, and what the recording lacks.
 pub fn heading(summary: &Summary, has_bids: bool) -> String {
@@ -43,7 +43,7 @@ pub fn heading(summary: &Summary, has_bids: bool) -> String {
             violation.message
         ))
     });
-    lines.extend(at_most(VIOLATIONS_MAX, violations, |more| {
+    lines.extend(at_most(MAX_VIOLATIONS, violations, |more| {
         format!("It violates {} more.", count(more))
     }));
     if verdict != "converged" {
@@ -69,7 +69,7 @@ pub fn whole(explanation: &Explanation) -> String {
         explanation
             .violations
             .iter()
-            .take(VIOLATIONS_MAX)
+            .take(MAX_VIOLATIONS)
             .map(|violation| {
                 let over = printable(&violation.nodes.join(", "));
                 format!(
@@ -139,7 +139,7 @@ fn reassignments(all: &[Reassignment]) -> String {
     }
     let holders = all
         .iter()
-        .take(REASSIGNMENTS_MAX)
+        .take(MAX_REASSIGNMENTS)
         .map(|Reassignment { to, at_ms, .. }| {
             format!(
                 "{} at {}",
@@ -147,7 +147,7 @@ fn reassignments(all: &[Reassignment]) -> String {
                 milliseconds(*at_ms)
             )
         });
-    let more = all.len().saturating_sub(REASSIGNMENTS_MAX) as u64;
+    let more = all.len().saturating_sub(MAX_REASSIGNMENTS) as u64;
     let more = only_if(
         more > 0,
         format!(", and {} more", counted(more, "reassignment")),
@@ -239,8 +239,8 @@ fn bids(bids: &[Bid], boost: Option<&str>) -> String {
         (Some(credits), None) => decimal(credits, 6),
     };
     let mut texts = bids.iter().enumerate().map(text).dedup().collect_vec();
-    if texts.len() > BIDS_MAX {
-        texts.splice(1..=texts.len() - BIDS_MAX, ["...".to_owned()]);
+    if texts.len() > MAX_BIDS {
+        texts.splice(1..=texts.len() - MAX_BIDS, ["...".to_owned()]);
     }
     texts.join(", ")
 }

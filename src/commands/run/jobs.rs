@@ -12,13 +12,13 @@ use crate::table::{Rows, aligned_within, heads, room_for_rows};
 use crate::wording::{at_most, count, counted, decimal, figure, milliseconds, only_if, percent};
 
 /// The most kinds without a place on the screen.
-const MOST_KINDS: usize = 6;
+const MAX_KINDS: usize = 6;
 
 /// The most events on the screen: those that stopped most jobs.
-const MOST_EVENTS: usize = 6;
+const MAX_EVENTS: usize = 6;
 
 /// The most reasons why jobs found no other node, for each event.
-const MOST_REASONS: usize = 3;
+const MAX_REASONS: usize = 3;
 
 /// Adds the rows about jobs.
 pub fn add(rows: &mut Rows, summary: &JobsSummary) {
@@ -93,7 +93,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
     });
     rows.add(
         "no place",
-        at_most(MOST_KINDS, unplaced, |_| {
+        at_most(MAX_KINDS, unplaced, |_| {
             "and other kinds: see `why` in jobs.csv".into()
         }),
     );
@@ -197,7 +197,7 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         .enumerate()
         .sorted_by_key(|(_, event)| Reverse(event.interrupted));
     for (_, event) in worst
-        .take(MOST_EVENTS)
+        .take(MAX_EVENTS)
         .sorted_by_key(|(position, _)| *position)
     {
         rows.push(format!(
@@ -210,7 +210,7 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
         for alike in event
             .unplaced
             .chunk_by(|one, other| one.why == other.why)
-            .take(MOST_REASONS)
+            .take(MAX_REASONS)
         {
             let kinds = alike
                 .iter()
@@ -224,7 +224,7 @@ fn disturbed(summary: &JobsSummary, noun: &str) -> Vec<String> {
     }
     // Lost messages can stop jobs, too.
     let by_events: u64 = disturbed.events.iter().map(|event| event.interrupted).sum();
-    let more = disturbed.events_total.saturating_sub(MOST_EVENTS) as u64;
+    let more = disturbed.events_total.saturating_sub(MAX_EVENTS) as u64;
     if more > 0 || disturbed.interrupted > by_events + disturbed.preempted {
         let [lost, again] =
             [disturbed.interrupted, disturbed.resumed].map(|times| counted(times, "time"));

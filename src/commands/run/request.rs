@@ -15,13 +15,13 @@ use crate::wording::{
 };
 
 /// The most rows of one kind; the others are counted.
-const ROWS_MAX: usize = 20;
+const MAX_ROWS: usize = 20;
 
 /// Names up to this length are aligned.
-const NAME_WIDTH_MAX: usize = 40;
+const MAX_NAME_WIDTH: usize = 40;
 
 /// The most reassignments in one period that a row shows.
-const CHAIN_MAX: usize = 12;
+const MAX_CHAIN: usize = 12;
 
 /// Adds the rows about a request.
 pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
@@ -148,16 +148,16 @@ fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummar
     if stitching.is_empty() {
         return vec!["nothing".to_owned()];
     }
-    let width = |name: &String| printable(name).chars().count().min(NAME_WIDTH_MAX);
+    let width = |name: &String| printable(name).chars().count().min(MAX_NAME_WIDTH);
     let left = stitching
         .keys()
-        .take(ROWS_MAX)
+        .take(MAX_ROWS)
         .map(width)
         .max()
         .unwrap_or(0);
     let right = stitching
         .values()
-        .take(ROWS_MAX)
+        .take(MAX_ROWS)
         .map(width)
         .max()
         .unwrap_or(0);
@@ -279,9 +279,9 @@ pub fn cycle_rows(cycle: &CycleSummary) -> Vec<String> {
             .push(name(&change.to));
     }
     first_rows(holders.iter().map(|(request, holders)| {
-        let more = holders.len().saturating_sub(CHAIN_MAX + 1) as u64;
+        let more = holders.len().saturating_sub(MAX_CHAIN + 1) as u64;
         let more = only_if(more > 0, format!(" and {} more", counted(more, "change")));
-        let chain = holders.iter().take(CHAIN_MAX + 1).join(" → ");
+        let chain = holders.iter().take(MAX_CHAIN + 1).join(" → ");
         format!(
             "{}: {chain}{more} every {period}",
             styled_name(STRONG, request)
@@ -290,7 +290,7 @@ pub fn cycle_rows(cycle: &CycleSummary) -> Vec<String> {
 }
 
 fn first_rows(rows: impl ExactSizeIterator<Item = String>) -> Vec<String> {
-    at_most(ROWS_MAX, rows, |more| {
+    at_most(MAX_ROWS, rows, |more| {
         format!("and {} more in {}", count(more), Summary::FILE_NAME)
     })
 }

@@ -19,7 +19,7 @@ use crate::pipeline::{Pipeline, last_seed};
 use crate::{files, shell};
 
 /// The most failed runs of a scenario that are shown in full.
-const FAILURES_MAX: usize = 3;
+const MAX_FAILURES: usize = 3;
 
 /// A scenario during a test, and its result.
 #[derive(Default)]
@@ -108,7 +108,7 @@ impl Case {
     ) -> (Self, Option<(Plan, Judge)>) {
         // A file to bless is read first, so that later changes are noticed. If that fails, so does loading it.
         let original = blesses
-            .then(|| source::read_bytes(&file, source::BYTES_MAX).ok())
+            .then(|| source::read_bytes(&file, source::MAX_BYTES).ok())
             .flatten();
         let mut case = Self {
             file,
@@ -155,7 +155,7 @@ impl Case {
             Err(failure) => return self.ending = Ending::Refused(failure),
         };
         self.tally.add(&summary);
-        if !summary.is_as_it_should() && self.failures.len() < FAILURES_MAX {
+        if !summary.is_as_it_should() && self.failures.len() < MAX_FAILURES {
             self.add_failure(plan, summary, overrides.clone());
         }
         let is_met =

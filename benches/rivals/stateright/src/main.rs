@@ -15,7 +15,7 @@ use stateright::{Checker, Expectation, Model};
 const BIDS: [u8; 17] = [1, 6, 11, 16, 2, 7, 12, 17, 3, 8, 13, 18, 4, 9, 14, 19, 5];
 
 /// The search stops after so many states were generated, repeated ones included.
-const GENERATED_STATES_MAX: usize = 2_000_000;
+const MAX_GENERATED_STATES: usize = 2_000_000;
 
 #[derive(Clone)]
 struct Bidder {
@@ -74,7 +74,7 @@ fn main() {
     let checker = model
         .checker()
         .threads(threads)
-        .target_state_count(GENERATED_STATES_MAX)
+        .target_state_count(MAX_GENERATED_STATES)
         .spawn_bfs()
         .join();
     let seconds = started.elapsed().as_secs_f64();

@@ -35,7 +35,7 @@ const LEASES_REMEMBERED: u64 = 360;
 
 /// Unconfirmed hellos that a node remembers for each neighbour: the oldest and the newest. If it forgot the oldest, no answer would ever
 /// confirm anything on a link with a long queue, and the repeated hellos would keep the queue long.
-const MOST_UNCONFIRMED: usize = 32;
+const MAX_UNCONFIRMED: usize = 32;
 
 /// What neighbours tell each other.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -618,8 +618,8 @@ impl Step<'_> {
         }
         let knows_list = neighbour.knows_list();
         neighbour.unconfirmed.push((number, present));
-        if neighbour.unconfirmed.len() > MOST_UNCONFIRMED {
-            neighbour.unconfirmed.remove(MOST_UNCONFIRMED / 2);
+        if neighbour.unconfirmed.len() > MAX_UNCONFIRMED {
+            neighbour.unconfirmed.remove(MAX_UNCONFIRMED / 2);
         }
         let confirms = neighbour
             .incarnation

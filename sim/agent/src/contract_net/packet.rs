@@ -21,7 +21,7 @@ pub type Route = SmallVec<[u16; 6]>;
 pub type Serial = (ContainerId, u32);
 
 /// The most copies of a packet that go over one link. With more, a link that loses nearly all would carry little else.
-const MOST_COPIES: usize = 8;
+const MAX_COPIES: usize = 8;
 
 /// How many copies should cross a link that loses this share of all messages, on a way of so many hops. It is the number with which an answer
 /// costs the fewest messages, if all links are like this one.
@@ -32,7 +32,7 @@ fn copies(loss: f64, hops: usize) -> usize {
         copies as f64 / gets_there_and_back
     };
     let mut best = (1, cost(1));
-    for copies in 2..=MOST_COPIES {
+    for copies in 2..=MAX_COPIES {
         // No answer costs less than its copies. Stopping here saves a tenth of the time of runs with losses.
         if copies as f64 >= best.1 {
             break;

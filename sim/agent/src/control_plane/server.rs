@@ -20,7 +20,7 @@ use huddle_problem::workload::{Held, Room, WhenFull};
 use serde::{Deserialize, Serialize};
 
 use super::tracked::Tracked;
-use super::{Alarm, BEACONS, Content, MOST_REPEATS, Message, Orders, REPEAT, Report, Step, What};
+use super::{Alarm, BEACONS, Content, MAX_REPEATS, Message, Orders, REPEAT, Report, Step, What};
 use crate::contract_net::{JobEvent, JobWorld, Route};
 use placing::Cache;
 
@@ -34,7 +34,7 @@ const WATCH: Nanos = 2 * SECOND;
 const RENEW: Nanos = 10 * SECOND;
 
 /// A server that lacks more changes than this gets them again only when it has answered, or after [`REPEAT`].
-const MOST_UNCONFIRMED: u32 = 64;
+const MAX_UNCONFIRMED: u32 = 64;
 
 /// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus its position.
 const TERMS_PER_ROUND: u32 = 8;
@@ -212,7 +212,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             // Those of an earlier incarnation were lower.
             beacon: u64::from(self.node.incarnation) * BEACONS,
             watches_at: 0,
-            spare: MOST_REPEATS,
+            spare: MAX_REPEATS,
             monitors_at: 0,
         }));
         for job in self.net.settled.keys().filter(|_| is_first) {
@@ -679,7 +679,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             let peer = server.peers[usize::from(number)];
             let is_busy = peer.asked.is_some()
                 && now < peer.sent + REPEAT
-                && server.last.1 > peer.version + MOST_UNCONFIRMED;
+                && server.last.1 > peer.version + MAX_UNCONFIRMED;
             if is_busy && !resigns {
                 continue;
             }
@@ -754,7 +754,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         view.heard = Some(now);
         view.lost = None;
         view.way = back;
-        server.spare = MOST_REPEATS;
+        server.spare = MAX_REPEATS;
         if problem > view.problem {
             view.problem = problem;
             server.count_room(self.net, node);

@@ -6,9 +6,9 @@
 use super::{Face, clean, visible};
 
 /// The least number of letters of a useful beginning or end.
-const LEAST_LETTERS: usize = 3;
+const MIN_LETTERS: usize = 3;
 /// Maximum number of other names from which a shortened name must differ.
-const MOST_OTHERS: usize = 500;
+const MAX_OTHERS: usize = 500;
 
 impl Face {
     /// As [`Face::shorten`], for a name among others. The shortened name differs from all others, if the width allows it.
@@ -20,7 +20,7 @@ impl Face {
         let others = others
             .iter()
             .map(AsRef::as_ref)
-            .take(MOST_OTHERS)
+            .take(MAX_OTHERS)
             .filter(|other| *other != name);
         let name = LongName {
             letters: shown.chars().collect(),
@@ -65,7 +65,7 @@ impl LongName {
             };
             !self.others.iter().any(matches)
         };
-        let is_even = |(head, tail): &Halves<'_>| head.len().min(tail.len()) >= LEAST_LETTERS;
+        let is_even = |(head, tail): &Halves<'_>| head.len().min(tail.len()) >= MIN_LETTERS;
         let even = self
             .hosts(width - ellipsis)
             .chain(splits.iter().copied().filter(is_even))

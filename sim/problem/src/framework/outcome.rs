@@ -60,7 +60,7 @@ pub struct FrameworkOutcome {
     pub jobs: Vec<QueuedJob>,
     /// Where jobs ran, by time of their start.
     pub stints: Vec<Stint>,
-    /// Its course: at most [`FrameworkOutcome::MOST_MOMENTS`] moments, and the last one.
+    /// Its course: at most [`FrameworkOutcome::MAX_MOMENTS`] moments, and the last one.
     pub course: Vec<Moment>,
     /// The ratio over time. Only times with pending jobs count.
     pub ratio: RatioCourse,
@@ -68,7 +68,7 @@ pub struct FrameworkOutcome {
 
 impl FrameworkOutcome {
     /// The most moments in its course.
-    pub const MOST_MOMENTS: usize = 4_096;
+    pub const MAX_MOMENTS: usize = 4_096;
 }
 
 /// What is known of the ratio over time.

@@ -70,7 +70,7 @@ pub(crate) fn amount(container: &Container, node: ContainerId, resource: &str) -
 
 impl Room {
     /// The most units of a resource on one node.
-    pub const MOST_UNITS: u64 = 1_024;
+    pub const MAX_UNITS: u64 = 1_024;
 
     /// All that a node has.
     pub fn of(resources: &[Resource], container: &Container, node: ContainerId) -> Self {

@@ -35,10 +35,10 @@ pub struct Bids {
 }
 
 /// All is forgotten once there are so many more states than nodes.
-const FORMER_STATES_MAX: usize = 20_000;
+const MAX_FORMER_STATES: usize = 20_000;
 
 /// Or once there are so many entries, and [`ENTRIES_PER_NODE`] more for each node. In a measured trace, each job can be a kind of its own.
-const ENTRIES_MAX: usize = 4_000_000;
+const MAX_ENTRIES: usize = 4_000_000;
 const ENTRIES_PER_NODE: usize = 64;
 
 impl Bids {
@@ -122,8 +122,8 @@ impl Bids {
     /// Makes ready for the bids on a kind.
     fn prepare(&mut self, scorer: &Scorer, kind: usize) {
         let nodes = self.states.len();
-        if self.numbers.len() > nodes + FORMER_STATES_MAX
-            || self.entries > ENTRIES_MAX + ENTRIES_PER_NODE * nodes
+        if self.numbers.len() > nodes + MAX_FORMER_STATES
+            || self.entries > MAX_ENTRIES + ENTRIES_PER_NODE * nodes
         {
             self.forget(scorer);
         }

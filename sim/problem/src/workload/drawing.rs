@@ -67,7 +67,7 @@ pub(super) fn draw(workload: &Workload, container: &Container, seed: u64) -> Vec
             is_over |= until.time.is_some_and(|last| arrives > last);
             is_over |= Some(jobs.len() as u64) == until.jobs;
             let runs_there = runs_already && (copy as usize) < kind.running.len();
-            if jobs.len() as u64 == Workload::MOST_JOBS {
+            if jobs.len() as u64 == Workload::MAX_JOBS {
                 break 'all;
             } else if is_over && !runs_there {
                 break;

@@ -143,13 +143,13 @@ pub struct ReservationCounts {
 pub struct Auction {
     /// The position of the job.
     pub job: u32,
-    /// The messages, by the time when they were sent; at most [`Auction::MOST_MESSAGES`].
+    /// The messages, by the time when they were sent; at most [`Auction::MAX_MESSAGES`].
     pub messages: Vec<Said>,
 }
 
 impl Auction {
     /// The most messages that are kept.
-    pub const MOST_MESSAGES: usize = 2_000;
+    pub const MAX_MESSAGES: usize = 2_000;
 }
 
 /// A message between neighbours about a job.
@@ -197,7 +197,7 @@ pub struct JobsOutcome {
     pub reservations: Vec<Reservation>,
     /// The amounts that nodes have from a moment on, by resource in millionths, where events change them.
     pub amounts: Vec<(Nanos, ContainerId, Demand)>,
-    /// The course of the run: at most [`JobsOutcome::MOST_LOADS`] moments, and the last one.
+    /// The course of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
     pub course: Vec<Load>,
     /// What each node had free at the end.
     pub rooms: Vec<Room>,
@@ -277,7 +277,7 @@ impl JobsOutcome {
     }
 
     /// The most moments in the course of a run.
-    pub const MOST_LOADS: usize = 2_048;
+    pub const MAX_LOADS: usize = 2_048;
 
     /// How many auctions are recorded.
     pub const AUCTIONS: usize = 5;

@@ -21,13 +21,13 @@ use crate::model::{
 use crate::order::{Order, Ordered};
 
 /// How many nodes a search tries before it gives up.
-const MOST_TRIES: usize = 50_000;
+const MAX_TRIES: usize = 50_000;
 
 /// Each try takes longer with more items. So beyond this number, the search of all placements gets fewer tries, unless nothing else finds one.
 const FEW_ITEMS: usize = 16;
 
 /// The search of all placements calls itself for each item. It gives up at this depth, so that the stack is enough.
-const MOST_ITEMS: usize = 1_000;
+const MAX_ITEMS: usize = 1_000;
 
 /// Tasks that must run on one node.
 pub type Item = Vec<u16>;
@@ -259,7 +259,7 @@ pub fn best<'r>(
         let mut search = in_order(items.clone().collect());
         (search.place(Credits::ZERO, tries), search.found)
     };
-    let (has_given_up, found) = all_placements(MOST_TRIES * FEW_ITEMS / items.len().max(FEW_ITEMS));
+    let (has_given_up, found) = all_placements(MAX_TRIES * FEW_ITEMS / items.len().max(FEW_ITEMS));
     if !has_given_up {
         return Best {
             places: found.map(|(_, places)| places),
@@ -280,7 +280,7 @@ pub fn best<'r>(
         ..in_order(scarce_first.clone())
     };
     greedy.one_by_one();
-    if greedy.found.is_none() && items.len() <= MOST_ITEMS {
+    if greedy.found.is_none() && items.len() <= MAX_ITEMS {
         let item_of = |task: RequestId| greedy.step_of[task.index()];
         let linked = linked_order(items.len(), item_of, kind.between_tasks(), |step| {
             need(&scarce_first[step])
@@ -289,7 +289,7 @@ pub fn best<'r>(
         greedy.one_by_one();
     }
     let (is_cut_short, found) = match greedy.found {
-        None if items.len() > FEW_ITEMS => all_placements(MOST_TRIES),
+        None if items.len() > FEW_ITEMS => all_placements(MAX_TRIES),
         found => (
             found
                 .as_ref()
@@ -368,7 +368,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                 break;
             }
             self.tries += 1;
-            if self.tries > most_tries || item == MOST_ITEMS {
+            if self.tries > most_tries || item == MAX_ITEMS {
                 return true;
             }
             if self.choose(position) {
@@ -415,7 +415,7 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
                     return;
                 }
             }
-            if self.tries > MOST_TRIES {
+            if self.tries > MAX_TRIES {
                 return;
             }
             self.chosen.clear();

@@ -77,7 +77,7 @@ pub struct Refusal {
     pub nodes: u64,
     /// What is wrong with how many of them, most first.
     pub obstacles: Vec<(Obstacle, u64)>,
-    /// The nodes that come closest, at most [`Refusal::MOST_MISSES`].
+    /// The nodes that come closest, at most [`Refusal::MAX_MISSES`].
     pub nearest: Vec<Miss>,
 }
 
@@ -95,7 +95,7 @@ pub struct Nodes<'a> {
 
 impl Refusal {
     /// How many of the nearest nodes are named.
-    pub const MOST_MISSES: usize = 3;
+    pub const MAX_MISSES: usize = 3;
 
     /// Finds out why no node takes a job of a kind; of several tasks, for the one that fits the fewest nodes.
     pub fn new(
@@ -181,9 +181,9 @@ impl Refusal {
             check => (Reverse(check), lack(miss), position),
         };
         let mut nearest: Vec<_> = misses.iter().enumerate().map(nearness).collect();
-        if nearest.len() > Self::MOST_MISSES {
-            nearest.select_nth_unstable(Self::MOST_MISSES);
-            nearest.truncate(Self::MOST_MISSES);
+        if nearest.len() > Self::MAX_MISSES {
+            nearest.select_nth_unstable(Self::MAX_MISSES);
+            nearest.truncate(Self::MAX_MISSES);
         }
         nearest.order();
         let nearest = nearest

@@ -27,10 +27,10 @@ const BATCH_ROWS: usize = 8192;
 
 /// Maximum number of dictionary values, more than there are kinds of events. Limits the memory that a damaged page header
 /// can claim.
-const MOST_DICTIONARY_VALUES: u32 = 1024;
+const MAX_DICTIONARY_VALUES: u32 = 1024;
 
 /// Maximum number of values in one page.
-const MOST_PAGE_VALUES: u32 = 1 << 24;
+const MAX_PAGE_VALUES: u32 = 1 << 24;
 
 /// The values of the column `kind`, the most frequent first.
 const KINDS: [&str; 16] = [
@@ -249,9 +249,9 @@ impl PageReader for GuardedPages {
             return Ok(None);
         };
         let most = if page.is_dictionary_page() {
-            MOST_DICTIONARY_VALUES
+            MAX_DICTIONARY_VALUES
         } else {
-            MOST_PAGE_VALUES
+            MAX_PAGE_VALUES
         };
         if page.num_values() > most {
             return Err(ParquetError::General(format!(

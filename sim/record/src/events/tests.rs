@@ -97,7 +97,7 @@ fn write(folder: &Path, format: EventFormat, events: &[Event]) -> Vec<u8> {
 }
 
 fn read(folder: &Path) -> Result<BidRecord, ReadError> {
-    let mut selection = BidSelection::new(NODES as usize, REQUESTS as usize, BidRecord::MOST_BIDS);
+    let mut selection = BidSelection::new(NODES as usize, REQUESTS as usize, BidRecord::MAX_BIDS);
     assert!(read_events(folder, &mut |row| selection.take_event(row))?.is_some());
     Ok(selection.finish(None))
 }

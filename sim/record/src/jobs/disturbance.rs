@@ -35,10 +35,10 @@ pub struct Disturbed {
 
 impl Disturbed {
     /// The most events that are listed.
-    pub const MOST_EVENTS: usize = 50;
+    pub const MAX_EVENTS: usize = 50;
 
     /// The most kinds of jobs for which an event says why they found no node.
-    pub const MOST_UNPLACED: usize = 5;
+    pub const MAX_UNPLACED: usize = 5;
 }
 
 /// What the events at one moment did to jobs, until the next ones.

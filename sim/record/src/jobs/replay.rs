@@ -65,7 +65,7 @@ pub struct Incident {
 
 impl Stage {
     /// The most tiles.
-    pub const MOST_TILES: usize = 20_000;
+    pub const MAX_TILES: usize = 20_000;
 }
 
 /// Where a job ran: from when, until when (`None` if it still does), and for each of its parts the tile, and the units that it had of the
@@ -80,7 +80,7 @@ pub type JobLine = (u32, u32, u64, u8, Vec<StayLine>);
 pub struct Replay {
     /// The nodes.
     pub stage: Stage,
-    /// All jobs by time of arrival; empty if there are more than [`Replay::MOST_JOBS`].
+    /// All jobs by time of arrival; empty if there are more than [`Replay::MAX_JOBS`].
     pub jobs: Vec<JobLine>,
     /// For jobs that waited and were then refused or lost: when that happened, by their position.
     pub refused_at: BTreeMap<usize, u64>,
@@ -107,10 +107,10 @@ impl Replay {
     pub const FILE_NAME: &str = "replay.json";
 
     /// The most jobs that are listed.
-    pub const MOST_JOBS: usize = 40_000;
+    pub const MAX_JOBS: usize = 40_000;
 
     /// The most letters of all levels together.
-    pub const MOST_LETTERS: usize = 1_200_000;
+    pub const MAX_LETTERS: usize = 1_200_000;
 
     /// The letters of levels, from empty to full.
     pub const LETTERS: &[u8; 64] =

@@ -12,7 +12,7 @@ use crate::style;
 use crate::wording::{count, time};
 
 /// The most disturbances that a note names.
-const MOST_NAMED: usize = 6;
+const MAX_NAMED: usize = 6;
 
 /// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if it returns.
 pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
@@ -38,11 +38,11 @@ pub fn note(summary: &Summary) -> Option<String> {
     let all = &summary.disturbances;
     let named = all
         .iter()
-        .take(MOST_NAMED)
+        .take(MAX_NAMED)
         .map(|one| format!("{one} at {}", time(one.at_ms)));
-    let more = (all.len() > MOST_NAMED).then(|| {
+    let more = (all.len() > MAX_NAMED).then(|| {
         if is_whole(all) {
-            format!("and {} more", count(all.len() - MOST_NAMED))
+            format!("and {} more", count(all.len() - MAX_NAMED))
         } else {
             format!("and more; only the first {} are drawn", count(all.len()))
         }
@@ -57,7 +57,7 @@ pub fn note(summary: &Summary) -> Option<String> {
 
 /// Whether a list is too short to have been cut.
 fn is_whole(disturbances: &[Disturbance]) -> bool {
-    disturbances.len() < Summary::MOST_DISTURBANCES
+    disturbances.len() < Summary::MAX_DISTURBANCES
 }
 
 /// The nodes that are down in the end; none if the list does not reach that far.

@@ -30,7 +30,7 @@ pub struct Curve {
     pub converged: Vec<(f64, f64)>,
 }
 
-/// The chart of at most [`style::MOST_SERIES`] curves. `title` is the result, and `which` says which runs these are.
+/// The chart of at most [`style::MAX_SERIES`] curves. `title` is the result, and `which` says which runs these are.
 pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -> Scene {
     let reading = "Each curve is the share of all runs that converged within a time, or within a number of messages.";
     let mut scene = heading::begin(title, which, reading);

@@ -18,7 +18,7 @@ use crate::style::{self, LABEL, NOTE};
 use crate::wording::{count, counted, time};
 
 /// Maximum number of panels.
-pub const MOST_PANELS: usize = 12;
+pub const MAX_PANELS: usize = 12;
 
 const COLUMNS: usize = 3;
 /// The height of the strip of ticks below a curve, with the space above it.
@@ -51,7 +51,7 @@ pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Opti
             flips: value("flips"),
         })
     });
-    let seeds: Vec<Seed<'_>> = seeds.take(MOST_PANELS).collect();
+    let seeds: Vec<Seed<'_>> = seeds.take(MAX_PANELS).collect();
     let (_, longest_ms) = range(seeds.iter().map(|seed| seed.end_ms))?;
     let needed = seeds
         .iter()

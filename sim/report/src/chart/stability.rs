@@ -19,11 +19,11 @@ use crate::style::{self, LABEL, NOTE};
 use crate::wording::{count, counted, number, time};
 
 /// Maximum number of request nodes drawn.
-const MOST_ROWS: usize = 40;
+const MAX_ROWS: usize = 40;
 /// Maximum number of holders in the legend.
-const MOST_IN_LEGEND: usize = 21;
+const MAX_IN_LEGEND: usize = 21;
 /// A row with more bands than this is drawn in slices, as its bands would be only a few points wide.
-const MOST_BANDS: usize = 150;
+const MAX_BANDS: usize = 150;
 /// Number of slices in such a row.
 const SLICES: usize = 96;
 /// From the start of any run to its end.
@@ -135,7 +135,7 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
 fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
     let all = counted(course.requests.len(), "request node");
     let left_out = format!(
-        "{MOST_ROWS} of {all} drawn: those with the most reassignments. The bars below count all."
+        "{MAX_ROWS} of {all} drawn: those with the most reassignments. The bars below count all."
     );
     let sliced = "If holders change too fast to be drawn one by one, the height of a colour is the holder's share of \
                   the time, as sampled.";
@@ -146,7 +146,7 @@ fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<Stri
     let apart = "The container ends with several components. Each has its own holders; the bands show those that most nodes name.";
     let notes = [
         (summary.components > 1, apart),
-        (course.requests.len() > MOST_ROWS, left_out.as_str()),
+        (course.requests.len() > MAX_ROWS, left_out.as_str()),
         (rows.iter().any(Row::is_sliced), sliced),
         (
             rows.iter()
@@ -179,7 +179,7 @@ fn rows(course: &CourseRecord, end_ms: f64) -> Vec<Row<'_>> {
     let most = rows
         .enumerate()
         .sorted_by_key(|(_, row)| Reverse(row.bands.len()))
-        .take(MOST_ROWS);
+        .take(MAX_ROWS);
     most.sorted_by_key(|(position, _)| *position)
         .map(|(_, row)| row)
         .collect()
@@ -188,7 +188,7 @@ fn rows(course: &CourseRecord, end_ms: f64) -> Vec<Row<'_>> {
 fn draw_legend(scene: &mut Scene, holders: &[&str], has_nobody: bool) {
     let above = scene.row(0.0);
     let mut legend = Legend::below(scene, above);
-    for (position, holder) in holders.iter().enumerate().take(MOST_IN_LEGEND) {
+    for (position, holder) in holders.iter().enumerate().take(MAX_IN_LEGEND) {
         legend.add_color(
             &LABEL.shorten_among(holder, holders, 190.0),
             style::kind(position),
@@ -197,8 +197,8 @@ fn draw_legend(scene: &mut Scene, holders: &[&str], has_nobody: bool) {
     if has_nobody {
         legend.add("nobody", 12.0, hatch);
     }
-    if holders.len() > MOST_IN_LEGEND {
-        let more = counted(holders.len() - MOST_IN_LEGEND, "more holder");
+    if holders.len() > MAX_IN_LEGEND {
+        let more = counted(holders.len() - MAX_IN_LEGEND, "more holder");
         legend.add(
             &format!("and {more} with colours of their own"),
             0.0,
@@ -209,7 +209,7 @@ fn draw_legend(scene: &mut Scene, holders: &[&str], has_nobody: bool) {
 
 impl Row<'_> {
     fn is_sliced(&self) -> bool {
-        self.bands.len() > MOST_BANDS
+        self.bands.len() > MAX_BANDS
     }
 
     /// Writes the name beside the row and, if there is room, the main holders' shares of the time.

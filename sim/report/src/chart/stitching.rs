@@ -161,7 +161,7 @@ pub fn draw(
 
 /// Says that not all failures of links are known; `None` if they are.
 pub fn cuts_note(graph: &GraphRecord) -> Option<String> {
-    let most = GraphRecord::MOST_CUTS;
+    let most = GraphRecord::MAX_CUTS;
     (graph.cuts.len() >= most).then(|| {
         format!(
             "Links that fail after the first {} failures are drawn as working.",

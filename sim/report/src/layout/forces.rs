@@ -7,13 +7,13 @@ use huddle_problem::random::{Purpose, draw, unit};
 use crate::adjacency::Adjacency;
 use crate::geometry::{Area, Point, point};
 
-/// Number of steps for small graphs; larger ones have fewer, but at least [`FEWEST_STEPS`].
-const MOST_STEPS: usize = 300;
-const FEWEST_STEPS: usize = 70;
+/// Number of steps for small graphs; larger ones have fewer, but at least [`MIN_STEPS`].
+const MAX_STEPS: usize = 300;
+const MIN_STEPS: usize = 70;
 /// A group is distant if the side of its square, divided by its distance, is less than this.
 const FAR: f64 = 0.9;
 /// Squares are not divided below this side, which also ends the division of nodes at the same place.
-const LEAST_SIDE: f64 = 1e-6;
+const MIN_SIDE: f64 = 1e-6;
 
 /// Moves the nodes of a connected graph to a balance of forces. Edges then have a length of about 1.
 pub fn relax(graph: &Adjacency, mut places: Vec<Point>, seed: u64) -> Vec<Point> {
@@ -23,7 +23,7 @@ pub fn relax(graph: &Adjacency, mut places: Vec<Point>, seed: u64) -> Vec<Point>
         *place = *place + point(aside(0), aside(1));
     }
     let pairs = graph.pairs();
-    let steps = (60_000 / places.len()).clamp(FEWEST_STEPS, MOST_STEPS);
+    let steps = (60_000 / places.len()).clamp(MIN_STEPS, MAX_STEPS);
     let hottest = 0.3 + 0.05 * (places.len() as f64).sqrt();
     for step in 0..steps {
         let area = Area::of(&places);
@@ -64,7 +64,7 @@ impl Quadtree {
         let mut divided = <[Vec<Point>; 4]>::default();
         for place in places {
             sum = sum + *place;
-            if nodes > 1.0 && side > LEAST_SIDE {
+            if nodes > 1.0 && side > MIN_SIDE {
                 let is_right = place.x >= corner.x + half;
                 let is_below = place.y >= corner.y + half;
                 divided[is_right as usize + 2 * is_below as usize].push(*place);

@@ -14,7 +14,7 @@ const COORDINATES: [[&str; 2]; 4] = [
     ["lon", "lat"],
 ];
 /// The least distance between nodes, relative to that in a square grid of as many nodes.
-const LEAST_DISTANCE: f64 = 0.5;
+const MIN_DISTANCE: f64 = 0.5;
 /// The most rounds in which close nodes are pushed apart.
 const ROUNDS: usize = 60;
 
@@ -71,15 +71,15 @@ fn push_apart(places: &mut [Point]) -> bool {
         for &other in &order[position + 1..] {
             let way = places[other] - places[one];
             let distance = way.length();
-            if way.x > LEAST_DISTANCE {
+            if way.x > MIN_DISTANCE {
                 break;
-            } else if distance <= LEAST_DISTANCE - 1e-3 {
+            } else if distance <= MIN_DISTANCE - 1e-3 {
                 let direction = if distance > 0.0 {
                     point(way.x / distance, way.y / distance)
                 } else {
                     point(0.8, 0.6)
                 };
-                let push = direction * ((LEAST_DISTANCE - distance) / 2.0);
+                let push = direction * ((MIN_DISTANCE - distance) / 2.0);
                 (places[one], places[other], some) =
                     (places[one] - push, places[other] + push, true);
             }
@@ -132,7 +132,7 @@ mod tests {
             .places;
         let dx = places[0].x - places[1].x;
         let dy = places[0].y - places[1].y;
-        assert!((dx * dx + dy * dy).sqrt() > LEAST_DISTANCE - 0.01);
+        assert!((dx * dx + dy * dy).sqrt() > MIN_DISTANCE - 0.01);
         assert_eq!(
             arrange(&nodes(["x", "y"], &[(1.0, 1.0); 5]).iter().collect_vec()),
             None

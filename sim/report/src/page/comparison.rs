@@ -18,13 +18,13 @@ use crate::chart::captions::Captions;
 pub const FILE_NAME: &str = "comparison.html";
 
 /// Maximum number of runs, limited by the number of distinguishable curves.
-pub const RUNS_MAX: usize = 12;
+pub const MAX_RUNS: usize = 12;
 
 /// How many runs are shown side by side.
 const PANES: usize = 2;
 
 /// Maximum number of rows in a table; the page gives the number of others.
-const ROWS_MAX: usize = 500;
+const MAX_ROWS: usize = 500;
 
 const BODY: &str = include_str!("comparison.html");
 const SCRIPTS: [&str; 1] = [include_str!("comparison.js")];
@@ -136,7 +136,7 @@ fn side_by_side(columns: Vec<Vec<(String, Value)>>, absent: &Value) -> Vec<Row> 
 
 /// A table with the number of rows left out; those that differ are kept.
 fn bounded(mut rows: Vec<Row>) -> Value {
-    let more = rows.len().saturating_sub(ROWS_MAX);
+    let more = rows.len().saturating_sub(MAX_ROWS);
     rows.sort_by_key(|(_, values)| more > 0 && values.iter().all_equal());
     json!({"rows": rows[..rows.len() - more], "more": more})
 }

@@ -17,9 +17,9 @@ use crate::layout;
 use crate::shape::Types;
 
 /// Up to this number of nodes, a container is shown node by node.
-const MOST_NODES: usize = 1_200;
+const MAX_NODES: usize = 1_200;
 /// Maximum number of edges painted.
-const MOST_EDGES: usize = 12_000;
+const MAX_EDGES: usize = 12_000;
 /// The absolute values of fractions that are written without an exponent.
 const PLAIN: Range<f64> = 1e-9..1e21;
 /// Preferred ratio of width to height.
@@ -46,7 +46,7 @@ impl<'r> Graph<'r> {
         let positions = positions(graph);
         let holders = summary.request().stitching.values();
         let position = |name: &String| positions.get(name.as_str()).copied();
-        let is_grouped = nodes.len() > MOST_NODES;
+        let is_grouped = nodes.len() > MAX_NODES;
         let (place_of, centres) = if is_grouped {
             groups::divide(
                 graph,
@@ -95,9 +95,9 @@ impl<'r> Graph<'r> {
             "grouped": is_grouped,
             "places": places.collect_vec(),
             "size": [rounded(layout.width), rounded(layout.height)],
-            "edges": thinned(&edges, MOST_EDGES).collect_vec(),
+            "edges": thinned(&edges, MAX_EDGES).collect_vec(),
             "edges_total": edges.len(),
-            "shortcuts": (!shortcuts.is_empty()).then(|| thinned(&shortcuts, MOST_EDGES).collect_vec()),
+            "shortcuts": (!shortcuts.is_empty()).then(|| thinned(&shortcuts, MAX_EDGES).collect_vec()),
             // A line between groups stands for many links, of which some may work.
             "cuts": graph.cut_links().filter(|_| !is_grouped).collect_vec(),
             "cuts_note": cuts_note(graph),

@@ -14,7 +14,7 @@ use crate::adjacency::Adjacency;
 /// Number of groups, unless the container has more connected components.
 const WANTED: usize = 300;
 /// Maximum number of groups around holders.
-const MOST_HELD: usize = 200;
+const MAX_HELD: usize = 200;
 /// Maximum number of groups; the rest of the nodes share one more.
 const MOST: usize = 600;
 
@@ -29,7 +29,7 @@ pub(super) fn divide(
         .map(|attempt| (draw(seed, Purpose::Layout, u64::MAX, attempt) % nodes as u64) as usize);
     let starts = holders
         .into_iter()
-        .take(MOST_HELD)
+        .take(MAX_HELD)
         .chain(random)
         .unique()
         .take(WANTED)

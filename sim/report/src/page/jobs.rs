@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use super::{leaders, micros};
 
 /// The most points of the curve of times to place.
-const MOST_WAITS: usize = 500;
+const MAX_WAITS: usize = 500;
 
 /// The data for the scripts. What can be large is not copied.
 #[derive(Serialize)]
@@ -164,7 +164,7 @@ fn queue(course: &[MomentRecord]) -> Value {
 fn waits(sorted_ms: &[f64]) -> Vec<(u64, f64)> {
     let all = sorted_ms.len();
     let ranks = (0..all)
-        .step_by(all.div_ceil(MOST_WAITS).max(1))
+        .step_by(all.div_ceil(MAX_WAITS).max(1))
         .chain(all.checked_sub(1));
     ranks
         .map(|rank| (micros(sorted_ms[rank]), (rank + 1) as f64 / all as f64))

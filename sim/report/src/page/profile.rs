@@ -23,22 +23,22 @@ pub(super) const SCRIPT: &str = include_str!("profile.js");
 const MICROSECOND: Nanos = 1_000;
 
 /// The fewest columns of a heat map of a run, if shorter columns give more.
-const COLUMNS_MIN: Nanos = 12;
+const MIN_COLUMNS: Nanos = 12;
 
 /// The most columns, beyond which they become longer.
-const COLUMNS_MAX: Nanos = 2_000;
+const MAX_COLUMNS: Nanos = 2_000;
 
 /// The most stacks in a page: those with the most weight. Samples of others count for their callers.
-const STACKS_MAX: usize = 20_000;
+const MAX_STACKS: usize = 20_000;
 
 /// The most pairs of a cell and a stack in a page, which limit its size to a few megabytes.
-const ENTRIES_MAX: usize = 400_000;
+const MAX_ENTRIES: usize = 400_000;
 
 /// The most characters of a frame's name in a page. Names that a compiler made of types can be endless.
-const NAME_MAX: usize = 1_000;
+const MAX_NAME: usize = 1_000;
 
 /// The most other kinds of events that are listed.
-const KINDS_LISTED_MAX: usize = 5;
+const MAX_KINDS_LISTED: usize = 5;
 
 /// A profile to show.
 #[derive(Clone, Debug)]
@@ -160,7 +160,7 @@ impl<'a> Shown<'a> {
             let others: Vec<&str> = trace
                 .others
                 .keys()
-                .take(KINDS_LISTED_MAX)
+                .take(MAX_KINDS_LISTED)
                 .map(String::as_str)
                 .collect();
             notes.push(format!("Other events are left out: {}.", others.join(", ")));
@@ -240,11 +240,11 @@ fn length(profile: &Profile) -> Nanos {
 /// The length of a column: a period, or a second, or a power of ten times that.
 fn column(length: Nanos, is_run: bool, period: Option<Nanos>) -> Nanos {
     let mut column = period.unwrap_or(SECOND);
-    while is_run && period.is_none() && length / column < COLUMNS_MIN && column > 100 * MICROSECOND
+    while is_run && period.is_none() && length / column < MIN_COLUMNS && column > 100 * MICROSECOND
     {
         column /= 10;
     }
-    while length / column >= COLUMNS_MAX {
+    while length / column >= MAX_COLUMNS {
         column *= 10;
     }
     column
@@ -284,7 +284,7 @@ impl View {
             let stack = profile.stacks()[*stack as usize];
             let name = *names.entry(stack.name).or_insert_with(|| {
                 view.names
-                    .push(all[stack.name as usize].chars().take(NAME_MAX).collect());
+                    .push(all[stack.name as usize].chars().take(MAX_NAME).collect());
                 view.names.len() as u32 - 1
             });
             view.callers
@@ -315,12 +315,12 @@ fn heaviest(profile: &Profile) -> Vec<u32> {
     }
     let rank = |stack: &u32| (Reverse(weights[*stack as usize]), *stack);
     (0..stacks.len() as u32)
-        .k_smallest_by_key(STACKS_MAX, rank)
+        .k_smallest_by_key(MAX_STACKS, rank)
         .collect()
 }
 
 /// Weights of samples by cell and stack, in that order. Samples of stacks that are not kept count for the nearest caller that is.
-/// `None` if there are more than [`ENTRIES_MAX`], and fewer stacks could be kept.
+/// `None` if there are more than [`MAX_ENTRIES`], and fewer stacks could be kept.
 fn entries(
     profile: &Profile,
     kept: &BTreeMap<u32, u32>,
@@ -343,7 +343,7 @@ fn entries(
             .entry((at, shown[sample.stack as usize]))
             .or_default();
         *sum = sum.saturating_add(sample.weight);
-        if entries.len() > ENTRIES_MAX && kept.len() > 3 {
+        if entries.len() > MAX_ENTRIES && kept.len() > 3 {
             return None;
         }
     }
@@ -396,12 +396,12 @@ mod tests {
             (105.0, 5)
         );
         assert_eq!(column(5_000 * SECOND, false, None), (10_000.0, 501));
-        assert!(column(Nanos::MAX, false, None).1 <= COLUMNS_MAX);
+        assert!(column(Nanos::MAX, false, None).1 <= MAX_COLUMNS);
     }
 
     #[test]
     fn samples_of_rare_stacks_count_for_their_callers() {
-        let names: Vec<String> = (0..STACKS_MAX + 10).map(|name| name.to_string()).collect();
+        let names: Vec<String> = (0..MAX_STACKS + 10).map(|name| name.to_string()).collect();
         let mut profile = Profile::default();
         profile.add(0, ["main", "often"], 1);
         for name in &names {
@@ -409,7 +409,7 @@ mod tests {
             profile.add(0, ["main", "often"], 1);
         }
         let view = View::of(&shown(&profile), SECOND, 1);
-        assert_eq!((view.callers.len(), view.more), (STACKS_MAX + 1, 12));
+        assert_eq!((view.callers.len(), view.more), (MAX_STACKS + 1, 12));
         assert_eq!(
             view.weights.iter().sum::<u64>(),
             profile.samples().len() as u64

@@ -90,7 +90,7 @@ fn measured_figures_do_not_change_the_page() {
 #[test]
 fn a_page_of_a_thousand_nodes_with_all_that_is_ever_read_back_is_under_3_megabytes() {
     let mut recording = example::recording(1_000, example::barabasi_albert(1_000, 2), 20);
-    let most = TrafficRecord::MOST_MESSAGES as u64;
+    let most = TrafficRecord::MAX_MESSAGES as u64;
     let flights = (0..most).map(|number| Flight {
         sent: number * 1_234_567,
         from: (number % 1_000) as u32,

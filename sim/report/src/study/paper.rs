@@ -17,7 +17,7 @@ use crate::charts::{self, ChartError};
 use crate::figure::{FigureError, UNITS_PER_MM};
 use crate::geometry::{Area, point};
 use crate::scene::Scene;
-use crate::style::{LABEL, MOST_SERIES};
+use crate::style::{LABEL, MAX_SERIES};
 use crate::wording::with_half;
 
 /// Why a study has no such figure or table.
@@ -35,7 +35,7 @@ pub enum PaperError {
     UnknownName(String, String),
     /// Lines need one or two fields.
     #[error(
-        "a figure shows one field, or two of which one has at most {MOST_SERIES} values; write a table instead"
+        "a figure shows one field, or two of which one has at most {MAX_SERIES} values; write a table instead"
     )]
     Fields,
     /// Lines need all combinations of values.
@@ -211,8 +211,8 @@ impl Paper {
         let count = |field: usize| study.factors[field].levels.len();
         let fields = match shape(&self.results) {
             Some(Shape::Lines { along, series }) => (along, series),
-            Some(Shape::HeatMaps) if count(0) <= count(1).min(Some(MOST_SERIES)) => (1, Some(0)),
-            Some(Shape::HeatMaps) if count(1) <= Some(MOST_SERIES) => (0, Some(1)),
+            Some(Shape::HeatMaps) if count(0) <= count(1).min(Some(MAX_SERIES)) => (1, Some(0)),
+            Some(Shape::HeatMaps) if count(1) <= Some(MAX_SERIES) => (0, Some(1)),
             _ => return Err(PaperError::Fields),
         };
         let lines = lines(&self.results, fields, &[column], &|own| self.name(own));

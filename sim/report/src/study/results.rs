@@ -16,11 +16,11 @@ use crate::chart::{candidates, ecdf};
 use crate::charts::{self, ChartError};
 use crate::geometry::{greatest, range};
 use crate::scene::Scene;
-use crate::style::{LABEL, MOST_SERIES};
+use crate::style::{LABEL, MAX_SERIES};
 use crate::wording::{count, counted, time_unit};
 
 /// Maximum number of variants in a chart.
-const MOST_VARIANTS: u64 = 10_000;
+const MAX_VARIANTS: u64 = 10_000;
 
 /// Draws `study.svg` and `study.png`: lines if one field varies, or a second one with few values, and heat maps if two fields with numbers vary.
 /// Also draws `ecdf.svg` and `ecdf.png`, the share of runs that converged within a time, if there are few variants. Returns the files written:
@@ -135,7 +135,7 @@ fn ecdf(results: &Results) -> Option<Scene> {
     if let Some((ascending, _)) = study.factors.first().map(values) {
         timed.sort_by_key(|variant| ascending.iter().position(|it| it == variant));
     }
-    let shown = timed.len().min(MOST_SERIES);
+    let shown = timed.len().min(MAX_SERIES);
     let chosen = (0..shown).map(|number| timed[number * (timed.len() - 1) / (shown - 1).max(1)]);
     let curve = |variant: usize| {
         let own = || {
@@ -186,11 +186,11 @@ pub(super) enum Shape {
 pub(super) fn shape(results: &Results) -> Option<Shape> {
     let study = &results.study;
     let is_whole = results.summary.variants.len() as u64 == study.variants();
-    if study.design != Design::Grid || study.variants() > MOST_VARIANTS || !is_whole {
+    if study.design != Design::Grid || study.variants() > MAX_VARIANTS || !is_whole {
         return None;
     }
     let is_number = |position: usize| study.factors[position].quantities().is_some();
-    let few = |position: usize| study.factors[position].levels.len() <= Some(MOST_SERIES);
+    let few = |position: usize| study.factors[position].levels.len() <= Some(MAX_SERIES);
     match study.factors.len() {
         1 => Some(Shape::Lines {
             along: 0,
@@ -319,7 +319,7 @@ impl<'a> Column<'a> {
             |it: &VariantSummary| Some(format!("{} with {}", it.part_with(self.key)?, it.name));
         let parts = match summary.variants.iter().filter_map(part).collect_vec() {
             parts if parts.is_empty() => return None,
-            parts if parts.len() <= MOST_SERIES => parts.join("; "),
+            parts if parts.len() <= MAX_SERIES => parts.join("; "),
             parts => format!("not all with {}", counted(parts.len(), "variant")),
         };
         Some(format!(
@@ -356,7 +356,7 @@ fn with_unit(name: &str, unit: &str) -> String {
 }
 
 /// The most panels of a chart. Each framework adds several.
-const MOST_PANELS: usize = 18;
+const MAX_PANELS: usize = 18;
 
 /// The metrics that differ between variants, and the texts of their chart, with a note for each of the others.
 fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
@@ -379,7 +379,7 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     });
     let mut same = match &figures.collect_vec()[..] {
         [] => Vec::new(),
-        few if few.len() <= MOST_PANELS / 2 => {
+        few if few.len() <= MAX_PANELS / 2 => {
             vec![format!(
                 "The same with every variant, so without a panel: {}.",
                 few.join(", ")
@@ -392,18 +392,15 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
             )]
         }
     };
-    if differing.len() > MOST_PANELS {
-        let more = counted((differing.len() - MOST_PANELS) as u64, "more figure");
+    if differing.len() > MAX_PANELS {
+        let more = counted((differing.len() - MAX_PANELS) as u64, "more figure");
         same.push(format!(
-            "These {MOST_PANELS} figures differ most between variants; study.json has {more}."
+            "These {MAX_PANELS} figures differ most between variants; study.json has {more}."
         ));
         let most = differing
             .iter()
             .sorted_by(|one, other| other.spread(variants).total_cmp(&one.spread(variants)));
-        let most = most
-            .take(MOST_PANELS)
-            .map(|column| column.key)
-            .collect_vec();
+        let most = most.take(MAX_PANELS).map(|column| column.key).collect_vec();
         differing.retain(|column| most.contains(&column.key));
     }
     let notes = caveats(&differing, summary)
@@ -434,7 +431,7 @@ pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<Str
             .collect_vec();
         match names.len() {
             0 => None,
-            1..=MOST_SERIES => Some(names.join("; ")),
+            1..=MAX_SERIES => Some(names.join("; ")),
             many => Some(counted(many, "variant")),
         }
     };

@@ -87,12 +87,7 @@ impl ScalingPanel {
         };
         let plot = Plot::new(scene, area, across, upwards);
         let bottom = plot.draw_axis_below(scene);
-        let drawn = || {
-            self.series
-                .iter()
-                .zip(style::KINDS)
-                .take(style::MOST_SERIES)
-        };
+        let drawn = || self.series.iter().zip(style::KINDS).take(style::MAX_SERIES);
         for (series, color) in drawn() {
             if let Some((law, (from, to))) = series.law {
                 scene.dashes(

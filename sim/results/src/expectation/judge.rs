@@ -16,7 +16,7 @@ use serde_json::{Map, Value as Json, json};
 use crate::experiment::OptimumSummary;
 
 /// The steps after which the exact solver gives up. Unlike a time limit, this gives the same result on every machine.
-const STEPS_MAX: u64 = 200_000;
+const MAX_STEPS: u64 = 200_000;
 
 /// Checks runs of one plan against its expectations. All runs share the optimum, which is solved when first needed.
 #[derive(Debug)]
@@ -139,7 +139,7 @@ impl Judge {
     fn optimum(&self, outcome: &RequestOutcome) -> Option<OptimumSummary> {
         outcome.headline_component()?;
         let solve = || {
-            let limits = Limits::steps(STEPS_MAX).until(self.cancelled.clone());
+            let limits = Limits::steps(MAX_STEPS).until(self.cancelled.clone());
             OptimumSummary::of(&exact::solve(&outcome.problem, limits))
                 .filter(|optimum| optimum.proven)
         };

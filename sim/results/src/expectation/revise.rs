@@ -15,7 +15,7 @@ use thiserror::Error;
 use super::tally::{Found, Tally, is_truth};
 
 /// The most stitchings that a new `expect` section lists.
-const CHOICES_MAX: usize = 8;
+const MAX_CHOICES: usize = 8;
 
 /// Why the expectations of a scenario cannot be corrected.
 #[derive(Debug, Error)]
@@ -182,7 +182,7 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
         let Some(found) = tally.whole.get(name) else {
             continue;
         };
-        let choices = if name == "stitching" { CHOICES_MAX } else { 1 };
+        let choices = if name == "stitching" { MAX_CHOICES } else { 1 };
         if !found.has_more && found.values.len() <= choices && !found.values.contains_key("{}") {
             add(name, choice(found, plan));
         }

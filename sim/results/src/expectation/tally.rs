@@ -9,7 +9,7 @@ use itertools::Itertools;
 use serde_json::{Value as Json, json};
 
 /// The most different values that are kept for one expectation.
-const VALUES_MAX: usize = 64;
+const MAX_VALUES: usize = 64;
 
 /// The runs of one plan so far. Memory does not grow with their number.
 #[derive(Clone, Debug, Default)]
@@ -123,7 +123,7 @@ impl Found {
                 let (least, most) = self.bounds.unwrap_or((number, number));
                 self.bounds = Some((least.min(number), most.max(number)));
             }
-            _ if self.values.len() < VALUES_MAX || self.values.contains_key(&found.to_string()) => {
+            _ if self.values.len() < MAX_VALUES || self.values.contains_key(&found.to_string()) => {
                 let value = Occurrence {
                     value: found.clone(),
                     runs: 0,

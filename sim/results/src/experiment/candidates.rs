@@ -9,10 +9,10 @@ use serde::Serialize;
 use crate::summarise::{by_name, validators, violations};
 
 /// The most candidates to judge.
-const JUDGED_MAX: usize = 100_000;
+const MAX_JUDGED: usize = 100_000;
 
 /// The most stitches that they may have together. Those of a large request would take too long otherwise.
-const STITCHES_MAX: usize = 1_000_000;
+const MAX_STITCHES: usize = 1_000_000;
 
 /// The candidates of a problem: all ways to stitch every request node to container nodes of fitting types in one part.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -66,7 +66,7 @@ impl CandidatesSummary {
         // The failing and the passing ones with most welfare, the best first; of equal ones, the earlier first.
         let mut best = [Vec::new(), Vec::new()];
         for candidate in
-            candidates(instance).take(JUDGED_MAX.min(STITCHES_MAX / instance.request.len().max(1)))
+            candidates(instance).take(MAX_JUDGED.min(MAX_STITCHES / instance.request.len().max(1)))
         {
             judged += 1;
             valid += u64::from(candidate.is_valid);
@@ -139,7 +139,7 @@ mod tests {
             let all = judged(&instance);
             let passing = all.iter().filter(|(passes, _)| *passes).count() as u64;
             assert!(
-                summary.judged == all.len().min(JUDGED_MAX) as u64
+                summary.judged == all.len().min(MAX_JUDGED) as u64
                     && summary.all == all.len() as u64
             );
             assert_eq!(summary.passing, passing, "seed {seed}");

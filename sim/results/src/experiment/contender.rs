@@ -11,7 +11,7 @@ use itertools::Itertools;
 use super::factor::{Levels, StudyError, refuse, split};
 
 /// The most contenders that one range of numbers stands for.
-const MOST_IN_RANGE: u32 = 100;
+const MAX_IN_RANGE: u32 = 100;
 
 /// A strategy or a solver with its settings. If a strategy and a solver have the same name, it is the strategy.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -203,7 +203,7 @@ fn expanded(value: &str) -> Vec<String> {
     let ends = value
         .split_once("..")
         .and_then(|(first, last)| first.parse().ok().zip(last.parse().ok()));
-    match ends.filter(|(first, last): &(u32, u32)| first <= last && last - first < MOST_IN_RANGE) {
+    match ends.filter(|(first, last): &(u32, u32)| first <= last && last - first < MAX_IN_RANGE) {
         Some((first, last)) => (first..=last).map(|number| number.to_string()).collect(),
         None => vec![value.to_owned()],
     }

@@ -404,13 +404,13 @@ impl Contrast {
                 None => open.push(name),
             }
         }
-        if certain.len() > MOST_NAMED {
-            let more = certain.split_off(MOST_NAMED - 1).len();
+        if certain.len() > MAX_NAMED {
+            let more = certain.split_off(MAX_NAMED - 1).len();
             certain.push(format!("and differences in {more} more figures"));
         }
         let about = |words: &str, names: &[String]| match names.len() {
             0 => None,
-            1..=MOST_NAMED => Some(format!("{words} {}", list(names))),
+            1..=MAX_NAMED => Some(format!("{words} {}", list(names))),
             many => Some(format!("{words} {many} figures")),
         };
         let parts = [
@@ -438,7 +438,7 @@ impl Contrast {
             .map(|valid| of_runs(valid, self.pairs));
         let without = match &self.left_out[..] {
             [] => String::new(),
-            all if all.len() > MOST_NAMED => {
+            all if all.len() > MAX_NAMED => {
                 format!(", which leaves out {} values of other fields", all.len())
             }
             all => format!(", which leaves out {}", list(all)),
@@ -463,7 +463,7 @@ impl Contrast {
 }
 
 /// So many figures are named in a sentence. Each framework adds several.
-const MOST_NAMED: usize = 12;
+const MAX_NAMED: usize = 12;
 
 /// `3 of 20 runs`.
 fn of_runs(some: u64, all: u64) -> String {

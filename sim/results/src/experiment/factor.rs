@@ -5,13 +5,13 @@ use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 
 /// The most values of one field.
-const MOST_LEVELS: i128 = 1_000_000;
+const MAX_LEVELS: i128 = 1_000_000;
 
 /// Decimal places that a drawn value has in addition to those of its range.
 const DRAWN_DIGITS: u32 = 4;
 
 /// The most decimal places of a number.
-const MOST_DIGITS: u32 = 12;
+const MAX_DIGITS: u32 = 12;
 
 /// Why a study cannot be run, in one sentence.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -168,7 +168,7 @@ impl Levels {
             ));
         }
         let Some(step) = step else {
-            return if low.at(MOST_DIGITS) < high.at(MOST_DIGITS) {
+            return if low.at(MAX_DIGITS) < high.at(MAX_DIGITS) {
                 Ok(Self::Between { low, high, unit })
             } else {
                 refuse("the range is empty: the first number must be the lower one")
@@ -186,9 +186,9 @@ impl Levels {
             return refuse("a range needs a lower number, a higher one, and a step above 0");
         }
         let count = (high - low) / step + 1;
-        if count > MOST_LEVELS {
+        if count > MAX_LEVELS {
             return refuse(format!(
-                "{count} values are too many; at most {MOST_LEVELS} are allowed"
+                "{count} values are too many; at most {MAX_LEVELS} are allowed"
             ));
         }
         let level = |number: i128| format!("{}{unit}", written(low + number * step, digits));
@@ -224,7 +224,7 @@ impl Levels {
                 let digits = if digits == 0 {
                     0
                 } else {
-                    (digits + DRAWN_DIGITS).min(MOST_DIGITS)
+                    (digits + DRAWN_DIGITS).min(MAX_DIGITS)
                 };
                 let low = low.at(digits);
                 let high = high.at(digits);
@@ -280,7 +280,7 @@ fn quantity(text: &str) -> Result<(Decimal, String), StudyError> {
     let (number, unit) = text.split_at(end);
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let digits = u32::try_from(fraction.len()).unwrap_or(u32::MAX);
-    let fits = digits <= MOST_DIGITS && !fraction.contains(['-', '+']);
+    let fits = digits <= MAX_DIGITS && !fraction.contains(['-', '+']);
     match format!("{whole}{fraction}").parse() {
         Ok(mantissa) if fits && !unit.contains(|letter: char| letter.is_ascii_digit()) => {
             Ok((Decimal { mantissa, digits }, unit.trim().to_owned()))

@@ -23,7 +23,7 @@ use huddle_scenario::{declare, source};
 
 use super::design::Design;
 use super::factor::{Factor, Levels};
-use super::study::{CONTAINER_SEED, MOST_RUNS, Study};
+use super::study::{CONTAINER_SEED, MAX_RUNS, Study};
 
 /// The keys of a study file.
 pub static STUDY: Section = *FILE.section();
@@ -47,9 +47,9 @@ const FILE: Form = declare! {
         /// `grid`: every combination, where the last field varies fastest; or a number of random points
         "design" = Any(&[Word(&["grid"]), DESIGN]).or("grid").such_as(&["{latin_hypercube: 200}"]),
         /// number of runs of each combination on each problem, with seeds from the scenario's `run.seed` on
-        "seeds" = Whole(1, MOST_RUNS as i128).or("1"),
+        "seeds" = Whole(1, MAX_RUNS as i128).or("1"),
         /// number of random problems that are drawn from the scenario; by default it is one problem for all runs
-        "problems" = Whole(1, MOST_RUNS as i128).such_as(&["50"]),
+        "problems" = Whole(1, MAX_RUNS as i128).such_as(&["50"]),
         /// the fields that have a new seed for each problem, besides `run.seed`
         "draw" = Any(&[Text, List(&Text, 0)]).or("[container.seed]").such_as(&["[entities.taxi.walk.seed]"]),
         /// the seed of random points, unrelated to the seeds of runs
@@ -63,9 +63,9 @@ const DESIGN: Form = declare! {
     /// Random points.
     ("design") {
         /// number of points; each value is drawn independently
-        "random" = Whole(1, MOST_POINTS as i128).such_as(&["200"]),
+        "random" = Whole(1, MAX_POINTS as i128).such_as(&["200"]),
         /// number of points; they are spread evenly over every range
-        "latin_hypercube" = Whole(1, MOST_POINTS as i128).such_as(&["200"]),
+        "latin_hypercube" = Whole(1, MAX_POINTS as i128).such_as(&["200"]),
     }
     Single;
 };
@@ -91,10 +91,10 @@ const LEVELS: Form = declare! {
 const QUANTITY: Form = Form::Any(&[Form::Number(f64::MIN, f64::MAX), Form::Text]);
 
 /// The most random points.
-const MOST_POINTS: u32 = 10_000_000;
+const MAX_POINTS: u32 = 10_000_000;
 
 /// The most values of all fields together, before they are combined.
-const MOST_VALUES: usize = 2_000_000;
+const MAX_VALUES: usize = 2_000_000;
 
 /// Reads a study file.
 ///
@@ -216,9 +216,9 @@ fn read_factors(at: &At) -> Vec<Factor> {
             continue;
         };
         values += levels.len().unwrap_or(2);
-        if values > MOST_VALUES {
+        if values > MAX_VALUES {
             entry.refuse(
-                format!("with this field there are more than {MOST_VALUES} values"),
+                format!("with this field there are more than {MAX_VALUES} values"),
                 None,
             );
             break;

@@ -26,7 +26,7 @@ use super::{About, Run, Study};
 const VERSION: u32 = 6;
 
 /// The longest line to read, in bytes.
-const LINE_MAX: u64 = 256 << 20;
+const MAX_LINE: u64 = 256 << 20;
 
 /// A part of the runs of a sweep: those whose number modulo `of` is `index`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -358,7 +358,7 @@ impl Lines {
         let mut line = Vec::new();
         let unread = |error| located("read", &self.path, error);
         (&mut self.reader)
-            .take(LINE_MAX)
+            .take(MAX_LINE)
             .read_until(b'\n', &mut line)
             .map_err(unread)?;
         self.number += 1;

@@ -14,8 +14,8 @@ use super::run::Run;
 use super::study::{Study, metrics_of};
 
 /// The most different outcomes, and the most cycles, that are kept.
-const OUTCOMES_MAX: usize = 1_000;
-const CYCLES_MAX: usize = 10;
+const MAX_OUTCOMES: usize = 1_000;
+const MAX_CYCLES: usize = 10;
 
 /// The runs so far.
 #[derive(Clone, Debug)]
@@ -97,7 +97,7 @@ impl Repetition {
             count.runs += 1;
         }
         let cycle = serde_json::from_value(summary["cycle"].clone());
-        if let Some(cycle) = cycle.ok().filter(|_| self.known.cycles.len() < CYCLES_MAX) {
+        if let Some(cycle) = cycle.ok().filter(|_| self.known.cycles.len() < MAX_CYCLES) {
             self.known.cycles.insert(run.seed, cycle);
         }
         let number = run.seed.wrapping_sub(self.known.about.first_seed);
@@ -127,7 +127,7 @@ impl Repetition {
             .outcomes
             .values()
             .sorted_by_key(|outcome| std::cmp::Reverse(outcome.runs));
-        let outcomes = outcomes.take(OUTCOMES_MAX).cloned().collect();
+        let outcomes = outcomes.take(MAX_OUTCOMES).cloned().collect();
         let interrupted = self.study.seeds.saturating_sub(self.runs.len() as u64);
         let known = StudySummary {
             outcomes,

@@ -22,10 +22,10 @@ use super::{
 };
 
 /// The most runs that are kept for pairs and charts.
-const RUNS_KEPT_MAX: u64 = 200_000;
+const MAX_RUNS_KEPT: u64 = 200_000;
 
 /// The most variants that `study.json` and the screen list. `variants.csv` has all.
-const VARIANTS_LISTED_MAX: usize = 10_000;
+const MAX_VARIANTS_LISTED: usize = 10_000;
 
 const ALL_EQUAL: &str = "all runs of a variant came out equal, so there are no intervals. Either nothing depends on the seed, or too few seeds \
                          were tried. For random latencies, use `--set network.latency=\"{uniform: [1ms, 10ms]}\"`; for other graphs \
@@ -239,7 +239,7 @@ impl StudySummary {
             .extend(walls.map(|walls| (variant.name.clone(), walls)));
         let was_broken = self.is_broken;
         self.is_broken |= !variant.broken.is_empty();
-        if self.variants.len() < VARIANTS_LISTED_MAX {
+        if self.variants.len() < MAX_VARIANTS_LISTED {
             self.variants.push(variant);
         } else if self.is_broken && !was_broken {
             let properties = variant.broken.iter().join(", ");
@@ -301,7 +301,7 @@ impl Results {
                 variants.push(&row)?;
             }
             summary.add(study, row.1, &own);
-            if study.runs() <= RUNS_KEPT_MAX {
+            if study.runs() <= MAX_RUNS_KEPT {
                 kept.extend(own);
             }
         }
@@ -335,8 +335,8 @@ impl Results {
         if !summary.drawn && summary.seeds > 1 {
             summary.about.notices.push(ALL_EQUAL.to_owned());
         }
-        if study.runs() > RUNS_KEPT_MAX {
-            let most = count(RUNS_KEPT_MAX);
+        if study.runs() > MAX_RUNS_KEPT {
+            let most = count(MAX_RUNS_KEPT);
             let notice = format!(
                 "with more than {most} runs, no differences are tested and no `ecdf` is drawn; runs.parquet has all runs"
             );

@@ -33,10 +33,10 @@ use crate::summarise::{by_name, summarise_by};
 pub const CONTENDER: &str = "contender";
 
 /// The most values per field that are checked before the first run.
-const CHECKED_MAX: u64 = 1_000;
+const MAX_CHECKED: u64 = 1_000;
 
 /// All variants of a grid are checked if they have no more container nodes than this together.
-const CHECKED_NODES_MAX: u64 = 20_000;
+const MAX_CHECKED_NODES: u64 = 20_000;
 
 /// The number of plans, and of optima, that are kept ready for further runs.
 const PLANS_KEPT: usize = 16;
@@ -267,14 +267,14 @@ impl<'a> Runner<'a> {
         let variants = self.study.variants();
         let nodes = self.first.instance.container.len() as u64;
         if *design != Design::Grid
-            || (variants <= CHECKED_MAX && variants * nodes <= CHECKED_NODES_MAX)
+            || (variants <= MAX_CHECKED && variants * nodes <= MAX_CHECKED_NODES)
         {
-            return (1..variants.min(CHECKED_MAX)).collect();
+            return (1..variants.min(MAX_CHECKED)).collect();
         }
         let of_factor = |position: usize| {
             let levels = design.points(&factors[position..=position]);
             let step = design.points(&factors[position + 1..]);
-            (1..levels.min(CHECKED_MAX + 1)).map(move |level| level.saturating_mul(step))
+            (1..levels.min(MAX_CHECKED + 1)).map(move |level| level.saturating_mul(step))
         };
         (0..factors.len()).flat_map(of_factor).collect()
     }

@@ -15,7 +15,7 @@ use super::run::Run;
 use crate::expectation::OF_OPTIMUM;
 
 /// The most runs of one study.
-pub const MOST_RUNS: u64 = 1_000_000_000;
+pub const MAX_RUNS: u64 = 1_000_000_000;
 
 /// What a random container is drawn from.
 pub const CONTAINER_SEED: &str = "container.seed";
@@ -284,9 +284,9 @@ impl Study {
             ));
         }
         match self.runs() {
-            0..=MOST_RUNS => Ok(()),
+            0..=MAX_RUNS => Ok(()),
             runs => refuse(format!(
-                "{runs} runs are too many; at most {MOST_RUNS} are allowed"
+                "{runs} runs are too many; at most {MAX_RUNS} are allowed"
             )),
         }
     }

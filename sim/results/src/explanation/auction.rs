@@ -66,7 +66,7 @@ pub fn reassignments(recording: &Recording, request: &str) -> Option<Vec<Reassig
 }
 
 /// The most boosts on one bid that are recognised.
-const BOOSTS_MAX: usize = 4;
+const MAX_BOOSTS: usize = 4;
 
 /// The factors by which a strategy raises bids: its parameters whose names end in `_boost`.
 pub fn boosts(plan: &Plan) -> Vec<(&'static str, f64)> {
@@ -97,7 +97,7 @@ pub fn boost(boosts: &[(&str, f64)], credits: f64, bids: &[Bid]) -> Option<Strin
         return None;
     }
     let mut choices =
-        (1..=BOOSTS_MAX).flat_map(|count| boosts.iter().combinations_with_replacement(count));
+        (1..=MAX_BOOSTS).flat_map(|count| boosts.iter().combinations_with_replacement(count));
     let Some(chosen) = choices.find(|chosen| is(chosen.iter().map(|(_, boost)| boost).product()))
     else {
         return Some(decimal(factor, 4));

@@ -58,7 +58,7 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     let listed = events
         .iter()
         .sorted_by_key(|(_, hit)| Reverse(hit.len()))
-        .take(Disturbed::MOST_EVENTS);
+        .take(Disturbed::MAX_EVENTS);
     let why = |stay: &Stay| {
         let kind = outcome.jobs[stay.job as usize].job.kind as usize;
         let refusal = |at| refusal_at(plan, outcome, Some(&schedule), &reservations, kind, at);
@@ -269,7 +269,7 @@ fn unplaced(
         .sorted_by_key(|(_, (jobs, _))| Reverse(*jobs));
     let unplaced =
         kinds
-            .take(Disturbed::MOST_UNPLACED)
+            .take(Disturbed::MAX_UNPLACED)
             .map(|((kind, is_forgotten), (jobs, stay))| {
                 let why = if is_forgotten {
                     forgotten.to_owned()

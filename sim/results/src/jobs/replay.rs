@@ -15,13 +15,13 @@ use super::{in_units, workload};
 use crate::{cuts, fault_timeline};
 
 /// The most moments at which outages are counted.
-const MOST_OUTAGES: usize = 10_000;
+const MAX_OUTAGES: usize = 10_000;
 /// The most links that are drawn.
-const MOST_LINKS: usize = 400;
+const MAX_LINKS: usize = 400;
 /// An attribute with more values does not divide the nodes into groups.
-const MOST_VALUES: usize = 40;
+const MAX_VALUES: usize = 40;
 /// The most news of a run.
-const MOST_NEWS: usize = 1_000;
+const MAX_NEWS: usize = 1_000;
 
 fn micros(nanos: Nanos) -> u64 {
     nanos / 1_000
@@ -45,7 +45,7 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
         .iter()
         .map(|resource| &*resource.name)
         .collect_vec();
-    let each = container.len().div_ceil(Stage::MOST_TILES).max(1);
+    let each = container.len().div_ceil(Stage::MAX_TILES).max(1);
     let sums = |nodes: &[ContainerId]| {
         let all = nodes
             .iter()
@@ -66,7 +66,7 @@ pub fn stage(plan: &Plan, seed: u64) -> Stage {
             kind.demands.iter().map(demand).collect(),
         )
     };
-    let edges = if container.edges().len() <= MOST_LINKS {
+    let edges = if container.edges().len() <= MAX_LINKS {
         container.edges()
     } else {
         &[]
@@ -123,7 +123,7 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
     let value = |node: &ContainerId| container.attribute(*node, name).map(Value::to_string);
     let values: BTreeSet<String> = nodes.iter().filter_map(value).collect();
     let is_own = values.len() == nodes.len() && values.len() > 1;
-    if values.is_empty() || values.len() > MOST_VALUES || is_own {
+    if values.is_empty() || values.len() > MAX_VALUES || is_own {
         return None;
     }
     let values: Vec<String> = values.into_iter().collect();
@@ -160,7 +160,7 @@ fn told(
         })
     };
     let mut all = news(schedule, container, resources).into_iter();
-    let told = all.by_ref().take(MOST_NEWS).map(|news| Incident {
+    let told = all.by_ref().take(MAX_NEWS).map(|news| Incident {
         at: micros(news.at),
         is_loss: news.is_loss,
         until: news.is_loss.then(|| until(&news)).flatten().map(micros),
@@ -247,7 +247,7 @@ fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u6
         .rev()
         .dedup_by(|one, other| one.0 == other.0)
         .collect_vec();
-    let step = last_first.len().div_ceil(MOST_OUTAGES).max(1);
+    let step = last_first.len().div_ceil(MAX_OUTAGES).max(1);
     last_first.into_iter().step_by(step).rev().collect()
 }
 
@@ -278,7 +278,7 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
             .flat_map(|(_, from, to)| [(*from, 1), (*to, -1)]),
     );
     let copies = copies(outcome, doubled.iter().map(|(job, ..)| *job).collect());
-    if outcome.jobs.len() > Replay::MOST_JOBS {
+    if outcome.jobs.len() > Replay::MAX_JOBS {
         return Replay {
             levels: levels(&stage, outcome, copies),
             stage,
@@ -412,7 +412,7 @@ fn levels(stage: &Stage, outcome: &JobsOutcome, copies: Vec<Stay>) -> Vec<(u64, 
             }
         }
     }
-    let steps = (Replay::MOST_LETTERS / (tiles * resources).max(1)).clamp(12, 240);
+    let steps = (Replay::MAX_LETTERS / (tiles * resources).max(1)).clamp(12, 240);
     // The map changes most right after an event, so up to half of the moments lie there.
     let step = outcome.ended_at / steps as Nanos;
     let events = stage

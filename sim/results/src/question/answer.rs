@@ -215,7 +215,7 @@ pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
             .iter()
             .find(|(it, _)| it == obstacle)
             .map_or(0, |(_, count)| *count);
-        obstacle.check != Check::Up && (!lacks.is_empty() || count <= Refusal::MOST_MISSES as u64)
+        obstacle.check != Check::Up && (!lacks.is_empty() || count <= Refusal::MAX_MISSES as u64)
     };
     refusal
         .nearest

@@ -13,7 +13,7 @@ use itertools::Itertools;
 use super::{Answer, Case, Cluster, Group, ORDERS, Variant, answer, worst};
 
 /// The most copies that are tried.
-const MOST_COPIES: u64 = 1_000_000;
+const MAX_COPIES: u64 = 1_000_000;
 
 /// Adds copies of a kind until none fits any more. They take nobody's room, whatever their priority.
 ///
@@ -48,7 +48,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
             let fit = resources
                 .clone()
                 .filter_map(|resource| room.amount(resource).checked_div(demand[resource]));
-            fit.min().unwrap_or(MOST_COPIES)
+            fit.min().unwrap_or(MAX_COPIES)
         };
         before
             .rooms
@@ -58,7 +58,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     };
     let most = demands.iter().map(copies_of).min().unwrap_or(0);
     let variant = Variant {
-        more: Some((kind, most.min(MOST_COPIES) + 1)),
+        more: Some((kind, most.min(MAX_COPIES) + 1)),
         ..Variant::default()
     };
     let see = |outcome: &JobsOutcome| {
@@ -81,8 +81,8 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
     let scarce = scarce(&refusal);
     let mut sentence = match copies {
         0 => format!("No: not one more copy of {of} fits: {scarce}."),
-        copies if *copies as u64 > MOST_COPIES => {
-            format!("Yes: more than {MOST_COPIES} copies of {of} fit.")
+        copies if *copies as u64 > MAX_COPIES => {
+            format!("Yes: more than {MAX_COPIES} copies of {of} fit.")
         }
         1 => format!("Yes: 1 more copy of {of} fits. Then {scarce}."),
         copies => format!("Yes: {copies} more copies of {of} fit. Then {scarce}."),
@@ -120,7 +120,7 @@ fn at_one_moment(cluster: &Cluster, kind: usize) -> io::Result<Answer> {
         nearest: answer::nearest(&refusal, cluster),
         names: Vec::new(),
     };
-    let groups = Vec::from_iter((*copies as u64 <= MOST_COPIES).then_some(group));
+    let groups = Vec::from_iter((*copies as u64 <= MAX_COPIES).then_some(group));
     let case = Case::new(&of, *copies > 0, &[], groups, Variant { order, ..variant });
     let alike = seen.iter().map(|(fit, _)| fit == copies).collect_vec();
     cluster.answer(["fit", "new"], sentence, vec![case], &alike)

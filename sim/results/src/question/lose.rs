@@ -259,7 +259,7 @@ pub(super) fn held_back(
 }
 
 /// The most places that are named in a sentence.
-const MOST_PLACES: usize = 3;
+const MAX_PLACES: usize = 3;
 
 fn sentence(cases: &[Case]) -> String {
     let bad = cases
@@ -310,13 +310,13 @@ fn sentence(cases: &[Case]) -> String {
         is_lost(worst),
         counts(worst)
     );
-    for case in others.iter().take(MOST_PLACES - 1) {
+    for case in others.iter().take(MAX_PLACES - 1) {
         sentence += &format!("; if {} is, {}", case.about, counts(case));
     }
-    if others.len() >= MOST_PLACES {
+    if others.len() >= MAX_PLACES {
         sentence += &format!(
             "; and {} more are not safe to lose",
-            others.len() + 1 - MOST_PLACES
+            others.len() + 1 - MAX_PLACES
         );
     }
     sentence + "."

@@ -15,7 +15,7 @@ use itertools::Itertools;
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, crash, worst};
 
 /// The most nodes that are named in a reason.
-const MOST_NAMED: usize = 4;
+const MAX_NAMED: usize = 4;
 
 /// The copies of one owner, or those that one disruption budget covers.
 #[derive(Clone, Default)]
@@ -102,7 +102,7 @@ impl Copies {
             return format!(
                 "its budget asks for {budget}, which is broken once earlier steps have moved or stopped copies"
             );
-        } else if first.len() > MOST_NAMED {
+        } else if first.len() > MAX_NAMED {
             return format!("its budget asks for {budget}");
         }
         let names = first

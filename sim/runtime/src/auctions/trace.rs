@@ -153,7 +153,7 @@ impl AuctionTrace {
             if let Some((said, _)) = sent {
                 said.heard = Some(now);
             }
-        } else if !*has_ended && auction.messages.len() < Auction::MOST_MESSAGES {
+        } else if !*has_ended && auction.messages.len() < Auction::MAX_MESSAGES {
             fingerprints.push(fingerprint);
             auction.messages.push(Said {
                 from,

@@ -12,7 +12,7 @@ use super::Central;
 
 /// The least number of nodes that are compared, if there are so many; of more than ten times as many, a tenth. The search goes on until one
 /// of them leaves enough jobs of each kind `available`.
-const CANDIDATES_MIN: usize = 100;
+const MIN_CANDIDATES: usize = 100;
 
 impl Central {
     /// Finds the node on which the least important jobs must leave for a job of a higher priority, and lets them. They are placed again later.
@@ -20,7 +20,7 @@ impl Central {
         if !self.has_victims(job) {
             return None;
         }
-        let most = CANDIDATES_MIN.max(self.rooms.len() / 10);
+        let most = MIN_CANDIDATES.max(self.rooms.len() / 10);
         let nodes: Vec<ContainerId> = self.instance.container.nodes().collect();
         let mut found = Vec::new();
         let mut is_harmless = false;

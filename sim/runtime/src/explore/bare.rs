@@ -37,7 +37,7 @@ pub enum Fate {
 }
 
 /// Only the first messages get [short fates](Bare::short_fates). Without a limit, these could take more memory than the nodes.
-const SHORT_FATES_MAX: usize = 2_048;
+const MAX_SHORT_FATES: usize = 2_048;
 
 /// Something that can happen to a bare node.
 pub struct Event {
@@ -139,7 +139,7 @@ impl Bare {
     }
 
     pub fn add_fate(&mut self, message: MessageId, fate: Fate) {
-        if let (index @ ..SHORT_FATES_MAX, Fate::Spent | Fate::Awaited) = (message as usize, fate) {
+        if let (index @ ..MAX_SHORT_FATES, Fate::Spent | Fate::Awaited) = (message as usize, fate) {
             self.short_fates
                 .resize(self.short_fates.len().max(index / 4 + 1), 0);
             self.short_fates[index / 4] |=

@@ -27,7 +27,7 @@ use crate::schedule::Step;
 
 /// The second thread falls behind whenever one of its tables grows. Then this many strides, divided by the number of nodes, may wait for
 /// it. With more nodes, a stride takes more memory.
-const WAITING_MAX: usize = 100;
+const MAX_WAITING: usize = 100;
 
 /// The state of all nodes.
 #[derive(Clone)]
@@ -186,7 +186,7 @@ pub fn enter_on_second_thread(
     graph: &mut Graph<Open>,
 ) {
     thread::scope(|scope| {
-        let (sender, receiver) = sync_channel::<Batches>(WAITING_MAX.div_ceil(nodes));
+        let (sender, receiver) = sync_channel::<Batches>(MAX_WAITING.div_ceil(nodes));
         let enter = || {
             for batches in receiver {
                 batches.enter(keys, graph);

@@ -24,7 +24,7 @@ use super::faults::Faults;
 use super::graph::{Graph, Reached, StateId, Strides};
 use super::key::Keys;
 use super::local::Local;
-use super::pool::{Bursts, MOST_SILENT, Move, Pool, Silent};
+use super::pool::{Bursts, MAX_SILENT, Move, Pool, Silent};
 use super::run::{Run, all_happen};
 use super::sampling::{Sampled, sample};
 use super::search::{Model, search};
@@ -39,10 +39,10 @@ const PATIENCE: u64 = 4;
 const FIRST_LOOK: u64 = 2_000;
 
 /// Most states from which a fair cycle is sought: in one component, and of all components together.
-const ENTRIES_MAX: usize = 48;
+const MAX_ENTRIES: usize = 48;
 
 /// Most rounds in which a cycle must prove to be fair.
-const ROUNDS_MAX: usize = 8;
+const MAX_ROUNDS: usize = 8;
 
 /// Least rounds, so that a replay shows the repetition.
 const ROUNDS_SHOWN: usize = 3;
@@ -335,7 +335,7 @@ impl<'a> Convergence<'a> {
         let (mut run, mut state) = self.follow(&graph.way_to(entry));
         let pending = run.choices(LinkOrder::Any);
         let mut rounds = vec![run.steps.len()];
-        for round in 1..=ROUNDS_MAX {
+        for round in 1..=MAX_ROUNDS {
             for target in &cycle {
                 let nodes = self.all_bursts(&state);
                 let mut ways = self.successors(&state, &nodes);
@@ -410,10 +410,10 @@ impl<'a> Convergence<'a> {
         for component in components(graph, &mut self.cycles) {
             checked.unfair_cycles = true;
             // The proof goes through all states of a component. So large ones wait until the graph is complete.
-            if (whole || component.len() <= ENTRIES_MAX) && !self.may_stay_in(graph, &component) {
+            if (whole || component.len() <= MAX_ENTRIES) && !self.may_stay_in(graph, &component) {
                 continue;
             }
-            let entries = component.iter().take(ENTRIES_MAX);
+            let entries = component.iter().take(MAX_ENTRIES);
             let fair = entries.filter_map(|entry| self.go_round(graph, &component, *entry));
             if let Some((run, rounds)) = fair.min_by_key(|(_, rounds)| rounds[1]) {
                 checked.finding = Finding::Endless;
@@ -423,7 +423,7 @@ impl<'a> Convergence<'a> {
             possible.push(component[0]);
         }
         // A fair cycle may need several cycles of the graph, or silent events that it leaves out. A run that takes the oldest events has both.
-        for entry in possible.iter().filter(|_| whole).take(ENTRIES_MAX) {
+        for entry in possible.iter().filter(|_| whole).take(MAX_ENTRIES) {
             let (mut run, _) = self.follow(&graph.way_to(*entry));
             let source = stream(0, Purpose::Schedule, 0);
             if let Some(Sampled::Cycle(rounds)) = sample(&mut run, 0, source, &Control::default()) {
@@ -511,7 +511,7 @@ impl Model for Convergence<'_> {
             let why = if self.pool.is_described {
                 format!(
                     "one node can reach more than {} without a message",
-                    counted(MOST_SILENT as u64, "state")
+                    counted(MAX_SILENT as u64, "state")
                 )
             } else {
                 format!(

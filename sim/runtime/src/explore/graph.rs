@@ -19,7 +19,7 @@ pub type StateId = u32;
 pub type Strides<T> = VecDeque<Vec<(StateId, T)>>;
 
 /// The most strides that a model is offered at once.
-const STRIDES_MAX: usize = 128;
+const MAX_STRIDES: usize = 128;
 
 /// What the graph must know of a state to find out whether it is new.
 #[derive(Clone, Copy)]
@@ -138,7 +138,7 @@ impl<T> Graph<T> {
             self.stride_distance = *nearest.key();
             let states = nearest.get_mut();
             // The rest waits, since the strides before it may lead to more states of this distance.
-            for _ in 0..(states.len() / length).clamp(1, STRIDES_MAX) {
+            for _ in 0..(states.len() / length).clamp(1, MAX_STRIDES) {
                 let mut stride = Vec::from_iter(states.drain(..length.min(states.len())));
                 for (id, _) in &stride {
                     prefetch(&self.vertices[*id as usize].distance);

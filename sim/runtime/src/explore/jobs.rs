@@ -29,7 +29,7 @@ use smallvec::SmallVec;
 use super::faults::FaultCount;
 use super::graph::{Graph, Reached, StateId, Strides};
 use super::local::other_end;
-use super::search::{Model, STEPS_MAX, search};
+use super::search::{MAX_STEPS, Model, search};
 use super::{Checked, FaultBudget, Finding, Settings};
 use crate::Control;
 use nodes::{MessageRef, NodeRef, Nodes, hash_of};
@@ -543,7 +543,7 @@ impl<'a> Model for Jobs<'a> {
                 return true;
             }
             let events = self.events(&state);
-            if events.is_empty() || way.len() == STEPS_MAX {
+            if events.is_empty() || way.len() == MAX_STEPS {
                 return events.is_empty();
             }
             let position = source.random_range(0..events.len() as u32) as usize;

@@ -21,7 +21,7 @@ pub type Key = u128;
 const MARK: u32 = u32::MAX;
 
 /// All orders are forgotten when there are so many, which limits the memory that they take.
-const ORDERS_MAX: usize = 200_000;
+const MAX_ORDERS: usize = 200_000;
 
 /// The key of the state in which the nodes have these descriptions.
 pub fn key(nodes: &[Description]) -> Key {
@@ -148,7 +148,7 @@ impl Keys {
     pub fn key(&mut self, locals: &[LocalId]) -> Key {
         let sum = self.signature(locals);
         self.known_key(sum).unwrap_or_else(|| {
-            if self.orders.len() >= ORDERS_MAX {
+            if self.orders.len() >= MAX_ORDERS {
                 self.orders = Table::default();
             }
             let readings =

@@ -17,7 +17,7 @@ use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::{SmallVec, smallvec};
 
-pub use self::bursts::{Burst, Bursts, MOST_SILENT, Silent};
+pub use self::bursts::{Burst, Bursts, MAX_SILENT, Silent};
 use self::bursts::{Loss, Walk};
 use super::agents::Agents;
 use super::bare::{Arrival, Bare, BareId, Fate, MessageId};

@@ -9,15 +9,15 @@ use rustc_hash::FxHashMap;
 use super::LinkOrder;
 use super::key::Key;
 use super::run::{Run, all_happen};
-use super::search::STEPS_MAX;
+use super::search::MAX_STEPS;
 use crate::control::Control;
 use crate::schedule::Step;
 
 /// Number of steps after which cycles are no longer looked for.
-const WATCHED_STEPS_MAX: usize = 4_000;
+const MAX_WATCHED_STEPS: usize = 4_000;
 
 /// Most visits to a state that are remembered.
-const VISITS_MAX: usize = 8;
+const MAX_VISITS: usize = 8;
 
 /// The chance that the next event is a fault, if the budget allows one.
 const FAULT_CHANCE: f64 = 0.125;
@@ -48,7 +48,7 @@ pub fn sample(
     let mut choices: Vec<(usize, Step)> = Vec::new();
     // By state, after how many steps it was visited, and what was pending then.
     let mut visits: FxHashMap<Key, Vec<(usize, Vec<Step>)>> = FxHashMap::default();
-    while run.steps.len() < STEPS_MAX && !control.is_cancelled() {
+    while run.steps.len() < MAX_STEPS && !control.is_cancelled() {
         if let Some(reason) = run
             .locals
             .iter()
@@ -80,7 +80,7 @@ pub fn sample(
         };
         // A timer that is set again counts as new.
         run.take_all(&[choices.remove(position).1]);
-        if run.steps.len() < WATCHED_STEPS_MAX
+        if run.steps.len() < MAX_WATCHED_STEPS
             && let Some(key) = run.key()
         {
             let visits = visits.entry(run.faults.key_of(key)).or_default();
@@ -94,7 +94,7 @@ pub fn sample(
                     .chain([run.steps.len()]);
                 return Some(Sampled::Cycle(rounds.collect()));
             }
-            if visits.len() < VISITS_MAX {
+            if visits.len() < MAX_VISITS {
                 visits.push((run.steps.len(), run.choices(LinkOrder::Any)));
             }
         }

@@ -16,7 +16,7 @@ const STRIDE: usize = 256;
 const TURN: Duration = Duration::from_millis(100);
 
 /// Most steps of a random schedule.
-pub const STEPS_MAX: usize = 20_000;
+pub const MAX_STEPS: usize = 20_000;
 
 /// A system whose runs are explored, and what must be true of them.
 pub trait Model {

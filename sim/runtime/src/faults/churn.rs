@@ -10,8 +10,8 @@ use huddle_problem::random::{Purpose, below, draw, exponential, sample_distribut
 use itertools::Itertools;
 
 /// Limits for all entries of a scenario together: drawn faults, and nodes cut off by drawn partitions.
-pub const MOST_DRAWN: usize = 1_000_000;
-pub const MOST_CUT_OFF: usize = 20_000_000;
+pub const MAX_DRAWN: usize = 1_000_000;
+pub const MAX_CUT_OFF: usize = 20_000_000;
 
 /// What is left of these limits.
 pub struct Allowance {
@@ -22,8 +22,8 @@ pub struct Allowance {
 impl Default for Allowance {
     fn default() -> Self {
         Self {
-            faults: MOST_DRAWN,
-            cut_off: MOST_CUT_OFF,
+            faults: MAX_DRAWN,
+            cut_off: MAX_CUT_OFF,
         }
     }
 }
@@ -35,11 +35,11 @@ impl Allowance {
         self.faults = self
             .faults
             .checked_sub(1)
-            .ok_or_else(|| few(format!("{MOST_DRAWN} events")))?;
+            .ok_or_else(|| few(format!("{MAX_DRAWN} events")))?;
         if let Fault::Partition(side) = fault {
             let rest = self.cut_off.checked_sub(side.len());
             self.cut_off =
-                rest.ok_or_else(|| few(format!("{MOST_CUT_OFF} nodes into partitions")))?;
+                rest.ok_or_else(|| few(format!("{MAX_CUT_OFF} nodes into partitions")))?;
         }
         Ok(())
     }

@@ -19,10 +19,10 @@ use super::churn;
 use super::timeline::{FaultTimeline, NodeStep, Step};
 
 /// Most versions of the problem in one run.
-const MOST_PROBLEMS: usize = 1_024;
+const MAX_PROBLEMS: usize = 1_024;
 
 /// Most container nodes in all versions together. Each version is a full copy; this many take some gigabytes.
-const MOST_PROBLEM_NODES: usize = 20_000_000;
+const MAX_PROBLEM_NODES: usize = 20_000_000;
 
 /// In place of the number of a fault: the node has yet to join. So the end of a random crash does not start it.
 const ABSENT: usize = usize::MAX;
@@ -377,7 +377,7 @@ impl<'a> Draft<'a> {
         if changes.last() != Some(now) {
             let nodes = self.container.len();
             // The first problem is not a change.
-            let most = (MOST_PROBLEM_NODES / nodes.max(1)).clamp(2, MOST_PROBLEMS) - 1;
+            let most = (MAX_PROBLEM_NODES / nodes.max(1)).clamp(2, MAX_PROBLEMS) - 1;
             if problems.len() > most {
                 return Err(format!(
                     "`events` change the problem at more than {most} moments, the limit for {nodes} container nodes; drains count, too, so in an upgrade, raise `at_once`"

@@ -171,7 +171,7 @@ pub fn news(
 }
 
 /// The most values of an attribute by which nodes are named.
-const MOST_VALUES: usize = 3;
+const MAX_VALUES: usize = 3;
 
 /// What some nodes are called: their names, or the values of an attribute that they and no others have; whether that is one thing; and how
 /// many nodes that are, unless it is said.
@@ -205,7 +205,7 @@ fn named(
                 if !values.contains(&own) {
                     values.push(own);
                 }
-                if values.len() > MOST_VALUES {
+                if values.len() > MAX_VALUES {
                     return None;
                 }
             }

@@ -26,10 +26,10 @@ const NEVER: f64 = 1e-9;
 const LATE_WHEN_LIVE: Nanos = 6 * MILLISECOND;
 
 /// The most that the time between two attempts grows.
-const MOST_BACKOFF: u64 = 16;
+const MAX_BACKOFF: u64 = 16;
 
 /// The most messages that are sent again at once on one link.
-const MOST_RESENT: usize = 16;
+const MAX_RESENT: usize = 16;
 
 /// So many attempts more than loss explains, because nodes or links may be busy.
 const SPARE_ATTEMPTS: u32 = 10;
@@ -81,7 +81,7 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most =
-        (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MOST_BACKOFF));
+        (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MAX_BACKOFF));
     // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all its time on needless repeats.
     let processed = retry / 2 / processing(plan).max(1);
     let detector = plan.faults.detector;
@@ -116,7 +116,7 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
         retry_most,
         attempts_most: attempts as u32 + SPARE_ATTEMPTS,
         resent_most: ((processed as f64 / (1.0 - loss) / (1.0 - loss)) as usize)
-            .clamp(1, MOST_RESENT),
+            .clamp(1, MAX_RESENT),
         probe_interval: interval,
         lost_after,
         declare_until: if watched { declare_until } else { 0 },

@@ -28,19 +28,19 @@ pub struct JobsGlimpse {
     pub messages: u64,
     /// What jobs hold on each node, by resource, in millionths.
     pub used: Vec<Demand>,
-    /// The last jobs that lost a node, by time; at most [`JobsGlimpse::MOST_MOVES`].
+    /// The last jobs that lost a node, by time; at most [`JobsGlimpse::MAX_MOVES`].
     pub moves: Vec<Move>,
     /// Every time that a job lost a node, and when it ran again, if it did.
     pub outages: Vec<(Nanos, Option<Nanos>)>,
-    /// The run so far: at most [`JobsGlimpse::MOST_LOADS`] moments, and the last change.
+    /// The run so far: at most [`JobsGlimpse::MAX_LOADS`] moments, and the last change.
     pub course: Vec<Load>,
 }
 
 impl JobsGlimpse {
     /// The most moves that are shown.
-    pub const MOST_MOVES: usize = 200;
+    pub const MAX_MOVES: usize = 200;
     /// The most earlier moments of the course.
-    pub const MOST_LOADS: usize = 512;
+    pub const MAX_LOADS: usize = 512;
 }
 
 /// A job that has lost a node.

@@ -6,7 +6,7 @@ use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::outcome::HolderChange;
 use huddle_problem::plan::Nanos;
 
-/// The last reassignments of request nodes, at most [`Reassignments::CHANGES_MAX`], and the number of all.
+/// The last reassignments of request nodes, at most [`Reassignments::MAX_CHANGES`], and the number of all.
 #[derive(Clone, Debug, Default)]
 pub struct Reassignments {
     present: Vec<Option<ContainerId>>,
@@ -16,7 +16,7 @@ pub struct Reassignments {
 
 impl Reassignments {
     /// Most reassignments kept; the oldest are dropped.
-    pub const CHANGES_MAX: usize = 200;
+    pub const MAX_CHANGES: usize = 200;
 
     /// The reassignments kept, oldest first. Times count from the start of the run.
     pub fn last(&self) -> impl ExactSizeIterator<Item = &HolderChange> {
@@ -38,7 +38,7 @@ impl Reassignments {
             if from == *after {
                 continue;
             }
-            if self.last.len() == Self::CHANGES_MAX {
+            if self.last.len() == Self::MAX_CHANGES {
                 self.last.pop_front();
             }
             self.last.push_back(HolderChange {
@@ -59,14 +59,14 @@ mod tests {
     #[test]
     fn old_reassignments_are_dropped_but_still_counted() {
         let mut hands = Reassignments::default();
-        let changes = Reassignments::CHANGES_MAX as u32 + 50;
+        let changes = Reassignments::MAX_CHANGES as u32 + 50;
         for change in 1..=changes {
             hands.note(change.into(), &[Some(ContainerId(change)), None]);
             hands.note(change.into(), &[Some(ContainerId(change)), None]);
         }
         assert_eq!(
             (hands.total(), hands.last().len()),
-            (changes.into(), Reassignments::CHANGES_MAX)
+            (changes.into(), Reassignments::MAX_CHANGES)
         );
         let last = hands.last().last().unwrap();
         assert_eq!(

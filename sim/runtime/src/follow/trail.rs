@@ -23,19 +23,19 @@ pub struct Point {
     pub in_flight: u64,
 }
 
-/// At most [`Trail::POINTS_MAX`] moments. When full, it drops every second one and adds new ones half as often.
+/// At most [`Trail::MAX_POINTS`] moments. When full, it drops every second one and adds new ones half as often.
 #[derive(Clone, Debug)]
 pub struct Trail(Thinned<Point>);
 
 impl Default for Trail {
     fn default() -> Self {
-        Self(Thinned::new(Self::POINTS_MAX))
+        Self(Thinned::new(Self::MAX_POINTS))
     }
 }
 
 impl Trail {
     /// Most moments kept.
-    pub const POINTS_MAX: usize = 512;
+    pub const MAX_POINTS: usize = 512;
 
     /// The moments, in time order.
     pub fn points(&self) -> &[Point] {
@@ -88,13 +88,13 @@ mod tests {
         };
         for at in 0..100_000 {
             trail.add(&glimpse(at));
-            assert!(trail.points().len() <= Trail::POINTS_MAX);
+            assert!(trail.points().len() <= Trail::MAX_POINTS);
         }
         let at: Vec<Nanos> = trail.points().iter().map(|point| point.at).collect();
         let gap = at[1] - at[0];
         assert!(at.windows(2).all(|pair| pair[1] - pair[0] == gap), "{at:?}");
         assert!(
-            at[0] == 0 && at.len() >= Trail::POINTS_MAX / 2 && at.last() > Some(&99_000),
+            at[0] == 0 && at.len() >= Trail::MAX_POINTS / 2 && at.last() > Some(&99_000),
             "{at:?}"
         );
         assert_eq!(trail.points()[0].agreement, 0.25);

@@ -19,7 +19,7 @@ const PAUSE: Nanos = 5 * SECOND;
 const LONGEST_PAUSE: Nanos = 80 * SECOND;
 
 /// So many hosts look for a node at a time. More would take the best nodes from each other.
-const MOST_ASKED: u32 = 4;
+const MAX_ASKED: u32 = 4;
 
 /// Once all jobs have arrived and all faults are over, a framework gives up if nothing happened for a day, and for so many steps of its controller.
 const PATIENCE: Nanos = 86_400 * SECOND;
@@ -476,7 +476,7 @@ impl Scheduler {
         }
         if self.pauses_until <= now {
             // After a refusal, one host shows whether there is room again.
-            let most = if self.pause.is_some() { 1 } else { MOST_ASKED };
+            let most = if self.pause.is_some() { 1 } else { MAX_ASKED };
             let more = most.saturating_sub(self.asked.len() as u32);
             orders.extend((0..self.lacks().min(more)).map(|_| Order::Take));
         }

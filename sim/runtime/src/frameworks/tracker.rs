@@ -99,7 +99,7 @@ impl FrameworkTracker {
                 stints: Vec::new(),
                 open: FxHashMap::default(),
                 disturbed: FxHashSet::default(),
-                course: Course::new(&Moment::default(), FrameworkOutcome::MOST_MOMENTS),
+                course: Course::new(&Moment::default(), FrameworkOutcome::MAX_MOMENTS),
                 last: Moment::default(),
                 ratio: Ratio {
                     course: RatioCourse {
@@ -254,7 +254,7 @@ impl FrameworkTracker {
                 );
                 let mut course = record
                     .course
-                    .rows(&record.last, FrameworkOutcome::MOST_MOMENTS);
+                    .rows(&record.last, FrameworkOutcome::MAX_MOMENTS);
                 let mut until = ended_at;
                 for moment in course.iter_mut().rev() {
                     moment.mean_ratio = record.ratio.mean(moment.at, until).or(moment.ratio);

@@ -14,7 +14,7 @@ use crate::nodes::Report;
 use crate::traffic::Traffic;
 
 /// Entries that may wait for the recorder. If there are more, nodes wait: a slow observer slows the run down, but misses nothing.
-const MOST_WAITING: usize = 1 << 16;
+const MAX_WAITING: usize = 1 << 16;
 
 /// Every node writes down here what it does, before its messages leave. So each message is sent before it arrives.
 #[derive(Default)]
@@ -63,7 +63,7 @@ impl Log {
     /// Enters what a node has done with an arrival, and how many events it has `scheduled`. Call this before these leave.
     pub fn enter(&self, report: Report, snapshot: Option<AnyValue>, scheduled: usize) {
         let mut state = self.state.lock();
-        while state.entries.len() >= MOST_WAITING && !self.is_closed() {
+        while state.entries.len() >= MAX_WAITING && !self.is_closed() {
             self.changed.wait(&mut state);
         }
         let State {
@@ -82,7 +82,7 @@ impl Log {
                 snapshot,
             ));
         }
-        if status.pending == 0 || entries.len() == MOST_WAITING {
+        if status.pending == 0 || entries.len() == MAX_WAITING {
             self.changed.notify_all();
         }
     }
@@ -114,12 +114,12 @@ impl Log {
     /// Fails if an agent has failed or panicked.
     pub fn read(&self, patience: Duration) -> io::Result<(Vec<LoggedReport>, Status)> {
         let mut state = self.state.lock();
-        if state.status.pending > 0 && state.failure.is_none() && state.entries.len() < MOST_WAITING
+        if state.status.pending > 0 && state.failure.is_none() && state.entries.len() < MAX_WAITING
         {
             self.changed.wait_for(&mut state, patience);
         }
         let entries = std::mem::take(&mut state.entries);
-        if entries.len() >= MOST_WAITING {
+        if entries.len() >= MAX_WAITING {
             self.changed.notify_all();
         }
         match state.failure.take() {

@@ -114,7 +114,7 @@ impl Samples {
             live,
             changes,
         });
-        if self.samples.len() >= Course::MOST_SAMPLES {
+        if self.samples.len() >= Course::MAX_SAMPLES {
             self.thin();
         }
     }
@@ -142,7 +142,7 @@ impl Samples {
             self.keep(sample);
         }
         if !self.is_exact {
-            let even = self.last_at().unwrap_or(0) / Course::MOST_SAMPLES as Nanos;
+            let even = self.last_at().unwrap_or(0) / Course::MAX_SAMPLES as Nanos;
             self.interval = (self.interval * 2).max(even.next_power_of_two());
         }
     }

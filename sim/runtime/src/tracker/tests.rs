@@ -10,7 +10,7 @@ use super::*;
 /// A path with too many nodes to watch all.
 fn crowded() -> Arc<Instance> {
     let mut container = ContainerBuilder::default();
-    for position in 0..MOST_WATCHED + 100 {
+    for position in 0..MAX_WATCHED + 100 {
         let node = container.node(format!("n{position}"));
         if position > 0 {
             container.undirected(ContainerId(node.0 - 1), node);
@@ -98,7 +98,7 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
             .finish(silent(3_000), &mut |_| nothing(&instance))
             .unwrap();
         let samples = &outcome.request().course.samples;
-        assert!(samples.len() <= Course::MOST_SAMPLES);
+        assert!(samples.len() <= Course::MAX_SAMPLES);
         assert_eq!(
             samples.iter().map(|sample| sample.in_flight).max(),
             Some(500),

@@ -10,13 +10,13 @@ use rustc_hash::FxHashMap;
 use crate::environment::Environment;
 
 /// Larger containers are not checked for recurrence.
-pub const MOST_WATCHED_NODES: usize = 2_000;
+pub const MAX_WATCHED_NODES: usize = 2_000;
 
 /// States remembered to detect recurrence.
-const MOST_STATES: usize = 100_000;
+const MAX_STATES: usize = 100_000;
 
 /// Most changes of holders recorded in one period. A cycle with more is not described.
-const MOST_CHANGES: usize = 10_000;
+const MAX_CHANGES: usize = 10_000;
 
 /// Detects states that recur.
 #[derive(Debug)]
@@ -35,7 +35,7 @@ impl Recurrence {
         let plan = &environment.plan;
         let is_fixed =
             environment.durations().are_constant() && plan.network.impairment.is_absent();
-        if !is_fixed || environment.container().len() > MOST_WATCHED_NODES {
+        if !is_fixed || environment.container().len() > MAX_WATCHED_NODES {
             return None;
         }
         let clock = match plan.bidding.auction {
@@ -69,7 +69,7 @@ impl Recurrence {
 
     /// The time since a state was first seen, if views have changed since.
     pub fn enter(&mut self, state: u64, now: Nanos, view_changes: u64) -> Option<Nanos> {
-        if self.seen.len() >= MOST_STATES {
+        if self.seen.len() >= MAX_STATES {
             self.seen.clear();
         }
         let (since, before) = *self.seen.entry(state).or_insert((now, view_changes));
@@ -107,7 +107,7 @@ impl CycleWatch {
     /// Records which holders have changed.
     pub fn note(&mut self, now: Nanos, holders: &[Option<ContainerId>]) {
         for (request, (from, to)) in self.present.iter().zip(holders).enumerate() {
-            if from != to && self.changes.len() <= MOST_CHANGES {
+            if from != to && self.changes.len() <= MAX_CHANGES {
                 let from = *from;
                 let to = *to;
                 let at = now - self.since;
@@ -124,12 +124,12 @@ impl CycleWatch {
 
     /// Whether the period is over, or has too many changes to be described.
     pub fn is_over(&self, now: Nanos) -> bool {
-        now - self.since >= self.period || self.changes.len() > MOST_CHANGES
+        now - self.since >= self.period || self.changes.len() > MAX_CHANGES
     }
 
     /// The recorded period; `None` if it has too many changes.
     pub fn cycle(mut self, view_changes: u64) -> Option<Cycle> {
-        if self.changes.len() > MOST_CHANGES {
+        if self.changes.len() > MAX_CHANGES {
             return None;
         }
         let view_changes = view_changes - self.view_changes;

@@ -7,7 +7,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::in_groups;
 use huddle_problem::plan::{Nanos, Plan};
 
-use super::cycle::MOST_WATCHED_NODES;
+use super::cycle::MAX_WATCHED_NODES;
 use super::partition::{by_neighbours, in_ranges};
 use crate::durations::Durations;
 use crate::environment::Slots;
@@ -25,7 +25,7 @@ const SMALLEST_SHARD: usize = 1 << 10;
 
 /// Why a run cannot use windows, if there is a reason.
 pub fn obstacle(plan: &Plan) -> Option<&'static str> {
-    if plan.instance.container.len() <= MOST_WATCHED_NODES {
+    if plan.instance.container.len() <= MAX_WATCHED_NODES {
         Some("the container is too small to share among threads")
     } else if !plan.runs_smoothly() {
         Some("the scenario has faults")

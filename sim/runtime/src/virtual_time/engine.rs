@@ -36,7 +36,7 @@ const EVENTS_PER_TURN: u64 = 256;
 const EVENTS_PER_REPORT: u64 = 4096;
 
 /// After more steps, a failing run gets no schedule: nobody could read it.
-const REMEMBERED_STEPS_MAX: usize = 100_000;
+const MAX_REMEMBERED_STEPS: usize = 100_000;
 
 /// What the shards of a run are made from.
 pub fn prepare(
@@ -349,7 +349,7 @@ impl Engine<'_> {
                 steps.append(&mut report.steps);
             }
             self.steps
-                .take_if(|steps| steps.len() > REMEMBERED_STEPS_MAX);
+                .take_if(|steps| steps.len() > MAX_REMEMBERED_STEPS);
         }
         let failure = reports.iter_mut().find_map(|report| report.failure.take());
         if windows.is_some() {

@@ -25,7 +25,7 @@ use crate::ending::Footprints;
 use crate::environment::Environment;
 use crate::nodes::{Key, Report};
 use crate::peers::{Peers, gather, read, told, write};
-use crate::tracker::{ChangedState, MOST_DECISIONS, SAMPLE_STEPS, ViewChange};
+use crate::tracker::{ChangedState, MAX_DECISIONS, SAMPLE_STEPS, ViewChange};
 
 /// This process, as one of several.
 pub struct Team<'a> {
@@ -206,7 +206,7 @@ impl<'a> Team<'a> {
     /// and tells the others. So all must ask for the same states, as they do: their trackers are equal.
     pub fn decide(&mut self, states: &[ChangedState]) -> io::Result<Decision> {
         if !self.known.contains_key(&states[0].fingerprint) {
-            if self.known.len() > MOST_DECISIONS {
+            if self.known.len() > MAX_DECISIONS {
                 self.known.clear();
             }
             let all = gather(self.peers, || self.decide_own(states))?;

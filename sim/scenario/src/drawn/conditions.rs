@@ -10,7 +10,7 @@ use rand::RngExt;
 use rand_chacha::ChaCha8Rng;
 
 use super::Recipe;
-use super::container::RANK_MAX;
+use super::container::MAX_RANK;
 
 /// A kind of attribute condition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -94,10 +94,10 @@ impl CompositionKind {
 }
 
 /// The most request nodes in one composition.
-const MEMBERS_MAX: u32 = 3;
+const MAX_MEMBERS: u32 = 3;
 
 /// How many conditions of a kind are drawn before giving up on one that is met.
-const DRAWS_MAX: u32 = 500;
+const MAX_DRAWS: u32 = 500;
 
 /// Conditions that are all met; `None` after too many attempts.
 pub(super) fn holding(
@@ -114,7 +114,7 @@ pub(super) fn holding(
         } else {
             0
         };
-        let draws = DRAWS_MAX.saturating_mul(1 + groups / 100);
+        let draws = MAX_DRAWS.saturating_mul(1 + groups / 100);
         conditions.push(
             (0..draws)
                 .map(|_| attribute_condition(source, recipe, kind))
@@ -123,7 +123,7 @@ pub(super) fn holding(
     }
     for kind in &recipe.compositions {
         conditions.push(
-            (0..DRAWS_MAX)
+            (0..MAX_DRAWS)
                 .map(|_| composition_condition(source, recipe, *kind))
                 .find(&is_met)?,
         );
@@ -195,9 +195,9 @@ fn attribute_condition(source: &mut ChaCha8Rng, recipe: &Recipe, kind: TestKind)
 
 /// A comparison of a rank that about half of the nodes or more meet.
 fn comparison(source: &mut ChaCha8Rng, ordering: Ordering) -> Test {
-    let half = RANK_MAX / 2;
+    let half = MAX_RANK / 2;
     let threshold = match ordering {
-        Ordering::Lt | Ordering::Lte => source.random_range(half..=RANK_MAX),
+        Ordering::Lt | Ordering::Lte => source.random_range(half..=MAX_RANK),
         Ordering::Gt | Ordering::Gte => source.random_range(0..=half),
     };
     Test::Compare {
@@ -211,7 +211,7 @@ fn composition_condition(
     recipe: &Recipe,
     kind: CompositionKind,
 ) -> Condition {
-    let nodes = members(source, recipe.requests, recipe.requests.min(MEMBERS_MAX));
+    let nodes = members(source, recipe.requests, recipe.requests.min(MAX_MEMBERS));
     let attribute = GROUPINGS[source.random_range(0..2_u32) as usize].to_owned();
     let composition = match kind {
         CompositionKind::Same => Composition::Same,

@@ -9,7 +9,7 @@ use crate::generate::{self, Topology};
 use crate::{hint, writing};
 
 /// The highest rank of a node; the lowest is 0.
-pub(super) const RANK_MAX: u32 = 9;
+pub(super) const MAX_RANK: u32 = 9;
 
 /// A container and how it was made.
 pub(super) struct DrawnContainer {
@@ -64,7 +64,7 @@ impl DrawnContainer {
         let mut attributes = format!("    {TYPE_ATTRIBUTE}: {{{written}}}\n");
         let groups = GROUPINGS.map(|grouping| (grouping, 0, recipe.groups - 1));
         let slots = recipe.capacity.map(|capacity| (SLOTS, 1, capacity.max(1)));
-        for (name, least, most) in groups.into_iter().chain([(RANK, 0, RANK_MAX)]).chain(slots) {
+        for (name, least, most) in groups.into_iter().chain([(RANK, 0, MAX_RANK)]).chain(slots) {
             attributes::lay(
                 &mut builder,
                 name,

@@ -3,7 +3,7 @@
 //! Every section is one definition under `$defs`, however often it is used. What the schema
 //! refuses, the reader refuses; the reader also checks what no schema can say, such as whether names exist.
 
-use huddle_problem::parameter::{ParameterKind, ParameterSpec, SECONDS_MAX, StrategySpec};
+use huddle_problem::parameter::{MAX_SECONDS, ParameterKind, ParameterSpec, StrategySpec};
 use serde_json::{Value, json};
 
 use super::shape::{Form, Key, Rule, Section};
@@ -196,7 +196,7 @@ fn parameter(spec: &ParameterSpec) -> Value {
             json!({"anyOf": [whole(least.into(), most.into()), {"const": word}]})
         }
         ParameterKind::Seconds => {
-            json!({"anyOf": [whole(1, SECONDS_MAX.into()), {"type": "string", "pattern": "^[0-9.+]"}]})
+            json!({"anyOf": [whole(1, MAX_SECONDS.into()), {"type": "string", "pattern": "^[0-9.+]"}]})
         }
         ParameterKind::Number(least, most) => number(least, most),
         ParameterKind::Boolean => json!({"type": "boolean"}),

@@ -13,7 +13,7 @@ use rand_chacha::rand_core::Rng;
 use super::random::draw_below;
 
 /// The most shortcuts per node that can be asked for.
-pub const MOST_SHORTCUTS: u32 = 100;
+pub const MAX_SHORTCUTS: u32 = 100;
 
 /// Draws `degree` shortcuts per node. Pairs may coincide with edges or with each other; they are then one link. Each component has its
 /// own random stream, so that its shortcuts do not depend on other components.

@@ -28,11 +28,11 @@ use super::{Draft, Mistake, untyped};
 use tokens::{Token, Tokens};
 
 /// How deep subgraphs may be nested; each level takes a few frames of the stack.
-const DEPTH_MAX: usize = 100;
+const MAX_DEPTH: usize = 100;
 
 /// The most edges between groups and shared attributes, each counted every time, beyond the bytes of the text: few statements
 /// can stand for very many. This many take some 200 MB.
-const EXPANDED_MAX: usize = 2_000_000;
+const MAX_EXPANDED: usize = 2_000_000;
 
 /// Attributes by name; `None` where an empty text takes an attribute away.
 type Attributes = IndexMap<String, Option<Value>>;
@@ -52,7 +52,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     tokens.take_id()?;
     let graph = Graph {
         is_strict,
-        expanded_max: EXPANDED_MAX + text.len(),
+        expanded_max: MAX_EXPANDED + text.len(),
         ..Graph::default()
     };
     let mut parser = Parser {
@@ -158,10 +158,10 @@ impl Parser<'_> {
         if !self.tokens.take("{")? {
             return Err(self.tokens.unexpected("`{`"));
         }
-        if scope.depth > DEPTH_MAX {
+        if scope.depth > MAX_DEPTH {
             return Err(Mistake::new(
                 open,
-                format!("subgraphs are nested more than {DEPTH_MAX} deep"),
+                format!("subgraphs are nested more than {MAX_DEPTH} deep"),
             ));
         }
         while !self.tokens.take("}")? {

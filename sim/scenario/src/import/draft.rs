@@ -8,17 +8,17 @@ use huddle_problem::model::{ContainerBuilder, ContainerId, Edge, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Imported, Mistake};
-use crate::tree::NAME_MAX;
+use crate::tree::MAX_NAME;
 
 /// The most attribute values: nodes times attributes, plus those of edges. Otherwise a small file could fill the memory, for
 /// instance with a different attribute at every node or with defaults. This many take 1.2 GB at nodes.
-pub(super) const VALUES_MAX: usize = 50_000_000;
+pub(super) const MAX_VALUES: usize = 50_000_000;
 
 /// The most mistakes that are reported in full; further ones are only counted.
-const MISTAKES_MAX: usize = 100;
+const MAX_MISTAKES: usize = 100;
 
 /// Hints are searched for among this many nodes.
-const COMPARED_MAX: usize = 5_000;
+const MAX_COMPARED: usize = 5_000;
 
 /// Nodes, attributes and edges read so far.
 ///
@@ -40,7 +40,7 @@ pub(super) struct Draft {
     edge_values: usize,
     values_max: usize,
     mistakes: Vec<Mistake>,
-    /// How many mistakes there are beyond [`MISTAKES_MAX`].
+    /// How many mistakes there are beyond [`MAX_MISTAKES`].
     more_mistakes: usize,
 }
 
@@ -81,8 +81,8 @@ impl Draft {
         field: impl FnOnce() -> String,
     ) -> Option<ContainerId> {
         self.find(name).or_else(|| {
-            let compared = if self.mistakes.len() < MISTAKES_MAX {
-                COMPARED_MAX
+            let compared = if self.mistakes.len() < MAX_MISTAKES {
+                MAX_COMPARED
             } else {
                 0
             };
@@ -166,7 +166,7 @@ impl Draft {
     /// Adds a mistake.
     pub fn report(&mut self, mistake: Mistake) {
         match mistake.at {
-            Some(_) if self.mistakes.len() >= MISTAKES_MAX => self.more_mistakes += 1,
+            Some(_) if self.mistakes.len() >= MAX_MISTAKES => self.more_mistakes += 1,
             _ => self.mistakes.push(mistake),
         }
     }
@@ -194,11 +194,11 @@ impl Draft {
         let names = (0..builder.len()).map(|node| builder.name(ContainerId::at(node)));
         if let Some(name) = names
             .chain(builder.attributes())
-            .find(|name| name.chars().count() > NAME_MAX)
+            .find(|name| name.chars().count() > MAX_NAME)
         {
             let (name, length) = (quoted(name), name.chars().count());
             let message =
-                format!("the name {name} has {length} characters, at most {NAME_MAX} fit");
+                format!("the name {name} has {length} characters, at most {MAX_NAME} fit");
             mistakes.push(Mistake::new(None, message));
         }
         if more_mistakes > 0 {

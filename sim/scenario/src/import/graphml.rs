@@ -26,12 +26,12 @@ use super::{Draft, Mistake, untyped};
 use crate::source::xml_mistake;
 
 /// The most XML nodes (elements, texts, comments) of a document; bounds the memory to some gigabytes.
-const XML_NODES_MAX: u32 = 50_000_000;
+const MAX_XML_NODES: u32 = 50_000_000;
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     let options = ParsingOptions {
-        nodes_limit: XML_NODES_MAX,
+        nodes_limit: MAX_XML_NODES,
         allow_dtd: true,
         ..ParsingOptions::default()
     };
@@ -91,7 +91,7 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
 fn syntax(error: &Error, text: &str) -> Mistake {
     if matches!(error, Error::NodesLimitReached) {
         let message =
-            format!("it has more than {XML_NODES_MAX} XML elements and texts, which is too many");
+            format!("it has more than {MAX_XML_NODES} XML elements and texts, which is too many");
         return Mistake::new(None, message);
     }
     let (line, column, reason) = xml_mistake(text, error);

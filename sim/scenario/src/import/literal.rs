@@ -11,7 +11,7 @@ use super::{Mistake, untyped};
 use crate::tree::{Content, Key, Mark, Node};
 
 /// How deep values may be nested; each level takes a few frames of the stack.
-const DEPTH_MAX: usize = 64;
+const MAX_DEPTH: usize = 64;
 
 const HINT: &str = "values are numbers, texts, True, False, None, lists, tuples and dictionaries; nothing is evaluated";
 
@@ -85,10 +85,10 @@ impl Parser<'_> {
         self.scanner.skip_space();
         let at = self.scanner.at;
         let content = match self.scanner.rest().chars().next() {
-            _ if depth > DEPTH_MAX => {
+            _ if depth > MAX_DEPTH => {
                 return Err(Mistake::new(
                     at,
-                    format!("values are nested more than {DEPTH_MAX} deep"),
+                    format!("values are nested more than {MAX_DEPTH} deep"),
                 ));
             }
             Some('[') => Content::List(self.items("]", |parser| parser.value(depth + 1))?.0),

@@ -570,7 +570,7 @@ fn files_that_are_not_text_are_refused() {
         .write(true)
         .open(&large)
         .unwrap()
-        .set_len(FILE_BYTES_MAX + 1)
+        .set_len(MAX_FILE_BYTES + 1)
         .unwrap();
     let messages = [
         message(&folder.path().join("absent.json")),

@@ -288,7 +288,7 @@ impl<'n> IntoDeserializer<'n, Mismatch> for Located<'n> {
 }
 
 /// A mapping with more keys has labels or the like, of which the last one counts anyway.
-const MOST_FIELDS: usize = 64;
+const MAX_FIELDS: usize = 64;
 
 impl<'n> Deserializer<'n> for Located<'n> {
     type Error = Mismatch;
@@ -321,7 +321,7 @@ impl<'n> Deserializer<'n> for Located<'n> {
                             .iter()
                             .any(|(key, _)| key.text == entries[position].0.text)
                     };
-                    self.step.is_empty() || entries.len() > MOST_FIELDS || !later()
+                    self.step.is_empty() || entries.len() > MAX_FIELDS || !later()
                 };
                 let given = entries
                     .iter()

@@ -9,11 +9,11 @@ use super::kinds::Kind;
 use super::network::{self, WITHIN_ZONE};
 use super::quantity::{Amounts, Quantity};
 use super::rules::{self, Rules};
-use crate::schema::resources::{MOST, MOST_NEEDED};
-use crate::writing::{self, WIDTH_MAX, braces, brackets, lines, text};
+use crate::schema::resources::{MAX_NEEDED, MOST};
+use crate::writing::{self, MAX_WIDTH, braces, brackets, lines, text};
 
 /// The most units of a resource that a node can have.
-const MOST_UNITS: i128 = 1_024_000;
+const MAX_UNITS: i128 = 1_024_000;
 
 /// The kind that stands in for pods if there are none.
 pub(super) const EXAMPLE: &str = "example";
@@ -53,7 +53,7 @@ pub(super) fn write(
             .filter_map(|node| node.amounts.get(resource));
         let in_units = resource.contains('/')
             && !cluster.in_bytes.contains(resource)
-            && amounts.all(|amount| amount.0 <= MOST_UNITS);
+            && amounts.all(|amount| amount.0 <= MAX_UNITS);
         format!(
             "{}: {}",
             text(attribute),
@@ -132,7 +132,7 @@ fn job(
     let line = format!("    {name}: {}\n", braces(fields.clone()));
     let block = format!("    {name}:\n{}", lines("      ", fields));
     if is_simple {
-        return if line.chars().count() <= WIDTH_MAX {
+        return if line.chars().count() <= MAX_WIDTH {
             line
         } else {
             block
@@ -165,8 +165,8 @@ fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterat
         // Virtual nodes say that they have exabytes. A request that is cut down must still not fit.
         let most_had = (MOST / cluster.nodes.len() as f64)
             .floor()
-            .min(MOST_NEEDED - 1.0);
-        let most = if is_supply { most_had } else { MOST_NEEDED };
+            .min(MAX_NEEDED - 1.0);
+        let most = if is_supply { most_had } else { MAX_NEEDED };
         let amount = amount
             .shown(cluster.in_bytes.contains(resource), is_supply)
             .min(most);
@@ -185,7 +185,7 @@ fn too_much(
     cluster: &Cluster,
 ) -> Option<String> {
     let is_beyond = |(resource, amount): &(&String, &Quantity)| {
-        amount.shown(cluster.in_bytes.contains(*resource), false) > MOST_NEEDED
+        amount.shown(cluster.in_bytes.contains(*resource), false) > MAX_NEEDED
     };
     let (resource, _) = requests.iter().find(is_beyond)?;
     Some(format!(

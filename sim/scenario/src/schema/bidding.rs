@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use huddle_problem::parameter::{
-    NEXT_NAME, ParameterKind, ParameterSpec, Parameters, SECONDS_MAX, StrategySpec, Takes,
+    MAX_SECONDS, NEXT_NAME, ParameterKind, ParameterSpec, Parameters, StrategySpec, Takes,
 };
 use huddle_problem::plan::{Auction, Bidding, Start};
 
@@ -232,7 +232,7 @@ fn read_parameter(at: &At, spec: &ParameterSpec) -> Option<Value> {
             } else {
                 written
             };
-            match seconds.filter(|seconds| (1..=SECONDS_MAX).contains(seconds)) {
+            match seconds.filter(|seconds| (1..=MAX_SECONDS).contains(seconds)) {
                 Some(seconds) => return Some(seconds.into()),
                 None => false,
             }

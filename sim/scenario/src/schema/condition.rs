@@ -11,7 +11,7 @@ use indexmap::IndexSet;
 
 use super::comparable;
 use super::prelude::*;
-use super::request::{MOST_RELATED, read_named};
+use super::request::{MAX_RELATED, read_named};
 
 /// The section: a list of conditions, or nothing.
 pub const CONDITIONS: Form = Form::Any(&[LIST, Form::Nothing]);
@@ -23,7 +23,7 @@ pub const LIST: Form = Form::List(&keys::OF_REQUEST, 0);
 pub const OF_JOB: Form = Form::List(&keys::OF_JOB, 0);
 
 /// The most pairs of request nodes that hard conditions relate. Strategies keep a list of them.
-const MOST_PAIRS: usize = 50_000_000;
+const MAX_PAIRS: usize = 50_000_000;
 
 /// Reads the section of a request.
 pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
@@ -36,10 +36,10 @@ pub fn read_of_request(at: &At) -> Option<Vec<Condition>> {
         }) => nodes.len() * nodes.len().saturating_sub(1) / 2,
         _ => 0,
     });
-    if pairs.sum::<usize>() > MOST_PAIRS {
+    if pairs.sum::<usize>() > MAX_PAIRS {
         return at.on_key().fail(
             format!(
-                "`diff`, `share` and `nshare` relate more than {MOST_PAIRS} pairs of request nodes"
+                "`diff`, `share` and `nshare` relate more than {MAX_PAIRS} pairs of request nodes"
             ),
             None,
         );
@@ -60,9 +60,9 @@ pub fn read_all(at: &At) -> Option<Vec<Condition>> {
             };
             conditions.push(condition);
         }
-        if related > MOST_RELATED {
+        if related > MAX_RELATED {
             return item.fail(
-                format!("up to here, conditions are over more than {MOST_RELATED} request nodes"),
+                format!("up to here, conditions are over more than {MAX_RELATED} request nodes"),
                 None,
             );
         }

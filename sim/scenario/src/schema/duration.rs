@@ -21,7 +21,7 @@ pub fn nanos_of(unit: &str) -> Option<f64> {
 pub const PATTERN: &str = r"^\s*(\+?([0-9]+\.?[0-9]*|\.[0-9]+)|-[0.]+)\s*(ns|us|ms|s|min|h|d)\s*$";
 
 /// The longest duration, in nanoseconds: 100 years, so that sums of a few stay far from overflow.
-const NANOS_MAX: f64 = 100.0 * 365.25 * 86_400.0 * 1e9;
+const MAX_NANOS: f64 = 100.0 * 365.25 * 86_400.0 * 1e9;
 
 /// Reads a duration, rounded to whole nanoseconds.
 ///
@@ -69,7 +69,7 @@ pub fn of(node: &Node) -> Option<Nanos> {
 pub fn in_nanos(nanos: f64) -> Option<Nanos> {
     let rounded = nanos.round();
     let vanishes = nanos > 0.0 && rounded == 0.0;
-    ((0.0..=NANOS_MAX).contains(&rounded) && !vanishes).then_some(rounded as Nanos)
+    ((0.0..=MAX_NANOS).contains(&rounded) && !vanishes).then_some(rounded as Nanos)
 }
 
 /// The regular expression of percentages up to 999 %.

@@ -15,10 +15,10 @@ pub use plane::Plane;
 use trace::Trace;
 
 /// The most entities of a scenario.
-const MOST_ENTITIES: usize = 1_000_000;
+const MAX_ENTITIES: usize = 1_000_000;
 
 /// The most points of all ways together; they take some hundred megabytes.
-const MOST_POINTS: usize = 10_000_000;
+const MAX_POINTS: usize = 10_000_000;
 
 /// Entities by name.
 pub const ENTITIES: Form = Form::Map(&by("names of entities", Movers::FORM, 1));
@@ -38,7 +38,7 @@ section! {
         /// random ways: straight to a random place at a random speed, then to the next one (random waypoint, Johnson and Maltz 1996)
         walk: Option<Walk> = Walk::FORM.such_as(&["{speed: [3, 15], time: 60min}"]),
         /// how many go on random walks; those of `taxi` are called `taxi-0`, `taxi-1`, ..., and a single one without a count is `taxi`
-        count: Option<u64> = Whole(1, MOST_ENTITIES as i128).such_as(&["40"]),
+        count: Option<u64> = Whole(1, MAX_ENTITIES as i128).such_as(&["40"]),
     }
     One(&["way", "trace", "walk"]);
     With("count", &["walk"]);
@@ -78,9 +78,9 @@ pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<V
             .unwrap_or_default();
         count += ways.len();
         points += ways.iter().map(|(_, way)| way.len()).sum::<usize>();
-        if count > MOST_ENTITIES || points > MOST_POINTS {
+        if count > MAX_ENTITIES || points > MAX_POINTS {
             let message =
-                format!("more than {MOST_ENTITIES} entities or {MOST_POINTS} points are too many");
+                format!("more than {MAX_ENTITIES} entities or {MAX_POINTS} points are too many");
             return entry.fail(message, None);
         }
         let entities = ways.into_iter().map(|(name, way)| {
@@ -151,7 +151,7 @@ impl Movers {
         let mut points = 0;
         let ways = (0..self.count.unwrap_or(1)).map_while(|number| {
             let way =
-                (points <= MOST_POINTS).then(|| walk.way(plane.corners, seed, first | number))?;
+                (points <= MAX_POINTS).then(|| walk.way(plane.corners, seed, first | number))?;
             points += way.len();
             Some((
                 self.count.map_or(String::new(), |_| number.to_string()),
@@ -212,7 +212,7 @@ impl Walk {
                 .round()
                 .max(1.0);
             let left = (self.time - last.at) as f64;
-            if takes >= left || way.len() > MOST_POINTS {
+            if takes >= left || way.len() > MAX_POINTS {
                 let between = |from: f64, to: f64| from + left / takes * (to - from);
                 let place = Point {
                     x: between(last.place.x, goal.x),

@@ -128,10 +128,10 @@ const REQUEST: Form = declare! {
 };
 
 /// Request nodes and conditions that all changes of the request may have together: each is kept whole.
-const CHANGES_MAX: usize = 1_000_000;
+const MAX_CHANGES: usize = 1_000_000;
 
 /// Events that one entry with a rate may be expected to draw.
-const DRAWN_MAX: f64 = 100_000.0;
+const MAX_DRAWN: f64 = 100_000.0;
 
 /// Reads events one after another.
 struct Events {
@@ -327,7 +327,7 @@ impl Events {
     /// The request after a change: nodes that it does not list are absent and fit nothing.
     fn read_request(&mut self, entry: &At, at: &At) -> Option<RequestChange> {
         let at = Some(at)
-            .filter(|_| self.changed <= CHANGES_MAX)?
+            .filter(|_| self.changed <= MAX_CHANGES)?
             .declared_fields()?;
         let (listed, names) = at
             .optional("nodes", |at| request::read_nodes(at, request::NODE))
@@ -342,9 +342,9 @@ impl Events {
         .optional("conditions", condition::read_of_request);
         let latest = self.latest.as_mut()?;
         self.changed += latest.request.nodes.len() + latest.conditions.len();
-        if self.changed > CHANGES_MAX {
+        if self.changed > MAX_CHANGES {
             let message = format!(
-                "the changes of the request have more than {CHANGES_MAX} nodes and conditions together"
+                "the changes of the request have more than {MAX_CHANGES} nodes and conditions together"
             );
             return entry.fail(message, None);
         }
@@ -450,9 +450,9 @@ fn read_churn(event: &Event, entry: &At, at: &At) -> Option<Churn> {
         rate.refuse("a rate is above 0", None);
     } else if from >= until {
         rate.refuse("`from` is not before `until`", None);
-    } else if expected > DRAWN_MAX {
+    } else if expected > MAX_DRAWN {
         let message =
-            format!("about {expected:.0} events are too many; at most {DRAWN_MAX} are drawn");
+            format!("about {expected:.0} events are too many; at most {MAX_DRAWN} are drawn");
         rate.refuse(message, "a lower `rate` or an earlier `until` fits");
     }
     Some(Churn {

@@ -11,10 +11,10 @@ use super::prelude::*;
 use super::{unused, workload};
 
 /// The most hosts that a controller can ask for.
-const MOST_HOSTS: i128 = 10_000_000;
+const MAX_HOSTS: i128 = 10_000_000;
 
 /// The most steps of a controller.
-const MOST_STEPS: Nanos = 1_000_000_000;
+const MAX_STEPS: Nanos = 1_000_000_000;
 
 words!(Ratio { ToPending, ToAll });
 words!(Windup { Outward, Always });
@@ -54,7 +54,7 @@ choice! {
     /// takes hosts for all waiting jobs, up to a maximum
     "backlog" = Backlog::FORM => |at| Some(Arc::new(Backlog::read(at)?)),
     /// holds so many hosts until its last job has ended
-    "fixed" = Whole(0, MOST_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
+    "fixed" = Whole(0, MAX_HOSTS).such_as(&["40"]) => |at| Some(Arc::new(Fixed(at.integer()?))),
 }
 
 section! {
@@ -69,7 +69,7 @@ section! {
         /// the factors of the error, of its sum, and of its last change
         gains = List(&Number(-1e9, 1e9), 3).or("[1.0, 0.2, 0.01]") => read_gains,
         /// the most hosts that it holds
-        maximum = Whole(1, MOST_HOSTS).or("100"),
+        maximum = Whole(1, MAX_HOSTS).or("100"),
         /// when the sum of errors stops: while it would take the output further `outward` beyond 0 or `maximum`, or `always` while there are no
         /// or `maximum` hosts, which can stop it for ever
         windup = Windup::FORM.or("outward"),
@@ -88,7 +88,7 @@ section! {
     /// Takes as many hosts as waiting jobs need, but at most `maximum` without those that are busy, as KEDA does.
     Backlog("frameworks.control.backlog") {
         /// the most hosts that it holds
-        maximum = Whole(1, MOST_HOSTS).or("100"),
+        maximum = Whole(1, MAX_HOSTS).or("100"),
     }
 }
 
@@ -115,8 +115,8 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
             .or(workload.until.time)
             .zip(controller.interval())
             .map_or(0, |(time, step)| time / step.max(1));
-        if steps > MOST_STEPS {
-            let message = format!("it would take {steps} steps; at most {MOST_STEPS} fit");
+        if steps > MAX_STEPS {
+            let message = format!("it would take {steps} steps; at most {MAX_STEPS} fit");
             at.get("control")?
                 .refuse(message, "a longer `interval`, or an earlier end of the run");
         }

@@ -10,7 +10,7 @@ use huddle_problem::plan::{Latency, Network};
 use super::latency::{self, LATENCIES};
 use super::lookup::{Built, NODES, read_nodes};
 use super::prelude::*;
-use crate::generate::{self, MOST_SHORTCUTS};
+use crate::generate::{self, MAX_SHORTCUTS};
 
 /// The section.
 pub const NETWORK: Reader<Impairment> = reader! {
@@ -96,7 +96,7 @@ section! {
         /// the kind of graph that they form
         topology: &'static str = Word(&["random_regular"]).or("random_regular"),
         /// how many shortcuts each node has; those that coincide with an edge or with each other are one link
-        degree: u32 = Whole(0, MOST_SHORTCUTS as i128).required().such_as(&["2"]),
+        degree: u32 = Whole(0, MAX_SHORTCUTS as i128).required().such_as(&["2"]),
         /// their seed; by default `container.seed`, or else `run.seed`
         seed: Option<u64> = u64::FORM,
         /// how long a message takes on a shortcut; by default as `network.latency` says, where that needs no edge

@@ -36,7 +36,7 @@ shared_keys! {
     pub EDGES: "edges" = Form::List(&Form::Any(&[Form::Pair(&NODE_NAME), RequestEdge::FORM]), 0)
         .such_as(&["[[x, y], {from: y, to: z, latency: {at_most: 10ms}}]"]),
     /// so many copies in place of the node: `web` becomes `web-1`, `web-2` and so on, and stands for all of them elsewhere
-    pub REPLICAS: "replicas" = Form::Whole(1, MOST_REQUEST_NODES as i128).such_as(&["3"]),
+    pub REPLICAS: "replicas" = Form::Whole(1, MAX_REQUEST_NODES as i128).such_as(&["3"]),
 }
 
 /// A request node without its name and type.
@@ -79,13 +79,13 @@ const LIMIT: Form = declare! {
 pub const NODE_NAME: Form = Form::Name("a request node");
 
 /// The most request nodes of a scenario: bids number them in 16 bits.
-pub const MOST_REQUEST_NODES: usize = u16::MAX as usize;
+pub const MAX_REQUEST_NODES: usize = u16::MAX as usize;
 
 /// The most container types that fit request nodes, summed over all nodes: each node has its own list.
-const MOST_FITS: usize = 5_000_000;
+const MAX_FITS: usize = 5_000_000;
 
 /// The most edges of a request, and the most request nodes in all conditions together. Copies can make many from few words.
-pub const MOST_RELATED: usize = 5_000_000;
+pub const MAX_RELATED: usize = 5_000_000;
 
 /// The names of request nodes.
 #[derive(Clone, Default)]
@@ -159,7 +159,7 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     let (mut nodes, RequestNames { mut names, copies }) =
         at.required("nodes", |at| read_nodes(at, NODE))?;
     let mut lists = vec![(0..names.len()).collect_vec()];
-    let mut left = MOST_RELATED;
+    let mut left = MAX_RELATED;
     let mut copied = copies.keys().collect::<BTreeSet<_>>();
     // Whether the nodes of events fit is checked when those are read.
     let events = at
@@ -178,7 +178,7 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
             let replicas = node
                 .get("replicas")
                 .and_then(|count| count.content.number());
-            let replicas = replicas.map(|count| count.min(MOST_REQUEST_NODES as f64) as u32);
+            let replicas = replicas.map(|count| count.min(MAX_REQUEST_NODES as f64) as u32);
             copied.extend(replicas.map(|_| &key.text));
             if copied.contains(&key.text) && (replicas.is_none() || names.contains(&key.text)) {
                 let message = format!(
@@ -210,9 +210,9 @@ pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
                 }
                 list.push(names.insert_full(name).0);
             }
-            if names.len() > MOST_REQUEST_NODES {
+            if names.len() > MAX_REQUEST_NODES {
                 let message =
-                    format!("with this one there are more than {MOST_REQUEST_NODES} request nodes");
+                    format!("with this one there are more than {MAX_REQUEST_NODES} request nodes");
                 at.findings.refuse(
                     &Spot {
                         mark: key.mark,
@@ -294,10 +294,10 @@ pub fn read_nodes(
     reader: Reader<RequestNode>,
 ) -> Option<(Vec<RequestNode>, RequestNames)> {
     let entries = at.entries()?;
-    if entries.len() > MOST_REQUEST_NODES {
+    if entries.len() > MAX_REQUEST_NODES {
         return at.fail(
             format!(
-                "found {} request nodes, at most {MOST_REQUEST_NODES} fit",
+                "found {} request nodes, at most {MAX_REQUEST_NODES} fit",
                 entries.len()
             ),
             None,
@@ -317,15 +317,15 @@ pub fn read_nodes(
         let replicas = entry.optional("replicas", At::integer);
         let key = entry.on_key();
         total += node.fits.len();
-        if total > MOST_FITS {
+        if total > MAX_FITS {
             return key.fail(
-                format!("up to here more than {MOST_FITS} container types fit request nodes"),
+                format!("up to here more than {MAX_FITS} container types fit request nodes"),
                 None,
             );
         }
-        if nodes.len() + replicas.unwrap_or(1) as usize > MOST_REQUEST_NODES {
+        if nodes.len() + replicas.unwrap_or(1) as usize > MAX_REQUEST_NODES {
             return key.fail(
-                format!("with its copies there are more than {MOST_REQUEST_NODES} request nodes"),
+                format!("with its copies there are more than {MAX_REQUEST_NODES} request nodes"),
                 None,
             );
         }
@@ -397,9 +397,9 @@ pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<C
         let Some(RequestEdge { from, to, latency }) = edge else {
             continue;
         };
-        if request.edges.len() + from.len() * to.len() > MOST_RELATED {
+        if request.edges.len() + from.len() * to.len() > MAX_RELATED {
             item.refuse(
-                format!("with its copies there are more than {MOST_RELATED} edges"),
+                format!("with its copies there are more than {MAX_RELATED} edges"),
                 None,
             );
             break;

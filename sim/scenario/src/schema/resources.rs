@@ -30,17 +30,17 @@ readable! {
         Content::Integer(_) => at.integer().map(Capacity::Uniform),
         _ => at.unfit(),
     },
-    Demand: Form::Map(&by("resources", Form::Number(0.0, MOST_NEEDED), 1)) => read_demand,
+    Demand: Form::Map(&by("resources", Form::Number(0.0, MAX_NEEDED), 1)) => read_demand,
 }
 
 /// The most that one request node or task may need of a resource.
-pub const MOST_NEEDED: f64 = 1e9;
+pub const MAX_NEEDED: f64 = 1e9;
 
 /// The most that all nodes may have of a resource, so that sums in millionths fit into 64 bits.
 pub const MOST: f64 = 1e12;
 
 /// Values that are no capacities or amounts are reported up to this number.
-const UNFIT_MAX: usize = 50;
+const MAX_UNFIT: usize = 50;
 
 /// Reads the section, and checks what nodes have.
 pub fn read(at: &At) -> Option<Vec<Resource>> {
@@ -79,7 +79,7 @@ pub fn read(at: &At) -> Option<Vec<Resource>> {
 type Fitting = (fn(f64) -> bool, String);
 
 fn amounts(in_units: bool) -> Fitting {
-    const UNITS: f64 = Room::MOST_UNITS as f64;
+    const UNITS: f64 = Room::MAX_UNITS as f64;
     if in_units {
         (
             |number| (0.0..=UNITS).contains(&number) && number.fract() == 0.0,
@@ -148,7 +148,7 @@ pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> O
     for (node, value) in container
         .values(name)
         .filter(|(_, value)| !value.number().is_some_and(fits))
-        .take(UNFIT_MAX)
+        .take(MAX_UNFIT)
     {
         let node = container.name(node);
         let written = nodes.as_ref().and_then(|nodes| nodes.get(node));
@@ -209,8 +209,8 @@ pub fn find_resource(at: &At) -> Option<usize> {
 
 /// An amount in millionths, or why a task cannot need that.
 pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
-    if !(0.0..=MOST_NEEDED).contains(&amount) {
-        return Err(format!("a demand is a number from 0 to {MOST_NEEDED:e}"));
+    if !(0.0..=MAX_NEEDED).contains(&amount) {
+        return Err(format!("a demand is a number from 0 to {MAX_NEEDED:e}"));
     }
     if resource.in_units && amount > 1.0 && amount.fract() != 0.0 {
         let name = quoted(&resource.name);

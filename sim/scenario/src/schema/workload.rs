@@ -81,7 +81,7 @@ section! {
         requested = Map(&by("one resource", Pattern(PERCENT, "a percentage, such as `130 %`"), 1))
             .such_as(&["{gpu: 130 %}"]) => read_requested,
         /// a number of jobs
-        jobs = Whole(1, Workload::MOST_JOBS as i128).such_as(&["10000"]),
+        jobs = Whole(1, Workload::MAX_JOBS as i128).such_as(&["10000"]),
         /// no job arrives later
         time = Duration.such_as(&["10min"]),
     }
@@ -255,7 +255,7 @@ fn check_time(until: &At, workload: &Workload) -> Option<()> {
 }
 
 fn check_count(at: &At, jobs: f64) -> Option<()> {
-    let most = Workload::MOST_JOBS;
+    let most = Workload::MAX_JOBS;
     (jobs > most as f64).then(|| {
         at.refuse(
             format!("this takes about {jobs:.0} jobs; at most {most} are drawn"),

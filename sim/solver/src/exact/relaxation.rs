@@ -26,7 +26,7 @@ use crate::limits::Meter;
 const UNIT: i128 = 840;
 
 /// The most rounds in which columns are added. More could only improve a bound that is already valid.
-const MOST_ROUNDS: usize = 200;
+const MAX_ROUNDS: usize = 200;
 
 /// The most columns of an item that are added in one round.
 const ADDED_AT_ONCE: usize = 3;
@@ -133,7 +133,7 @@ impl<'a> Relaxation<'a> {
     pub fn bound(&mut self, subproblem: &Subproblem, enough: i64) -> DualBound {
         let program = self.program;
         let mut best = self.evaluate(subproblem, vec![0; program.rows.len()]);
-        for _ in 0..MOST_ROUNDS {
+        for _ in 0..MAX_ROUNDS {
             if best.value.is_none_or(|value| value <= enough) {
                 break;
             }

@@ -20,7 +20,7 @@ use super::{from_environment, greedy, outcome_of_seed, plain, plan};
 use crate::support::sketch::{Sketch, soft};
 
 /// A run with more deliveries counts as endless. The longest known run has less than a hundredth of them.
-const MOST_DELIVERIES: usize = 1_000_000;
+const MAX_DELIVERIES: usize = 1_000_000;
 
 /// What happens next.
 #[derive(Clone, Copy, Debug)]
@@ -109,7 +109,7 @@ fn run_by(
         Some((from, to)) => speeds[(from.index() * 31 + to.index()) % speeds.len()],
         None => 500_000,
     };
-    for _ in 0..MOST_DELIVERIES {
+    for _ in 0..MAX_DELIVERIES {
         if pending.is_empty() {
             return (agents, carried);
         }
@@ -166,7 +166,7 @@ fn run_by(
         }
     }
     panic!(
-        "{} messages are pending after {MOST_DELIVERIES} deliveries",
+        "{} messages are pending after {MAX_DELIVERIES} deliveries",
         pending.len()
     );
 }

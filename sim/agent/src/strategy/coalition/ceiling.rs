@@ -32,7 +32,7 @@ use super::retain::with_key_sums;
 use super::totals::{Blocked, Lists, Total};
 
 /// Up to this many sets of nodes and values that outside ties can take, the ceiling is searched.
-const MOST_SETS: f64 = 1_000.0;
+const MAX_SETS: f64 = 1_000.0;
 
 /// A ceiling, and what outside ties must take to lower the bundle to it.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
@@ -78,7 +78,7 @@ impl CeilingRule {
                 .map(|taken| hit.powi(taken))
                 .sum::<f64>()
         });
-        if sets.product::<f64>() <= MOST_SETS {
+        if sets.product::<f64>() <= MAX_SETS {
             return Self::Searched;
         }
         Counting::new(problem, bundle).map_or(Self::None, Self::Counted)

@@ -15,7 +15,7 @@ use super::problem::{AttributeId, Bid, Problem, Symbol};
 pub type ValueTies = (AttributeId, usize);
 
 /// Up to this many choices of values, a cover is searched.
-const MOST_COVERS: f64 = 100_000.0;
+const MAX_COVERS: f64 = 100_000.0;
 
 /// Sorts the attribute with the most choices of values to the end.
 pub fn sort_by_choices(ties: &mut [ValueTies], value_counts: &[usize]) {
@@ -30,7 +30,7 @@ pub fn can_be_searched(ties: &[ValueTies], value_counts: &[usize]) -> bool {
         .dropping_back(1)
         .map(|ties| choices(ties, value_counts))
         .product::<f64>()
-        <= MOST_COVERS
+        <= MAX_COVERS
 }
 
 /// The number of ways in which ties can choose values; 1 if they take all.

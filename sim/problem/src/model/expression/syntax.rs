@@ -8,19 +8,19 @@ use super::operation::{COMPARISON, FUNCTIONS, OPERATORS, Operation};
 use super::{Expression, ExpressionError, Instruction};
 
 /// The longest expression, in bytes.
-pub(super) const LENGTH_MAX: usize = 4096;
+pub(super) const MAX_LENGTH: usize = 4096;
 /// The deepest nesting of parentheses.
-pub(super) const DEPTH_MAX: usize = 64;
+pub(super) const MAX_DEPTH: usize = 64;
 
 type Parsed<T> = Result<T, ExpressionError>;
 
 /// Parses an expression, up to its first mistake.
 pub(super) fn parse(source: &str) -> Parsed<Expression> {
     let length = source.len();
-    if length > LENGTH_MAX {
+    if length > MAX_LENGTH {
         return mistake(
             0,
-            format!("the expression is {length} bytes long, at most {LENGTH_MAX} are allowed"),
+            format!("the expression is {length} bytes long, at most {MAX_LENGTH} are allowed"),
         );
     }
     if source.trim().is_empty() {
@@ -175,10 +175,10 @@ impl<'s> Parser<'s> {
 
     /// What follows the parenthesis at `opening`: one expression, or the arguments of a function.
     fn enclosed(&mut self, opening: usize, function: Option<(&str, Operation)>) -> Parsed<()> {
-        if self.depth == DEPTH_MAX {
+        if self.depth == MAX_DEPTH {
             return mistake(
                 opening,
-                format!("parentheses are nested deeper than {DEPTH_MAX}"),
+                format!("parentheses are nested deeper than {MAX_DEPTH}"),
             );
         }
         self.depth += 1;

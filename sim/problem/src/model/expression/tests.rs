@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 
-use super::syntax::{DEPTH_MAX, LENGTH_MAX};
+use super::syntax::{MAX_DEPTH, MAX_LENGTH};
 use super::*;
 use crate::model::ContainerBuilder;
 
@@ -162,18 +162,18 @@ fn mistakes_are_reported_with_their_place_and_what_would_fit() {
 
 #[test]
 fn very_long_and_deeply_nested_expressions_are_refused_and_the_longest_allowed_ones_work() {
-    assert!(refusal(&"(".repeat(LENGTH_MAX)).contains("nested deeper"));
-    assert!(refusal(&"1+".repeat(LENGTH_MAX)).contains("bytes long"));
-    let nested = format!("{}cpu{}", "sqrt(".repeat(DEPTH_MAX), ")".repeat(DEPTH_MAX));
+    assert!(refusal(&"(".repeat(MAX_LENGTH)).contains("nested deeper"));
+    assert!(refusal(&"1+".repeat(MAX_LENGTH)).contains("bytes long"));
+    let nested = format!("{}cpu{}", "sqrt(".repeat(MAX_DEPTH), ")".repeat(MAX_DEPTH));
     assert!(evaluate(&nested).is_some());
     let nested = format!(
         "{}cpu{}",
-        "max(1, ".repeat(DEPTH_MAX),
-        ")".repeat(DEPTH_MAX)
+        "max(1, ".repeat(MAX_DEPTH),
+        ")".repeat(MAX_DEPTH)
     );
     assert_eq!(evaluate(&nested), Some(4.0));
     assert_eq!(
-        evaluate(&format!("{}cpu", "-".repeat(LENGTH_MAX - 4))),
+        evaluate(&format!("{}cpu", "-".repeat(MAX_LENGTH - 4))),
         Some(4.0)
     );
     assert_eq!(evaluate(&format!("1{}", "+1".repeat(2000))), Some(2001.0));

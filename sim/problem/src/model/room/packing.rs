@@ -2,7 +2,7 @@
 //!
 //! Demands for whole units take free ones, which are all alike. Parts of a unit go, largest first, to the fullest unit that fits, or else
 //! to the emptiest one. If both fail, a search tries all other ways. It is long only where 20 or more parts of different sizes would fill
-//! their units almost completely. After [`MOST_TRIED`] dead ends, some tens of milliseconds, such parts count as too many.
+//! their units almost completely. After [`MAX_TRIED`] dead ends, some tens of milliseconds, such parts count as too many.
 
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
@@ -13,9 +13,9 @@ use crate::order::Order;
 /// Parts of a unit, or the rests of units, in millionths.
 type Sizes = SmallVec<[u32; 8]>;
 
-const MOST_TRIED: usize = 10_000;
+const MAX_TRIED: usize = 10_000;
 /// With more parts than this, there is no search.
-const MOST_SEARCHED: usize = 64;
+const MAX_SEARCHED: usize = 64;
 
 /// Whether units with these rests can take all demands, which are above 0.
 pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
@@ -53,7 +53,7 @@ pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
     };
     place_all(true)
         || place_all(false)
-        || parts.len() <= MOST_SEARCHED
+        || parts.len() <= MAX_SEARCHED
             && PackingSearch {
                 parts,
                 failed: FxHashSet::default(),
@@ -114,7 +114,7 @@ impl PackingSearch {
         if fitting >= self.parts.len() - first {
             return true;
         }
-        if exceeds(&self.parts[first..], &rests) || self.failed.len() >= MOST_TRIED {
+        if exceeds(&self.parts[first..], &rests) || self.failed.len() >= MAX_TRIED {
             return false;
         }
         let state = (first, rests);

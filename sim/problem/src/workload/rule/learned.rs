@@ -21,7 +21,7 @@ use crate::order::Order;
 use crate::workload::{Demand, Free, Room, WHOLE, WhenFull, Workload};
 
 /// More jobs of one kind than this make a node no more valuable.
-const JOBS_MAX: usize = 1_000;
+const MAX_JOBS: usize = 1_000;
 
 /// What free room is worth.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -185,7 +185,7 @@ impl Valuer {
             needs,
             class_of,
             classes: different.iter().map(class).collect(),
-            powers: (0..=JOBS_MAX)
+            powers: (0..=MAX_JOBS)
                 .map(|jobs| {
                     if jobs == 0 {
                         0.0
@@ -223,9 +223,9 @@ impl Valuer {
         of_kinds + together.sum::<f64>()
     }
 
-    /// How many jobs of each kind of a class fit, at most [`JOBS_MAX`].
+    /// How many jobs of each kind of a class fit, at most [`MAX_JOBS`].
     fn jobs(&self, class: &Class, room: &Room) -> Counts {
-        let mut jobs = Counts::from_elem(JOBS_MAX as u32, class.worth.len());
+        let mut jobs = Counts::from_elem(MAX_JOBS as u32, class.worth.len());
         for (resource, (needs, of_kinds)) in self.needs.iter().zip(&class.needs).enumerate() {
             let fits = fits(needs, room.free(resource));
             for (jobs, need) in jobs.iter_mut().zip(of_kinds) {
@@ -313,9 +313,9 @@ impl Need {
     }
 }
 
-/// How often each need fits into what is free, at most [`JOBS_MAX`] times.
+/// How often each need fits into what is free, at most [`MAX_JOBS`] times.
 fn fits(needs: &[Need], free: &Free) -> Counts {
-    let most = JOBS_MAX as u64;
+    let most = MAX_JOBS as u64;
     let times =
         |amount: u64, need: &Need| amount.checked_div(need.amount).unwrap_or(most).min(most) as u32;
     let units = match free {
@@ -346,7 +346,7 @@ fn fits(needs: &[Need], free: &Free) -> Counts {
         }
     }
     for fits in &mut fits {
-        *fits = (*fits).min(JOBS_MAX as u32);
+        *fits = (*fits).min(MAX_JOBS as u32);
     }
     fits
 }

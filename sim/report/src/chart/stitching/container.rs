@@ -25,7 +25,7 @@ const EDGE: Color = style::rgb(0xbdc3c9);
 /// The face of nodes that hold nothing, and of what a holder gives away.
 const SMALL_NOTE: Face = Face::new(10.0).color(style::MUTED);
 /// Maximum number of edges drawn.
-const MOST_EDGES: usize = 6_000;
+const MAX_EDGES: usize = 6_000;
 
 /// The maximum size of a drawing.
 pub struct Format {
@@ -93,7 +93,7 @@ impl<'a> Drawing<'a> {
         let number = |node: u32| Some(chosen.binary_search(&(node as usize)).ok()? as u32);
         let all_edges = renumbered(&graph.container_edges, number);
         let mut cut = renumbered(&graph.links_down(), number);
-        let edges: Vec<Edge> = thinned(&all_edges, MOST_EDGES).copied().collect();
+        let edges: Vec<Edge> = thinned(&all_edges, MAX_EDGES).copied().collect();
         cut.retain(|link| edges.binary_search(link).is_ok());
         let loops: BTreeSet<_> = graph
             .container_edges

@@ -153,7 +153,7 @@ fn the_first_seeds_have_panels_and_a_note_counts_the_rest() {
             .iter()
             .filter(|text| text.starts_with("seed "))
             .count() as u64;
-        assert_eq!(panels, runs.min(seeds::MOST_PANELS as u64));
+        assert_eq!(panels, runs.min(seeds::MAX_PANELS as u64));
         let left_out = format!("{} left out.", crate::wording::count(runs - panels));
         assert_eq!(
             texts.iter().any(|text| text.ends_with(&left_out)),

@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 use crate::explore::store::{Store, Stored};
 
 /// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
-const REMEMBERED_STEPS_MAX: usize = 1 << 13;
+const MAX_REMEMBERED_STEPS: usize = 1 << 13;
 
 /// A node, and a hash that leaves out what does not influence its behaviour. The node is boxed, since moving it would copy a kilobyte.
 pub type NodeRef = Rc<Stored<Box<Node>, u64>>;
@@ -75,7 +75,7 @@ impl Nodes {
         input: JobInput<MessageRef>,
         now: Nanos,
     ) -> &(NodeRef, Outbox<MessageRef>) {
-        if !self.remembers || self.steps.len() >= REMEMBERED_STEPS_MAX {
+        if !self.remembers || self.steps.len() >= MAX_REMEMBERED_STEPS {
             self.steps.clear();
             self.nodes.clear();
             self.messages.clear();

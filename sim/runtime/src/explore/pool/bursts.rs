@@ -31,10 +31,10 @@ use crate::explore::local::Local;
 use crate::schedule::{Step, StepKind};
 
 /// The most states that one node may reach without sending anything. A node that counts the ticks of a timer reaches ever more.
-pub const MOST_SILENT: usize = 100_000;
+pub const MAX_SILENT: usize = 100_000;
 
 /// The memory of a [`Walk`] with more states is not reused: clearing its tables would slow down all later ones.
-const REUSED_MAX: usize = 1_000;
+const MAX_REUSED: usize = 1_000;
 
 /// The time-out for a message of an action, and that action with the loss of the message and with the loss of its acknowledgement.
 pub type Loss = (MessageId, [u32; 2]);
@@ -164,7 +164,7 @@ impl Pool<'_> {
             );
         }
         let bursts = walk.bursts.drain(..).collect();
-        self.walk = Some(walk).filter(|walk| walk.states.len() <= REUSED_MAX);
+        self.walk = Some(walk).filter(|walk| walk.states.len() <= MAX_REUSED);
         Bursts {
             bursts,
             rests: first_rest..self.rests.len() as u32,
@@ -183,7 +183,7 @@ impl Pool<'_> {
         walk.states
             .push((Silent::default(), self.draft_of(from, None)));
         for position in 0.. {
-            self.is_too_large |= walk.positions.len() > MOST_SILENT;
+            self.is_too_large |= walk.positions.len() > MAX_SILENT;
             let Some((silent, state)) = walk.states.get(position).filter(|_| !self.is_too_large)
             else {
                 break;

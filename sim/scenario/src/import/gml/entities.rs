@@ -11,7 +11,7 @@ const LATIN_1: &str = "nbsp iexcl cent pound curren yen brvbar sect uml copy ord
     eth ntilde ograve oacute ocirc otilde ouml divide oslash ugrave uacute ucirc uuml yacute thorn yuml";
 
 /// The longest name of an entity, between `&` and `;`, in bytes.
-const LENGTH_MAX: usize = 10;
+const MAX_LENGTH: usize = 10;
 
 /// The text with its entities decoded; unknown ones stay as they are.
 pub(super) fn decoded(text: &str) -> Cow<'_, str> {
@@ -35,7 +35,7 @@ fn character(name: &str) -> Option<char> {
         "lt" => '<'.into(),
         "gt" => '>'.into(),
         "apos" => '\''.into(),
-        _ if name.len() > LENGTH_MAX => return None,
+        _ if name.len() > MAX_LENGTH => return None,
         _ if name.starts_with("#x") || name.starts_with("#X") => {
             u32::from_str_radix(&name[2..], 16).ok()?
         }

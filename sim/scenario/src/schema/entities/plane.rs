@@ -9,7 +9,7 @@ use crate::schema::prelude::*;
 const EARTH_RADIUS: f64 = 6_371_008.8;
 
 /// A map that stretches distances by a larger share gets a notice.
-const MOST_STRETCH: f64 = 0.02;
+const MAX_STRETCH: f64 = 0.02;
 
 /// How the attributes of nodes become places on a plane.
 pub struct Plane {
@@ -91,8 +91,8 @@ impl Plane {
                 .iter()
                 .map(|degrees| plane.project((*degrees)?))
                 .collect();
-            if stretch(low, high) > MOST_STRETCH {
-                let percent = MOST_STRETCH * 100.0;
+            if stretch(low, high) > MAX_STRETCH {
+                let percent = MAX_STRETCH * 100.0;
                 at.findings.notice(format!(
                     "the nodes are too far apart for the flat map on which entities move: some distances are wrong by more than {percent} %"
                 ));

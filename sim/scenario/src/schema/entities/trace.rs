@@ -52,7 +52,7 @@ section! {
 }
 
 /// The largest file that is read, in bytes.
-const BYTES_MAX: u64 = 1 << 32;
+const MAX_BYTES: u64 = 1 << 32;
 
 /// Coordinates that fit, in metres. The mark of SUMO for no position is among them.
 const METRES: Range = (-2e9, 2e9);
@@ -61,7 +61,7 @@ const METRES: Range = (-2e9, 2e9);
 const DEGREES: [Range; 2] = [(-90.0, 90.0), (-180.0, 360.0)];
 
 /// A column with more different values is not taken for the names of entities.
-const MOST_NAMES: usize = 20_000;
+const MAX_NAMES: usize = 20_000;
 
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
@@ -83,7 +83,7 @@ impl Trace {
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let path = at.findings.file(&self.file);
         let file = at.get("file")?;
-        let text = source::read_text_up_to(&path, BYTES_MAX)
+        let text = source::read_text_up_to(&path, MAX_BYTES)
             .map_err(|finding| file.report(finding))
             .ok()?;
         let is_fcd = self
@@ -386,7 +386,7 @@ impl Stops<'_> {
             others.retain_mut(|(column, names, numbers)| {
                 let number = names.insert_full(row[*column].text.to_string()).0;
                 numbers.resize(self.by_entity.values().map(Vec::len).sum(), number);
-                names.len() <= MOST_NAMES
+                names.len() <= MAX_NAMES
             });
         }
         if self.by_entity.is_empty() {
@@ -414,11 +414,10 @@ impl Stops<'_> {
         };
         let document = roxmltree::Document::parse(text)
             .map_err(|error| mistake(source::xml_mistake(text, &error)))?;
-        let number = |node: roxmltree::Node,
-                      name: &str,
-                      parse: &dyn Fn(&str) -> Result<f64, String>| {
-            let value = node.attribute(name).unwrap_or_default();
-            parse(value).map_err(|expected| {
+        let number =
+            |node: roxmltree::Node, name: &str, parse: &dyn Fn(&str) -> Result<f64, String>| {
+                let value = node.attribute(name).unwrap_or_default();
+                parse(value).map_err(|expected| {
                 let place = document.text_pos_at(node.range().start);
                 let tag = node.tag_name().name();
                 let message = if node.has_attribute(name) {
@@ -430,7 +429,7 @@ impl Stops<'_> {
                 };
                 mistake((place.row as usize, place.col as usize, message))
             })
-        };
+            };
         let steps = document
             .root_element()
             .children()

@@ -17,9 +17,9 @@ pub const KIND: Reader<Kind> = reader! {
     /// A kind of job: one task with a `demand`, or a `request` with several.
     Kind("workload.jobs") {
         /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its first jobs come
-        weight = Number(0.0, WEIGHT_MAX).or("1"),
+        weight = Number(0.0, MAX_WEIGHT).or("1"),
         /// what it is worth that a job runs, relative to other kinds; nodes that have learned to can keep room for better jobs
-        worth = Number(0.0, WORTH_MAX).or("1"),
+        worth = Number(0.0, MAX_WORTH).or("1"),
         /// what a job needs of each resource
         "demand" = Demand::FORM.such_as(&["{cpu: 4, gpu: 0.5}"]),
         /// the nodes that may run a job: attributes, each with the values that fit, or a list of conditions
@@ -32,7 +32,7 @@ pub const KIND: Reader<Kind> = reader! {
         /// what the nodes of the tasks must meet
         "conditions" = CONDITIONS,
         /// how many jobs arrive at once each time that the kind is drawn
-        replicas = Whole(1, request::MOST_REQUEST_NODES as i128).or("1"),
+        replicas = Whole(1, request::MAX_REQUEST_NODES as i128).or("1"),
         /// whether the replicas are the tasks of one job: all start, or none
         "together" = Boolean.or("false"),
         /// nodes that run one of the replicas each when the run starts; the kind arrives then, whatever `arrivals` says
@@ -44,11 +44,11 @@ pub const KIND: Reader<Kind> = reader! {
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
         held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
         /// jobs of a higher priority take the room of others if there is none, unless they have several tasks; under `central` they are also placed first
-        priority = Whole(-PRIORITY_MAX, PRIORITY_MAX).or("0"),
+        priority = Whole(-MAX_PRIORITY, MAX_PRIORITY).or("0"),
         /// whether its jobs may take the room of others
         preempts = Boolean.or("true"),
         /// so many of its jobs should keep running if others need their room
-        available = Whole(0, request::MOST_REQUEST_NODES as i128).or("0"),
+        available = Whole(0, request::MAX_REQUEST_NODES as i128).or("0"),
         /// what a job counts as under `least_allocated` and `most_allocated`, if that is not its demand
         counts_as = Demand::FORM.such_as(&["{cpu: 0.1, memory: 200}"]),
         ..Kind::single("", [])
@@ -64,10 +64,10 @@ pub const KIND: Reader<Kind> = reader! {
 };
 
 /// The most that a job is worth.
-pub const WORTH_MAX: f64 = 1e9;
+pub const MAX_WORTH: f64 = 1e9;
 
 /// The highest priority; the lowest is its negative.
-const PRIORITY_MAX: i128 = 1 << 31;
+const MAX_PRIORITY: i128 = 1 << 31;
 
 const TASKS: Form = declare! {
     /// The tasks of a job.
@@ -92,15 +92,15 @@ const TASK: Reader<RequestNode> = reader! {
 };
 
 /// The largest weight of a kind.
-pub const WEIGHT_MAX: f64 = 1e9;
+pub const MAX_WEIGHT: f64 = 1e9;
 
 /// The most tasks of all kinds together. Each takes more than a hundred bytes.
-const TASKS_MAX: usize = 5_000_000;
+const MAX_TASKS: usize = 5_000_000;
 
 /// Adds the tasks of a kind to those of the kinds before it. The error says that there are too many.
 pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
     *all += more;
-    (*all <= TASKS_MAX)
+    (*all <= MAX_TASKS)
         .then_some(())
         .ok_or_else(|| "all kinds of jobs together have more than 5,000,000 tasks".to_owned())
 }
@@ -111,7 +111,7 @@ pub fn read_all(at: &At) -> Option<Vec<Kind>> {
     let mut tasks = 0;
     // One finding is enough to say that there are too many tasks.
     let mut kinds: Vec<Kind> =
-        at.read_entries(|entry| (tasks <= TASKS_MAX).then(|| read(entry, &names, &mut tasks))?)?;
+        at.read_entries(|entry| (tasks <= MAX_TASKS).then(|| read(entry, &names, &mut tasks))?)?;
     if kinds.len() == names.len() {
         for (entry, kind) in at.entries()?.zip(&kinds) {
             let mut others = kind

@@ -11,7 +11,7 @@ use huddle_problem::model::{
 use huddle_problem::wording::counted;
 use huddle_problem::workload::{Demand, Kind, Listed, Resource, WHOLE};
 
-use super::kind::{self, WEIGHT_MAX, WORTH_MAX};
+use super::kind::{self, MAX_WEIGHT, MAX_WORTH};
 use crate::import::cells::{Cell, check_closed, has_values, rows, separator};
 use crate::import::scanner::locator;
 use crate::schema::calendar::{CALENDAR, in_micros, lacks_date, moment, seconds_since};
@@ -49,7 +49,7 @@ section! {
 }
 
 /// The largest list that is read, in bytes; for compressed ones after decompression.
-const BYTES_MAX: u64 = 1 << 30;
+const MAX_BYTES: u64 = 1 << 30;
 
 /// Why jobs of logs and of tables are left out most often.
 const UNKNOWN_RUN: &str = "of unknown run time or size";
@@ -91,7 +91,7 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
     let is_log = [".swf", ".swf.gz"]
         .iter()
         .any(|end| name.to_lowercase().ends_with(end));
-    let text = source::read_bytes(&path, BYTES_MAX).and_then(|bytes| {
+    let text = source::read_bytes(&path, MAX_BYTES).and_then(|bytes| {
         if is_log {
             // Logs name their authors in other encodings; only comments have such letters.
             Ok(String::from_utf8_lossy(&bytes).into_owned())
@@ -283,16 +283,16 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
 
 /// Orders the jobs of a log or table, and says which are left out. `left_out` has the reason and the name of each.
 fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -> Option<JobList> {
-    const NAMED_MAX: usize = 5;
+    const MAX_NAMED: usize = 5;
     for reason in left_out.iter().map(|(reason, _)| reason).unique() {
         let jobs = left_out
             .iter()
             .filter(|(other, _)| other == reason)
             .collect_vec();
-        let more = jobs.get(NAMED_MAX).map(|_| "...".to_owned());
+        let more = jobs.get(MAX_NAMED).map(|_| "...".to_owned());
         let named = jobs
             .iter()
-            .take(NAMED_MAX)
+            .take(MAX_NAMED)
             .map(|(_, job)| quoted(job))
             .chain(more)
             .join(", ");
@@ -473,7 +473,7 @@ impl Table<'_> {
                 Err(Unfit::Unknown) => left_out.push((UNKNOWN_RUN, name())),
                 Err(Unfit::Idle) => left_out.push(("that need nothing and take no time", name())),
                 Err(Unfit::Wrong(why)) => {
-                    wrong.extend((wrong.len() < REFUSED_MAX).then_some((line, why)));
+                    wrong.extend((wrong.len() < MAX_REFUSED).then_some((line, why)));
                 }
             }
         }
@@ -585,9 +585,9 @@ impl Table<'_> {
                 cell.unwrap_or_default().to_owned()
             });
         let worth = optional(&columns.worth)?;
-        if let Some(worth) = worth.filter(|worth| !(0.0..=WORTH_MAX).contains(worth)) {
+        if let Some(worth) = worth.filter(|worth| !(0.0..=MAX_WORTH).contains(worth)) {
             return Err(Unfit::Wrong(format!(
-                "the job is worth {worth}, expected a number from 0 to {WORTH_MAX:e}"
+                "the job is worth {worth}, expected a number from 0 to {MAX_WORTH:e}"
             )));
         }
         let tasks = tasks?.unwrap_or(1.0);
@@ -598,9 +598,9 @@ impl Table<'_> {
             )));
         }
         let weight = optional(&columns.weight)?.unwrap_or(0.0);
-        if !(0.0..=WEIGHT_MAX).contains(&weight) {
+        if !(0.0..=MAX_WEIGHT).contains(&weight) {
             return Err(Unfit::Wrong(format!(
-                "the weight is {weight:?}, expected a number from 0 to {WEIGHT_MAX:e}"
+                "the weight is {weight:?}, expected a number from 0 to {MAX_WEIGHT:e}"
             )));
         }
         let runs = runs?.map(|runs| time(runs, "runs")).transpose()?;
@@ -777,7 +777,7 @@ pub fn is_missing(text: &str) -> bool {
 }
 
 /// The most wrong rows that are reported.
-const REFUSED_MAX: usize = 20;
+const MAX_REFUSED: usize = 20;
 
 /// The number that a cell stands for: itself, a time as `2024-05-01T12:00:00` or `1-02:30:00` in seconds, or a size as `16G` in bytes.
 fn cell_number(text: &str) -> Option<f64> {
