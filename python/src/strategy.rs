@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use huddle_sim::agent::{Decision, Description, Footprint, Input, Insight, Strategy, Timer, World};
+use huddle_sim::agent::{Decision, Description, Footprint, Input, Inspect, Strategy, Timer, World};
 use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use huddle_sim::plan::{Bidding, Nanos, SECOND};
@@ -340,7 +340,7 @@ impl Strategy for PythonStrategy {
     }
 }
 
-impl Insight for PythonStrategy {
+impl Inspect for PythonStrategy {
     fn describe(&self, _node: ContainerId, agent: &Agent, state: &mut Description) -> bool {
         let Some(object) = &agent.object.0 else {
             return true;

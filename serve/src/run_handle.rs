@@ -15,7 +15,7 @@ use huddle_sim::recorder::{Recorder, default_level, run_name};
 use huddle_sim::results::begun;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::runtime::Control;
-use huddle_sim::runtime::follow::{Follower, JobsGlimpse};
+use huddle_sim::runtime::follow::{Follower, JobsSnapshot};
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -143,7 +143,7 @@ impl RunHandle {
             self.update(|status| status.finish(&finished.outcome, request, &hands));
         } else if let Some(scene) = &self.status().scene {
             // Time may have passed since the last change of a job.
-            let seen = JobsGlimpse {
+            let seen = JobsSnapshot {
                 at: scene.seen.at.max(finished.outcome.ended_at),
                 ..scene.seen.clone()
             };

@@ -9,7 +9,7 @@ use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::outcome::{Outcome, RequestOutcome};
 use huddle_sim::plan::Nanos;
 use huddle_sim::record::{PlacedSummary, Summary};
-use huddle_sim::runtime::follow::{Reassignments, Sight};
+use huddle_sim::runtime::follow::{Reassignments, Snapshot};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
@@ -99,12 +99,12 @@ impl RunStatus {
     /// Takes over the state of a run in progress.
     pub fn update(
         &mut self,
-        Sight {
+        Snapshot {
             glimpse,
             is_held,
             hands,
             trail,
-        }: &Sight<'_>,
+        }: &Snapshot<'_>,
         problem: &Instance,
     ) {
         self.phase = if *is_held {
@@ -155,7 +155,7 @@ impl RunStatus {
         reassignments: &Reassignments,
     ) {
         self.reassign(reassignments, &request.problem);
-        let points = request.course.samples.iter();
+        let points = request.time_series.samples.iter();
         let points = points.map(|it| {
             (
                 micros(it.at),
@@ -167,7 +167,7 @@ impl RunStatus {
             )
         });
         (self.trail, self.trail_version) = (points.collect(), self.trail_version + 1);
-        let last = request.course.samples.last();
+        let last = request.time_series.samples.last();
         let best = request.headline_component();
         let in_flight = last
             .filter(|_| request.quiescent_at.is_none())

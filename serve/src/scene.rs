@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use huddle_sim::model::ContainerId;
 use huddle_sim::record::jobs::{Replay, Stage};
-use huddle_sim::runtime::follow::{JobsGlimpse, Move};
+use huddle_sim::runtime::follow::{JobsSnapshot, Move};
 use huddle_sim::workload::WHOLE;
 use huddle_sim::workload::outcome::Load;
 use serde_json::{Value as Json, json};
@@ -15,7 +15,7 @@ use super::micros;
 #[derive(Clone, Debug)]
 pub struct Scene {
     /// What jobs do.
-    pub seen: JobsGlimpse,
+    pub seen: JobsSnapshot,
     /// The nodes.
     pub stage: Arc<Stage>,
     /// The state of each tile, as in [`Stage::turns`], and what it has of each resource.
@@ -24,7 +24,7 @@ pub struct Scene {
 
 impl Scene {
     /// The nodes at the moment of a glimpse.
-    pub fn new(stage: &Arc<Stage>, seen: JobsGlimpse) -> Self {
+    pub fn new(stage: &Arc<Stage>, seen: JobsSnapshot) -> Self {
         let mut nodes: Vec<(char, Vec<f64>)> = stage
             .amounts
             .iter()
@@ -84,7 +84,7 @@ impl Scene {
         };
         let mut picture = json!({
             "at": micros(seen.at),
-            "course": self.course(),
+            "time_series": self.time_series(),
             // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
             // Job, when it lost its node, when it ran again or was given up, where it was, where it is.
@@ -97,19 +97,20 @@ impl Scene {
     }
 
     /// The run so far, as the columns that a report has.
-    fn course(&self) -> Json {
-        let JobsGlimpse {
-            course,
+    fn time_series(&self) -> Json {
+        let JobsSnapshot {
+            time_series,
             refused,
             outages,
             ..
         } = &self.seen;
-        let column = |of: &dyn Fn(&Load) -> u64| Vec::from_iter(course.iter().map(of));
+        let column = |of: &dyn Fn(&Load) -> u64| Vec::from_iter(time_series.iter().map(of));
         let totals = self.totals();
         let shares = |of: fn(&Load, usize) -> f64| {
             let used =
                 |load, resource: usize| share(of(load, resource) / WHOLE as f64, totals[resource]);
-            let column = |resource| Vec::from_iter(course.iter().map(|load| used(load, resource)));
+            let column =
+                |resource| Vec::from_iter(time_series.iter().map(|load| used(load, resource)));
             Vec::from_iter((0..totals.len()).map(column))
         };
         json!({
@@ -122,15 +123,15 @@ impl Scene {
             "allocated": shares(|load, resource| load.allocated[resource] as f64),
             "means": {
                 "allocated": shares(|load, resource| load.mean_allocated[resource]),
-                "running": Vec::from_iter(course.iter().map(|load| load.mean_running)),
-                "waiting": Vec::from_iter(course.iter().map(|load| load.mean_waiting)),
+                "running": Vec::from_iter(time_series.iter().map(|load| load.mean_running)),
+                "waiting": Vec::from_iter(time_series.iter().map(|load| load.mean_waiting)),
             },
         })
     }
 
     /// How many jobs are in each state.
     pub fn jobs(&self) -> impl Iterator<Item = (&'static str, u64)> {
-        let JobsGlimpse {
+        let JobsSnapshot {
             running,
             waiting,
             moving,

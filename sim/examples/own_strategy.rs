@@ -10,7 +10,7 @@ use std::error::Error;
 use std::sync::Arc;
 
 use huddle_sim::Registry;
-use huddle_sim::agent::{Decision, Footprint, Input, Insight, Strategy, World};
+use huddle_sim::agent::{Decision, Footprint, Input, Inspect, Strategy, World};
 use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Credits, Instance, RequestId, Stitching};
 use huddle_sim::parameter::{StrategySpec, Takes};
@@ -104,7 +104,7 @@ impl Strategy for Loudest {
     }
 }
 
-impl Insight for Loudest {}
+impl Inspect for Loudest {}
 
 /// The built-in strategies and this one.
 fn registry() -> Registry {

@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use huddle_sim::plan::{Plan, RecordLevel, RuntimeKind};
-use huddle_sim::record::{CourseRecord, EventFormat, RunFolder};
+use huddle_sim::record::{EventFormat, RunFolder, TimeSeriesRecord};
 use huddle_sim::recorder::{Recorder, SavedRun, default_level, settings_name};
-use huddle_sim::report::charts::{MAX_COURSES, draw_seeds};
+use huddle_sim::report::charts::{MAX_TIME_SERIES, draw_seeds};
 use huddle_sim::results::Scope;
 use huddle_sim::results::expectation::Judge;
 use huddle_sim::results::experiment::Repetition;
@@ -228,7 +228,7 @@ impl Session<'_> {
         progress.count(&label, 0, count);
         let judge = Arc::new(Judge::new(&plan).until(self.pipeline.control.cancel_flag()));
         let mut repetition = Repetition::new(&plan, count);
-        let mut courses = BTreeMap::new();
+        let mut all_series = BTreeMap::new();
         let mut runs = 0;
         let mut met = 0;
         let mut is_sound = true;
@@ -260,11 +260,12 @@ impl Session<'_> {
                     if !options.no_charts
                         && !summary.has_jobs()
                         && !summary.partial
-                        && courses.len() < MAX_COURSES
+                        && all_series.len() < MAX_TIME_SERIES
                     {
-                        let course =
-                            CourseRecord::read(&folder, &summary).map_err(Failure::system)?;
-                        courses.extend(course.map(|course| (summary.seed, course)));
+                        let time_series =
+                            TimeSeriesRecord::read(&folder, &summary).map_err(Failure::system)?;
+                        all_series
+                            .extend(time_series.map(|time_series| (summary.seed, time_series)));
                     }
                 }
                 Ok(())
@@ -277,7 +278,7 @@ impl Session<'_> {
             let folder = RunFolder::create(&options.output, repetition.name(), &name)?;
             let results = repetition.results(Some(folder.path()))?;
             if !options.no_charts {
-                draw_seeds(&results, &courses, folder.path()).map_err(Failure::system)?;
+                draw_seeds(&results, &all_series, folder.path()).map_err(Failure::system)?;
             }
             study::finish(&results, folder, options, console)?;
         }

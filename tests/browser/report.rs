@@ -245,7 +245,7 @@ fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
 }
 
 #[test]
-fn without_a_course_the_page_shows_only_the_end() {
+fn without_a_time_series_the_page_shows_only_the_end() {
     let Some(browser) = Browser::start() else {
         return;
     };

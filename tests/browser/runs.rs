@@ -134,8 +134,8 @@ impl Run {
 
     /// Time in milliseconds and agreement of each sample of `timeline.csv`.
     pub fn agreement(&self) -> Vec<(f64, f64)> {
-        let text =
-            fs::read_to_string(self.folder.join("timeline.csv")).expect("a run has its course");
+        let text = fs::read_to_string(self.folder.join("timeline.csv"))
+            .expect("a run has its time series");
         let row = |line: &str| {
             let mut cells = line
                 .split(',')

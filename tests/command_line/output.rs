@@ -186,7 +186,7 @@ fn repeated_runs_have_charts_that_fit_the_recording_level() {
         "study.json",
         "variants.csv",
     ];
-    assert_eq!(left, all, "with their courses");
+    assert_eq!(left, all, "with their time series");
 }
 
 #[test]

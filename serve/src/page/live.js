@@ -62,10 +62,10 @@ function showControl({ phase, is_stopping: isStopping, pace }) {
 /** The state of a request: samples, and who holds what. */
 function takeRequest({ phase, now, trail, reassignments }) {
   // A long trail is thinned, so it may lack the present. The next message cuts this point off again.
-  const { course } = RUN, present = ["running", "paused"].includes(phase) ? [[now.at, now.agreement, now.welfare, now.sent, now.in_flight, now.stitched]] : [], points = [...trail.points, ...present];
+  const { time_series } = RUN, present = ["running", "paused"].includes(phase) ? [[now.at, now.agreement, now.welfare, now.sent, now.in_flight, now.stitched]] : [], points = [...trail.points, ...present];
   ["at", "agreement", "welfare", "messages", "in_flight", "stitched"].forEach((name, column) => {
-    course[name].length = trail.from;
-    course[name].push(...points.map((point) => point[column]));
+    time_series[name].length = trail.from;
+    time_series[name].push(...points.map((point) => point[column]));
   });
   const change = (at, request, name) => {
     const held = HOLDERS[request], last = held?.at.length - 1;
@@ -87,9 +87,9 @@ function takeRequest({ phase, now, trail, reassignments }) {
   now.holders.forEach((name, request) => change(now.at, request, name));
 }
 
-/** The state of a run of jobs: its course so far, how full nodes are, and which jobs have lost theirs. */
-function takeScene({ at, course, levels, moves }) {
-  Object.assign(COURSE, course);
+/** The state of a run of jobs: its time series so far, how full nodes are, and which jobs have lost theirs. */
+function takeScene({ at, time_series, levels, moves }) {
+  Object.assign(TIME_SERIES, time_series);
   if (at === LEVELS.at(-1)?.[0]) LEVELS.pop();
   if (LEVELS.length >= MOMENTS_MAX) LEVELS.splice(0, LEVELS.length, ...LEVELS.filter((_, moment) => moment % 2 === 0));
   LEVELS.push([at, levels]);

@@ -16,7 +16,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::Description;
 use crate::strategy::coalition::sets_once;
 use crate::strategy::{
-    Decision, Footprint, Input, Insight, Portable, Speed, Strategy, Timer, World,
+    Decision, Footprint, Hints, Input, Inspect, Serializable, Strategy, Timer, World,
 };
 
 /// A strategy of any type.
@@ -24,12 +24,12 @@ pub struct AnyStrategy(Arc<dyn Object>);
 
 impl AnyStrategy {
     /// Hides the type of a strategy.
-    pub fn new(strategy: impl Insight) -> Self {
+    pub fn new(strategy: impl Inspect) -> Self {
         Arc::new(strategy).into()
     }
 }
 
-impl<S: Insight> From<Arc<S>> for AnyStrategy {
+impl<S: Inspect> From<Arc<S>> for AnyStrategy {
     /// The same strategy: others can read what it has learned from its agents.
     fn from(strategy: Arc<S>) -> Self {
         Self(Arc::new(Erased(strategy)))
@@ -41,7 +41,7 @@ pub struct AnyValue(Box<dyn Value>);
 
 impl AnyValue {
     /// Hides the type of a value.
-    pub fn new(value: impl Portable) -> Self {
+    pub fn new(value: impl Serializable) -> Self {
         Self(Box::new(value))
     }
 
@@ -49,7 +49,7 @@ impl AnyValue {
     ///
     /// # Panics
     /// If it has another type.
-    pub fn get<T: Portable>(&self) -> &T {
+    pub fn get<T: Serializable>(&self) -> &T {
         let value: &dyn Any = &*self.0;
         value.downcast_ref().unwrap_or_else(|| {
             let written: &Serialized = value.downcast_ref().expect(FOREIGN);
@@ -58,7 +58,7 @@ impl AnyValue {
         })
     }
 
-    fn get_mut<T: Portable>(&mut self) -> &mut T {
+    fn get_mut<T: Serializable>(&mut self) -> &mut T {
         if let Some(written) = (&*self.0 as &dyn Any).downcast_ref::<Serialized>() {
             self.0 = written.read::<T>();
         }
@@ -66,7 +66,7 @@ impl AnyValue {
         value.downcast_mut().expect(FOREIGN)
     }
 
-    fn take<T: Portable>(mut self) -> T {
+    fn take<T: Serializable>(mut self) -> T {
         self.get_mut::<T>();
         let value: Box<dyn Any> = self.0;
         *value.downcast().expect(FOREIGN)
@@ -102,7 +102,7 @@ trait Value: Any + Send {
     fn write(&self) -> Vec<u8>;
 }
 
-impl<T: Portable> Value for T {
+impl<T: Serializable> Value for T {
     fn duplicate(&self) -> AnyValue {
         AnyValue::new(self.clone())
     }
@@ -128,7 +128,7 @@ struct Serialized {
 }
 
 impl Serialized {
-    fn read<T: Portable>(&self) -> Box<dyn Value> {
+    fn read<T: Serializable>(&self) -> Box<dyn Value> {
         Box::new(sets_once(|| postcard::from_bytes::<T>(&self.bytes)).expect(FOREIGN))
     }
 }
@@ -150,7 +150,7 @@ impl Value for Serialized {
 struct Erased<S>(Arc<S>);
 
 /// Such a strategy, with a step that can be called through a pointer.
-trait Object: Insight<Agent = AnyValue, Message = AnyValue, Snapshot = AnyValue> {
+trait Object: Inspect<Agent = AnyValue, Message = AnyValue, Snapshot = AnyValue> {
     fn step_in(
         &self,
         agent: &mut AnyValue,
@@ -160,7 +160,7 @@ trait Object: Insight<Agent = AnyValue, Message = AnyValue, Snapshot = AnyValue>
     );
 }
 
-impl<S: Insight> Object for Erased<S> {
+impl<S: Inspect> Object for Erased<S> {
     fn step_in(
         &self,
         agent: &mut AnyValue,
@@ -182,7 +182,7 @@ impl<S: Insight> Object for Erased<S> {
     }
 }
 
-impl<S: Insight> Strategy for Erased<S> {
+impl<S: Inspect> Strategy for Erased<S> {
     type Agent = AnyValue;
     type Message = AnyValue;
     type Snapshot = AnyValue;
@@ -222,7 +222,7 @@ impl<S: Insight> Strategy for Erased<S> {
     }
 }
 
-impl<S: Insight> Insight for Erased<S> {
+impl<S: Inspect> Inspect for Erased<S> {
     fn recurrence(
         &self,
         agents: &[&AnyValue],
@@ -304,7 +304,7 @@ impl<S: Insight> Insight for Erased<S> {
 /// Hides the type of the messages that an agent sends.
 struct Outside<'w>(&'w mut dyn World<AnyValue>);
 
-impl<M: Portable> World<M> for Outside<'_> {
+impl<M: Serializable> World<M> for Outside<'_> {
     fn send(&mut self, neighbour: usize, message: M) {
         self.0.send(neighbour, AnyValue::new(message));
     }
@@ -366,7 +366,7 @@ impl Strategy for AnyStrategy {
     }
 }
 
-impl Insight for AnyStrategy {
+impl Inspect for AnyStrategy {
     fn recurrence(
         &self,
         agents: &[&AnyValue],
@@ -439,4 +439,4 @@ impl Insight for AnyStrategy {
     }
 }
 
-impl Speed for AnyStrategy {}
+impl Hints for AnyStrategy {}

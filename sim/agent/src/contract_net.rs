@@ -431,7 +431,7 @@ impl Node {
         self.id
     }
 
-    /// See [`Speed::prefetch`](crate::Speed::prefetch).
+    /// See [`Hints::prefetch`](crate::Hints::prefetch).
     #[inline]
     pub fn prefetch(&self) {
         self.auctions.prefetch();

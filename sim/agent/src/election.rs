@@ -21,7 +21,7 @@ use itertools::{EitherOrBoth, Itertools};
 use serde::{Deserialize, Serialize};
 
 use crate::description::{Description, counter};
-use crate::strategy::{Decision, Disturbance, Footprint, Input, Insight, Strategy, Timer, World};
+use crate::strategy::{Decision, Disturbance, Footprint, Input, Inspect, Strategy, Timer, World};
 
 /// When nodes repeat what they know, and give up neighbours that do not.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -406,7 +406,7 @@ impl Strategy for Election {
     }
 }
 
-impl Insight for Election {
+impl Inspect for Election {
     /// This does not work with beats, because steps then depend on the time.
     fn describe(&self, node: ContainerId, elector: &Elector, state: &mut Description) -> bool {
         state.word(u64::from(elector.has_started));

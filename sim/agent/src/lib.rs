@@ -23,5 +23,5 @@ pub use description::{Description, Reading};
 pub use link::{Link, Stamp};
 pub use resilient::{HEADER_BYTES, Packet, Resilient, ResilientAgent, TIMELESS, Timing};
 pub use strategy::{
-    Decision, Disturbance, Footprint, Input, Insight, Portable, Speed, Strategy, Timer, World,
+    Decision, Disturbance, Footprint, Hints, Input, Inspect, Serializable, Strategy, Timer, World,
 };

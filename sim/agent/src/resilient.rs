@@ -31,7 +31,7 @@ use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{MILLISECOND, Nanos};
 use huddle_problem::random::combine;
 
-use crate::strategy::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
+use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 
 pub use explored::TIMELESS;
 pub use node::ResilientAgent;
@@ -69,7 +69,7 @@ pub struct Resilient<S> {
     timing: Timing,
 }
 
-impl<S: Insight> Resilient<S> {
+impl<S: Inspect> Resilient<S> {
     /// Wraps the strategies for the successive problems of a run.
     ///
     /// # Panics
@@ -96,7 +96,7 @@ impl<S: Insight> Resilient<S> {
 /// The position of the problem, and the inner agent's snapshot.
 type Snapshot<S> = (u32, <S as Strategy>::Snapshot);
 
-impl<S: Insight> Strategy for Resilient<S> {
+impl<S: Inspect> Strategy for Resilient<S> {
     type Agent = ResilientAgent<S>;
     type Message = Packet<S::Message>;
     type Snapshot = Snapshot<S>;
@@ -156,7 +156,7 @@ impl<S: Insight> Strategy for Resilient<S> {
     }
 }
 
-impl<S: Insight> Insight for Resilient<S> {
+impl<S: Inspect> Inspect for Resilient<S> {
     fn topic(&self, packet: &Packet<S::Message>) -> Topic {
         match &packet.body {
             Some((_, message)) => self.strategy(packet.tag.problem).topic(message),
@@ -188,7 +188,7 @@ impl<S: Insight> Insight for Resilient<S> {
     }
 
     fn can_fail(&self) -> bool {
-        self.strategies.iter().any(Insight::can_fail)
+        self.strategies.iter().any(Inspect::can_fail)
     }
 
     fn failure(&self, agent: &ResilientAgent<S>) -> Option<String> {
@@ -196,4 +196,4 @@ impl<S: Insight> Insight for Resilient<S> {
     }
 }
 
-impl<S: Insight> Speed for Resilient<S> {}
+impl<S: Inspect> Hints for Resilient<S> {}

@@ -9,8 +9,8 @@
 //! source, no channel and no log. So every runtime drives the same agents, and a run can be replayed from its deliveries.
 //!
 //! - [`Strategy`]: the seven methods that every strategy needs.
-//! - [`Insight`]: optional. It lets `huddle check` compare states and the virtual runtime detect endless cycles.
-//! - [`Speed`]: optional. It makes large runs faster.
+//! - [`Inspect`]: optional. It lets `huddle check` compare states and the virtual runtime detect endless cycles.
+//! - [`Hints`]: optional. It makes large runs faster.
 //!
 //! `sim/examples/own_strategy.rs` is a complete strategy in 80 lines.
 
@@ -76,7 +76,7 @@ pub enum Input<M> {
 
 /// Something that is about to happen to an agent.
 #[derive(Clone, Copy, Debug)]
-pub enum Coming<'a, M> {
+pub enum NextInput<'a, M> {
     /// It starts.
     Start,
     /// A message arrives.
@@ -188,20 +188,20 @@ pub struct Footprint {
 
 /// What can be written down, so that several processes can simulate a run together, and continue it later. Derive `Clone` and serde's
 /// `Serialize` and `Deserialize` for it.
-pub trait Portable: Clone + Send + Serialize + DeserializeOwned + 'static {}
+pub trait Serializable: Clone + Send + Serialize + DeserializeOwned + 'static {}
 
-impl<T: Clone + Send + Serialize + DeserializeOwned + 'static> Portable for T {}
+impl<T: Clone + Send + Serialize + DeserializeOwned + 'static> Serializable for T {}
 
 /// A bidding strategy, made for one problem and used by all agents of a run.
 ///
 /// Register it in a `Registry` to use it by name in scenarios.
 pub trait Strategy: Send + Sync + 'static {
     /// The state of one node.
-    type Agent: Portable;
+    type Agent: Serializable;
     /// What nodes send each other.
-    type Message: Portable;
+    type Message: Serializable;
     /// What a view is decided from. It must be cheap to take.
-    type Snapshot: Portable;
+    type Snapshot: Serializable;
 
     /// The agent of a node before it starts. `incarnation` counts its restarts without memory; few strategies need it.
     fn agent(&self, node: ContainerId, incarnation: u16) -> Self::Agent;
@@ -232,9 +232,9 @@ pub trait Strategy: Send + Sync + 'static {
     fn footprint(&self, agent: &Self::Agent) -> Footprint;
 }
 
-/// Lets others look inside a strategy. Every method has a default, so `impl Insight for MyStrategy {}` is enough to start with:
+/// Lets others look inside a strategy. Every method has a default, so `impl Inspect for MyStrategy {}` is enough to start with:
 /// `huddle check` then tries single schedules only, and endless cycles are not detected.
-pub trait Insight: Strategy {
+pub trait Inspect: Strategy {
     /// A hash of the state of all agents and of the messages in flight. Versions and times are normalised, so that a run that
     /// repeats itself shows the same hash again. `None` if the strategy cannot run in cycles.
     ///
@@ -347,10 +347,10 @@ pub trait Insight: Strategy {
 }
 
 /// Makes large runs faster. Outcomes do not depend on it.
-pub trait Speed: Insight {
+pub trait Hints: Inspect {
     /// Asks for the memory that a step will need, with [`prefetch`](huddle_problem::prefetch). A runtime that knows the next steps calls
     /// this a few steps before. The agent itself is loaded by then, but not what it points to.
-    fn prefetch(&self, agent: &Self::Agent, coming: Coming<'_, Self::Message>) {
+    fn prefetch(&self, agent: &Self::Agent, coming: NextInput<'_, Self::Message>) {
         let _ = (agent, coming);
     }
 

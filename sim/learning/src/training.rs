@@ -144,7 +144,7 @@ impl Training {
         if workload.has_worth() {
             return outcome.earned(workload);
         }
-        let Some(last) = outcome.course.last() else {
+        let Some(last) = outcome.time_series.last() else {
             return 0.0;
         };
         let most = outcome.most_amounts(workload, &self.plan.instance.container);

@@ -20,7 +20,7 @@ use crate::random::{Purpose, draw};
 use crate::workload::{Job, Workload};
 
 pub use controller::{Backlog, Controller, Fixed, Greedy, Pid, Proportional, Queue, Ratio, Windup};
-pub use outcome::{FrameworkOutcome, Moment, QueuedJob, RatioCourse, Stint};
+pub use outcome::{FrameworkOutcome, Moment, QueuedJob, RatioSeries, Stint};
 
 /// A framework.
 #[derive(Clone, Debug)]

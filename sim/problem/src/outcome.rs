@@ -148,8 +148,8 @@ pub struct RequestOutcome {
     pub decision_budget_exhausted: bool,
     /// One period of an oscillation, if a whole one was observed.
     pub cycle: Option<Cycle>,
-    /// The course of the run.
-    pub course: Course,
+    /// The time series of the run.
+    pub time_series: TimeSeries,
 }
 
 impl RequestOutcome {
@@ -198,9 +198,9 @@ pub struct ComponentOutcome {
     pub agreement: f64,
 }
 
-/// The course of a run: at most [`Course::MAX_SAMPLES`] samples.
+/// The time series of a run: at most [`TimeSeries::MAX_SAMPLES`] samples.
 #[derive(Clone, Debug, Default)]
-pub struct Course {
+pub struct TimeSeries {
     /// The shortest time between two samples; 0 means one sample whenever a view changes.
     pub interval: Nanos,
     /// Number of sampled nodes, if the container is too large to sample all. They depend only on the seed.
@@ -209,7 +209,7 @@ pub struct Course {
     pub samples: Vec<Sample>,
 }
 
-impl Course {
+impl TimeSeries {
     /// The most samples.
     pub const MAX_SAMPLES: usize = 1024;
 
@@ -235,7 +235,7 @@ pub struct Sample {
     /// Bytes sent so far.
     pub bytes: u64,
     /// The most messages in flight at any moment since the previous sample. In containers of more than
-    /// [`Course::EXACT_NODES`] nodes, those in flight now.
+    /// [`TimeSeries::EXACT_NODES`] nodes, those in flight now.
     pub in_flight: u64,
     /// For each request node, the holder that most nodes name.
     pub holders: Vec<Option<ContainerId>>,

@@ -498,7 +498,7 @@ impl Default for Limits {
 pub enum RecordLevel {
     /// The summary, the graphs and the scenario.
     Summary,
-    /// Also the course of the run, in `timeline.csv`.
+    /// Also the time series of the run, in `timeline.csv`.
     Metrics,
     /// Also every event.
     #[default]

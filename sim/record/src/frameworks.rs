@@ -100,4 +100,4 @@ pub struct MomentRecord {
 /// The name of the table of jobs.
 pub const QUEUE_FILE_NAME: &str = "queue.csv";
 /// The name of the table of moments.
-pub const COURSE_FILE_NAME: &str = "frameworks.csv";
+pub const TIME_SERIES_FILE_NAME: &str = "frameworks.csv";

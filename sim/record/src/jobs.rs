@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Summary;
 use crate::file::{ReadError, if_present, read_csv, read_json, read_rows};
-use crate::frameworks::{COURSE_FILE_NAME, FrameworkSummary, MomentRecord};
+use crate::frameworks::{FrameworkSummary, MomentRecord, TIME_SERIES_FILE_NAME};
 use crate::mobility::{MapRecord, MobilityRecording, MobilitySummary};
 
 pub use auction::{AuctionRecord, SaidRecord};
@@ -200,15 +200,15 @@ pub struct LoadRecord {
 /// The files that only runs of jobs have. Empty if a run recorded only its summary.
 #[derive(Clone, Debug, Default)]
 pub struct JobsRecording {
-    /// The course of the run, by time.
-    pub course: Vec<LoadRecord>,
+    /// The time series of the run, by time.
+    pub time_series: Vec<LoadRecord>,
     /// Milliseconds from arrival to start of every job that started, in ascending order.
     pub waits_ms: Vec<f64>,
     /// Where every job ran, and when.
     pub replay: Replay,
     /// How some jobs found their nodes.
     pub auctions: Vec<AuctionRecord>,
-    /// The course of each framework, by time.
+    /// The time series of each framework, by time.
     pub frameworks: IndexMap<String, Vec<MomentRecord>>,
     /// Entities that move, if there are any.
     pub mobility: Option<MobilityRecording>,
@@ -220,7 +220,7 @@ pub const JOBS: &str = "jobs";
 pub const RESERVATIONS: &str = "reservations";
 /// The jobs that lost their node; without extension.
 pub const MOVES: &str = "moves";
-/// The course of the run.
+/// The time series of the run.
 pub const LOAD_FILE_NAME: &str = "load.csv";
 /// The nodes.
 pub const NODES_FILE_NAME: &str = "nodes.csv";
@@ -246,7 +246,7 @@ impl JobsRecording {
             let requested = row.numbers(4, resources)?;
             let allocated = row.numbers(4 + resources, resources)?;
             let means = row.numbers(4 + 2 * resources, resources + 2)?;
-            recording.course.push(LoadRecord {
+            recording.time_series.push(LoadRecord {
                 at_ms,
                 arrived,
                 running,
@@ -281,7 +281,7 @@ impl JobsRecording {
             .map(|name| (name.clone(), Vec::new()))
             .collect();
         if !summary.frameworks.is_empty() {
-            for moment in read_rows::<MomentRecord>(&folder.join(COURSE_FILE_NAME))? {
+            for moment in read_rows::<MomentRecord>(&folder.join(TIME_SERIES_FILE_NAME))? {
                 recording
                     .frameworks
                     .entry(moment.framework.clone())
@@ -326,7 +326,7 @@ mod tests {
             ..Summary::default()
         };
         let recording = JobsRecording::read(folder.path(), &summary).unwrap();
-        assert_eq!(recording.course[0].waiting, 3.0);
+        assert_eq!(recording.time_series[0].waiting, 3.0);
         std::fs::write(folder.path().join(LOAD_FILE_NAME), load.replace('3', "NaN")).unwrap();
         let error = JobsRecording::read(folder.path(), &summary)
             .unwrap_err()

@@ -7,7 +7,7 @@ use crate::deliveries::Deliveries;
 use crate::events::read_events;
 use crate::file::{ReadError, if_present, read_json};
 use crate::jobs::JobsRecording;
-use crate::recording::{BidRecord, CourseRecord, GraphRecord, Recording, TrafficRecord};
+use crate::recording::{BidRecord, GraphRecord, Recording, TimeSeriesRecord, TrafficRecord};
 use crate::summary::{PlacedSummary, Summary};
 use crate::traffic::TrafficSelection;
 
@@ -76,7 +76,7 @@ impl Recording {
         let graph = if_present(&folder.join(GraphRecord::FILE_NAME), |path| {
             GraphRecord::read(path, &summary)
         })?;
-        let course = CourseRecord::read(folder, &summary)?;
+        let time_series = TimeSeriesRecord::read(folder, &summary)?;
         let jobs = match &summary.placed {
             PlacedSummary::Jobs(_) => JobsRecording::read(folder, &summary)?,
             PlacedSummary::Request(_) => JobsRecording::default(),
@@ -84,7 +84,7 @@ impl Recording {
         Ok(Self {
             summary,
             graph,
-            course,
+            time_series,
             jobs,
             ..Self::default()
         })

@@ -16,7 +16,7 @@ pub struct Recording {
     /// `graph.json`: both graphs; absent if the container was too large to be recorded.
     pub graph: Option<GraphRecord>,
     /// `timeline.csv`: samples over time; absent at record level `summary`.
-    pub course: Option<CourseRecord>,
+    pub time_series: Option<TimeSeriesRecord>,
     /// The bids from `events.parquet`; absent if events were not recorded.
     pub bids: Option<BidRecord>,
     /// Messages, state changes, starts and stops from the same file; absent if events were not recorded.
@@ -76,7 +76,7 @@ pub struct GraphNode {
 
 /// Samples of a run over time, by column; every column has one entry per sample.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct CourseRecord {
+pub struct TimeSeriesRecord {
     /// Time in milliseconds.
     pub time_ms: Vec<f64>,
     /// Share of nodes whose view equals the final stitching of their own part, 0 to 1.
@@ -90,10 +90,10 @@ pub struct CourseRecord {
     /// Most messages in flight at any moment since the sample before.
     pub in_flight: Vec<u64>,
     /// One per request node, in request order.
-    pub requests: Vec<RequestCourse>,
+    pub requests: Vec<RequestSeries>,
 }
 
-impl CourseRecord {
+impl TimeSeriesRecord {
     /// The end of a run with these samples: `ended_at_ms`, or the time of the last sample if that is later.
     pub fn end_ms(&self, ended_at_ms: f64) -> f64 {
         let times = self.time_ms.iter().copied().chain([ended_at_ms]);
@@ -103,7 +103,7 @@ impl CourseRecord {
 
 /// Samples of one request node over time.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct RequestCourse {
+pub struct RequestSeries {
     /// Its name.
     pub name: String,
     /// Name of its holder at each sample.

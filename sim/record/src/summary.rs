@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use huddle_problem::outcome::Course;
+use huddle_problem::outcome::TimeSeries;
 use huddle_problem::plan::RuntimeKind;
 use serde::{Deserialize, Serialize};
 
@@ -262,7 +262,7 @@ impl Summary {
 
     /// Whether messages in flight were counted at every moment, and not only at samples.
     pub fn watches_all_in_flight(&self) -> bool {
-        self.runtime == RuntimeKind::Virtual.name() && self.nodes <= Course::EXACT_NODES
+        self.runtime == RuntimeKind::Virtual.name() && self.nodes <= TimeSeries::EXACT_NODES
     }
 
     /// Whether all expectations are met and all checked properties hold.

@@ -8,12 +8,12 @@ use std::io;
 use std::path::Path;
 
 use huddle_problem::model::Instance;
-use huddle_problem::outcome::{Course, Sample};
+use huddle_problem::outcome::{Sample, TimeSeries};
 use huddle_problem::plan::MILLISECOND;
 use itertools::Itertools;
 
 use crate::file::{CsvReader, Damage, MAX_WHOLE_BYTES, ReadError, if_present, read_file};
-use crate::recording::{CourseRecord, RequestCourse};
+use crate::recording::{RequestSeries, TimeSeriesRecord};
 use crate::summary::Summary;
 use crate::table::Columns;
 
@@ -36,7 +36,11 @@ const COLUMNS: [&str; 8] = [
 ///
 /// # Errors
 /// When the file cannot be written; the error names it.
-pub fn write_timeline(folder: &Path, instance: &Instance, course: &Course) -> io::Result<()> {
+pub fn write_timeline(
+    folder: &Path,
+    instance: &Instance,
+    time_series: &TimeSeries,
+) -> io::Result<()> {
     let mut columns = Columns::<Sample>::new();
     columns.number("time_ms", |sample| sample.at as f64 / MILLISECOND as f64);
     columns.number("agreement", |sample| sample.agreement);
@@ -61,52 +65,58 @@ pub fn write_timeline(folder: &Path, instance: &Instance, course: &Course) -> io
             *sample.flips.get(position).unwrap_or(&0)
         });
     }
-    columns.csv(folder.join(FILE_NAME))?.write(&course.samples)
+    columns
+        .csv(folder.join(FILE_NAME))?
+        .write(&time_series.samples)
 }
 
-impl CourseRecord {
+impl TimeSeriesRecord {
     /// Reads the samples from the folder of the run with this summary; `None` if they were not recorded.
     ///
     /// # Errors
     /// When the file is damaged or belongs to another run; the error says in which line.
     pub fn read(folder: &Path, summary: &Summary) -> Result<Option<Self>, ReadError> {
         if_present(&folder.join(FILE_NAME), |path| {
-            let course = read_timeline(path, summary.request_nodes_named())?;
-            let messages = course.messages.last().copied().unwrap_or(0);
+            let time_series = read_timeline(path, summary.request_nodes_named())?;
+            let messages = time_series.messages.last().copied().unwrap_or(0);
             summary
                 .check_count(path, "messages", messages, summary.messages)
-                .map(|()| course)
+                .map(|()| time_series)
         })
     }
 }
 
 /// Reads the samples of a run with this number of request nodes.
-fn read_timeline(path: &Path, requests: usize) -> Result<CourseRecord, ReadError> {
+fn read_timeline(path: &Path, requests: usize) -> Result<TimeSeriesRecord, ReadError> {
     read_file(path, MAX_WHOLE_BYTES, |file| {
         let table = CsvReader::new(file)?;
-        let mut course = CourseRecord {
+        let mut time_series = TimeSeriesRecord {
             requests: request_columns(&table, requests)?,
             ..Default::default()
         };
         table.try_for_each(|row| {
-            course.time_ms.push(row.finite(0)?);
-            course.agreement.push(row.finite(1)?);
-            course.welfare.push(row.finite(3)?);
-            course.stitched.push(row.number(4)?);
-            course.messages.push(row.number(5)?);
-            course.in_flight.push(row.number(7)?);
-            for (request, column) in course.requests.iter_mut().zip((COLUMNS.len()..).step_by(2)) {
+            time_series.time_ms.push(row.finite(0)?);
+            time_series.agreement.push(row.finite(1)?);
+            time_series.welfare.push(row.finite(3)?);
+            time_series.stitched.push(row.number(4)?);
+            time_series.messages.push(row.number(5)?);
+            time_series.in_flight.push(row.number(7)?);
+            for (request, column) in time_series
+                .requests
+                .iter_mut()
+                .zip((COLUMNS.len()..).step_by(2))
+            {
                 request.holder.push(row.text(column).map(str::to_owned));
                 request.flips.push(row.number(column + 1)?);
             }
             Ok(())
         })?;
-        Ok(course)
+        Ok(time_series)
     })
 }
 
 /// Checks the header, and finds the request nodes in it.
-fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestCourse>, Damage> {
+fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeries>, Damage> {
     if !table.header.iter().take(COLUMNS.len()).eq(COLUMNS) {
         return Err(format!("its first columns are not {}", COLUMNS.join(", ")).into());
     }
@@ -115,7 +125,7 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestCour
     if found != wanted {
         return Err(format!("it has {found} columns of request nodes, not {wanted}").into());
     }
-    let courses = table
+    let all_series = table
         .header
         .iter()
         .skip(COLUMNS.len())
@@ -125,13 +135,13 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestCour
                 .strip_prefix("holder[")?
                 .strip_suffix(']')?
                 .to_owned();
-            (flips == format!("flips[{name}]")).then(|| RequestCourse {
+            (flips == format!("flips[{name}]")).then(|| RequestSeries {
                 name,
-                ..RequestCourse::default()
+                ..RequestSeries::default()
             })
         });
-    let courses: Option<Vec<RequestCourse>> = courses.collect();
-    Ok(courses
+    let all_series: Option<Vec<RequestSeries>> = all_series.collect();
+    Ok(all_series
         .ok_or("its columns of request nodes are not pairs of `holder[..]` and `flips[..]`")?)
 }
 
@@ -143,9 +153,9 @@ mod tests {
     use huddle_problem::model::{ContainerId, Credits};
     use huddle_samples as samples;
 
-    fn round_trip(instance: &Instance, course: &Course) -> CourseRecord {
+    fn round_trip(instance: &Instance, time_series: &TimeSeries) -> TimeSeriesRecord {
         let folder = tempfile::tempdir().unwrap();
-        write_timeline(folder.path(), instance, course).unwrap();
+        write_timeline(folder.path(), instance, time_series).unwrap();
         read_timeline(&folder.path().join(FILE_NAME), instance.request.len()).unwrap()
     }
 
@@ -166,12 +176,12 @@ mod tests {
     }
 
     #[test]
-    fn the_table_of_a_small_course_is_as_documented() {
+    fn the_table_of_a_small_time_series_is_as_documented() {
         let folder = tempfile::tempdir().unwrap();
         write_timeline(
             folder.path(),
             &samples::instance(),
-            &samples::outcome().request().course,
+            &samples::outcome().request().time_series,
         )
         .unwrap();
         let table = std::fs::read(folder.path().join(FILE_NAME)).unwrap();
@@ -179,10 +189,10 @@ mod tests {
     }
 
     #[test]
-    fn a_course_without_samples_reads_back_empty_with_its_request_nodes() {
-        let course = round_trip(&samples::instance(), &Course::default());
-        assert_eq!(course.time_ms, [0.0; 0]);
-        assert_eq!(course.requests[1].name, "y");
+    fn a_time_series_without_samples_reads_back_empty_with_its_request_nodes() {
+        let time_series = round_trip(&samples::instance(), &TimeSeries::default());
+        assert_eq!(time_series.time_ms, [0.0; 0]);
+        assert_eq!(time_series.requests[1].name, "y");
     }
 
     #[test]
@@ -238,17 +248,17 @@ mod tests {
                 .into_iter()
                 .map(|(at, x, y)| sample(at, vec![holder(x, 0), holder(y, 1)]))
                 .collect();
-            let course = round_trip(&instance, &Course { interval: 0, watched: None, samples: samples.clone() });
-            prop_assert_eq!(course.time_ms.len(), samples.len());
-            for (request, name) in course.requests.iter().zip(&names[2..]) {
+            let time_series = round_trip(&instance, &TimeSeries { interval: 0, watched: None, samples: samples.clone() });
+            prop_assert_eq!(time_series.time_ms.len(), samples.len());
+            for (request, name) in time_series.requests.iter().zip(&names[2..]) {
                 prop_assert_eq!(&request.name, name);
             }
             for (row, sample) in samples.iter().enumerate() {
-                prop_assert_eq!((course.time_ms[row] * 1e6).round() as u64, sample.at);
-                prop_assert_eq!(course.agreement[row], sample.agreement);
-                prop_assert_eq!(course.welfare[row], sample.welfare.to_f64());
-                prop_assert_eq!(course.messages[row], sample.messages);
-                for (position, request) in course.requests.iter().enumerate() {
+                prop_assert_eq!((time_series.time_ms[row] * 1e6).round() as u64, sample.at);
+                prop_assert_eq!(time_series.agreement[row], sample.agreement);
+                prop_assert_eq!(time_series.welfare[row], sample.welfare.to_f64());
+                prop_assert_eq!(time_series.messages[row], sample.messages);
+                for (position, request) in time_series.requests.iter().enumerate() {
                     let holder = sample.holders[position].map(|node| names[node.index()].clone());
                     prop_assert_eq!(&request.holder[row], &holder);
                     prop_assert_eq!(request.flips[row], sample.at);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use huddle_record::{CourseRecord, Recording};
+use huddle_record::{Recording, TimeSeriesRecord};
 use huddle_results::experiment::Results;
 
 use super::chart::{convergence, seeds, stability, stitching};
@@ -22,7 +22,7 @@ pub struct ChartError {
 }
 
 /// Maximum number of runs in the `seeds` chart; the first seeds are drawn.
-pub const MAX_COURSES: usize = seeds::MAX_PANELS;
+pub const MAX_TIME_SERIES: usize = seeds::MAX_PANELS;
 
 /// A chart of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -107,17 +107,17 @@ pub(super) fn write(
     Ok(vec![svg, png])
 }
 
-/// Draws `seeds.svg` and `seeds.png`: the first runs of a repetition side by side. `courses` has the samples of each recorded run
+/// Draws `seeds.svg` and `seeds.png`: the first runs of a repetition side by side. `all_series` has the samples of each recorded run
 /// by seed. Returns the files written: none without samples.
 ///
 /// # Errors
 /// When a file cannot be written.
 pub fn draw_seeds(
     results: &Results,
-    courses: &BTreeMap<u64, CourseRecord>,
+    all_series: &BTreeMap<u64, TimeSeriesRecord>,
     folder: &Path,
 ) -> Result<Vec<PathBuf>, ChartError> {
-    write(seeds::compose(results, courses), folder, "seeds")
+    write(seeds::compose(results, all_series), folder, "seeds")
 }
 
 /// Draws all charts that the recording has data for into an existing folder, as SVG and PNG. Returns the files written. Runs of jobs are

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! Recording ──▶ what every page has: summary, colours, deliveries by time and stack (profile)
-//!          ├──▶ of a request: graph, course, traffic (request) ──▶ request.js, replay.js, curves.js ──╮
+//!          ├──▶ of a request: graph, time series, traffic (request) ──▶ request.js, replay.js, curves.js ──╮
 //!          └──▶ of jobs: nodes, where each job ran, ways (jobs) ──▶ jobs.js, tiles.js, plane.js ──┴──▶ frame.js ──▶ one file
 //! ```
 //!
@@ -143,9 +143,9 @@ fn end(recording: &Recording) -> u64 {
     let ended_at_ms = recording.summary.ended_at_ms;
     micros(
         recording
-            .course
+            .time_series
             .as_ref()
-            .map_or(ended_at_ms, |course| course.end_ms(ended_at_ms)),
+            .map_or(ended_at_ms, |time_series| time_series.end_ms(ended_at_ms)),
     )
 }
 

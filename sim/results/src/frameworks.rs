@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::io;
 use std::path::Path;
 
-use huddle_problem::framework::{Framework, FrameworkOutcome, QueuedJob, RatioCourse, Stint};
+use huddle_problem::framework::{Framework, FrameworkOutcome, QueuedJob, RatioSeries, Stint};
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::workload::outcome::{JobState, JobsOutcome};
 use huddle_record::file::write_rows;
@@ -84,7 +84,7 @@ fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
 }
 
 fn ratio(target: Option<f64>, found: &FrameworkOutcome) -> RatioFigures {
-    let RatioCourse {
+    let RatioSeries {
         mean,
         late,
         highest,
@@ -131,7 +131,7 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
     });
     columns.csv(folder.join(QUEUE_FILE_NAME))?.write(jobs)?;
     let moments = all().flat_map(|(framework, found)| {
-        found.course.iter().map(|moment| MomentRecord {
+        found.time_series.iter().map(|moment| MomentRecord {
             framework: framework.name.to_string(),
             time_ms: milliseconds(moment.at),
             waiting: moment.waiting,
@@ -146,7 +146,7 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
             mean_ratio: moment.mean_ratio,
         })
     });
-    write_rows(&folder.join(COURSE_FILE_NAME), moments)
+    write_rows(&folder.join(TIME_SERIES_FILE_NAME), moments)
 }
 
 /// Whether jobs ran only on hosts of their own framework, with as many as they need, and never two at once on a host. `patience` is the time

@@ -74,7 +74,7 @@ pub fn summarise(
     let [no_room, too_large, entry_down] =
         [JobState::NoRoom, JobState::TooLarge, JobState::EntryDown]
             .map(|reason| states().filter(|state| *state == reason).count() as u64);
-    let last = outcome.course.last();
+    let last = outcome.time_series.last();
     // A host has no run time until it is given back.
     let runs_on = plan.frameworks().is_empty() && !outcome.has_run_times();
     let most = outcome.most_amounts(workload, container);
@@ -589,7 +589,7 @@ fn write_load(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<(
     columns.number("mean_waiting", |load| load.mean_waiting);
     columns
         .csv(folder.join(LOAD_FILE_NAME))?
-        .write(&outcome.course)
+        .write(&outcome.time_series)
 }
 
 fn write_nodes(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> io::Result<()> {

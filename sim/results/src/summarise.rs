@@ -107,17 +107,17 @@ pub fn begun(plan: &Plan, seed: u64) -> Recording {
     let section = recording.summary.request_mut();
     section.auction = plan.bidding.auction.name().to_owned();
     section.request_nodes = request.len();
-    let course = |id| RequestCourse {
+    let time_series = |id| RequestSeries {
         name: request.name(id).to_owned(),
-        ..RequestCourse::default()
+        ..RequestSeries::default()
     };
-    let course = CourseRecord {
-        requests: request.ids().map(course).collect(),
-        ..CourseRecord::default()
+    let time_series = TimeSeriesRecord {
+        requests: request.ids().map(time_series).collect(),
+        ..TimeSeriesRecord::default()
     };
     let graph = crate::graph_with_cuts(plan, &plan.instance, seed, FaultTimeline::END);
     Recording {
-        course: Some(course),
+        time_series: Some(time_series),
         graph,
         ..recording
     }
@@ -182,8 +182,8 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
         hops: outcome.hops,
         flips: outcome.flips,
         agreement: outcome.agreement,
-        sampling_interval_ms: milliseconds(outcome.course.interval),
-        sampled_nodes: outcome.course.watched,
+        sampling_interval_ms: milliseconds(outcome.time_series.interval),
+        sampled_nodes: outcome.time_series.watched,
         converged_at_ms: outcome.converged_at.map(milliseconds),
         quiescent_at_ms: outcome.quiescent_at.map(milliseconds),
         retained_max: outcome.retained_max,

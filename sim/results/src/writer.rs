@@ -105,7 +105,7 @@ impl RunWriter {
                     crate::graph_with_cuts(plan, &request.problem, summary.seed, outcome.ended_at);
                 graph.map(|graph| graph.write(folder)).transpose()?;
                 if self.level >= RecordLevel::Metrics {
-                    write_timeline(folder, &request.problem, &request.course)?;
+                    write_timeline(folder, &request.problem, &request.time_series)?;
                 }
                 if self.level >= RecordLevel::Events {
                     write_json(

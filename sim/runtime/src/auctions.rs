@@ -15,9 +15,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
-use huddle_agent::strategy::Coming;
+use huddle_agent::strategy::NextInput;
 use huddle_agent::{
-    Decision, Disturbance, Footprint, Input, Insight, Speed, Strategy, Timer, World,
+    Decision, Disturbance, Footprint, Hints, Input, Inspect, Strategy, Timer, World,
 };
 use huddle_problem::event::{EventKind, JobChange, Observer, Topic};
 use huddle_problem::model::{ContainerId, Instance, LinkId, Stitching};
@@ -28,7 +28,7 @@ use huddle_problem::workload::Job;
 use huddle_problem::workload::outcome::JobsOutcome;
 use parking_lot::{Mutex, MutexGuard};
 
-use crate::follow::{JobsGlimpse, PausePoint};
+use crate::follow::{JobsSnapshot, PausePoint};
 use crate::frameworks::{FrameworkTracker, Frameworks};
 use crate::job_tracker::JobTracker;
 use crate::refusals::refusals;
@@ -195,7 +195,7 @@ pub fn run(
             .as_ref()
             .and_then(|schedule| crate::faults::longer_lease(&plan, schedule)),
     );
-    control.end_jobs(|| JobsGlimpse {
+    control.end_jobs(|| JobsSnapshot {
         at: outcome.ended_at,
         ..auctions.glimpse()
     });
@@ -277,17 +277,17 @@ impl Auctions {
         self.job_tracker.lock()
     }
 
-    fn glimpse(&self) -> JobsGlimpse {
-        JobsGlimpse {
+    fn glimpse(&self) -> JobsSnapshot {
+        JobsSnapshot {
             messages: self.links.messages(),
             ..self.job_tracker().glimpse()
         }
     }
 
     /// The state at a moment, with what has happened to nodes until then.
-    fn glimpse_at(&self, now: Nanos) -> JobsGlimpse {
+    fn glimpse_at(&self, now: Nanos) -> JobsSnapshot {
         self.job_tracker().follow(now);
-        JobsGlimpse {
+        JobsSnapshot {
             at: now,
             ..self.glimpse()
         }
@@ -382,7 +382,7 @@ impl Strategy for Auctions {
     }
 }
 
-impl Insight for Auctions {
+impl Inspect for Auctions {
     fn topic(&self, message: &Message) -> Topic {
         let topic = message.topic();
         Topic {
@@ -409,8 +409,8 @@ impl Insight for Auctions {
     }
 }
 
-impl Speed for Auctions {
-    fn prefetch(&self, (node, _): &(Node, Seat), _: Coming<'_, Message>) {
+impl Hints for Auctions {
+    fn prefetch(&self, (node, _): &(Node, Seat), _: NextInput<'_, Message>) {
         if let Node::Bidding(node) = node {
             node.prefetch();
         }

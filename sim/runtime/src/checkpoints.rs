@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A run that is resumed first goes through the log again. Nothing is simulated meanwhile, but everything that all processes know of the run
-//! comes about as before, such as its course and what became of its jobs. Then the nodes go on from their state.
+//! comes about as before, such as its time series and what became of its jobs. Then the nodes go on from their state.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};

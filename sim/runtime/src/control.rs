@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use huddle_problem::plan::Nanos;
 
-use super::follow::{Follower, JobsGlimpse, PausePoint};
+use super::follow::{Follower, JobsSnapshot, PausePoint};
 use super::peers::{Peers, gather};
 use super::tracker::Tracker;
 use super::traffic::Traffic;
@@ -168,7 +168,7 @@ impl Control {
         &self,
         place: PausePoint,
         at: Nanos,
-        glimpse: impl Fn(Nanos) -> JobsGlimpse,
+        glimpse: impl Fn(Nanos) -> JobsSnapshot,
     ) {
         if let Some(follower) = &self.follower {
             follower.pass_jobs(place, at, || self.is_cancelled(), glimpse);
@@ -176,7 +176,7 @@ impl Control {
     }
 
     /// Shows the end of a run of jobs to its follower.
-    pub(crate) fn end_jobs(&self, glimpse: impl FnOnce() -> JobsGlimpse) {
+    pub(crate) fn end_jobs(&self, glimpse: impl FnOnce() -> JobsSnapshot) {
         if let Some(follower) = &self.follower {
             follower.end_jobs(glimpse());
         }

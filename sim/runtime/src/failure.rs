@@ -7,7 +7,7 @@ use huddle_problem::plan::{MILLISECOND, Nanos, Plan};
 
 use crate::schedule::{Replay, Step};
 
-/// An agent could not go on, as [`Insight::failure`](huddle_agent::Insight::failure) says.
+/// An agent could not go on, as [`Inspect::failure`](huddle_agent::Inspect::failure) says.
 #[derive(Debug, thiserror::Error)]
 #[error("`{strategy}` failed at node `{node}` after {} ms: {reason}", *.at as f64 / MILLISECOND as f64)]
 pub struct AgentFailure {

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
 
-pub use self::jobs::{JobsGlimpse, Move};
+pub use self::jobs::{JobsSnapshot, Move};
 pub use self::reassignments::Reassignments;
 pub use self::trail::{Point, Trail};
 use huddle_problem::model::{ContainerId, Credits};
@@ -36,7 +36,7 @@ const PATIENCE: Duration = Duration::from_millis(20);
 /// The state of a run at one moment. Views are as of the last sample, messages as of now. In a very large container,
 /// only some of the nodes are watched.
 #[derive(Clone, Debug)]
-pub struct Glimpse {
+pub struct RequestSnapshot {
     /// Simulated time; in live runs, wall-clock time.
     pub at: Nanos,
     /// Watched nodes that are up.
@@ -53,7 +53,7 @@ pub struct Glimpse {
     pub traffic: Traffic,
 }
 
-impl Glimpse {
+impl RequestSnapshot {
     /// The share of live nodes that hold the most common view of their part, if that view stitches anything.
     /// (Agreement with the *final* stitching is known only at the end.)
     pub fn agreement(&self) -> f64 {
@@ -63,14 +63,14 @@ impl Glimpse {
 
 /// What the callback gets.
 #[derive(Debug)]
-pub struct Sight<'a> {
+pub struct Snapshot<'a> {
     /// The state of the run.
-    pub glimpse: &'a Glimpse,
+    pub glimpse: &'a RequestSnapshot,
     /// Whether the run is held at this moment.
     pub is_held: bool,
     /// The last reassignments of request nodes.
     pub hands: &'a Reassignments,
-    /// The course of the run so far.
+    /// The time series of the run so far.
     pub trail: &'a Trail,
 }
 
@@ -112,12 +112,12 @@ struct Seen {
     hands: Reassignments,
     trail: Trail,
     /// The run at the last call.
-    last: Option<Glimpse>,
+    last: Option<RequestSnapshot>,
 }
 
 enum Callback {
-    Request(Box<dyn Fn(Sight<'_>) + Send + Sync>),
-    Jobs(Box<dyn Fn(JobsGlimpse, bool) + Send + Sync>),
+    Request(Box<dyn Fn(Snapshot<'_>) + Send + Sync>),
+    Jobs(Box<dyn Fn(JobsSnapshot, bool) + Send + Sync>),
 }
 
 /// Follows one run: shows it to a callback, and can pause and step it.
@@ -133,12 +133,15 @@ pub struct Follower {
 
 impl Follower {
     /// Follows one run. `see` is called on the thread of the run. If `is_held`, the run waits before its first event.
-    pub fn new(is_held: bool, see: impl Fn(Sight<'_>) + Send + Sync + 'static) -> Self {
+    pub fn new(is_held: bool, see: impl Fn(Snapshot<'_>) + Send + Sync + 'static) -> Self {
         Self::seeing(is_held, Callback::Request(Box::new(see)))
     }
 
     /// The same for a run of jobs. `see` gets its state, and whether it is held.
-    pub fn of_jobs(is_held: bool, see: impl Fn(JobsGlimpse, bool) + Send + Sync + 'static) -> Self {
+    pub fn of_jobs(
+        is_held: bool,
+        see: impl Fn(JobsSnapshot, bool) + Send + Sync + 'static,
+    ) -> Self {
         Self::seeing(is_held, Callback::Jobs(Box::new(see)))
     }
 
@@ -186,7 +189,7 @@ impl Follower {
     pub fn hands(&self, outcome: &Outcome) -> Reassignments {
         let mut seen = self.seen.lock();
         if let Placed::Request(request) = &outcome.placed
-            && let Some(last) = request.course.samples.last()
+            && let Some(last) = request.time_series.samples.last()
         {
             seen.hands.note(last.at, &last.holders);
         }
@@ -207,7 +210,7 @@ impl Follower {
         at: Nanos,
         holders: &[Option<ContainerId>],
         is_cancelled: impl Fn() -> bool,
-        glimpse: impl Fn() -> Glimpse,
+        glimpse: impl Fn() -> RequestSnapshot,
     ) {
         let Callback::Request(see) = &self.see else {
             return;
@@ -216,7 +219,7 @@ impl Follower {
         // Until the pace allows this time, the run is where it was at the last call.
         let show_last = |is_held| {
             for glimpse in last.iter() {
-                see(Sight {
+                see(Snapshot {
                     glimpse,
                     is_held,
                     hands,
@@ -236,7 +239,7 @@ impl Follower {
             if place == PausePoint::Unstoppable || trail.points().is_empty() {
                 trail.add(glimpse);
             }
-            see(Sight {
+            see(Snapshot {
                 glimpse,
                 is_held,
                 hands,
@@ -252,7 +255,7 @@ impl Follower {
         place: PausePoint,
         at: Nanos,
         is_cancelled: impl Fn() -> bool,
-        glimpse: impl Fn(Nanos) -> JobsGlimpse,
+        glimpse: impl Fn(Nanos) -> JobsSnapshot,
     ) {
         let Callback::Jobs(see) = &self.see else {
             return;
@@ -292,7 +295,7 @@ impl Follower {
     }
 
     /// Shows the end of a run of jobs.
-    pub(crate) fn end_jobs(&self, glimpse: JobsGlimpse) {
+    pub(crate) fn end_jobs(&self, glimpse: JobsSnapshot) {
         if let Callback::Jobs(see) = &self.see {
             see(glimpse, false);
         }

@@ -14,16 +14,16 @@ use huddle_problem::workload::placement::Place;
 use huddle_problem::workload::{Demand, Job, Room, Workload};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::course::{Course, State};
 use crate::faults::{FaultTimeline, NodeStep, Step};
-use crate::follow::{JobsGlimpse, Move};
+use crate::follow::{JobsSnapshot, Move};
+use crate::time_series::{State, TimeSeries};
 
 #[derive(Clone)]
 pub struct JobTracker {
     workload: Arc<Workload>,
     pub jobs: Vec<JobRecord>,
     pub load: Load,
-    course: Course<Load>,
+    time_series: TimeSeries<Load>,
     /// What each node has free, by what nodes report; with faults, what it has when nothing runs.
     rooms: Vec<Room>,
     awards: ReservationCounts,
@@ -71,7 +71,7 @@ impl JobTracker {
         Self {
             workload: Arc::clone(workload),
             jobs: jobs.iter().map(waiting).collect(),
-            course: Course::new(&load, JobsOutcome::MAX_LOADS),
+            time_series: TimeSeries::new(&load, JobsOutcome::MAX_LOADS),
             load,
             rooms: empty_rooms(workload, container),
             awards: ReservationCounts::default(),
@@ -461,7 +461,7 @@ impl JobTracker {
 
     /// Lets time pass until `now`, unless it is later already.
     pub fn pass_time(&mut self, now: Nanos) {
-        self.course.pass(&self.load, now);
+        self.time_series.pass(&self.load, now);
         self.load.at = now.max(self.load.at);
     }
 
@@ -583,21 +583,21 @@ impl JobTracker {
         self.load.arrived == self.jobs.len() as u64 && self.load.running + self.load.waiting == 0
     }
 
-    /// Adds the present load to the course of the run.
+    /// Adds the present load to the time series of the run.
     pub fn sample(&mut self) {
-        self.course.sample(&self.load);
+        self.time_series.sample(&self.load);
     }
 
     /// The present state, for those who follow the run.
-    pub fn glimpse(&self) -> JobsGlimpse {
+    pub fn glimpse(&self) -> JobsSnapshot {
         let nothing = Demand::from_elem(0, self.workload.resources.len());
-        let mut seen = JobsGlimpse {
-            course: self.course.rows(&self.load, JobsGlimpse::MAX_LOADS),
+        let mut seen = JobsSnapshot {
+            time_series: self.time_series.rows(&self.load, JobsSnapshot::MAX_LOADS),
             at: self.load.at,
             arrived: self.load.arrived,
             running: self.load.running,
             used: vec![nothing; self.rooms.len()],
-            ..JobsGlimpse::default()
+            ..JobsSnapshot::default()
         };
         for (number, record) in self
             .jobs
@@ -627,7 +627,7 @@ impl JobTracker {
         let first = self
             .interrupted
             .len()
-            .saturating_sub(JobsGlimpse::MAX_MOVES);
+            .saturating_sub(JobsSnapshot::MAX_MOVES);
         for Stay {
             job,
             ended: lost,
@@ -709,7 +709,7 @@ impl JobTracker {
     pub fn finish(mut self) -> JobsOutcome {
         let ended_at = self.load.at;
         let reservations = self.settle();
-        let course = self.course.rows(&self.load, JobsOutcome::MAX_LOADS);
+        let time_series = self.time_series.rows(&self.load, JobsOutcome::MAX_LOADS);
         let mut jobs = self.jobs;
         jobs.truncate(self.load.arrived as usize);
         JobsOutcome {
@@ -719,9 +719,9 @@ impl JobTracker {
             started_again: self.started_again,
             reservations,
             amounts: self.amounts,
-            course,
+            time_series,
             rooms: self.rooms,
-            mean_allocated: self.course.overall(&self.load).mean_allocated,
+            mean_allocated: self.time_series.overall(&self.load).mean_allocated,
             ended_at,
             awards: self.awards,
             ..JobsOutcome::default()

@@ -15,8 +15,8 @@
 mod inbox;
 mod links;
 
-use huddle_agent::strategy::Coming;
-use huddle_agent::{Disturbance, Input, Insight, Speed, Timer, World};
+use huddle_agent::strategy::NextInput;
+use huddle_agent::{Disturbance, Hints, Input, Inspect, Timer, World};
 use huddle_problem::event::{Event, EventKind};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
@@ -153,7 +153,7 @@ impl Report {
 /// Some nodes, with their agents and outgoing links.
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
-pub struct Nodes<S: Insight> {
+pub struct Nodes<S: Inspect> {
     /// The [slot](Environment::slots) of the first.
     first: u32,
     nodes: Vec<(S::Agent, NodeState)>,
@@ -194,7 +194,7 @@ impl NodeState {
     }
 }
 
-impl<S: Insight> Default for Nodes<S> {
+impl<S: Inspect> Default for Nodes<S> {
     fn default() -> Self {
         let (first, nodes, links, inboxes, stashed, scheduled, report) = Default::default();
         Self {
@@ -209,7 +209,7 @@ impl<S: Insight> Default for Nodes<S> {
     }
 }
 
-impl<S: Insight> Nodes<S> {
+impl<S: Inspect> Nodes<S> {
     /// These nodes, before they start. There is at least one, and their [slots](Environment::slots) are consecutive.
     pub fn new(strategy: &S, environment: &Environment, nodes: &[ContainerId]) -> Self {
         let mut links = 0;
@@ -542,7 +542,7 @@ impl<S: Insight> Nodes<S> {
     }
 }
 
-impl<S: Speed> Nodes<S> {
+impl<S: Hints> Nodes<S> {
     /// Asks for the memory of upcoming events: the nodes of those that are `far`, and what these point to for those that are `near`.
     pub fn prefetch<'e>(
         &self,
@@ -557,11 +557,11 @@ impl<S: Speed> Nodes<S> {
             let (agent, state) = &self.nodes[self.index(key.slot)];
             self.links.prefetch(state.first_link);
             let coming = match event {
-                Pending::Start | Pending::Processed(_) => Coming::Start,
-                Pending::Timer(timer, _) => Coming::Timer(*timer),
+                Pending::Start | Pending::Processed(_) => NextInput::Start,
+                Pending::Timer(timer, _) => NextInput::Timer(*timer),
                 Pending::Delivery {
                     neighbour, message, ..
-                } => Coming::Message {
+                } => NextInput::Message {
                     neighbour: *neighbour as usize,
                     message,
                 },
@@ -572,7 +572,7 @@ impl<S: Speed> Nodes<S> {
 }
 
 /// The world of one agent during one step.
-struct Outbox<'a, S: Insight> {
+struct Outbox<'a, S: Inspect> {
     strategy: &'a S,
     environment: &'a Environment,
     node: ContainerId,
@@ -584,7 +584,7 @@ struct Outbox<'a, S: Insight> {
     report: &'a mut Report,
 }
 
-impl<S: Insight> World<S::Message> for Outbox<'_, S> {
+impl<S: Inspect> World<S::Message> for Outbox<'_, S> {
     fn send(&mut self, neighbour: usize, message: S::Message) {
         let link = self.state.first_link + neighbour as u32;
         let bytes = self.strategy.wire_bytes(&message);

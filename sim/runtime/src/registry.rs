@@ -7,7 +7,7 @@ use std::sync::Arc;
 use huddle_agent::contract_net::{AskAll, ContractNet};
 use huddle_agent::control_plane::ControlPlane;
 use huddle_agent::strategy::{Cbba, Classic, ClassicSync, Coalition, QRouting};
-use huddle_agent::{AnyStrategy, Insight, Resilient, Speed};
+use huddle_agent::{AnyStrategy, Hints, Inspect, Resilient};
 use huddle_problem::event::Observer;
 use huddle_problem::mobility::MobilityOutcome;
 use huddle_problem::model::Instance;
@@ -64,7 +64,7 @@ impl Default for Registry {
 impl Registry {
     /// Adds a strategy under the name in its spec, or replaces the one of that name. `make` builds it for a problem;
     /// its parameters have been checked against the spec.
-    pub fn register<S: Insight>(
+    pub fn register<S: Inspect>(
         &mut self,
         spec: StrategySpec,
         make: impl Fn(&Arc<Instance>, &Bidding) -> S + Send + Sync + 'static,
@@ -82,8 +82,8 @@ impl Registry {
     }
 
     /// Like [`register`](Self::register), but also compiles the virtual runtime for this strategy alone. Runs
-    /// without faults are then somewhat faster and can use [`Speed`], but the program takes much longer to build.
-    pub fn register_fast<S: Speed>(
+    /// without faults are then somewhat faster and can use [`Hints`], but the program takes much longer to build.
+    pub fn register_fast<S: Hints>(
         &mut self,
         spec: StrategySpec,
         make: impl Fn(&Arc<Instance>, &Bidding) -> S + Clone + Send + Sync + 'static,

@@ -1,4 +1,4 @@
-//! Tracks which nodes hold which view, and samples the course of a run.
+//! Tracks which nodes hold which view, and samples the time series of a run.
 //!
 //! ```text
 //! runtime ── ViewChange ──▶ Tracker ── sample ──▶ decide the views of changed nodes ──▶ count them ── finish ──▶ Outcome
@@ -7,7 +7,7 @@
 //! Memory stays bounded however long the run is. Equal states are decided once. Equal views are counted, not stored
 //! per node. Agreement is computed at the end, from the recorded counts.
 //!
-//! In a very large container, the course follows a fixed random selection, the *watched* nodes. But the result, and the time of the last
+//! In a very large container, the time series follows a fixed random selection, the *watched* nodes. But the result, and the time of the last
 //! view change, must cover all nodes. While few nodes agree, views change so fast that counting them all would cost much and show little.
 //! So samples cover all nodes once more than half of the watched ones hold the same view, and at the end at the latest.
 
@@ -35,7 +35,7 @@ use self::samples::Samples;
 use self::views::{View, Views, hash_of};
 use crate::ending::{Ended, Ending};
 use crate::faults::FaultTimeline;
-use crate::follow::Glimpse;
+use crate::follow::RequestSnapshot;
 use crate::traffic::Traffic;
 
 /// Most decisions cached by fingerprint.
@@ -344,7 +344,7 @@ impl Tracker {
     }
 
     /// The state of the run: views as of the last sample, messages as of now.
-    pub fn glimpse(&self, at: Nanos, traffic: Traffic) -> Glimpse {
+    pub fn glimpse(&self, at: Nanos, traffic: Traffic) -> RequestSnapshot {
         let (welfare, stitched, _) = self.views.leading(self.earlier_at(at));
         let leading = self.views.leading_by_component().into_values();
         let agreeing = leading
@@ -353,7 +353,7 @@ impl Tracker {
             .sum();
         let live = self.live;
         let holders = self.holders().to_vec();
-        Glimpse {
+        RequestSnapshot {
             at,
             live,
             agreeing,
@@ -489,10 +489,14 @@ impl Tracker {
                 .map(|(number, component)| (number, hash_of(&component.stitching)))
                 .collect()
         });
-        let mut course = self.samples.course();
-        if let Some(last) = course.samples.last_mut().filter(|_| self.covers_unwatched) {
+        let mut time_series = self.samples.time_series();
+        if let Some(last) = time_series
+            .samples
+            .last_mut()
+            .filter(|_| self.covers_unwatched)
+        {
             last.agreement = agreement;
-            course.watched = Some(self.live as usize);
+            time_series.watched = Some(self.live as usize);
         }
         let is_any_left = !components.is_empty() || self.nodes.is_empty();
         let verdict = match ending {
@@ -530,7 +534,7 @@ impl Tracker {
             ceiling_budget_exhausted: footprints.pruning_incomplete,
             decision_budget_exhausted: self.nodes.iter().any(|node| node.is_unsure),
             cycle,
-            course,
+            time_series,
         };
         Ok(Outcome {
             verdict,

@@ -28,7 +28,7 @@ mod workers;
 
 use std::io;
 
-use huddle_agent::Speed;
+use huddle_agent::Hints;
 use huddle_problem::event::Observer;
 use huddle_problem::outcome::Outcome;
 use huddle_problem::plan::Plan;
@@ -45,7 +45,7 @@ use crate::control::Control;
 ///
 /// # Errors
 /// Fails if the observer fails, the plan's faults are impossible, or the connection to another process is lost.
-pub fn run<S: Speed>(
+pub fn run<S: Hints>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
@@ -59,7 +59,7 @@ pub fn run<S: Speed>(
 ///
 /// # Errors
 /// As for [`run`].
-pub fn run_inspected<S: Speed>(
+pub fn run_inspected<S: Hints>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
@@ -82,7 +82,7 @@ pub fn run_inspected<S: Speed>(
 ///
 /// # Errors
 /// As for [`run`].
-pub fn run_event_by_event<S: Speed>(
+pub fn run_event_by_event<S: Hints>(
     strategy: &S,
     plan: &Plan,
     seed: u64,
@@ -100,7 +100,7 @@ pub fn run_event_by_event<S: Speed>(
     )
 }
 
-fn simulate<S: Speed>(
+fn simulate<S: Hints>(
     strategy: &S,
     (plan, seed): (&Plan, u64),
     windows: Option<Windows>,

@@ -9,7 +9,7 @@ use huddle_problem::model::{
     Credits, Enforce, Instance, Request, RequestId, RequestNode, Stitching, Validator, Value,
 };
 use huddle_problem::outcome::{
-    ComponentOutcome, Course, Outcome, Placed, RequestOutcome, Sample, Verdict,
+    ComponentOutcome, Outcome, Placed, RequestOutcome, Sample, TimeSeries, Verdict,
 };
 use huddle_problem::plan::{
     Bidding, Expectations, Expected, MILLISECOND, Network, Plan, Range, RunSettings, Work,
@@ -157,7 +157,7 @@ pub fn outcome() -> Outcome {
         ceiling_budget_exhausted: false,
         decision_budget_exhausted: false,
         cycle: None,
-        course: Course {
+        time_series: TimeSeries {
             interval: 0,
             watched: None,
             samples: vec![first_sample(), last_sample()],

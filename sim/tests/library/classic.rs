@@ -242,7 +242,7 @@ fn reassignments_and_convergence_time_match_the_events_of_the_run() {
                 assert_eq!(at, views.last_change, "{case}");
                 converged += 1;
             }
-            long += u64::from(outcome.request().course.interval > 0);
+            long += u64::from(outcome.request().time_series.interval > 0);
             faulty += u64::from(!plan.faults.events.is_empty());
         }
     }

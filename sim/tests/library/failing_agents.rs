@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use huddle_sim::agent::{Decision, Description, Footprint, Input, Insight, Strategy, World};
+use huddle_sim::agent::{Decision, Description, Footprint, Input, Inspect, Strategy, World};
 use huddle_sim::model::{ContainerBuilder, ContainerId, Instance, Stitching};
 use huddle_sim::parameter::{StrategySpec, Takes};
 use huddle_sim::plan::{Nanos, Plan, RuntimeKind};
@@ -62,7 +62,7 @@ impl Strategy for Counting {
     }
 }
 
-impl Insight for Counting {
+impl Inspect for Counting {
     fn describe(&self, _: ContainerId, node: &Node, state: &mut Description) -> bool {
         state.word(node.highest);
         true

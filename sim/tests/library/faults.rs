@@ -156,7 +156,7 @@ events: [{at: 1s, crash: A, lasts: 3s}]
     let at = |time: Nanos| {
         outcome
             .request()
-            .course
+            .time_series
             .samples
             .iter()
             .rfind(|sample| sample.at <= time)
@@ -175,7 +175,7 @@ events: [{at: 1s, crash: A, lasts: 3s}]
     assert!(
         outcome
             .request()
-            .course
+            .time_series
             .samples
             .iter()
             .any(|sample| sample.at > SECOND && sample.agreement < 1.0)
@@ -246,9 +246,9 @@ fn a_run_is_judged_by_the_nodes_that_are_there_at_its_time_limit() {
 }
 
 #[test]
-fn the_course_before_a_change_is_that_of_the_problem_of_its_time() {
+fn the_time_series_before_a_change_is_that_of_the_problem_of_its_time() {
     let (outcome, summary) = on_a_path("events: [{at: 1s, attributes: {node: A, values: {c: 0}}}]");
-    let samples = &outcome.request().course.samples;
+    let samples = &outcome.request().time_series.samples;
     let before = samples
         .iter()
         .rfind(|sample| sample.at < SECOND)

@@ -11,7 +11,7 @@ use huddle_sim::plan::{Nanos, Plan, RuntimeKind, SECOND};
 use huddle_sim::scenario::{Overrides, load_text};
 use parking_lot::Mutex;
 
-use huddle_sim::runtime::follow::{Follower, JobsGlimpse, Sight};
+use huddle_sim::runtime::follow::{Follower, JobsSnapshot, Snapshot};
 use huddle_sim::runtime::{Control, Registry};
 
 /// A run that shows nothing for this long hangs.
@@ -48,15 +48,15 @@ fn described(outcome: &Outcome) -> String {
         ended_at,
         ..
     } = outcome;
-    let course: Vec<_> = outcome
+    let time_series: Vec<_> = outcome
         .request()
-        .course
+        .time_series
         .samples
         .iter()
         .map(|sample| (sample.at, sample.views, &sample.holders))
         .collect();
     format!(
-        "{verdict} {partial} {messages} {bytes} {ended_at} {:?} {course:?}",
+        "{verdict} {partial} {messages} {bytes} {ended_at} {:?} {time_series:?}",
         outcome.stitching()
     )
 }
@@ -65,7 +65,7 @@ fn described(outcome: &Outcome) -> String {
 fn follower(is_held: bool) -> (Arc<Follower>, Receiver<(Nanos, bool)>) {
     let (tell, told) = channel();
     let tell = Mutex::new(tell);
-    let see = move |sight: Sight<'_>| {
+    let see = move |sight: Snapshot<'_>| {
         let _ = tell.lock().send((sight.glimpse.at, sight.is_held));
     };
     (Arc::new(Follower::new(is_held, see)), told)
@@ -156,7 +156,7 @@ fn every_step_ends_at_the_next_sample() {
     let (held, outcome) = stepped(&plan(40), 12);
     let sampled: Vec<Nanos> = outcome
         .request()
-        .course
+        .time_series
         .samples
         .iter()
         .map(|sample| sample.at)
@@ -181,7 +181,7 @@ fn a_run_at_a_very_slow_pace_waits_until_the_pace_is_removed() {
     let alone = run(&plan, &Control::default());
     let first = alone
         .request()
-        .course
+        .time_series
         .samples
         .iter()
         .map(|sample| sample.at)
@@ -257,7 +257,8 @@ fn a_run_of_jobs_that_waits_for_its_pace_shows_all_that_has_happened_and_pauses_
         )
         .unwrap();
         let (tell, told) = channel();
-        let see = move |seen: JobsGlimpse, is_held| _ = tell.send((seen.at, seen.running, is_held));
+        let see =
+            move |seen: JobsSnapshot, is_held| _ = tell.send((seen.at, seen.running, is_held));
         let follower = Arc::new(Follower::of_jobs(false, see));
         follower.set_pace(Some(SECOND));
         let control = Control::followed(Arc::clone(&follower));

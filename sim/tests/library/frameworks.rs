@@ -411,12 +411,12 @@ frameworks:
     let outcome = run(&plan_of_text("bursts", text), 0);
     let FrameworkOutcome {
         jobs,
-        course,
+        time_series,
         ratio,
         ..
     } = &outcome.frameworks[0];
-    assert!(course.len() < jobs.len());
-    let drawn: f64 = course
+    assert!(time_series.len() < jobs.len());
+    let drawn: f64 = time_series
         .windows(2)
         .map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].means[1])
         .sum();
@@ -593,7 +593,7 @@ events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
         );
         assert!(
             outcome
-                .course
+                .time_series
                 .iter()
                 .all(|load| load.at < 200 * SECOND || load.waiting == 0)
         );

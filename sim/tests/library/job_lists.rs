@@ -303,7 +303,11 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs
                 .iter()
                 .filter(|job| job.state == JobState::Waiting)
                 .count();
-            let last = outcome.jobs().course.last().expect("there is a course");
+            let last = outcome
+                .jobs()
+                .time_series
+                .last()
+                .expect("there is a time series");
             assert_eq!(last.waiting, waiting as u64, "{strategy}, {seconds} s");
         }
     }
@@ -360,10 +364,10 @@ fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
         ("jobs.swf", &log),
     )
     .unwrap());
-    assert!(outcome.course.len() < outcome.jobs.len());
+    assert!(outcome.time_series.len() < outcome.jobs.len());
     let work: u64 = outcome.jobs.iter().filter_map(|job| job.job.runs).sum();
     let steps = outcome
-        .course
+        .time_series
         .windows(2)
         .map(|rows| (rows[1].at - rows[0].at) as f64 * rows[0].mean_allocated[0]);
     let ratio = steps.sum::<f64>() / (work as f64 * WHOLE as f64);

@@ -651,7 +651,7 @@ bidding: {strategy: STRATEGY}
             "{strategy}"
         );
         let load = outcome
-            .course
+            .time_series
             .iter()
             .rfind(|load| load.arrived == 25)
             .expect("jobs arrive one by one");

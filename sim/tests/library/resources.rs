@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::agent::strategy::{Cbba, Classic, ClassicSync, Coalition};
-use huddle_sim::agent::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
+use huddle_sim::agent::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 use huddle_sim::model::{
     Capacity, ContainerId, Credits, Instance, RequestId, Stitching, Value, WHOLE,
 };
@@ -214,7 +214,7 @@ struct Watched<S> {
     all: bool,
 }
 
-impl<S: Speed> Strategy for Watched<S> {
+impl<S: Hints> Strategy for Watched<S> {
     type Agent = (ContainerId, S::Agent);
     type Message = S::Message;
     type Snapshot = S::Snapshot;
@@ -272,12 +272,12 @@ impl<S: Speed> Strategy for Watched<S> {
     }
 }
 
-impl<S: Speed> Insight for Watched<S> {}
+impl<S: Hints> Inspect for Watched<S> {}
 
-impl<S: Speed> Speed for Watched<S> {}
+impl<S: Hints> Hints for Watched<S> {}
 
 /// Runs a plan under watch, and returns how many request nodes are stitched at the end.
-fn watch<S: Speed>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
+fn watch<S: Hints>(strategy: S, plan: &Plan, seed: u64, all: bool) -> usize {
     let watched = Watched {
         strategy,
         instance: Arc::clone(&plan.instance),

@@ -251,9 +251,9 @@ fn an_oscillating_run_records_all_reassignments_of_one_period() {
         );
     }
     // Compare with the samples: in the last two periods, holders must be the same one period apart.
-    let samples = &outcome.request().course.samples;
+    let samples = &outcome.request().time_series.samples;
     assert_eq!(
-        outcome.request().course.interval,
+        outcome.request().time_series.interval,
         0,
         "every change was sampled"
     );

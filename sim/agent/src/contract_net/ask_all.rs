@@ -25,7 +25,7 @@ use smallvec::SmallVec;
 
 use crate::Description;
 use crate::strategy::coalition::{Coalition, Retained};
-use crate::strategy::{Coming, Decision, Footprint, Input, Insight, Speed, Strategy, World};
+use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, NextInput, Strategy, World};
 
 /// `contract_net` for one request.
 #[derive(Debug)]
@@ -260,7 +260,7 @@ impl Message {
     }
 }
 
-impl Insight for AskAll {
+impl Inspect for AskAll {
     fn topic(&self, message: &Message) -> Topic {
         let kind = match message {
             Message::Ask => MessageKind::Announce,
@@ -320,10 +320,10 @@ impl Insight for AskAll {
     }
 }
 
-impl Speed for AskAll {
+impl Hints for AskAll {
     #[inline]
-    fn prefetch(&self, agent: &Asked, coming: Coming<'_, Message>) {
-        let Coming::Message {
+    fn prefetch(&self, agent: &Asked, coming: NextInput<'_, Message>) {
+        let NextInput::Message {
             message: message @ (Message::Ask | Message::Bids(_)),
             ..
         } = coming

@@ -16,7 +16,7 @@ use super::packet::{Packet, Tag};
 use super::{Resilient, Timing};
 use crate::Input;
 use crate::description::{Description, counter};
-use crate::strategy::{Insight, Strategy, Timer, World};
+use crate::strategy::{Inspect, Strategy, Timer, World};
 
 /// Time-outs for runs without time.
 pub const TIMELESS: Timing = Timing {
@@ -30,7 +30,7 @@ pub const TIMELESS: Timing = Timing {
     probe_until: 0,
 };
 
-impl<S: Insight> ResilientAgent<S> {
+impl<S: Inspect> ResilientAgent<S> {
     /// Treats everything sent as acknowledged.
     pub fn settle(&mut self) {
         for line in &mut self.lines {

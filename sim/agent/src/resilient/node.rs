@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::line::ReliableLine;
 use super::packet::{Packet, Tag};
 use super::{Resilient, Timing};
-use crate::strategy::{Disturbance, Input, Insight, Strategy, Timer, World};
+use crate::strategy::{Disturbance, Input, Inspect, Strategy, Timer, World};
 
 /// The timer for sending again and probing. Timers of the inner agent have numbers from 1.
 pub(super) const TICK: Timer = Timer(0);
@@ -50,7 +50,7 @@ struct Versions {
     highest: u32,
 }
 
-impl<S: Insight> ResilientAgent<S> {
+impl<S: Inspect> ResilientAgent<S> {
     pub(super) fn new(resilient: &Resilient<S>, node: ContainerId, incarnation: u16) -> Self {
         // A neighbour that is silent at the start has not started yet. A node that restarts must announce itself.
         let line = ReliableLine::new(&resilient.timing, incarnation == 0);
@@ -108,7 +108,7 @@ pub(super) struct AgentStep<'a, S: Strategy, W> {
     pub world: &'a mut W,
 }
 
-impl<S: Insight, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
+impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     pub fn handle(mut self, input: Input<Packet<S::Message>>) {
         match input {
             Input::Start => self.begin(),

@@ -54,7 +54,7 @@ use huddle_problem::parameter::{StrategySpec, Takes};
 use huddle_problem::plan::Bidding;
 
 use crate::clock::DutchClock;
-use crate::strategy::Speed;
+use crate::strategy::Hints;
 use crate::strategy::common::GossipSettings;
 
 pub use belief::{Beliefs, Win};
@@ -135,4 +135,4 @@ fn scores(instance: &Instance, node: ContainerId) -> Vec<(RequestId, Credits)> {
         .collect()
 }
 
-impl Speed for Cbba {}
+impl Hints for Cbba {}

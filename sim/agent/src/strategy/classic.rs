@@ -10,11 +10,11 @@
 //! - `knowledge` stores and merges bids and claims. It grows with the container, so this strategy is for up to some
 //!   thousand nodes.
 //! - `bidder` connects both: it learns, bids and claims. `gossip` (`classic`) and `walk` (`classic_sync`) use it.
-//! - `insight` describes states, so that runs that never end are detected.
+//! - `inspect` describes states, so that runs that never end are detected.
 
 mod bidder;
 mod gossip;
-mod insight;
+mod inspect;
 mod knowledge;
 mod rule;
 mod walk;

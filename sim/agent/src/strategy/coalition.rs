@@ -31,7 +31,7 @@ mod cover;
 mod decide;
 mod further;
 mod gossip;
-mod insight;
+mod inspect;
 mod problem;
 mod retain;
 mod totals;
@@ -45,7 +45,7 @@ use huddle_problem::plan::{Auction, Bidding, Nanos};
 
 use crate::clock::DutchClock;
 use crate::strategy::common::GossipSettings;
-use crate::strategy::{Coming, Speed, World};
+use crate::strategy::{Hints, NextInput, World};
 
 pub use gossip::{CoalitionAgent, CoalitionMessage};
 pub use problem::{Bid, BidId, ItemId, Problem};
@@ -197,8 +197,8 @@ impl Coalition {
     }
 }
 
-impl Speed for Coalition {
-    fn prefetch(&self, agent: &CoalitionAgent, coming: Coming<'_, CoalitionMessage>) {
+impl Hints for Coalition {
+    fn prefetch(&self, agent: &CoalitionAgent, coming: NextInput<'_, CoalitionMessage>) {
         agent.prefetch(coming);
     }
 }

@@ -21,7 +21,7 @@ use huddle_problem::plan::{Bidding, Nanos};
 use huddle_problem::random::combine;
 use serde::{Deserialize, Serialize};
 
-use super::{Decision, Footprint, Input, Insight, Strategy, World};
+use super::{Decision, Footprint, Input, Inspect, Strategy, World};
 
 /// What a node expects of each next step, in the order of its neighbours. Credits would be too coarse: 60 steps from the goal, all would be equal.
 type Row = Vec<f64>;
@@ -272,7 +272,7 @@ impl Strategy for QRouting {
     }
 }
 
-impl Insight for QRouting {}
+impl Inspect for QRouting {}
 
 #[cfg(test)]
 mod tests {

@@ -47,7 +47,7 @@ pub struct Moment {
     pub wanted: u32,
     /// The ratio of running jobs; `None` if nothing was pending.
     pub ratio: Option<f64>,
-    /// In a course, the means of `waiting`, `running`, `held` and `wanted` until the next moment.
+    /// In a time series, the means of `waiting`, `running`, `held` and `wanted` until the next moment.
     pub means: [f64; 4],
     /// The same for `ratio`, over the time in which something was pending.
     pub mean_ratio: Option<f64>,
@@ -60,33 +60,33 @@ pub struct FrameworkOutcome {
     pub jobs: Vec<QueuedJob>,
     /// Where jobs ran, by time of their start.
     pub stints: Vec<Stint>,
-    /// Its course: at most [`FrameworkOutcome::MAX_MOMENTS`] moments, and the last one.
-    pub course: Vec<Moment>,
+    /// Its time series: at most [`FrameworkOutcome::MAX_MOMENTS`] moments, and the last one.
+    pub time_series: Vec<Moment>,
     /// The ratio over time. Only times with pending jobs count.
-    pub ratio: RatioCourse,
+    pub ratio: RatioSeries,
 }
 
 impl FrameworkOutcome {
-    /// The most moments in its course.
+    /// The most moments in its time series.
     pub const MAX_MOMENTS: usize = 4_096;
 }
 
 /// What is known of the ratio over time.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct RatioCourse {
+pub struct RatioSeries {
     /// Its mean over time; `None` if nothing was ever pending.
     pub mean: Option<f64>,
     /// Its mean in the last quarter of the run.
     pub late: Option<f64>,
     /// The highest ratio that lasted for some time, if it reached the target.
     pub highest: Option<f64>,
-    /// The last time at which it was not within [`RatioCourse::BAND`] of the target; `None` without a target.
+    /// The last time at which it was not within [`RatioSeries::BAND`] of the target; `None` without a target.
     pub last_outside: Option<Nanos>,
     /// Whether it was there at the end.
     pub has_settled: bool,
 }
 
-impl RatioCourse {
+impl RatioSeries {
     /// A ratio has settled once it stays within this share of the target.
     pub const BAND: f64 = 0.1;
 }

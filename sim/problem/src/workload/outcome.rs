@@ -119,7 +119,7 @@ pub struct Load {
     pub requested: Vec<u128>,
     /// The demands of the jobs that ran, by resource, in millionths.
     pub allocated: Vec<u64>,
-    /// In a course, the mean of `running` until the next load.
+    /// In a time series, the mean of `running` until the next load.
     pub mean_running: f64,
     /// The same for `waiting`.
     pub mean_waiting: f64,
@@ -197,8 +197,8 @@ pub struct JobsOutcome {
     pub reservations: Vec<Reservation>,
     /// The amounts that nodes have from a moment on, by resource in millionths, where events change them.
     pub amounts: Vec<(Nanos, ContainerId, Demand)>,
-    /// The course of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
-    pub course: Vec<Load>,
+    /// The time series of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
+    pub time_series: Vec<Load>,
     /// What each node had free at the end.
     pub rooms: Vec<Room>,
     /// The mean allocated amount over time, by resource, in millionths.
@@ -267,7 +267,7 @@ impl JobsOutcome {
 
     /// Lets the run last until a later time. Nothing changes for jobs meanwhile.
     pub fn extend_to(&mut self, end: Nanos) {
-        if let Some(last) = self.course.last().filter(|_| end > self.ended_at) {
+        if let Some(last) = self.time_series.last().filter(|_| end > self.ended_at) {
             let added = (end - self.ended_at) as f64 / end as f64;
             for (mean, last) in self.mean_allocated.iter_mut().zip(&last.allocated) {
                 *mean += (*last as f64 - *mean) * added;
@@ -276,7 +276,7 @@ impl JobsOutcome {
         self.ended_at = end;
     }
 
-    /// The most moments in the course of a run.
+    /// The most moments in the time series of a run.
     pub const MAX_LOADS: usize = 2_048;
 
     /// How many auctions are recorded.

@@ -2,7 +2,7 @@
 //! when it fell silent.
 
 use huddle_problem::wording::percent;
-use huddle_record::{CourseRecord, Recording, Summary};
+use huddle_record::{Recording, Summary, TimeSeriesRecord};
 
 use super::captions::Captions;
 use super::disturbances;
@@ -18,15 +18,15 @@ use crate::{heading, style};
 /// The height of the label of a moment.
 const MOMENT_ROW: f64 = 18.0;
 
-/// The chart; `None` without a course.
+/// The chart; `None` without a time series.
 pub fn compose(recording: &Recording) -> Option<Scene> {
-    let course = recording
-        .course
+    let time_series = recording
+        .time_series
         .as_ref()
-        .filter(|course| !course.time_ms.is_empty())?;
+        .filter(|time_series| !time_series.time_ms.is_empty())?;
     let summary = &recording.summary;
     let mut scene = heading::begin_run(summary, &title(summary), &stitched(summary));
-    let end_ms = course.end_ms(summary.ended_at_ms);
+    let end_ms = time_series.end_ms(summary.ended_at_ms);
     let captions = Captions::of(&[summary]);
     let moments = moments(summary);
     let labels = scene.row(MOMENT_ROW * moments.len() as f64);
@@ -43,20 +43,24 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     let welfare = panel(
         captions.welfare,
         120.0,
-        Axis::rounded(course.welfare.iter().copied(), 3),
+        Axis::rounded(time_series.welfare.iter().copied(), 3),
     );
     let in_flight = panel(
         captions.in_flight,
         80.0,
-        Axis::counts(course.in_flight.iter().copied()),
+        Axis::counts(time_series.in_flight.iter().copied()),
     );
     let curves = [
-        (&agreement, &course.agreement, style::BLUE),
-        (&welfare, &course.welfare, style::VERMILLION),
+        (&agreement, &time_series.agreement, style::BLUE),
+        (&welfare, &time_series.welfare, style::VERMILLION),
     ];
     for (plot, values, color) in curves {
         let corners = plot.steps(
-            course.time_ms.iter().copied().zip(values.iter().copied()),
+            time_series
+                .time_ms
+                .iter()
+                .copied()
+                .zip(values.iter().copied()),
             end_ms,
         );
         if let Some(last) = corners.last() {
@@ -65,10 +69,10 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         scene.line(corners, 2.0, color);
     }
     if summary.watches_all_in_flight() {
-        draw_in_flight(&mut scene, &in_flight, course);
+        draw_in_flight(&mut scene, &in_flight, time_series);
     } else {
         // Nothing is known of the time between two samples.
-        let samples = course.time_ms.iter().zip(&course.in_flight);
+        let samples = time_series.time_ms.iter().zip(&time_series.in_flight);
         for (at, messages) in samples.filter(|(at, messages)| at.is_finite() && **messages > 0) {
             let x = in_flight.x(*at);
             let top = in_flight.y(*messages as f64);
@@ -165,12 +169,12 @@ fn notes(summary: &Summary) -> Vec<String> {
 
 /// Draws a bar from each sample to the next. Its height is the most messages that were in flight in between.
 /// Bars narrower than a point are merged, with the greatest height.
-fn draw_in_flight(scene: &mut Scene, plot: &Plot, course: &CourseRecord) {
+fn draw_in_flight(scene: &mut Scene, plot: &Plot, time_series: &TimeSeriesRecord) {
     let mut bars = vec![plot.between((0.0, 0.0), (0.0, 0.0))];
-    for (at, messages) in course
+    for (at, messages) in time_series
         .time_ms
         .iter()
-        .zip(&course.in_flight)
+        .zip(&time_series.in_flight)
         .filter(|(at, _)| at.is_finite())
     {
         let last = bars.last_mut().expect("there is a first bar");

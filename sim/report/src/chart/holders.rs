@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_record::RequestCourse;
+use huddle_record::RequestSeries;
 
 /// A stretch of time in which a request node has one holder, or none.
 #[derive(Clone, PartialEq, Debug)]
@@ -19,7 +19,7 @@ pub struct Band<'a> {
 }
 
 /// The bands of a request node in time order, up to the end of the run. A holder keeps it until the next sample.
-pub fn bands<'a>(request: &'a RequestCourse, time_ms: &[f64], end_ms: f64) -> Vec<Band<'a>> {
+pub fn bands<'a>(request: &'a RequestSeries, time_ms: &[f64], end_ms: f64) -> Vec<Band<'a>> {
     let mut bands = Vec::<Band<'a>>::new();
     let mut latest = 0.0_f64;
     for (at, holder) in time_ms
@@ -66,13 +66,13 @@ pub fn shares<'a, 'b: 'a>(
 }
 
 /// Whether a request node has lost its holder since the previous sample.
-pub fn is_reassigned(request: &RequestCourse, sample: usize) -> bool {
+pub fn is_reassigned(request: &RequestSeries, sample: usize) -> bool {
     let holder = |sample: usize| request.holder.get(sample).and_then(Option::as_ref);
     holder(sample - 1).is_some() && holder(sample) != holder(sample - 1)
 }
 
 /// The reassignments that the samples do not show: how many there were between each sample and the next.
-pub fn unseen_reassignments(request: &RequestCourse) -> impl Iterator<Item = u64> {
+pub fn unseen_reassignments(request: &RequestSeries) -> impl Iterator<Item = u64> {
     request
         .flips
         .windows(2)
@@ -88,12 +88,12 @@ pub fn unseen_reassignments(request: &RequestCourse) -> impl Iterator<Item = u64
 mod tests {
     use super::*;
 
-    fn course(holders: &[&str], flips: &[u64]) -> RequestCourse {
+    fn time_series(holders: &[&str], flips: &[u64]) -> RequestSeries {
         let holder = holders
             .iter()
             .map(|holder| Some((*holder).to_owned()))
             .collect();
-        RequestCourse {
+        RequestSeries {
             name: "x".to_owned(),
             holder,
             flips: flips.to_vec(),
@@ -106,8 +106,8 @@ mod tests {
             .map(|sample| if sample % 4 == 0 { "A" } else { "B" })
             .collect();
         let times: Vec<f64> = (0..400).map(f64::from).collect();
-        let course = course(&holders, &[]);
-        let bands = bands(&course, &times, 400.0);
+        let time_series = time_series(&holders, &[]);
+        let bands = bands(&time_series, &times, 400.0);
         assert_eq!(
             shares(&bands, (0.0, 400.0)),
             [(Some("B"), 0.75), (Some("A"), 0.25)]
@@ -120,7 +120,10 @@ mod tests {
 
     #[test]
     fn reassignments_between_samples_are_noticed() {
-        let course = course(&["A", "A", "B", "B", "A"], &[0, 2, 3, 3, 6]);
-        assert_eq!(Vec::from_iter(unseen_reassignments(&course)), [2, 0, 0, 2]);
+        let time_series = time_series(&["A", "A", "B", "B", "A"], &[0, 2, 3, 3, 6]);
+        assert_eq!(
+            Vec::from_iter(unseen_reassignments(&time_series)),
+            [2, 0, 0, 2]
+        );
     }
 }

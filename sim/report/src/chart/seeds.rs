@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_record::CourseRecord;
+use huddle_record::TimeSeriesRecord;
 use huddle_results::experiment::{Results, Run};
 use itertools::Itertools;
 
@@ -29,23 +29,23 @@ const TIMES_LONGEST: f64 = 2.0;
 /// A run and its samples.
 struct Seed<'a> {
     run: &'a Run,
-    course: &'a CourseRecord,
+    time_series: &'a TimeSeriesRecord,
     converged_at_ms: Option<f64>,
     end_ms: f64,
     flips: Option<f64>,
 }
 
-/// The chart; `None` if no complete run has samples. `courses` has them by seed.
-pub fn compose(results: &Results, courses: &BTreeMap<u64, CourseRecord>) -> Option<Scene> {
+/// The chart; `None` if no complete run has samples. `all_series` has them by seed.
+pub fn compose(results: &Results, all_series: &BTreeMap<u64, TimeSeriesRecord>) -> Option<Scene> {
     let seeds = results.runs.iter().filter_map(|run| {
-        let course = courses
+        let time_series = all_series
             .get(&run.seed)
-            .filter(|course| !course.time_ms.is_empty())?;
+            .filter(|time_series| !time_series.time_ms.is_empty())?;
         let value = |metric| results.study.value(run, metric);
-        let end_ms = course.end_ms(value("ended_at_ms").unwrap_or_default());
+        let end_ms = time_series.end_ms(value("ended_at_ms").unwrap_or_default());
         Some(Seed {
             run,
-            course,
+            time_series,
             converged_at_ms: value("converged_at_ms"),
             end_ms,
             flips: value("flips"),
@@ -131,13 +131,13 @@ impl Seed<'_> {
             cell.bottom - STRIP,
         );
         let plot = Plot::new(scene, area, Axis::time(end_ms).titled(""), Axis::shares());
-        let course = self.course;
+        let time_series = self.time_series;
         let until = self.end_ms.min(end_ms);
-        let samples = course
+        let samples = time_series
             .time_ms
             .iter()
             .copied()
-            .zip(course.agreement.iter().copied());
+            .zip(time_series.agreement.iter().copied());
         let corners = plot.steps(samples.filter(|(at, _)| *at <= until), until);
         // A thin line keeps fast oscillations legible.
         let width = if corners.len() > 300 { 0.7 } else { 1.8 };
@@ -147,12 +147,12 @@ impl Seed<'_> {
         }
         let is_change = |(sample, at): &(usize, &f64)| {
             **at <= end_ms
-                && course
+                && time_series
                     .requests
                     .iter()
                     .any(|request| is_reassigned(request, *sample))
         };
-        let changes = course
+        let changes = time_series
             .time_ms
             .iter()
             .enumerate()

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use huddle_record::{CourseRecord, Recording, RequestCourse, Summary};
+use huddle_record::{Recording, RequestSeries, Summary, TimeSeriesRecord};
 use itertools::Itertools;
 
 use super::disturbances;
@@ -31,21 +31,21 @@ const ALWAYS: (f64, f64) = (0.0, f64::MAX);
 
 /// A request node and its holders.
 struct Row<'a> {
-    request: &'a RequestCourse,
+    request: &'a RequestSeries,
     bands: Vec<Band<'a>>,
 }
 
-/// The chart; `None` without a course.
+/// The chart; `None` without a time series.
 pub fn compose(recording: &Recording) -> Option<Scene> {
-    let course = recording
-        .course
+    let time_series = recording
+        .time_series
         .as_ref()
-        .filter(|course| !course.time_ms.is_empty())?;
+        .filter(|time_series| !time_series.time_ms.is_empty())?;
     let summary = &recording.summary;
-    let end_ms = course.end_ms(summary.ended_at_ms);
+    let end_ms = time_series.end_ms(summary.ended_at_ms);
     let reading = "Each band is a request node, coloured by the container node that most nodes name as its holder.";
-    let mut scene = heading::begin_run(summary, &title(summary, course), reading);
-    let rows = rows(course, end_ms);
+    let mut scene = heading::begin_run(summary, &title(summary, time_series), reading);
+    let rows = rows(time_series, end_ms);
     // The position of a holder is that of its colour.
     let held = shares(rows.iter().flat_map(|row| &row.bands), ALWAYS);
     let holders: Vec<&str> = held.iter().filter_map(|(holder, _)| *holder).collect();
@@ -78,7 +78,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
                 draw_band(&mut scene, &plot, band, &holders);
             }
         }
-        row.underline(&mut scene, &plot, &course.time_ms);
+        row.underline(&mut scene, &plot, &time_series.time_ms);
     }
     let all_rows = plot(Area {
         top: above.bottom,
@@ -86,12 +86,12 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         ..above
     });
     disturbances::mark(&mut scene, &all_rows, &summary.disturbances);
-    draw_changes(&mut scene, course, summary, left);
-    Some(heading::end(scene, notes(course, summary, &rows)))
+    draw_changes(&mut scene, time_series, summary, left);
+    Some(heading::end(scene, notes(time_series, summary, &rows)))
 }
 
-fn title(summary: &Summary, course: &CourseRecord) -> String {
-    let requests = &course.requests;
+fn title(summary: &Summary, time_series: &TimeSeriesRecord) -> String {
+    let requests = &time_series.requests;
     if requests.is_empty() {
         return "There are no request nodes".to_owned();
     }
@@ -111,7 +111,7 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
         .iter()
         .filter(|request| request.flips.last() > Some(&0))
         .count();
-    let last = changes(course, summary)
+    let last = changes(time_series, summary)
         .map(|(at_ms, _)| at_ms)
         .max_by(f64::total_cmp);
     let (times, at) = match flips {
@@ -132,8 +132,8 @@ fn title(summary: &Summary, course: &CourseRecord) -> String {
     format!("{who} request nodes were reassigned, {times} in all{when}")
 }
 
-fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
-    let all = counted(course.requests.len(), "request node");
+fn notes(time_series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<String> {
+    let all = counted(time_series.requests.len(), "request node");
     let left_out = format!(
         "{MAX_ROWS} of {all} drawn: those with the most reassignments. The bars below count all."
     );
@@ -146,7 +146,7 @@ fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<Stri
     let apart = "The container ends with several components. Each has its own holders; the bands show those that most nodes name.";
     let notes = [
         (summary.components > 1, apart),
-        (course.requests.len() > MAX_ROWS, left_out.as_str()),
+        (time_series.requests.len() > MAX_ROWS, left_out.as_str()),
         (rows.iter().any(Row::is_sliced), sliced),
         (
             rows.iter()
@@ -171,10 +171,10 @@ fn notes(course: &CourseRecord, summary: &Summary, rows: &[Row<'_>]) -> Vec<Stri
 }
 
 /// The request nodes to draw: all, or those with the most reassignments, in request order.
-fn rows(course: &CourseRecord, end_ms: f64) -> Vec<Row<'_>> {
-    let rows = course.requests.iter().map(|request| Row {
+fn rows(time_series: &TimeSeriesRecord, end_ms: f64) -> Vec<Row<'_>> {
+    let rows = time_series.requests.iter().map(|request| Row {
         request,
-        bands: bands(request, &course.time_ms, end_ms),
+        bands: bands(request, &time_series.time_ms, end_ms),
     });
     let most = rows
         .enumerate()
@@ -344,15 +344,15 @@ fn hatch(scene: &mut Scene, area: Area) {
 }
 
 /// Times and numbers of reassignments: as recorded or, if there was never a full placement, those between samples.
-fn changes(course: &CourseRecord, summary: &Summary) -> impl Iterator<Item = (f64, u64)> {
-    let samples = course
+fn changes(time_series: &TimeSeriesRecord, summary: &Summary) -> impl Iterator<Item = (f64, u64)> {
+    let samples = time_series
         .time_ms
         .iter()
         .enumerate()
         .skip(1)
         .filter(|(_, at)| at.is_finite());
     let changes =
-        course
+        time_series
             .requests
             .iter()
             .cartesian_product(samples)
@@ -367,12 +367,12 @@ fn changes(course: &CourseRecord, summary: &Summary) -> impl Iterator<Item = (f6
 }
 
 /// Draws the number of reassignments in each of some 75 intervals.
-fn draw_changes(scene: &mut Scene, course: &CourseRecord, summary: &Summary, left: f64) {
-    let across = Axis::time(course.end_ms(summary.ended_at_ms));
+fn draw_changes(scene: &mut Scene, time_series: &TimeSeriesRecord, summary: &Summary, left: f64) {
+    let across = Axis::time(time_series.end_ms(summary.ended_at_ms));
     let step = across.step(75);
     let interval_ms = across.step(75) * across.unit;
     let mut counts: BTreeMap<u64, u64> = BTreeMap::new();
-    for (at_ms, changes) in changes(course, summary) {
+    for (at_ms, changes) in changes(time_series, summary) {
         let sum = counts.entry((at_ms / interval_ms) as u64).or_default();
         *sum = sum.saturating_add(changes);
     }

@@ -2,7 +2,9 @@ mod candidates;
 mod studies;
 mod titles;
 
-use huddle_record::{BidRecord, CourseRecord, GraphNode, GraphRecord, RecordedBid, RequestCourse};
+use huddle_record::{
+    BidRecord, GraphNode, GraphRecord, RecordedBid, RequestSeries, TimeSeriesRecord,
+};
 use proptest::prelude::*;
 
 use super::*;
@@ -112,7 +114,7 @@ fn charts_without_data_are_not_drawn() {
     recording.bids = None;
     recording.graph = None;
     assert_eq!(draw_all(&recording, folder.path()).unwrap().len(), 4);
-    recording.course = None;
+    recording.time_series = None;
     assert_eq!(
         draw_all(&recording, folder.path()).unwrap(),
         Vec::<PathBuf>::new()
@@ -253,25 +255,25 @@ fn name() -> impl Strategy<Value = String> {
     ]
 }
 
-fn course() -> impl Strategy<Value = CourseRecord> {
+fn time_series() -> impl Strategy<Value = TimeSeriesRecord> {
     let floats = || prop::collection::vec(strange(), 0..12);
     let counts = || prop::collection::vec(prop_oneof![0_u64..50, Just(u64::MAX)], 0..12);
     let holders = prop::collection::vec(prop::option::of(name()), 0..12);
     let request = (name(), holders, counts());
-    let request = request.prop_map(|(name, holder, flips)| RequestCourse {
+    let request = request.prop_map(|(name, holder, flips)| RequestSeries {
         name,
         holder,
         flips,
     });
     let requests = prop::collection::vec(request, 0..50);
     (floats(), floats(), floats(), counts(), requests).prop_map(
-        |(time_ms, agreement, welfare, counts, requests)| CourseRecord {
+        |(time_ms, agreement, welfare, counts, requests)| TimeSeriesRecord {
             time_ms,
             agreement,
             welfare,
             in_flight: counts,
             requests,
-            ..CourseRecord::default()
+            ..TimeSeriesRecord::default()
         },
     )
 }
@@ -327,7 +329,7 @@ proptest! {
 
     #[test]
     fn no_recording_however_damaged_breaks_a_chart(
-        course in course(),
+        time_series in time_series(),
         bids in bids(),
         graph in graph(),
         stitches in prop::collection::vec((name(), name()), 0..8),
@@ -342,7 +344,7 @@ proptest! {
 summary.verdict = "converged".to_owned();
         summary.request_mut().welfare = summary.ended_at_ms;
 summary.request_mut().agreement = summary.ended_at_ms;
-        recording.course = Some(course);
+        recording.time_series = Some(time_series);
 recording.bids = Some(bids);
 recording.graph = Some(graph);
         for chart in Chart::ALL {
@@ -430,7 +432,7 @@ fn rename(recording: &mut Recording, name: impl Fn(usize) -> String) {
         *holder = renamed(holder);
     }
     for holder in recording
-        .course
+        .time_series
         .as_mut()
         .unwrap()
         .requests
@@ -476,7 +478,7 @@ fn hostile() -> Recording {
         .map(|(at, to)| (requested(at), to.clone()))
         .collect();
     for (at, request) in recording
-        .course
+        .time_series
         .as_mut()
         .unwrap()
         .requests

@@ -119,7 +119,7 @@ function stepAuction(now) {
   if (AUCTION.time >= AUCTION.end) playAuction(false); else requestAnimationFrame(stepAuction);
 }
 
-/** Shows the whole course of an auction; its replay starts at the beginning. */
+/** Shows the whole time series of an auction; its replay starts at the beginning. */
 function chooseAuction(record) {
   const prepared = prepareAuction(record);
   Object.assign(AUCTION, { record: prepared, end: prepared.end, time: prepared.end });

@@ -139,18 +139,18 @@ function showConditions() {
 
 /** Adds a chart with a line for each run that has samples and is selected. */
 function addCurves([name, meaning], height, key, isShare, tell, shapeOf) {
-  const values = RUNS.flatMap(({ course }) => course?.[key] ?? []);
+  const values = RUNS.flatMap(({ time_series }) => time_series?.[key] ?? []);
   addChart(name, meaning, height, (plot) => {
     axisUpwards(plot, Math.min(0, ...values), isShare ? 1 : Math.max(key === "welfare" ? 0 : 1, ...values), isShare ? percent : trimmed);
-    RUNS.forEach(({ course, end }, position) => course && SHOWN[position] && addLine(plot, course.at, course[key], strokeOf(position), (value) => `${LETTERS[position]}: ${tell(value)}`, { end, ...shapeOf?.(course) }));
+    RUNS.forEach(({ time_series, end }, position) => time_series && SHOWN[position] && addLine(plot, time_series.at, time_series[key], strokeOf(position), (value) => `${LETTERS[position]}: ${tell(value)}`, { end, ...shapeOf?.(time_series) }));
   });
 }
 
 function showCurves() {
-  const recorded = RUNS.filter((run) => run.course);
+  const recorded = RUNS.filter((run) => run.time_series);
   byId("curves").hidden = HAS_JOBS;
   if (recorded.length < RUNS.length && !HAS_JOBS) {
-    const missing = LETTERS.filter((_, position) => !RUNS[position].course).join(", ");
+    const missing = LETTERS.filter((_, position) => !RUNS[position].time_series).join(", ");
     byId("charts").before(element("p", `There are no samples over time of ${missing} (--record metrics records them).`, "muted"));
   }
   byId("shown").hidden = recorded.length === 0;
@@ -160,9 +160,9 @@ function showCurves() {
   addCurves(captions.agreement, 170, "agreement", true, percent);
   addCurves(captions.welfare, 150, "welfare", false, trimmed);
   addCurves(["Messages", "sent so far; straight lines connect samples"], 150, "messages", false, trimmed, () => ({ isStraight: true }));
-  addCurves(captions.in_flight, 130, "in_flight", false, trimmed, (course) => ({ looksBack: true, isStems: !course.watches_all_in_flight }));
+  addCurves(captions.in_flight, 130, "in_flight", false, trimmed, (time_series) => ({ looksBack: true, isStems: !time_series.watches_all_in_flight }));
   RUNS.forEach((run, position) => {
-    if (!run.course) return;
+    if (!run.time_series) return;
     const box = on(built("input", { type: "checkbox", checked: "" }), "change", () => {
       SHOWN[position] = box.checked;
       drawCharts();

@@ -71,14 +71,14 @@ pub fn html(runs: &[Compared], settings: Option<&Differing>) -> String {
     let settings = settings.map(|Differing { fields, more }| {
         json!({"rows": fields.iter().map(|field| (&field.field, &field.values)).collect_vec(), "more": more})
     });
-    let with_course = recordings()
-        .filter(|run| run.course.is_some())
+    let with_time_series = recordings()
+        .filter(|run| run.time_series.is_some())
         .map(|run| &run.summary);
     let data = json!({
         "runs": runs.iter().map(run).collect_vec(),
         "has_jobs": has_jobs,
         "settings": settings,
-        "captions": Captions::of(&with_course.collect_vec()),
+        "captions": Captions::of(&with_time_series.collect_vec()),
         "stitching": bounded(side_by_side(holders.collect(), &json!(false))),
         "conditions": bounded(conditions),
         "panes": recordings().take(PANES).map(super::html).collect_vec(),
@@ -106,7 +106,7 @@ fn run(Compared { name, recording }: &Compared) -> Value {
         "verdict": format!("{}{}", summary.verdict, if summary.partial { ", interrupted" } else { "" }),
         "figures": metrics(summary),
         "end": end(recording).max(1),
-        "course": request::course(recording),
+        "time_series": request::time_series(recording),
     })
 }
 

@@ -16,21 +16,21 @@ function holderColor(name) {
 /** The request nodes with the most reassignments, in their order. */
 const bandRows = () => REQUESTS.map((_, request) => request).sort((a, b) => HOLDERS[b].at.length - HOLDERS[a].at.length || a - b).slice(0, MOST_BANDS).sort((a, b) => a - b);
 
-function addCourse() {
-  const { captions, course } = RUN, sampled = SUMMARY.sampled_nodes ? `; from ${trimmed(SUMMARY.sampled_nodes)} nodes chosen at random` : "", line = () => ({ color: COLORS.blue });
+function addSeries() {
+  const { captions, time_series } = RUN, sampled = SUMMARY.sampled_nodes ? `; from ${trimmed(SUMMARY.sampled_nodes)} nodes chosen at random` : "", line = () => ({ color: COLORS.blue });
   addChart(captions.agreement[0], `${captions.agreement[1]}${sampled}`, 140, (plot) => {
     axisUpwards(plot, 0, 1, percent);
-    addLine(plot, course.at, course.agreement, line(), (share) => `agreement ${percent(share)}`);
+    addLine(plot, time_series.at, time_series.agreement, line(), (share) => `agreement ${percent(share)}`);
   });
-  addChart(captions.welfare[0], `${captions.welfare[1]}${sampled}${welfareApart(course)}`, 130, (plot) => {
-    axisUpwards(plot, Math.min(0, ...course.welfare), Math.max(0, ...course.welfare));
-    addLine(plot, course.at, course.welfare, line(), (welfare, sample) => `welfare ${trimmed(welfare)}, ${counted(course.stitched[sample], "request node")} stitched`);
+  addChart(captions.welfare[0], `${captions.welfare[1]}${sampled}${welfareApart(time_series)}`, 130, (plot) => {
+    axisUpwards(plot, Math.min(0, ...time_series.welfare), Math.max(0, ...time_series.welfare));
+    addLine(plot, time_series.at, time_series.welfare, line(), (welfare, sample) => `welfare ${trimmed(welfare)}, ${counted(time_series.stitched[sample], "request node")} stitched`);
   });
   addChart(captions.in_flight[0], captions.in_flight[1], 120, (plot) => {
-    axisUpwards(plot, 0, Math.max(1, ...course.in_flight));
-    addLine(plot, course.at, course.in_flight, line(), (flying, sample) => (course.watches_all_in_flight
-      ? `at most ${counted(flying, "message")} in flight, ${trimmed(course.messages[sample - 1] ?? 0)} sent before the previous sample`
-      : `${counted(flying, "message")} in flight at the next sample, ${trimmed(course.messages[sample])} sent before it`), { looksBack: true, isStems: !course.watches_all_in_flight });
+    axisUpwards(plot, 0, Math.max(1, ...time_series.in_flight));
+    addLine(plot, time_series.at, time_series.in_flight, line(), (flying, sample) => (time_series.watches_all_in_flight
+      ? `at most ${counted(flying, "message")} in flight, ${trimmed(time_series.messages[sample - 1] ?? 0)} sent before the previous sample`
+      : `${counted(flying, "message")} in flight at the next sample, ${trimmed(time_series.messages[sample])} sent before it`), { looksBack: true, isStems: !time_series.watches_all_in_flight });
   });
   const count = Math.min(REQUESTS.length, MOST_BANDS);
   if (count === 0) return;
@@ -50,7 +50,7 @@ function welfareApart({ welfare }) {
 
 function addCharts() {
   for (const { at_ms, what } of DISTURBANCES) VERTICALS.push({ at: at_ms * 1e3, isDashed: RETURNS.includes(what) });
-  if (RUN.course && (RUN.course.at.length > 0 || RUN.isLive)) addCourse();
+  if (RUN.time_series && (RUN.time_series.at.length > 0 || RUN.isLive)) addSeries();
   else byId("charts").append(element("p", "The run has no samples over time (--record metrics records them).", "muted"));
   if (!BIDS || REQUESTS.length === 0) return;
   AUCTION.request = AUCTIONS.reduce((best, bids, request) => (bids.length > AUCTIONS[best].length ? request : best), 0);

@@ -38,7 +38,7 @@ const GAPS = [];
 const isInGap = (time) => GAPS.some(([from, to]) => from < time && time < to);
 
 /** The times of all reassignments, in order, each once. */
-const REASSIGNMENTS = [...new Set(RUN.course ? HOLDERS.flatMap((held) => held.at) : [])].sort((a, b) => a - b);
+const REASSIGNMENTS = [...new Set(RUN.time_series ? HOLDERS.flatMap((held) => held.at) : [])].sort((a, b) => a - b);
 /** Times to step through: reassignments, bids, starts and stops. */
 const MOMENTS = [...new Set([0, ...REASSIGNMENTS, ...(BIDS ? BIDS.at : []), ...(STATUSES ? STATUSES.at : []), AXIS.end])].sort((a, b) => a - b);
 

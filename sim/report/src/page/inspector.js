@@ -101,7 +101,7 @@ function inspectRequest(request, time) {
   const details = kind ? [["type", kind]] : [];
   details.push(["holder, in most views", isInGap(time) ? "not known" : holder ?? "nobody"]);
   if (divergentAt(time).includes(request)) details.push(["holder, in the reported stitching", headlineName(request) ?? "nobody"]);
-  if (RUN.course) {
+  if (RUN.time_series) {
     if (reached > 0) details.push(["since", timeText(held.at[reached - 1])]);
     details.push(["reassignments so far", `${trimmed(reached)} of ${trimmed(held.at.length)}`]);
   }
@@ -120,7 +120,7 @@ function inspectRequest(request, time) {
     parts.push(bids.length ? table(["~holds it", isOver ? "bidder, and why it does not hold it" : "bidder", "#credits", "#since"], rows, bids.length) : element("p", "No bids yet.", "muted"));
     parts.push(element("p", `● holder. The latest bid of each bidder${BIDS.at.length < BIDS.total ? ", of those shown" : RECORDED ? ", of those recorded" : ""}, the highest first.`, "muted small"));
   } else parts.push(element("p", "Bids were not recorded.", "muted"));
-  if (RUN.course && reached > 0) {
+  if (RUN.time_series && reached > 0) {
     parts.push(element("h3", "Holders over time"));
     const rows = [];
     for (let index = reached - 1; index >= 0 && rows.length < MOST_LINES; index--) rows.push([timeText(held.at[index]), held.name[index] === null ? "nobody" : held.name[index]]);

@@ -3,7 +3,7 @@
 /** In a run with frameworks, the jobs of the cluster are their hosts. */
 const FRAMEWORKS = Object.entries(SUMMARY.frameworks ?? {}), JOB = FRAMEWORKS.length > 0 || RUN.about?.has_frameworks ? "host" : "job";
 const JOBS_TITLE = JOB === "host" ? "Hosts" : "Jobs", MOVED = `${JOBS_TITLE} that lost their node`;
-const COURSE = RUN.course;
+const TIME_SERIES = RUN.time_series;
 const DOUBLED = RUN.replay.doubled ?? [];
 const LINES = ["line1", "line2", "line3", "line4", "line5", "line6"];
 const OUTAGES = STAGE.news.filter(({ is_loss: isLoss }) => isLoss);
@@ -21,19 +21,19 @@ const MOST_LISTED = 12;
 const UNPLACED = SUMMARY.unplaced ?? [];
 
 /** A live page has no sample of the time before the first job. */
-const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(COURSE.at, time) - 1);
+const sampleAt = (time) => Math.max(RUN.isLive ? -1 : 0, upTo(TIME_SERIES.at, time) - 1);
 
 /** Whether the map shows the nodes as they were at a time. A live page only has the moments that it received. */
 function isSeen(time) {
   if (!RUN.isLive) return true;
-  const changed = COURSE.at[sampleAt(time)], seen = LEVELS.findLast(([at]) => at <= time)?.[0];
+  const changed = TIME_SERIES.at[sampleAt(time)], seen = LEVELS.findLast(([at]) => at <= time)?.[0];
   return changed === undefined || changed - seen <= AXIS.end / 100;
 }
 
 /** How often jobs had lost a node. Large and live runs do not list every time. */
 function outagesAt(time) {
   if (JOBS.length > 0) return MOVES.filter(({ lost }) => lost <= time).length;
-  if (RUN.isLive) return COURSE.outages?.[sampleAt(time)] ?? 0;
+  if (RUN.isLive) return TIME_SERIES.outages?.[sampleAt(time)] ?? 0;
   return RUN.replay.outages?.findLast(([at]) => at <= time)?.[1] ?? 0;
 }
 
@@ -42,20 +42,20 @@ const roughUnless = (isExact) => (isExact ? "" : "≈ ");
 
 /** "≈ " if a large run has changed since the last state that it has kept, so that only means tell what it was like. */
 function roughly(time) {
-  if (JOBS.length > 0 || RUN.isLive || time === COURSE.at[sampleAt(time)]) return "";
-  const sample = sampleAt(time), { means } = COURSE, pairs = [[COURSE.running, means.running], [COURSE.waiting, means.waiting], ...COURSE.allocated.map((shares, resource) => [shares, means.allocated[resource]])];
+  if (JOBS.length > 0 || RUN.isLive || time === TIME_SERIES.at[sampleAt(time)]) return "";
+  const sample = sampleAt(time), { means } = TIME_SERIES, pairs = [[TIME_SERIES.running, means.running], [TIME_SERIES.waiting, means.waiting], ...TIME_SERIES.allocated.map((shares, resource) => [shares, means.allocated[resource]])];
   return roughUnless(pairs.every(([values, mean]) => values[sample] === mean[sample]));
 }
 
 /** The columns that say most about a time: the kept states, or their means. */
-const courseAt = (time) => (roughly(time) ? COURSE.means : COURSE);
+const seriesAt = (time) => (roughly(time) ? TIME_SERIES.means : TIME_SERIES);
 
 /** How many jobs have arrived, run, wait, were refused and are lost. Large and live runs only know that of the last sample, or its means. */
 function countsAt(time) {
   if (JOBS.length === 0) {
-    const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = courseAt(time);
-    const running = count(states.running), waiting = count(states.waiting), refused = count(RUN.replay.given_up ?? COURSE.refused);
-    return { arrived: Math.max(count(COURSE.arrived), roughly(time) ? running + waiting + refused : 0), running, waiting, refused };
+    const count = (column) => Math.round(column[sampleAt(time)] ?? 0), states = seriesAt(time);
+    const running = count(states.running), waiting = count(states.waiting), refused = count(RUN.replay.given_up ?? TIME_SERIES.refused);
+    return { arrived: Math.max(count(TIME_SERIES.arrived), roughly(time) ? running + waiting + refused : 0), running, waiting, refused };
   }
   const counts = { arrived: upTo(ARRIVED_AT, time), running: 0, waiting: 0, refused: upTo(REFUSED_AT, time), lost: 0 };
   for (let job = 0; job < counts.arrived; job++) {
@@ -68,7 +68,7 @@ function countsAt(time) {
 }
 
 /** The share of a resource that jobs hold. Live, the map only knows it roughly. */
-const shareAt = (time, resource) => JOBS.length === 0 ? courseAt(time).allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
+const shareAt = (time, resource) => JOBS.length === 0 ? seriesAt(time).allocated[resource]?.[sampleAt(time)] ?? 0 : Number((sumOf(sceneAt(time).used[resource]) / Math.max(TOTALS[resource], 1e-9)).toFixed(9));
 const needs = (kind) => STAGE.kinds[kind][1].map(amountsText).join(" and ");
 const hasJobs = SUMMARY.jobs.arrived > 0 || RUN.isLive === true;
 
@@ -80,8 +80,8 @@ const BAND_STEPS = 600;
  * means over equal steps. Single moments would miss bursts, or show waves that are not there.
  */
 function bandSeries() {
-  if (FRAMEWORKS.length === 0 && COURSE.at.length <= BAND_STEPS) return { at: COURSE.at, ...COURSE.means };
-  const step = AXIS.end / BAND_STEPS, courses = FRAMEWORKS.length > 0 ? Object.values(RUN.frameworks) : [COURSE];
+  if (FRAMEWORKS.length === 0 && TIME_SERIES.at.length <= BAND_STEPS) return { at: TIME_SERIES.at, ...TIME_SERIES.means };
+  const step = AXIS.end / BAND_STEPS, courses = FRAMEWORKS.length > 0 ? Object.values(RUN.frameworks) : [TIME_SERIES];
   const meansOf = (key) => {
     const all = new Array(BAND_STEPS).fill(0);
     for (const { at, means } of courses) at.forEach((from, row) => {
@@ -100,9 +100,9 @@ const peakOf = ({ running, waiting }) => Math.max(1, ...running.map((count, samp
 
 /** The state of a framework at a time. A long run keeps only some of its changes; between those, there is only a mean, marked with ≈. */
 function frameworkAt(name, time) {
-  const course = RUN.frameworks[name], moment = Math.max(0, upTo(course.at, time) - 1), mean = (key) => course.means[key][moment] ?? 0;
-  const isKnown = (key) => mean(key) === (course[key][moment] ?? 0), isSteady = isKnown("waiting") && isKnown("running");
-  const now = (key) => roughUnless(isKnown(key)) + trimmed(mean(key), 0), ratio = (isSteady ? course : course.means).ratio[moment] ?? null;
+  const time_series = RUN.frameworks[name], moment = Math.max(0, upTo(time_series.at, time) - 1), mean = (key) => time_series.means[key][moment] ?? 0;
+  const isKnown = (key) => mean(key) === (time_series[key][moment] ?? 0), isSteady = isKnown("waiting") && isKnown("running");
+  const now = (key) => roughUnless(isKnown(key)) + trimmed(mean(key), 0), ratio = (isSteady ? time_series : time_series.means).ratio[moment] ?? null;
   return { now, isSteady, waiting: mean("waiting"), ratio: ratio === null ? "nothing pending" : roughUnless(isSteady) + rounded(ratio) };
 }
 
@@ -138,7 +138,7 @@ function jobNumbers(time) {
   const there = scene.has.map((amounts, tile) => (scene.states[tile] === "d" ? 0 : amounts[MAP.resource]));
   const unused = isDivided() ? wholeUnits(scene) : sumOf(there.filter((_, tile) => scene.used[MAP.resource][tile] < 1e-9));
   // The map of a large run has only some moments.
-  const isMapOfNow = JOBS.length > 0 || (RUN.isLive ? LEVELS.length > 0 : LEVELS.some(([at]) => at <= time && at >= COURSE.at[sampleAt(time)]));
+  const isMapOfNow = JOBS.length > 0 || (RUN.isLive ? LEVELS.length > 0 : LEVELS.some(([at]) => at <= time && at >= TIME_SERIES.at[sampleAt(time)]));
   const splinters = !isMapOfNow || !isSeen(time) || roughly(time) ? "free" : `free, ${unused < 1e-6 ? "none" : rounded(unused)} of it ${isDivided() ? "as whole units" : "on empty nodes"}`;
   return [
     inUse,
@@ -150,7 +150,7 @@ function jobNumbers(time) {
 /** What ran and waited, and below it the share of arriving jobs that were refused. */
 function jobBand(frame) {
   const { context, x, bottom, width } = frame, { at: steps, running, waiting } = bandSeries();
-  const { at, refused, arrived } = FRAMEWORKS.length > 0 ? {} : COURSE, hasRefused = refused?.at(-1) > 0;
+  const { at, refused, arrived } = FRAMEWORKS.length > 0 ? {} : TIME_SERIES, hasRefused = refused?.at(-1) > 0;
   const above = { ...frame, bottom: hasRefused ? bottom - 22 : bottom }, most = Math.max(PANE.most, peakOf({ running, waiting }));
   const [runs, waits, runsTwice] = [RUN.palette[4], RUN.palette[1], RUN.palette[5]], isTwice = FRAMEWORKS.length === 0 && DOUBLED.length > 0;
   if (steps.length > 0) {
@@ -357,38 +357,38 @@ function addJobCharts() {
   const of = (series, resource) => series[RESOURCES.indexOf(resource)];
   const named = (plot, names) => names.length > 1 && addNames(plot, names.map((name, position) => [name, COLORS[LINES[position]]]));
   for (const [name, { ratio: { target } }] of FRAMEWORKS) {
-    const { at, means: course } = RUN.frameworks[name];
+    const { at, means: time_series } = RUN.frameworks[name];
     const over = (caption, keys, most = Infinity) => {
-      const highest = Math.max(1, ...keys.flatMap((key) => course[key]));
+      const highest = Math.max(1, ...keys.flatMap((key) => time_series[key]));
       addChart(`${name}: ${caption}`, highest > most ? `more than ${trimmed(most)} are drawn at the top` : "", 150, (plot) => {
         named(plot, keys);
         axisUpwards(plot, 0, Math.min(highest, most));
-        keys.forEach((key, position) => addLine(plot, at, course[key].map((value) => value && Math.min(value, most)), stroke(position), (_, sample) => `${rounded(course[key][sample])} ${key}`));
+        keys.forEach((key, position) => addLine(plot, at, time_series[key].map((value) => value && Math.min(value, most)), stroke(position), (_, sample) => `${rounded(time_series[key][sample])} ${key}`));
       });
     };
-    if (target !== null && course.ratio.some((value) => value !== null)) addChart(`${name}: ratio`, `the controller tries to reach ${trimmed(target)}, the dashed line${course.ratio.some((value) => value > 4 * target) ? `; more than ${trimmed(4 * target)} is cut off` : ""}`, 130, (plot) => {
-      axisUpwards(plot, 0, Math.min(4 * target, Math.max(target * 1.2, ...course.ratio)));
+    if (target !== null && time_series.ratio.some((value) => value !== null)) addChart(`${name}: ratio`, `the controller tries to reach ${trimmed(target)}, the dashed line${time_series.ratio.some((value) => value > 4 * target) ? `; more than ${trimmed(4 * target)} is cut off` : ""}`, 130, (plot) => {
+      axisUpwards(plot, 0, Math.min(4 * target, Math.max(target * 1.2, ...time_series.ratio)));
       draw(plot.inner, "line", { x1: 0, x2: plot.width, y1: plot.y(target), y2: plot.y(target), stroke: COLORS.line2, "stroke-dasharray": "5 4", "stroke-width": 1.5 });
-      addLine(plot, at, course.ratio, stroke(0), (value) => `ratio ${rounded(value)}`);
+      addLine(plot, at, time_series.ratio, stroke(0), (value) => `ratio ${rounded(value)}`);
     });
     // A framework can want far more than there is, which would flatten what it holds.
-    over("hosts", ["held", "wanted"], Math.ceil(2 * Math.max(1, ...course.held)));
+    over("hosts", ["held", "wanted"], Math.ceil(2 * Math.max(1, ...time_series.held)));
     over("jobs", ["running", "waiting"]);
   }
-  if ((COURSE.at.length === 0 && !RUN.isLive) || !hasJobs || RESOURCES.length === 0) return;
+  if ((TIME_SERIES.at.length === 0 && !RUN.isLive) || !hasJobs || RESOURCES.length === 0) return;
   addChart("Resources in use", `share of what all nodes have${shown.length < RESOURCES.length ? `; the ${shown.length} fullest of ${RESOURCES.length}` : ""}`, 190, (plot) => {
     named(plot, shown);
     axisUpwards(plot, 0, 1, percent);
-    shown.forEach((resource, position) => addLine(plot, COURSE.at, of(COURSE.means.allocated, resource), stroke(position), (share) => `${resource} ${percent(share)}`));
+    shown.forEach((resource, position) => addLine(plot, TIME_SERIES.at, of(TIME_SERIES.means.allocated, resource), stroke(position), (share) => `${resource} ${percent(share)}`));
   });
-  const most = Math.max(...COURSE.requested.map((shares) => shares.at(-1) ?? 0));
+  const most = Math.max(...TIME_SERIES.requested.map((shares) => shares.at(-1) ?? 0));
   if (SUMMARY.jobs.finished === 0 && SUMMARY.jobs.refused > 0 && FRAMEWORKS.length === 0) addChart("In use against asked for", "on the dashed line every job has found its nodes; what is missing was refused", 280, (plot) => {
     named(plot, shown);
     axisUpwards(plot, 0, 1, percent);
     axisBelow(plot, most, (share) => `${percent(share)}${share === 0 ? " asked for" : ""}`);
     const full = Math.min(most, 1);
     draw(plot.inner, "line", { x1: plot.x(0), y1: plot.y(0), x2: plot.x(full), y2: plot.y(full), stroke: COLORS.frame, "stroke-dasharray": "5 4" });
-    shown.forEach((resource, position) => addLine(plot, of(COURSE.requested, resource), of(COURSE.allocated, resource), stroke(position), (share, sample) => `${resource}: ${percent(share)} in use, ${percent(of(COURSE.requested, resource)[sample])} asked for`, { isStraight: true, end: most }));
+    shown.forEach((resource, position) => addLine(plot, of(TIME_SERIES.requested, resource), of(TIME_SERIES.allocated, resource), stroke(position), (share, sample) => `${resource}: ${percent(share)} in use, ${percent(of(TIME_SERIES.requested, resource)[sample])} asked for`, { isStraight: true, end: most }));
   }, false);
   const longest = RUN.waits.at(-1)?.[0] ?? 0;
   if (longest > 0) addChart(JOB === "host" ? "Time to get a host" : "Time to place", `which share of the ${JOB}s that ran had started so long after their arrival`, 200, (plot) => {
@@ -427,7 +427,7 @@ const VIEWER = {
   choices: () => [["Nodes", "n", STAGE.names]],
   change: "Event",
   changes: () => STAGE.news.map(({ at }) => at),
-  moments: () => (VIEWER.all ??= [...new Set([0, ...STAYS.flatMap(({ from, to }) => [from, Math.min(to, AXIS.end)]), ...ARRIVED_AT, ...COURSE.at, AXIS.end])].sort((one, other) => one - other)),
+  moments: () => (VIEWER.all ??= [...new Set([0, ...STAYS.flatMap(({ from, to }) => [from, Math.min(to, AXIS.end)]), ...ARRIVED_AT, ...TIME_SERIES.at, AXIS.end])].sort((one, other) => one - other)),
   link(kind, name) {
     const found = kind === "node" ? STAGE.names.indexOf(name) : kind === "job" && JOBS[Number(name)] ? Number(name) : -1;
     lookAt(found < 0 ? null : { [kind]: found });
@@ -449,7 +449,7 @@ const VIEWER = {
       VIEWER.legend();
     });
     const notes = [STAGE.each > 1 && `Each tile stands for ${STAGE.each} neighbouring nodes of ${trimmed(SUMMARY.nodes)}.`, RUN.replay.levels.length > 0 && !RUN.isLive && `With ${trimmed(SUMMARY.jobs.arrived)} jobs, the map shows how full nodes were at ${RUN.replay.levels.length} moments, without single jobs.`, isDivided() && `Each small square is one ${RESOURCES[MAP.resource]}; those of a node stand together.`, COPIES.length > 0 && "The map and the share in use above it include second copies of jobs; the charts and figures below count each job once.", IS_FEW && STAGE.cuts.length > 0 && "Links that are down are red and dashed."];
-    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Numbers with ≈ are from one of ${trimmed(COURSE.at.length)} states, or are means until the next one. On the map, they are rounded.`);
+    notes.push(RUN.replay.levels.length > 0 && !RUN.isLive && `Numbers with ≈ are from one of ${trimmed(TIME_SERIES.at.length)} states, or are means until the next one. On the map, they are rounded.`);
     notes.push(STAGE.more_news > 0 && `Only the events until ${timeText(STAGE.news.at(-1).at)} are marked and listed; ${trimmed(STAGE.more_news)} more follow.`);
     byId("replay-notes").textContent = notes.filter(Boolean).join(" ");
     showDisturbed();

@@ -65,7 +65,7 @@ impl<'r> Data<'r> {
             .chain(lost_ms)
             .fold(0.0, f64::max);
         let fullest = |resource: usize| {
-            jobs.course
+            jobs.time_series
                 .iter()
                 .filter(|load| load.at_ms >= last_hit_ms)
                 .max_by(|one, other| {
@@ -87,14 +87,14 @@ impl<'r> Data<'r> {
             "shown": micros(shown_ms),
             "states": JobState::ALL.iter().map(|state| state.name()).collect_vec(),
             "letters": String::from_utf8_lossy(Replay::LETTERS),
-            "course": load(jobs, summary.allocated.len()),
+            "time_series": load(jobs, summary.allocated.len()),
             "auctions": jobs.auctions,
             "waits": waits(&jobs.waits_ms),
         });
         let frameworks = jobs
             .frameworks
             .iter()
-            .map(|(name, course)| (name, queue(course)))
+            .map(|(name, time_series)| (name, queue(time_series)))
             .collect();
         Self {
             replay: &jobs.replay,
@@ -112,10 +112,10 @@ fn rounded(share: f64) -> f64 {
 
 /// The load over time; `requested` and `allocated` have a list for each resource.
 fn load(jobs: &JobsRecording, resources: usize) -> Value {
-    let column = |of: fn(&LoadRecord) -> f64| jobs.course.iter().map(of).collect_vec();
+    let column = |of: fn(&LoadRecord) -> f64| jobs.time_series.iter().map(of).collect_vec();
     let by_resource = |of: fn(&LoadRecord) -> &[f64]| {
         let shares = |resource: usize| {
-            jobs.course
+            jobs.time_series
                 .iter()
                 .map(|load| rounded(of(load)[resource]))
                 .collect_vec()
@@ -123,13 +123,13 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
         (0..resources).map(shares).collect_vec()
     };
     let mean = |position: usize| {
-        jobs.course
+        jobs.time_series
             .iter()
             .map(|load| rounded(load.means[position]))
             .collect_vec()
     };
     json!({
-        "at": jobs.course.iter().map(|load| micros(load.at_ms)).collect_vec(),
+        "at": jobs.time_series.iter().map(|load| micros(load.at_ms)).collect_vec(),
         "arrived": column(|load| load.arrived),
         "running": column(|load| load.running),
         "waiting": column(|load| load.waiting),
@@ -141,8 +141,8 @@ fn load(jobs: &JobsRecording, resources: usize) -> Value {
 }
 
 /// The jobs and hosts of a framework over time.
-fn queue(course: &[MomentRecord]) -> Value {
-    let column = |of: fn(&MomentRecord) -> Value| course.iter().map(of).collect_vec();
+fn queue(time_series: &[MomentRecord]) -> Value {
+    let column = |of: fn(&MomentRecord) -> Value| time_series.iter().map(of).collect_vec();
     json!({
         "at": column(|moment| micros(moment.time_ms).into()),
         "waiting": column(|moment| moment.waiting.into()),

@@ -219,7 +219,7 @@ function paintStitches(context, time, span, holders) {
     if (holder === null) continue;
     const [x, y] = edgeOf(placeOf(holder), chip), held = HOLDERS[chip.request];
     const since = time - held.at[upTo(held.at, time) - 1];
-    const fresh = (RUN.course && since < span) || chip.request === VIEW.request;
+    const fresh = (RUN.time_series && since < span) || chip.request === VIEW.request;
     context.beginPath();
     context.moveTo(...footOf(chip));
     context.quadraticCurveTo(...detour(footOf(chip), [x, y], placeOf(holder)), x, y);

@@ -70,12 +70,12 @@ function notes() {
   }
   const hidden = HOLDERS.reduce((sum, held) => sum + held.between, 0);
   if (hidden > 0) notes.push(`${counted(hidden, "reassignment")} between samples cannot be shown`);
-  if (!RUN.course) notes.push("There are no samples over time (--record metrics records them), so only the end is shown.");
+  if (!RUN.time_series) notes.push("There are no samples over time (--record metrics records them), so only the end is shown.");
   if (REQUESTS.length > CHIPS.length && CHIPS.length > 0) notes.push(`${CHIPS.length} of ${counted(REQUESTS.length, "request node")} are drawn: those with the most reassignments`);
   byId("replay-notes").textContent = notes.filter(Boolean).map((text) => (text.endsWith(".") ? text : `${text}.`)).join(" ");
 }
 
-RUN.isStill = !((RUN.course || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
+RUN.isStill = !((RUN.time_series || TRAFFIC) && RUN.end > 0) && !RUN.isLive;
 
 const VIEWER = {
   which: [
@@ -88,18 +88,18 @@ const VIEWER = {
     toned(SUMMARY.valid, SUMMARY.valid ? "valid" : "not valid", "valid"), element("span", `welfare ${Math.abs(SUMMARY.welfare) < 1 ? rounded(SUMMARY.welfare) : trimmed(SUMMARY.welfare, 2)}`),
   ],
   numbers(time) {
-    const { course } = RUN, isOver = time >= RUN.end && !RUN.isLive, sample = course ? upTo(course.at, time) - 1 : -1, agreement = isOver || sample < 0 ? (isOver ? SUMMARY.agreement : 0) : course.agreement[sample];
-    const held = isOver ? Object.keys(SUMMARY.stitching).length : REQUESTS.filter((_, request) => holderName(request, time) !== null).length, isComplete = MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total, sent = isOver ? SUMMARY.messages : isComplete ? upTo(MESSAGES.at, time) : sample < 0 ? 0 : course.messages[sample];
+    const { time_series } = RUN, isOver = time >= RUN.end && !RUN.isLive, sample = time_series ? upTo(time_series.at, time) - 1 : -1, agreement = isOver || sample < 0 ? (isOver ? SUMMARY.agreement : 0) : time_series.agreement[sample];
+    const held = isOver ? Object.keys(SUMMARY.stitching).length : REQUESTS.filter((_, request) => holderName(request, time) !== null).length, isComplete = MESSAGES && !RECORDED && MESSAGES.at.length === MESSAGES.total, sent = isOver ? SUMMARY.messages : isComplete ? upTo(MESSAGES.at, time) : sample < 0 ? 0 : time_series.messages[sample];
     const changes = sumOf(HOLDERS.map((held) => upTo(held.at, time))), areMissing = GAPS.length > 0 || HOLDERS.some((held) => held.between > 0);
     return [
       [isInGap(time) ? "–" : `${trimmed(held)} of ${trimmed(isOver ? SUMMARY.request_nodes : REQUESTS.length)}`, "request nodes have a holder"], [percent(agreement), isOver && SUMMARY.converged_at_ms !== null ? `of the nodes agree, since ${timeText(SUMMARY.converged_at_ms * 1e3)}` : "of the nodes agree"],
-      [atLeast(!isOver && !RUN.isLive && !isComplete) + trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${course && !isInGap(time) ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
+      [atLeast(!isOver && !RUN.isLive && !isComplete) + trimmed(sent), `${sent === 1 ? "message" : "messages"} sent${time_series && !isInGap(time) ? `, and ${areMissing ? "at least " : ""}${counted(changes, "change")} of a holder` : ""}`],
     ];
   },
   paint: GRAPH ? paintGraph : null,
   band(frame) {
-    const { context, x, top, bottom } = frame, { course } = RUN;
-    if (course?.at.length > 0) paintArea(frame, course.at, (sample) => course.agreement[sample], () => 0, 1, RUN.palette[4]);
+    const { context, x, top, bottom } = frame, { time_series } = RUN;
+    if (time_series?.at.length > 0) paintArea(frame, time_series.at, (sample) => time_series.agreement[sample], () => 0, 1, RUN.palette[4]);
     context.fillStyle = COLORS.stitch;
     for (const time of REASSIGNMENTS) context.fillRect(x(time) - 0.8, bottom - 16, 1.6, 16);
     let last = -20;

@@ -1,6 +1,6 @@
 //! What the page shows of a request. Times are in microseconds since the start of the run.
 
-use huddle_record::{Recording, RequestCourse};
+use huddle_record::{Recording, RequestSeries};
 use itertools::Itertools;
 use serde_json::{Value, json};
 
@@ -20,12 +20,14 @@ pub(super) fn data(recording: &Recording) -> Value {
         .graph
         .as_ref()
         .map(|graph| Graph::of(graph, &recording.summary));
-    let requests = recording
-        .course
-        .iter()
-        .flat_map(|course| course.requests.iter().map(move |one| (course, one)));
+    let requests = recording.time_series.iter().flat_map(|time_series| {
+        time_series
+            .requests
+            .iter()
+            .map(move |one| (time_series, one))
+    });
     let holders = requests
-        .map(|(course, request)| holders(request, &course.time_ms, graph.as_mut()))
+        .map(|(time_series, request)| holders(request, &time_series.time_ms, graph.as_mut()))
         .collect_vec();
     let traffic = graph
         .as_mut()
@@ -35,7 +37,7 @@ pub(super) fn data(recording: &Recording) -> Value {
         "graph": graph,
         "captions": Captions::of(&[&recording.summary]),
         "limits": recording.summary.request().limits_reached(),
-        "course": course(recording),
+        "time_series": time_series(recording),
         "holders": holders,
         "traffic": traffic,
         "shapes": SHAPES,
@@ -64,15 +66,15 @@ pub(super) fn stitching(recording: &Recording) -> Vec<(&String, Option<&String>)
 }
 
 /// The curves of a run; `None` without samples.
-pub(super) fn course(recording: &Recording) -> Option<Value> {
-    let course = recording.course.as_ref()?;
+pub(super) fn time_series(recording: &Recording) -> Option<Value> {
+    let time_series = recording.time_series.as_ref()?;
     Some(json!({
-        "at": course.time_ms.iter().copied().map(micros).collect_vec(),
-        "agreement": course.agreement,
-        "welfare": course.welfare,
-        "stitched": course.stitched,
-        "messages": course.messages,
-        "in_flight": course.in_flight,
+        "at": time_series.time_ms.iter().copied().map(micros).collect_vec(),
+        "agreement": time_series.agreement,
+        "welfare": time_series.welfare,
+        "stitched": time_series.stitched,
+        "messages": time_series.messages,
+        "in_flight": time_series.in_flight,
         // Whether that is the maximum since the previous sample, and not the number at the sample.
         "watches_all_in_flight": recording.summary.watches_all_in_flight(),
     }))
@@ -80,7 +82,7 @@ pub(super) fn course(recording: &Recording) -> Option<Value> {
 
 /// The reassignments of a request node, and the number of those that no sample shows. Each has its time and the new holder: a
 /// position among the named nodes, a name that the graph does not have, or `null`.
-fn holders(request: &RequestCourse, time_ms: &[f64], mut graph: Option<&mut Graph<'_>>) -> Value {
+fn holders(request: &RequestSeries, time_ms: &[f64], mut graph: Option<&mut Graph<'_>>) -> Value {
     let held = bands(request, time_ms, f64::INFINITY)
         .into_iter()
         .skip_while(|band| band.holder.is_none());

@@ -130,11 +130,11 @@ fn every_node_of_a_large_container_is_in_one_group() {
 fn a_page_without_graph_samples_and_events_has_its_summary() {
     let mut recording = example::recording(3, example::path(3), 1);
     recording.graph = None;
-    recording.course = None;
+    recording.time_series = None;
     recording.bids = None;
     let data = data_of(&html(&recording));
     assert_eq!(data["summary"]["verdict"], "converged");
-    assert!(data["graph"].is_null() && data["course"].is_null() && data["traffic"].is_null());
+    assert!(data["graph"].is_null() && data["time_series"].is_null() && data["traffic"].is_null());
 }
 
 #[test]
@@ -192,8 +192,8 @@ fn a_comparison_lists_the_holders_of_each_run_and_missing_request_nodes() {
     assert!(data["settings"].is_null());
     assert_eq!(data["runs"][1]["name"], "other");
     assert_eq!(
-        data["runs"][0]["course"]["at"],
-        data["runs"][1]["course"]["at"]
+        data["runs"][0]["time_series"]["at"],
+        data["runs"][1]["time_series"]["at"]
     );
 }
 

@@ -7,8 +7,8 @@ use huddle_problem::plan::Nanos;
 use huddle_problem::random::{Purpose, draw, unit};
 use huddle_record::jobs::JobsRecording;
 use huddle_record::{
-    BidRecord, CourseRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid,
-    Recording, RequestCourse, RequestSummary, Summary,
+    BidRecord, GraphNode, GraphRecord, Measured, PlacedSummary, RecordedBid, Recording,
+    RequestSeries, RequestSummary, Summary, TimeSeriesRecord,
 };
 use huddle_results::experiment::{
     About, CONTENDER, Factor, Levels, Results, Run as StudyRun, Study, StudySummary,
@@ -94,7 +94,7 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
     let mut recording = recording(6, path(6), requests);
     let times: Vec<f64> = (0..samples).map(|sample| sample as f64 * 58.6).collect();
     let wave = |sample: usize, period: usize| sample % period < period / 2;
-    let course = CourseRecord {
+    let time_series = TimeSeriesRecord {
         agreement: (0..samples)
             .map(|sample| if wave(sample, 10) { 0.5 } else { 1.0 / 6.0 })
             .collect(),
@@ -105,7 +105,7 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
         messages: (0..samples as u64).map(|sample| sample * 9).collect(),
         in_flight: (0..samples as u64).map(|sample| 3 + sample % 5).collect(),
         requests: (0..requests as usize)
-            .map(|request| RequestCourse {
+            .map(|request| RequestSeries {
                 name: format!("r{request}"),
                 holder: (0..samples)
                     .map(|sample| {
@@ -138,7 +138,7 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
     summary.ended_at_ms = 60_000.0;
     summary.strategy = "classic".into();
     summary.request_mut().agreement = 0.5;
-    recording.course = Some(course);
+    recording.time_series = Some(time_series);
     recording
 }
 
@@ -156,7 +156,7 @@ struct Run {
     queue: BinaryHeap<Reverse<(Nanos, u64, u32, Best)>>,
     sent: u64,
     bids: Vec<RecordedBid>,
-    course: CourseRecord,
+    time_series: TimeSeriesRecord,
 }
 
 impl Run {
@@ -195,11 +195,11 @@ impl Run {
         }
         bids.sort_by_key(|bid| bid.at);
         let empty = vec![None; requests as usize];
-        let requested = |request| RequestCourse {
+        let requested = |request| RequestSeries {
             name: format!("r{request}"),
             ..Default::default()
         };
-        let course = CourseRecord {
+        let time_series = TimeSeriesRecord {
             requests: (0..requests).map(requested).collect(),
             ..Default::default()
         };
@@ -218,7 +218,7 @@ impl Run {
             queue,
             sent,
             bids,
-            course,
+            time_series,
         }
     }
 
@@ -263,24 +263,24 @@ impl Run {
 
     fn sample(&mut self, at: Nanos) {
         let holders: Vec<Option<u32>> = self.named.iter().map(most_named).collect();
-        let course = &mut self.course;
-        course.time_ms.push(at as f64 / 1e6);
-        course
+        let time_series = &mut self.time_series;
+        time_series.time_ms.push(at as f64 / 1e6);
+        time_series
             .agreement
             .push(self.agreeing as f64 / f64::from(self.nodes.max(1)));
         let worth = holders
             .iter()
             .enumerate()
             .filter_map(|(request, holder)| bid((*holder)?, request as u32));
-        course
+        time_series
             .welfare
             .push(worth.map(|(credits, _)| credits as f64 / 1e3).sum());
-        course
+        time_series
             .stitched
             .push(holders.iter().flatten().count() as u64);
-        course.messages.push(self.sent - u64::from(self.nodes));
-        course.in_flight.push(self.queue.len() as u64);
-        for (request, holder) in course.requests.iter_mut().zip(holders) {
+        time_series.messages.push(self.sent - u64::from(self.nodes));
+        time_series.in_flight.push(self.queue.len() as u64);
+        for (request, holder) in time_series.requests.iter_mut().zip(holders) {
             let holder = holder.map(|holder| format!("n{holder}"));
             let before = request.holder.last().cloned().flatten();
             let flipped = u64::from(before.is_some() && before != holder);
@@ -323,7 +323,7 @@ impl Run {
                 bids: self.bids,
                 total,
             }),
-            course: Some(self.course),
+            time_series: Some(self.time_series),
             traffic: None,
             deliveries: None,
             reasons: Default::default(),
@@ -336,11 +336,11 @@ impl Run {
             best.map(|(_, Reverse(holder))| (format!("r{request}"), format!("n{holder}")))
         };
         let agreed = self
-            .course
+            .time_series
             .agreement
             .iter()
             .position(|agreement| *agreement >= 1.0);
-        let end = self.course.time_ms.last().copied().unwrap_or(0.0);
+        let end = self.time_series.time_ms.last().copied().unwrap_or(0.0);
         let request = RequestSummary {
             auction: "english".into(),
             request_nodes: self.requests as usize,
@@ -349,22 +349,22 @@ impl Run {
             valid: true,
             stitching: self.highest.iter().enumerate().filter_map(held).collect(),
             unstitched: Vec::new(),
-            welfare: self.course.welfare.last().copied().unwrap_or(0.0),
+            welfare: self.time_series.welfare.last().copied().unwrap_or(0.0),
             conditions: Vec::new(),
             violations: Vec::new(),
             validators: Vec::new(),
             messages_per_edge: None,
             hops: 9,
             flips: self
-                .course
+                .time_series
                 .requests
                 .iter()
                 .map(|request| request.flips.last().copied())
                 .sum(),
-            agreement: self.course.agreement.last().copied().unwrap_or(0.0),
+            agreement: self.time_series.agreement.last().copied().unwrap_or(0.0),
             sampling_interval_ms: 0.05,
             sampled_nodes: None,
-            converged_at_ms: agreed.map(|sample| self.course.time_ms[sample]),
+            converged_at_ms: agreed.map(|sample| self.time_series.time_ms[sample]),
             quiescent_at_ms: Some(end),
             retained_max: 3,
             retention_capped: false,

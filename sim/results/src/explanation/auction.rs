@@ -44,16 +44,16 @@ pub fn are_recorded(recording: &Recording, bidder: &str) -> bool {
     recording.bids.is_some() && nodes.is_none_or(|nodes| nodes.iter().any(|node| node == bidder))
 }
 
-/// The reassignments of a request node; `None` if the course was not recorded.
+/// The reassignments of a request node; `None` if the time series was not recorded.
 pub fn reassignments(recording: &Recording, request: &str) -> Option<Vec<Reassignment>> {
-    let course = recording.course.as_ref()?;
-    let of_request = course
+    let time_series = recording.time_series.as_ref()?;
+    let of_request = time_series
         .requests
         .iter()
-        .find(|course| course.name == request)?;
+        .find(|time_series| time_series.name == request)?;
     let before = std::iter::once(&None).chain(&of_request.holder);
     let changes =
-        izip!(&course.time_ms, before, &of_request.holder).filter(|(_, from, to)| from != to);
+        izip!(&time_series.time_ms, before, &of_request.holder).filter(|(_, from, to)| from != to);
     Some(
         changes
             .map(|(&at_ms, from, to)| Reassignment {

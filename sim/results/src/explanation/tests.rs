@@ -19,7 +19,7 @@ fn run(plan: &Plan, seed: u64) -> Recording {
     Recording {
         summary,
         graph: None,
-        course: None,
+        time_series: None,
         bids: None,
         traffic: None,
         deliveries: None,

@@ -262,13 +262,13 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
             .sorted_unstable()
             .collect_vec();
         outcome
-            .course
+            .time_series
             .iter()
             .map(|load| times.partition_point(|at| *at <= load.at) as u64)
             .collect()
     };
     // That a job was forgotten is only known at the end.
-    let last = outcome.course.last().map_or(0, |load| load.at);
+    let last = outcome.time_series.last().map_or(0, |load| load.at);
     let refused_at = |job: &JobRecord| job.state.is_refused().then(|| job.ended.unwrap_or(last));
     let refused = by_each_moment(&|job| job.state.is_refused().then_some(job.job.arrives));
     let doubled = doubled(plan, outcome);

@@ -78,7 +78,7 @@ fn a_run_reads_back_from_its_folder() {
         assert_eq!(recording.summary, summary);
         assert_eq!(recording.graph, GraphRecord::of(&samples::instance()));
         assert_eq!(
-            recording.course.unwrap().requests[1].holder,
+            recording.time_series.unwrap().requests[1].holder,
             [None, Some("C".to_owned())]
         );
         let bids = recording.bids.unwrap().bids;
@@ -123,7 +123,10 @@ fn each_record_level_adds_its_files() {
         write_run(folder.path(), level, EventFormat::Parquet, &samples::plan());
         assert_eq!(files(folder.path()).keys().collect::<Vec<_>>(), names);
         let recording = Recording::read(folder.path()).unwrap();
-        assert_eq!(recording.course.is_some(), level >= RecordLevel::Metrics);
+        assert_eq!(
+            recording.time_series.is_some(),
+            level >= RecordLevel::Metrics
+        );
         assert_eq!(recording.bids.is_some(), level >= RecordLevel::Events);
     }
 }

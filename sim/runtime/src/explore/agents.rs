@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use huddle_agent::{AnyStrategy, AnyValue, Description, Input, Insight, Strategy, Timer, World};
+use huddle_agent::{AnyStrategy, AnyValue, Description, Input, Inspect, Strategy, Timer, World};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};

@@ -6,7 +6,7 @@
 use std::hint::select_unpredictable;
 use std::ops::Range;
 
-use huddle_agent::Insight;
+use huddle_agent::Inspect;
 use huddle_problem::order::Order;
 use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use rustc_hash::FxHashMap;

@@ -7,7 +7,7 @@
 use std::iter;
 use std::mem::take;
 
-use huddle_agent::{AnyStrategy, Insight};
+use huddle_agent::{AnyStrategy, Inspect};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Plan;
 use huddle_problem::random::{Purpose, stream};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_agent::{AnyStrategy, Insight, Strategy};
+use huddle_agent::{AnyStrategy, Inspect, Strategy};
 use huddle_problem::model::{Components, Container, Stitching};
 use huddle_problem::order::Order;
 use indexmap::IndexMap;

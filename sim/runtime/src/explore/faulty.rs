@@ -13,7 +13,7 @@
 use std::mem::discriminant;
 use std::sync::Arc;
 
-use huddle_agent::strategy::{Decision, Footprint, Input, Insight, Strategy, World};
+use huddle_agent::strategy::{Decision, Footprint, Input, Inspect, Strategy, World};
 use huddle_agent::{
     AnyStrategy, AnyValue, Description, Packet, Resilient, ResilientAgent, TIMELESS,
 };
@@ -217,7 +217,7 @@ impl Strategy for Faulty {
     }
 }
 
-impl Insight for Faulty {
+impl Inspect for Faulty {
     fn failure(&self, agent: &Agent) -> Option<String> {
         self.resilient.failure(agent)
     }

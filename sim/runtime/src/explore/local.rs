@@ -6,7 +6,7 @@
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use huddle_agent::{Description, Input, Insight, Timer};
+use huddle_agent::{Description, Input, Inspect, Timer};
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::order::Order;

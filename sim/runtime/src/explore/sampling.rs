@@ -1,6 +1,6 @@
 //! Random schedules, for scenarios with too many states to explore. They can find a counterexample, but prove nothing.
 
-use huddle_agent::Insight;
+use huddle_agent::Inspect;
 use huddle_problem::order::Order;
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;

@@ -7,7 +7,7 @@ use huddle_problem::workload::outcome::Load;
 
 /// The state of a run of jobs at one moment.
 #[derive(Clone, Debug, Default)]
-pub struct JobsGlimpse {
+pub struct JobsSnapshot {
     /// Simulated time; in live runs, wall-clock time.
     pub at: Nanos,
     /// Jobs that have arrived.
@@ -28,18 +28,18 @@ pub struct JobsGlimpse {
     pub messages: u64,
     /// What jobs hold on each node, by resource, in millionths.
     pub used: Vec<Demand>,
-    /// The last jobs that lost a node, by time; at most [`JobsGlimpse::MAX_MOVES`].
+    /// The last jobs that lost a node, by time; at most [`JobsSnapshot::MAX_MOVES`].
     pub moves: Vec<Move>,
     /// Every time that a job lost a node, and when it ran again, if it did.
     pub outages: Vec<(Nanos, Option<Nanos>)>,
-    /// The run so far: at most [`JobsGlimpse::MAX_LOADS`] moments, and the last change.
-    pub course: Vec<Load>,
+    /// The run so far: at most [`JobsSnapshot::MAX_LOADS`] moments, and the last change.
+    pub time_series: Vec<Load>,
 }
 
-impl JobsGlimpse {
+impl JobsSnapshot {
     /// The most moves that are shown.
     pub const MAX_MOVES: usize = 200;
-    /// The most earlier moments of the course.
+    /// The most earlier moments of the time series.
     pub const MAX_LOADS: usize = 512;
 }
 

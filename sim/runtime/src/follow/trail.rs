@@ -1,17 +1,17 @@
-//! The course of a run under way, thinned to fit a chart.
+//! The time series of a run under way, thinned to fit a chart.
 
 use huddle_problem::model::Credits;
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
 
-use super::Glimpse;
+use super::RequestSnapshot;
 
 /// One moment of a run.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Point {
     /// Simulated time; in live runs, wall-clock time.
     pub at: Nanos,
-    /// [`Glimpse::agreement`].
+    /// [`RequestSnapshot::agreement`].
     pub agreement: f64,
     /// Welfare of the most common view.
     pub welfare: Credits,
@@ -48,8 +48,8 @@ impl Trail {
     }
 
     /// Adds a moment, unless thinning skips it.
-    pub(super) fn add(&mut self, glimpse: &Glimpse) {
-        let Glimpse {
+    pub(super) fn add(&mut self, glimpse: &RequestSnapshot) {
+        let RequestSnapshot {
             at,
             welfare,
             stitched,
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn a_long_trail_is_thinned_evenly() {
         let mut trail = Trail::default();
-        let glimpse = |at| Glimpse {
+        let glimpse = |at| RequestSnapshot {
             at,
             live: 4,
             agreeing: 1,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioCourse, Stint};
+use huddle_problem::framework::{FrameworkOutcome, Moment, Queue, QueuedJob, RatioSeries, Stint};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
 use huddle_problem::workload::outcome::JobState;
@@ -11,8 +11,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::Frameworks;
-use crate::course::{Course, State};
 use crate::faults::FaultTimeline;
+use crate::time_series::{State, TimeSeries};
 
 /// What the scheduler of a framework reports.
 #[derive(Serialize, Deserialize)]
@@ -37,7 +37,7 @@ pub enum Note {
     },
 }
 
-/// The courses of all frameworks of a run.
+/// The time series of all frameworks of a run.
 #[derive(Clone)]
 pub struct FrameworkTracker {
     frameworks: Arc<Frameworks>,
@@ -54,7 +54,7 @@ struct FrameworkRecord {
     open: FxHashMap<u32, usize>,
     /// The jobs that have lost a host while they ran.
     disturbed: FxHashSet<u32>,
-    course: Course<Moment>,
+    time_series: TimeSeries<Moment>,
     last: Moment,
     ratio: Ratio,
 }
@@ -68,7 +68,7 @@ struct Ratio {
     time: f64,
     /// How much of that time had passed when it was last outside the band around its target.
     outside: f64,
-    course: RatioCourse,
+    time_series: RatioSeries,
 }
 
 impl FrameworkTracker {
@@ -99,12 +99,12 @@ impl FrameworkTracker {
                 stints: Vec::new(),
                 open: FxHashMap::default(),
                 disturbed: FxHashSet::default(),
-                course: Course::new(&Moment::default(), FrameworkOutcome::MAX_MOMENTS),
+                time_series: TimeSeries::new(&Moment::default(), FrameworkOutcome::MAX_MOMENTS),
                 last: Moment::default(),
                 ratio: Ratio {
-                    course: RatioCourse {
+                    time_series: RatioSeries {
                         last_outside: framework.controller.target().map(|_| 0),
-                        ..RatioCourse::default()
+                        ..RatioSeries::default()
                     },
                     ..Ratio::default()
                 },
@@ -221,13 +221,13 @@ impl FrameworkTracker {
                 at: now,
                 ..record.last
             })
-            && !record.course.is_empty()
+            && !record.time_series.is_empty()
         {
             return;
         }
         record.ratio.pass(&record.last, now, controller.target());
-        record.course.pass(&record.last, now);
-        record.course.sample(&moment);
+        record.time_series.pass(&record.last, now);
+        record.time_series.sample(&moment);
         record.last = moment;
     }
 
@@ -252,25 +252,25 @@ impl FrameworkTracker {
                         .jobs
                         .partition_point(|job| job.job.arrives <= ended_at),
                 );
-                let mut course = record
-                    .course
+                let mut time_series = record
+                    .time_series
                     .rows(&record.last, FrameworkOutcome::MAX_MOMENTS);
                 let mut until = ended_at;
-                for moment in course.iter_mut().rev() {
+                for moment in time_series.iter_mut().rev() {
                     moment.mean_ratio = record.ratio.mean(moment.at, until).or(moment.ratio);
                     until = moment.at;
                 }
                 let [mean, late] =
                     [0, ended_at / 4 * 3].map(|from| record.ratio.mean(from, ended_at));
-                let ratio = RatioCourse {
+                let ratio = RatioSeries {
                     mean,
                     late,
-                    ..record.ratio.course
+                    ..record.ratio.time_series
                 };
                 FrameworkOutcome {
                     jobs: record.jobs,
                     stints: record.stints,
-                    course,
+                    time_series,
                     ratio,
                 }
             };
@@ -332,19 +332,19 @@ impl Ratio {
         }
         self.time += passed as f64;
         if let Some(target) = target.filter(|_| passed > 0) {
-            if (ratio - target).abs() > target * RatioCourse::BAND {
-                self.course.last_outside = Some(now);
+            if (ratio - target).abs() > target * RatioSeries::BAND {
+                self.time_series.last_outside = Some(now);
                 self.outside = self.time;
             }
             if ratio >= target {
-                self.course.highest = Some(
-                    self.course
+                self.time_series.highest = Some(
+                    self.time_series
                         .highest
                         .map_or(ratio, |highest| highest.max(ratio)),
                 );
             }
             // A ratio that swings can be near its target by chance when the run ends.
-            self.course.has_settled = self.outside <= self.time * 0.9;
+            self.time_series.has_settled = self.outside <= self.time * 0.9;
         }
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use huddle_agent::{AnyStrategy, Insight, Strategy};
+use huddle_agent::{AnyStrategy, Inspect, Strategy};
 use huddle_problem::event::{Event, EventKind, Observer, Topic};
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::outcome::Outcome;

@@ -7,12 +7,12 @@
 //! Only changes are logged. In components of more than 4,096 nodes, views held by fewer than one node in 4,096 are left
 //! out. Otherwise a million nodes that each start with their own view would fill the log.
 
-use huddle_problem::outcome::{Course, Sample};
+use huddle_problem::outcome::{Sample, TimeSeries};
 use huddle_problem::plan::Nanos;
 use huddle_problem::random::combine;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::course::longer_span;
+use crate::time_series::longer_span;
 
 /// Large containers are sampled when time passes a multiple of this, or of this times a power of two. Since it is a
 /// power of two itself, the windows of large runs fit between two samples.
@@ -69,7 +69,7 @@ impl LoggedSample {
 impl Samples {
     /// For a container of so many `nodes`, all of which hold the view with this hash.
     pub fn new(nodes: usize, sizes: Vec<u32>, view: u64) -> Self {
-        let is_exact = nodes <= Course::EXACT_NODES;
+        let is_exact = nodes <= TimeSeries::EXACT_NODES;
         let mut samples = Self {
             is_exact,
             interval: if is_exact { 0 } else { GRID },
@@ -114,7 +114,7 @@ impl Samples {
             live,
             changes,
         });
-        if self.samples.len() >= Course::MAX_SAMPLES {
+        if self.samples.len() >= TimeSeries::MAX_SAMPLES {
             self.thin();
         }
     }
@@ -142,7 +142,7 @@ impl Samples {
             self.keep(sample);
         }
         if !self.is_exact {
-            let even = self.last_at().unwrap_or(0) / Course::MAX_SAMPLES as Nanos;
+            let even = self.last_at().unwrap_or(0) / TimeSeries::MAX_SAMPLES as Nanos;
             self.interval = (self.interval * 2).max(even.next_power_of_two());
         }
     }
@@ -164,8 +164,8 @@ impl Samples {
         }
     }
 
-    /// The course of a run whose last phase has ended. Agreement is the share of live nodes that held the view in which their phase ended.
-    pub fn course(self) -> Course {
+    /// The time series of a run whose last phase has ended. Agreement is the share of live nodes that held the view in which their phase ended.
+    pub fn time_series(self) -> TimeSeries {
         let mut counts: FxHashMap<ViewKey, u32> = FxHashMap::default();
         let mut present_phase = None;
         let mut holding = 0;
@@ -192,7 +192,7 @@ impl Samples {
                 ..sample
             });
         }
-        Course {
+        TimeSeries {
             interval: self.interval.max(self.kept_every),
             watched: None,
             samples,

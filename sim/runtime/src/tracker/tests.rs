@@ -1,7 +1,7 @@
 //! The tracker on its own, without a runtime.
 
 use huddle_problem::model::ContainerBuilder;
-use huddle_problem::outcome::Course;
+use huddle_problem::outcome::TimeSeries;
 use huddle_samples::instances::{self, Mix};
 use itertools::Itertools;
 
@@ -97,8 +97,8 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
         let outcome = tracker
             .finish(silent(3_000), &mut |_| nothing(&instance))
             .unwrap();
-        let samples = &outcome.request().course.samples;
-        assert!(samples.len() <= Course::MAX_SAMPLES);
+        let samples = &outcome.request().time_series.samples;
+        assert!(samples.len() <= TimeSeries::MAX_SAMPLES);
         assert_eq!(
             samples.iter().map(|sample| sample.in_flight).max(),
             Some(500),
@@ -130,7 +130,7 @@ fn thinning_does_not_make_brief_states_look_long() {
     let outcome = tracker
         .finish(silent(5_000_000), &mut |_| nothing(&instance))
         .unwrap();
-    let samples = outcome.request().course.samples.iter().tuple_windows();
+    let samples = outcome.request().time_series.samples.iter().tuple_windows();
     let brief: u64 = samples
         .filter(|(it, _)| it.at % 1_000 < 4)
         .map(|(it, next)| next.at - it.at)

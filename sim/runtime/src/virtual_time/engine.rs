@@ -9,7 +9,7 @@ use fixedbitset::FixedBitSet;
 use huddle_agent::Decision;
 use huddle_problem::event::Observer;
 use huddle_problem::model::ContainerId;
-use huddle_problem::outcome::{Course, Cycle, Outcome};
+use huddle_problem::outcome::{Cycle, Outcome, TimeSeries};
 use huddle_problem::plan::{Nanos, Plan};
 
 use super::cycle::{CycleWatch, Recurrence};
@@ -75,7 +75,7 @@ pub fn run(
 ) -> io::Result<Outcome> {
     let plan = &environment.plan;
     let is_exact =
-        plan.instance.container.len() <= Course::EXACT_NODES && plan.workload().is_none();
+        plan.instance.container.len() <= TimeSeries::EXACT_NODES && plan.workload().is_none();
     thread::scope(|scope| {
         let mut engine = Engine {
             simulation,

@@ -4,7 +4,7 @@ use std::hash::BuildHasher;
 use std::io;
 use std::ops::Range;
 
-use huddle_agent::{Decision, Speed};
+use huddle_agent::{Decision, Hints};
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
 use huddle_problem::plan::Nanos;
@@ -83,17 +83,17 @@ pub trait Simulation: Sync {
 
     fn footprints(&self, now: Nanos) -> Footprints;
 
-    /// See [`Insight::take_reports`](huddle_agent::Insight::take_reports).
+    /// See [`Inspect::take_reports`](huddle_agent::Inspect::take_reports).
     fn take_job_reports(&self) -> Vec<u8>;
 
-    /// See [`Insight::hear_reports`](huddle_agent::Insight::hear_reports).
+    /// See [`Inspect::hear_reports`](huddle_agent::Inspect::hear_reports).
     fn enter_job_reports(&self, job_reports: Vec<Vec<u8>>);
 
-    /// See [`Insight::notices`](huddle_agent::Insight::notices).
+    /// See [`Inspect::notices`](huddle_agent::Inspect::notices).
     fn notices(&self) -> Vec<String>;
 }
 
-pub struct Shards<'a, S: Speed> {
+pub struct Shards<'a, S: Hints> {
     strategy: &'a S,
     environment: &'a Environment,
     division: &'a Division,
@@ -109,7 +109,7 @@ type Outboxes<M> = Vec<Vec<Scheduled<M>>>;
 
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
-struct Shard<S: Speed> {
+struct Shard<S: Hints> {
     nodes: Nodes<S>,
     queue: Queue<S::Message>,
     /// Only while the shard is visited.
@@ -135,7 +135,7 @@ impl<M> Mailbox<M> {
     }
 }
 
-impl<'a, S: Speed> Shards<'a, S> {
+impl<'a, S: Hints> Shards<'a, S> {
     /// The shards of this process, without nodes until they [begin](Simulation::begin).
     pub fn new(strategy: &'a S, environment: &'a Environment, division: &'a Division) -> Self {
         let (order, width) = match division.windows {
@@ -307,7 +307,7 @@ impl<'a, S: Speed> Shards<'a, S> {
     }
 }
 
-impl<S: Speed> Shard<S> {
+impl<S: Hints> Shard<S> {
     /// Puts what the nodes have scheduled into the queue, or into the outbox for another shard.
     #[inline(always)]
     fn route(&mut self, own: usize, division: &Division) {
@@ -320,7 +320,7 @@ impl<S: Speed> Shard<S> {
     }
 }
 
-impl<S: Speed> Simulation for Shards<'_, S> {
+impl<S: Hints> Simulation for Shards<'_, S> {
     fn next(&self, shards: Range<usize>) -> Option<Key> {
         self.mailboxes[shards]
             .iter()

@@ -1,6 +1,6 @@
 //! A strategy for tests: nodes pass balls to their neighbours, for a while or forever.
 
-use huddle_sim::agent::{Decision, Footprint, Input, Insight, Strategy, World};
+use huddle_sim::agent::{Decision, Footprint, Input, Inspect, Strategy, World};
 use huddle_sim::event::EventKind;
 use huddle_sim::model::{ContainerId, Stitching};
 use huddle_sim::plan::Nanos;
@@ -94,4 +94,4 @@ impl Strategy for Rally {
     }
 }
 
-impl Insight for Rally {}
+impl Inspect for Rally {}

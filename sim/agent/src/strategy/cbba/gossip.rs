@@ -64,7 +64,7 @@ use super::table::{Action, resolve};
 use crate::clock::DutchClock;
 use crate::link::{Link, Stamp};
 use crate::strategy::common::{CLOCK, ClockTimer, FLUSH, view_fingerprint};
-use crate::strategy::{Decision, Footprint, Input, Insight, Strategy, World, ignored};
+use crate::strategy::{Decision, Footprint, Input, Inspect, Strategy, World, ignored};
 
 /// A message to a neighbour.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -369,7 +369,7 @@ impl CbbaAgent {
     }
 }
 
-impl Insight for Cbba {
+impl Inspect for Cbba {
     /// A message has all winning bids, on whatever request node.
     fn topic(&self, _message: &CbbaMessage) -> Topic {
         Topic {

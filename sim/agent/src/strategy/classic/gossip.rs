@@ -13,7 +13,7 @@ use super::bidder::Bidder;
 use super::knowledge::{Claims, ClassicMessage, fingerprint_of};
 use crate::link::Link;
 use crate::strategy::common::{CLOCK, FLUSH, GossipSettings, view_fingerprint};
-use crate::strategy::{Decision, Footprint, Input, Speed, Strategy, World};
+use crate::strategy::{Decision, Footprint, Hints, Input, Strategy, World};
 
 /// The `classic` strategy for one problem.
 #[derive(Debug)]
@@ -183,4 +183,4 @@ impl Strategy for Classic {
     }
 }
 
-impl Speed for Classic {}
+impl Hints for Classic {}

@@ -16,11 +16,11 @@ use serde::{Deserialize, Serialize};
 
 use super::BiddingRules;
 use super::bidder::Bidder;
-use super::insight::recurrence;
+use super::inspect::recurrence;
 use super::knowledge::ClassicMessage;
 use crate::link::Link;
 use crate::strategy::common::{CLOCK, view_fingerprint};
-use crate::strategy::{Decision, Footprint, Input, Insight, Speed, Strategy, World};
+use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 
 /// The `classic_sync` strategy for one problem.
 #[derive(Debug)]
@@ -202,7 +202,7 @@ impl Strategy for ClassicSync {
     }
 }
 
-impl Insight for ClassicSync {
+impl Inspect for ClassicSync {
     fn topic(&self, message: &WalkMessage) -> Topic {
         message.content.topic()
     }
@@ -233,4 +233,4 @@ impl Insight for ClassicSync {
     }
 }
 
-impl Speed for ClassicSync {}
+impl Hints for ClassicSync {}

@@ -19,7 +19,7 @@ use super::problem::{BidId, Problem};
 use super::retain::Retained;
 use crate::link::{Link, Stamp};
 use crate::strategy::common::{CLOCK, FLUSH};
-use crate::strategy::{Coming, Decision, Footprint, Input, Strategy, Timer, World};
+use crate::strategy::{Decision, Footprint, Input, NextInput, Strategy, Timer, World};
 
 /// How many earlier messages to check for the same set before a set is merged.
 const REPETITIONS_SOUGHT: usize = 16;
@@ -138,22 +138,22 @@ impl CoalitionAgent {
     }
 
     /// Asks for the memory that a step will need.
-    pub(super) fn prefetch(&self, coming: Coming<'_, CoalitionMessage>) {
+    pub(super) fn prefetch(&self, coming: NextInput<'_, CoalitionMessage>) {
         match coming {
-            Coming::Message { .. } if self.flush_pending => {
+            NextInput::Message { .. } if self.flush_pending => {
                 return self.unread.last().into_iter().for_each(prefetch);
             }
-            Coming::Message { neighbour, message } => {
+            NextInput::Message { neighbour, message } => {
                 message.retained.prefetch();
                 prefetch(&self.links[neighbour]);
             }
-            Coming::Timer(FLUSH) => {
+            NextInput::Timer(FLUSH) => {
                 prefetch(&self.links[..]);
                 for (_, message) in self.unread.iter().take(PREFETCHED) {
                     message.retained.prefetch();
                 }
             }
-            Coming::Start | Coming::Timer(_) => {}
+            NextInput::Start | NextInput::Timer(_) => {}
         }
         self.retained.prefetch();
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use huddle_record::{CourseRecord, RequestCourse};
+use huddle_record::{RequestSeries, TimeSeriesRecord};
 use huddle_results::experiment::Results;
 
 use super::clash;
@@ -94,39 +94,39 @@ fn the_charts_of_a_study_are_named_after_what_tests_have_shown() {
 }
 
 /// Samples with this number of reassignments before the run converges.
-fn course(converged_at_ms: Option<f64>, changes: usize) -> CourseRecord {
+fn time_series(converged_at_ms: Option<f64>, changes: usize) -> TimeSeriesRecord {
     let end = converged_at_ms.unwrap_or(40_000.0);
     let time_ms: Vec<f64> = (0..=changes + 1)
         .map(|step| end * step as f64 / (changes + 1) as f64)
         .collect();
     let holder = |step: usize| Some(format!("n{}", step.min(changes) % 2));
-    let request = RequestCourse {
+    let request = RequestSeries {
         name: "r0".to_owned(),
         holder: (0..time_ms.len()).map(holder).collect(),
         flips: (0..time_ms.len() as u64).collect(),
     };
     let last = time_ms.len() - 1;
-    CourseRecord {
+    TimeSeriesRecord {
         agreement: (0..time_ms.len())
             .map(|step| if step == last { 1.0 } else { 0.1 })
             .collect(),
         requests: vec![request],
         time_ms,
-        ..CourseRecord::default()
+        ..TimeSeriesRecord::default()
     }
 }
 
 fn seeds_of(results: &Results) -> Scene {
-    let course = |run: &huddle_results::experiment::Run| {
+    let time_series = |run: &huddle_results::experiment::Run| {
         (
             run.seed,
-            course(
+            time_series(
                 results.study.value(run, "converged_at_ms"),
                 run.seed as usize % 9,
             ),
         )
     };
-    seeds::compose(results, &results.runs.iter().map(course).collect()).unwrap()
+    seeds::compose(results, &results.runs.iter().map(time_series).collect()).unwrap()
 }
 
 fn repetition(runs: u64, lost: u64, time_ms: impl Fn(u64) -> f64) -> Results {
@@ -186,8 +186,8 @@ fn small_multiples_without_samples_are_not_drawn() {
             .unwrap()
             .is_empty()
     );
-    let courses = BTreeMap::from([(1, course(Some(2.0), 1))]);
-    let files = draw_seeds(&repetition, &courses, folder.path()).unwrap();
+    let all_series = BTreeMap::from([(1, time_series(Some(2.0), 1))]);
+    let files = draw_seeds(&repetition, &all_series, folder.path()).unwrap();
     assert_eq!(
         files,
         [

@@ -9,9 +9,9 @@ fn title(chart: Chart, recording: &Recording) -> String {
 /// A recording with these numbers of reassignments per request node.
 fn changed(flips: &[u64]) -> Recording {
     let mut recording = example::recording(6, example::path(6), flips.len() as u32);
-    let course = recording.course.as_mut().unwrap();
-    let samples = course.time_ms.len();
-    for (request, flips) in course.requests.iter_mut().zip(flips) {
+    let time_series = recording.time_series.as_mut().unwrap();
+    let samples = time_series.time_ms.len();
+    for (request, flips) in time_series.requests.iter_mut().zip(flips) {
         request.flips = vec![0; samples];
         request.flips[samples - 1] = *flips;
     }
@@ -22,7 +22,7 @@ fn changed(flips: &[u64]) -> Recording {
 #[test]
 fn the_title_on_stability_counts_reassignments() {
     let title = |flips: &[u64]| title(Chart::Stability, &changed(flips));
-    let last = crate::wording::time(*changed(&[1]).course.unwrap().time_ms.last().unwrap());
+    let last = crate::wording::time(*changed(&[1]).time_series.unwrap().time_ms.last().unwrap());
     assert_eq!(title(&[0]), "The request node was never reassigned");
     assert_eq!(
         title(&[0, 0]),
@@ -38,7 +38,8 @@ fn the_title_on_stability_counts_reassignments() {
     );
     for flips in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
         let title = title(flips);
-        let last = crate::wording::time(*changed(flips).course.unwrap().time_ms.last().unwrap());
+        let last =
+            crate::wording::time(*changed(flips).time_series.unwrap().time_ms.last().unwrap());
         let who = flips.iter().filter(|flips| **flips > 0).count();
         let times = flips.iter().sum::<u64>();
         let who = match who {
@@ -64,13 +65,13 @@ fn an_axis_of_welfare_that_does_not_start_at_0_says_so() {
                 .map(|(_, from)| from.to_owned())
         })
     };
-    let course = recording.course.as_mut().unwrap();
-    let samples = course.welfare.len();
-    course.welfare = (0..samples)
+    let time_series = recording.time_series.as_mut().unwrap();
+    let samples = time_series.welfare.len();
+    time_series.welfare = (0..samples)
         .map(|sample| if sample == 0 { 12.5 } else { 13.5 })
         .collect();
     assert_eq!(cut(&recording).as_deref(), Some("12.5)"));
-    recording.course.as_mut().unwrap().welfare[0] = 1.0;
+    recording.time_series.as_mut().unwrap().welfare[0] = 1.0;
     assert_eq!(cut(&recording), None);
 }
 
@@ -82,7 +83,7 @@ fn without_a_full_placement_the_title_claims_no_reassignment() {
         title(Chart::Stability, &recording),
         "The request nodes never all had a holder at the same time"
     );
-    for request in &mut recording.course.as_mut().unwrap().requests {
+    for request in &mut recording.time_series.as_mut().unwrap().requests {
         request.holder.fill(None);
     }
     assert_eq!(

@@ -17,9 +17,9 @@ use itertools::Itertools;
 
 use super::ceiling::CeilingRule;
 use super::{Coalition, CoalitionAgent, CoalitionMessage, Retained};
-use crate::{Description, DutchClock, Insight};
+use crate::{Description, DutchClock, Inspect};
 
-impl Insight for Coalition {
+impl Inspect for Coalition {
     /// Writes down everything except the node's own bids, which never change. This also works with a Dutch clock: whatever its
     /// duration, any node may be the first that it reaches.
     fn describe(&self, node: ContainerId, agent: &CoalitionAgent, state: &mut Description) -> bool {

@@ -24,7 +24,7 @@ type Sample<T> = (T, Vec<u128>);
 
 /// States over time.
 #[derive(Clone)]
-pub struct Course<T> {
+pub struct TimeSeries<T> {
     /// The first state, and the last one of each span of time with a change.
     samples: Vec<Sample<T>>,
     /// The length of these spans. It grows whenever there are `most` samples.
@@ -38,8 +38,8 @@ pub struct Course<T> {
     is_changed: bool,
 }
 
-impl<T: State> Course<T> {
-    /// An empty course of at most `most` states like this one.
+impl<T: State> TimeSeries<T> {
+    /// An empty time series of at most `most` states like this one.
     pub fn new(like: &T, most: usize) -> Self {
         let sums = like.values().map(|_| 0).collect();
         Self {

@@ -16,9 +16,9 @@ use rustc_hash::{FxHashMap, FxHasher};
 use super::gossip::{Classic, ClassicAgent, Exchange};
 use super::knowledge::{BidKey, ClassicBid, ClassicMessage, Knowledge, fingerprint_of};
 use crate::description::{Description, counter};
-use crate::strategy::Insight;
+use crate::strategy::Inspect;
 
-impl Insight for Classic {
+impl Inspect for Classic {
     fn notes_assignments(&self) -> bool {
         true
     }
