@@ -33,4 +33,4 @@ expect:
   stitching: {job: first}
   welfare: 10
   agreement: 1
-  flips: {at_least: 2}
+  reassignments: {at_least: 2}

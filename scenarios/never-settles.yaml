@@ -5,7 +5,7 @@
 # bids on both copies in turn, and neither ever holds just one copy. The state of all nodes and messages recurs, so
 # the verdict is `oscillating`. The stitching shown is only the last one, and not even valid.
 #
-# Look at: the chart `stability`, where colours alternate until the end; `flips` in summary.json.
+# Look at: the chart `stability`, where colours alternate until the end; `reassignments` in summary.json.
 # Try: `--strategy coalition`: the same problem, settled after a dozen messages. With varying latencies,
 # `--repeat 20 --set network.latency="{uniform: [5ms, 20ms]}"`, some runs settle by chance, on an invalid stitching.
 version: 1
@@ -30,4 +30,4 @@ network: {latency: 10ms}
 expect:
   verdict: oscillating
   valid: false
-  flips: {at_least: 10}
+  reassignments: {at_least: 10}

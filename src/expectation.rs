@@ -217,7 +217,7 @@ mod tests {
             json!(8.5),
         ));
         assert_eq!(text, "expected 9, found 8.5");
-        let text = described(&unmet("flips", json!({"at_most": 3}), Json::Null));
+        let text = described(&unmet("reassignments", json!({"at_most": 3}), Json::Null));
         assert_eq!(text, "expected at most 3, found none");
         let text = described(&unmet(
             "verdict",

@@ -286,8 +286,8 @@ fn distribution(variant: &VariantSummary) -> String {
             .metrics
             .iter()
             .filter_map(|(key, MetricSummary { spread, .. })| {
-                let metric =
-                    metric::find(key).filter(|metric| metric.is_main || metric.key == "flips");
+                let metric = metric::find(key)
+                    .filter(|metric| metric.is_main || metric.key == "reassignments");
                 let metric = metric.filter(|_| is_shown(variant, key))?;
                 let text = |value| metric.unit.text(value);
                 let range = format!("{} to {}", text(spread.least), text(spread.most));

@@ -108,7 +108,7 @@ fn a_request_node_that_is_withdrawn_is_neither_reassigned_nor_drawn() {
         .replace("{t: s}", "{t: u}")
         + events;
     let run = Run::of(&text.replacen("{x: {type: t}}", "{x: {type: t}, brief: {type: t}}", 1));
-    assert_eq!(run.summary()["flips"], 0);
+    assert_eq!(run.summary()["reassignments"], 0);
     assert!(
         run.file("stability.svg").contains("brief") && !run.file("stitching.svg").contains("brief")
     );
@@ -238,12 +238,12 @@ fn a_request_is_not_judged_by_changes_after_its_time_limit() {
 }
 
 #[test]
-fn flips_count_before_the_last_request_node_is_added() {
+fn reassignments_count_before_the_last_request_node_is_added() {
     let summary = summary_of_changing(
         ", {at: 3s, request: {nodes: {x: {type: job}, z: {type: job}}}}",
         "",
     );
-    assert!(summary["flips"].as_u64() > Some(0), "{summary}");
+    assert!(summary["reassignments"].as_u64() > Some(0), "{summary}");
 }
 
 #[test]

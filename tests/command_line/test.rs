@@ -29,7 +29,7 @@ fn off_track() -> String {
   stitching: [{r1: A, r2: X}, {r1: A, r2: B}]
   welfare: {at_least: 9}
   optimality: 1
-  flips: null
+  reassignments: null
 "
 }
 
@@ -56,7 +56,7 @@ fn the_screen_of_scenarios_that_end_in_every_way() {
 
 #[test]
 fn the_screen_of_repeated_runs_with_a_required_share() {
-    let often = TWO_GROUPS.replace("flips: {at_most: 3}", "");
+    let often = TWO_GROUPS.replace("reassignments: {at_most: 3}", "");
     let drawn = often.replace(
         "expect: {",
         "expect: {runs: {at_least: 95 %}, converged_at_ms: {at_most: 55}, ",

@@ -6,10 +6,10 @@
 //! ```
 //! use huddle_problem::metric::{self, Unit};
 //!
-//! let summary = serde_json::json!({"messages": 12, "flips": null, "allocated": {"gpu": 0.5}});
+//! let summary = serde_json::json!({"messages": 12, "reassignments": null, "allocated": {"gpu": 0.5}});
 //! let metrics = metric::read(&summary);
 //! assert_eq!(metrics["messages"], Some(12.0));
-//! assert_eq!(metrics["flips"], None); // this run never placed every request node
+//! assert_eq!(metrics["reassignments"], None); // this run never placed every request node
 //! assert_eq!(metrics["allocated.gpu"], Some(0.5));
 //!
 //! let allocated = metric::find("allocated.gpu").expect("it is declared");
@@ -156,7 +156,7 @@ static GROUPS: &[Group] = &[
         metric("welfare", "welfare", Credits, More, "the sum of the credits").if_valid(),
         main("optimality", "of the optimum", Share, More, "welfare as a share of the proven optimum").or_none("there is no optimum, it is not above 0, or it stitches more request nodes").if_valid().with_gap("gap to the optimum"),
         main("messages", "messages", Count, Less, "messages sent").of_every_run(),
-        metric("flips", "flips", Count, Less, "reassignments after the first full placement").or_none("there was none"),
+        metric("reassignments", "reassignments", Count, Less, "reassignments after the first full placement").or_none("there was none"),
         main("converged_at_ms", "time to converge", Milliseconds, Less, "milliseconds until the run converged").or_none("it did not"),
         metric("agreement", "agreement", Share, More, "the share of nodes that agree on the final stitching of their component"),
         metric("stitched", "stitched", Count, More, "how many request nodes are stitched").computed(stitched),

@@ -131,7 +131,7 @@ pub struct RequestOutcome {
     /// Length of the longest causal chain of messages.
     pub hops: u32,
     /// Reassignments after the first full placement; `None` if there was no full placement.
-    pub flips: Option<u64>,
+    pub reassignments: Option<u64>,
     /// Share of nodes that agree with the final stitching of their component at the end.
     pub agreement: f64,
     /// The time of the last change of any node's view, if the run converged.
@@ -240,5 +240,5 @@ pub struct Sample {
     /// For each request node, the holder that most nodes name.
     pub holders: Vec<Option<ContainerId>>,
     /// For each request node, its reassignments so far since the first full placement.
-    pub flips: Vec<u64>,
+    pub reassignments: Vec<u64>,
 }

@@ -109,7 +109,7 @@ pub struct RequestSeries {
     /// Name of its holder at each sample.
     pub holder: Vec<Option<String>>,
     /// Changes of holder so far.
-    pub flips: Vec<u64>,
+    pub reassignments: Vec<u64>,
 }
 
 /// The bids of a run in time order.

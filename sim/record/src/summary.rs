@@ -118,7 +118,7 @@ pub struct RequestSummary {
     /// Longest causal chain of messages.
     pub hops: u32,
     /// Reassignments after the first full placement; `null` if there never was one.
-    pub flips: Option<u64>,
+    pub reassignments: Option<u64>,
     /// Share of nodes whose final view is the stitching of their part.
     pub agreement: f64,
     /// Minimum time between two samples, in milliseconds; 0 if every change was sampled.

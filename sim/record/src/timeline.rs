@@ -1,7 +1,7 @@
 //! `timeline.csv`: samples of a run over time, one row each.
 //!
 //! Columns: `time_ms`, `agreement`, `views`, `welfare`, `stitched`, `messages`, `bytes`, `in_flight_max`; then, per
-//! request node, `holder[<name>]` (the holder's name, or empty) and `flips[<name>]`. Names are quoted by RFC 4180. A
+//! request node, `holder[<name>]` (the holder's name, or empty) and `reassignments[<name>]`. Names are quoted by RFC 4180. A
 //! holder whose name is empty reads back as none.
 
 use std::io;
@@ -61,8 +61,8 @@ pub fn write_timeline(
                 .flatten()
                 .map_or("", |node| instance.container.name(node))
         });
-        columns.whole(&format!("flips[{name}]"), move |sample| {
-            *sample.flips.get(position).unwrap_or(&0)
+        columns.whole(&format!("reassignments[{name}]"), move |sample| {
+            *sample.reassignments.get(position).unwrap_or(&0)
         });
     }
     columns
@@ -107,7 +107,7 @@ fn read_timeline(path: &Path, requests: usize) -> Result<TimeSeriesRecord, ReadE
                 .zip((COLUMNS.len()..).step_by(2))
             {
                 request.holder.push(row.text(column).map(str::to_owned));
-                request.flips.push(row.number(column + 1)?);
+                request.reassignments.push(row.number(column + 1)?);
             }
             Ok(())
         })?;
@@ -125,24 +125,26 @@ fn request_columns(table: &CsvReader, requests: usize) -> Result<Vec<RequestSeri
     if found != wanted {
         return Err(format!("it has {found} columns of request nodes, not {wanted}").into());
     }
-    let all_series = table
-        .header
-        .iter()
-        .skip(COLUMNS.len())
-        .tuples()
-        .map(|(holder, flips)| {
-            let name = holder
-                .strip_prefix("holder[")?
-                .strip_suffix(']')?
-                .to_owned();
-            (flips == format!("flips[{name}]")).then(|| RequestSeries {
-                name,
-                ..RequestSeries::default()
-            })
-        });
+    let all_series =
+        table
+            .header
+            .iter()
+            .skip(COLUMNS.len())
+            .tuples()
+            .map(|(holder, reassignments)| {
+                let name = holder
+                    .strip_prefix("holder[")?
+                    .strip_suffix(']')?
+                    .to_owned();
+                (reassignments == format!("reassignments[{name}]")).then(|| RequestSeries {
+                    name,
+                    ..RequestSeries::default()
+                })
+            });
     let all_series: Option<Vec<RequestSeries>> = all_series.collect();
-    Ok(all_series
-        .ok_or("its columns of request nodes are not pairs of `holder[..]` and `flips[..]`")?)
+    Ok(all_series.ok_or(
+        "its columns of request nodes are not pairs of `holder[..]` and `reassignments[..]`",
+    )?)
 }
 
 #[cfg(test)]
@@ -160,7 +162,7 @@ mod tests {
     }
 
     fn sample(at: u64, holders: Vec<Option<ContainerId>>) -> Sample {
-        let flips = holders.iter().map(|_| at).collect();
+        let reassignments = holders.iter().map(|_| at).collect();
         Sample {
             at,
             agreement: 0.1 + 0.2,
@@ -171,7 +173,7 @@ mod tests {
             bytes: 5,
             in_flight: 6,
             holders,
-            flips,
+            reassignments,
         }
     }
 
@@ -198,7 +200,7 @@ mod tests {
     #[test]
     fn damage_is_reported_with_its_line() {
         let folder = tempfile::tempdir().unwrap();
-        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,holder[x],flips[x]\n";
+        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,holder[x],reassignments[x]\n";
         let cases = [
             ("", "its last line is cut off"),
             ("a,b\n", "its first columns are not time_ms"),
@@ -208,7 +210,7 @@ mod tests {
             ),
             (
                 &format!("{header}0,1,1,1,1,1,1,1,A,one\n"),
-                "line 2: column `flips[x]` holds `one`, not a number",
+                "line 2: column `reassignments[x]` holds `one`, not a number",
             ),
             (
                 &format!("{header}0,NaN,1,1,1,1,1,1,A,1\n"),
@@ -216,11 +218,11 @@ mod tests {
             ),
             (&format!("{header}0,1,1\n"), "found record with 3 fields"),
             (
-                &header.replace("flips[x]", "flips[y]"),
-                "not pairs of `holder[..]` and `flips[..]`",
+                &header.replace("reassignments[x]", "reassignments[y]"),
+                "not pairs of `holder[..]` and `reassignments[..]`",
             ),
             (
-                &header.replace(",flips[x]", ""),
+                &header.replace(",reassignments[x]", ""),
                 "it has 1 columns of request nodes, not 2",
             ),
         ];
@@ -261,7 +263,7 @@ mod tests {
                 for (position, request) in time_series.requests.iter().enumerate() {
                     let holder = sample.holders[position].map(|node| names[node.index()].clone());
                     prop_assert_eq!(&request.holder[row], &holder);
-                    prop_assert_eq!(request.flips[row], sample.at);
+                    prop_assert_eq!(request.reassignments[row], sample.at);
                 }
             }
         }

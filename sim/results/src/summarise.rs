@@ -180,7 +180,7 @@ fn summarise_request(plan: &Plan, outcome: &RequestOutcome, whole: &Outcome) -> 
         validators: validators(instance, &stitching),
         messages_per_edge: (links > 0).then(|| whole.messages as f64 / links as f64),
         hops: outcome.hops,
-        flips: outcome.flips,
+        reassignments: outcome.reassignments,
         agreement: outcome.agreement,
         sampling_interval_ms: milliseconds(outcome.time_series.interval),
         sampled_nodes: outcome.time_series.watched,

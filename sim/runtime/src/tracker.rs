@@ -387,7 +387,7 @@ impl Tracker {
             bytes: traffic.bytes,
             in_flight: traffic.in_flight(),
             holders: self.holders.present.clone(),
-            flips: self.holders.flips.clone(),
+            reassignments: self.holders.reassignments.clone(),
         };
         self.samples.push(sample, traffic.most_in_flight, self.live);
         Ok(())
@@ -522,10 +522,10 @@ impl Tracker {
             headline: (0..components.len()).min_by_key(rank).unwrap_or(0),
             components,
             hops: traffic.hops,
-            flips: self
+            reassignments: self
                 .holders
                 .are_counted
-                .then(|| self.holders.flips.iter().sum()),
+                .then(|| self.holders.reassignments.iter().sum()),
             agreement,
             converged_at: (verdict == Verdict::Converged).then_some(self.last_view_change),
             quiescent_at: (ending == Ending::Silent).then_some(at),

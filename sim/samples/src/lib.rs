@@ -123,7 +123,7 @@ pub fn plan() -> Plan {
                 ("valid".to_owned(), Expected::Is(true)),
                 within("welfare", Some(1.5), None),
                 within("messages", Some(0.0), Some(3.0)),
-                within("flips", None, Some(3.0)),
+                within("reassignments", None, Some(3.0)),
                 within("converged_at_ms", None, Some(2.25)),
                 within("agreement", Some(1.0), None),
             ],
@@ -148,7 +148,7 @@ pub fn outcome() -> Outcome {
         components: vec![part],
         headline: 0,
         hops: 2,
-        flips: None,
+        reassignments: None,
         agreement: 1.0,
         converged_at: Some(2 * MILLISECOND + 250_000),
         quiescent_at: Some(3 * MILLISECOND),
@@ -189,7 +189,7 @@ fn first_sample() -> Sample {
         bytes: 0,
         in_flight: 0,
         holders: vec![None, None],
-        flips: vec![0, 0],
+        reassignments: vec![0, 0],
     }
 }
 
@@ -204,6 +204,6 @@ fn last_sample() -> Sample {
         bytes: 320,
         in_flight: 0,
         holders: vec![Some(ContainerId(0)), Some(ContainerId(2))],
-        flips: vec![0, 0],
+        reassignments: vec![0, 0],
     }
 }

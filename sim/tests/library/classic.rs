@@ -146,7 +146,7 @@ struct Views {
     before: Vec<Option<Vec<Option<ContainerId>>>>,
     holders: Vec<Option<ContainerId>>,
     is_counted: bool,
-    flips: u64,
+    reassignments: u64,
     last_change: Nanos,
 }
 
@@ -160,7 +160,7 @@ impl Views {
             views,
             holders: empty,
             is_counted: false,
-            flips: 0,
+            reassignments: 0,
             last_change: 0,
         }
     }
@@ -181,7 +181,7 @@ impl Views {
                 .iter()
                 .find(|(_, times)| Some(*times) == most)
                 .map(|(node, _)| *node);
-            self.flips += u64::from(self.is_counted && holder != self.holders[request]);
+            self.reassignments += u64::from(self.is_counted && holder != self.holders[request]);
             self.holders[request] = holder;
         }
         self.is_counted |= self.holders.iter().all(Option::is_some);
@@ -234,8 +234,8 @@ fn reassignments_and_convergence_time_match_the_events_of_the_run() {
             views.settle();
             let case = format!("{strategy}, seed {seed}, order {order}");
             assert_eq!(
-                outcome.request().flips,
-                views.is_counted.then_some(views.flips),
+                outcome.request().reassignments,
+                views.is_counted.then_some(views.reassignments),
                 "{case}"
             );
             if let Some(at) = outcome.request().converged_at {

@@ -265,7 +265,7 @@ fn ties_go_to_the_lowest_nodes_in_the_order_of_the_latest_request() {
 #[test]
 fn a_request_whose_nodes_are_replaced_has_had_a_full_placement() {
     let text = format!("{ONE}events: [{{at: 1s, request: {{nodes: {{y: {{type: t}}}}}}}}]");
-    assert!(run(&plan(TWO, &text)).0.request().flips.is_some());
+    assert!(run(&plan(TWO, &text)).0.request().reassignments.is_some());
 }
 
 #[test]

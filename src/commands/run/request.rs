@@ -90,13 +90,15 @@ pub fn add(rows: &mut Rows, run: &SavedRun, request: &RequestSummary) {
     });
     rows.add("validators", first_rows(validators));
     let never = "not all request nodes ever had a holder".to_owned();
-    let flips = request.flips.map_or(never, |flips| counted(flips, "flip"));
+    let reassignments = request.reassignments.map_or(never, |reassignments| {
+        counted(reassignments, "reassignment")
+    });
     let best = format!("; shows the best of {} components", summary.components);
     let best = only_if(summary.components > 1, best);
     rows.add(
         "agreement",
         [format!(
-            "{} of the nodes, {flips}{best}",
+            "{} of the nodes, {reassignments}{best}",
             percent(request.agreement)
         )],
     );

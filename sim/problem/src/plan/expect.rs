@@ -143,7 +143,7 @@ mod tests {
         assert!(quota.is_empty());
         assert!(
             !Expectations {
-                metrics: vec![("flips".to_owned(), Expected::Absent)],
+                metrics: vec![("reassignments".to_owned(), Expected::Absent)],
                 ..quota
             }
             .is_empty()

@@ -74,12 +74,12 @@ pub fn is_reassigned(request: &RequestSeries, sample: usize) -> bool {
 /// The reassignments that the samples do not show: how many there were between each sample and the next.
 pub fn unseen_reassignments(request: &RequestSeries) -> impl Iterator<Item = u64> {
     request
-        .flips
+        .reassignments
         .windows(2)
         .zip(request.holder.windows(2))
-        .map(|(flips, holders)| {
-            flips[1]
-                .saturating_sub(flips[0])
+        .map(|(reassignments, holders)| {
+            reassignments[1]
+                .saturating_sub(reassignments[0])
                 .saturating_sub(u64::from(holders[0] != holders[1]))
         })
 }
@@ -88,7 +88,7 @@ pub fn unseen_reassignments(request: &RequestSeries) -> impl Iterator<Item = u64
 mod tests {
     use super::*;
 
-    fn time_series(holders: &[&str], flips: &[u64]) -> RequestSeries {
+    fn time_series(holders: &[&str], reassignments: &[u64]) -> RequestSeries {
         let holder = holders
             .iter()
             .map(|holder| Some((*holder).to_owned()))
@@ -96,7 +96,7 @@ mod tests {
         RequestSeries {
             name: "x".to_owned(),
             holder,
-            flips: flips.to_vec(),
+            reassignments: reassignments.to_vec(),
         }
     }
 

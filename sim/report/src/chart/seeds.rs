@@ -32,7 +32,7 @@ struct Seed<'a> {
     time_series: &'a TimeSeriesRecord,
     converged_at_ms: Option<f64>,
     end_ms: f64,
-    flips: Option<f64>,
+    reassignments: Option<f64>,
 }
 
 /// The chart; `None` if no complete run has samples. `all_series` has them by seed.
@@ -48,7 +48,7 @@ pub fn compose(results: &Results, all_series: &BTreeMap<u64, TimeSeriesRecord>) 
             time_series,
             converged_at_ms: value("converged_at_ms"),
             end_ms,
-            flips: value("flips"),
+            reassignments: value("reassignments"),
         })
     });
     let seeds: Vec<Seed<'_>> = seeds.take(MAX_PANELS).collect();
@@ -190,7 +190,10 @@ impl Seed<'_> {
         };
         let result = [ended]
             .into_iter()
-            .chain(self.flips.map(|flips| counted(flips as u64, "change")))
+            .chain(
+                self.reassignments
+                    .map(|reassignments| counted(reassignments as u64, "change")),
+            )
             .join(", ");
         let at = at + point(LABEL.bold().width(&name) + 8.0, 0.0);
         scene.text(

@@ -104,22 +104,22 @@ fn title(summary: &Summary, time_series: &TimeSeriesRecord) -> String {
     {
         return "No request node ever had a holder".to_owned();
     }
-    let Some(flips) = summary.request().flips else {
+    let Some(reassignments) = summary.request().reassignments else {
         return "The request nodes never all had a holder at the same time".to_owned();
     };
     let changed = requests
         .iter()
-        .filter(|request| request.flips.last() > Some(&0))
+        .filter(|request| request.reassignments.last() > Some(&0))
         .count();
     let last = changes(time_series, summary)
         .map(|(at_ms, _)| at_ms)
         .max_by(f64::total_cmp);
-    let (times, at) = match flips {
+    let (times, at) = match reassignments {
         1 => ("once".to_owned(), "at"),
-        _ => (format!("{} times", count(flips)), "the last at"),
+        _ => (format!("{} times", count(reassignments)), "the last at"),
     };
     let when = last.map_or(String::new(), |last| format!(", {at} {}", time(last)));
-    let who = match (if flips == 0 { 0 } else { changed }, requests.len()) {
+    let who = match (if reassignments == 0 { 0 } else { changed }, requests.len()) {
         (0, 1) => return "The request node was never reassigned".to_owned(),
         (0, _) => {
             return "No request node was reassigned after the first full placement".to_owned();
@@ -154,9 +154,9 @@ fn notes(time_series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) ->
                 .any(|unseen| unseen > 0),
             unseen,
         ),
-        (summary.request().flips.is_none(), never_placed),
+        (summary.request().reassignments.is_none(), never_placed),
         (
-            summary.request().flips.is_some() && !rows.is_empty(),
+            summary.request().reassignments.is_some() && !rows.is_empty(),
             placed,
         ),
     ];
@@ -357,9 +357,13 @@ fn changes(time_series: &TimeSeriesRecord, summary: &Summary) -> impl Iterator<I
             .iter()
             .cartesian_product(samples)
             .map(|(request, (sample, at))| {
-                let flips = |sample: usize| request.flips.get(sample).copied().unwrap_or(0);
-                match summary.request().flips {
-                    Some(_) => (*at, flips(sample).saturating_sub(flips(sample - 1))),
+                let reassignments =
+                    |sample: usize| request.reassignments.get(sample).copied().unwrap_or(0);
+                match summary.request().reassignments {
+                    Some(_) => (
+                        *at,
+                        reassignments(sample).saturating_sub(reassignments(sample - 1)),
+                    ),
                     None => (*at, u64::from(is_reassigned(request, sample))),
                 }
             });

@@ -260,10 +260,10 @@ fn time_series() -> impl Strategy<Value = TimeSeriesRecord> {
     let counts = || prop::collection::vec(prop_oneof![0_u64..50, Just(u64::MAX)], 0..12);
     let holders = prop::collection::vec(prop::option::of(name()), 0..12);
     let request = (name(), holders, counts());
-    let request = request.prop_map(|(name, holder, flips)| RequestSeries {
+    let request = request.prop_map(|(name, holder, reassignments)| RequestSeries {
         name,
         holder,
-        flips,
+        reassignments,
     });
     let requests = prop::collection::vec(request, 0..50);
     (floats(), floats(), floats(), counts(), requests).prop_map(
@@ -334,13 +334,13 @@ proptest! {
         graph in graph(),
         stitches in prop::collection::vec((name(), name()), 0..8),
         moments in (prop::option::of(strange()), prop::option::of(strange()), strange()),
-        flips in prop::option::of(0_u64..9),
+        reassignments in prop::option::of(0_u64..9),
     ) {
         let mut recording = example::oscillation(3, 1);
         let summary = &mut recording.summary;
         summary.request_mut().stitching = stitches.into_iter().collect();
         (summary.request_mut().converged_at_ms, summary.request_mut().quiescent_at_ms, summary.ended_at_ms) = moments;
-        summary.request_mut().flips = flips;
+        summary.request_mut().reassignments = reassignments;
 summary.verdict = "converged".to_owned();
         summary.request_mut().welfare = summary.ended_at_ms;
 summary.request_mut().agreement = summary.ended_at_ms;

@@ -119,7 +119,7 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
                         )
                     })
                     .collect(),
-                flips: (0..samples as u64)
+                reassignments: (0..samples as u64)
                     .map(|sample| sample / (5 + request as u64))
                     .collect(),
             })
@@ -130,7 +130,7 @@ pub fn oscillation(samples: usize, requests: u32) -> Recording {
     summary.verdict = "oscillating".into();
     summary.request_mut().converged_at_ms = None;
     summary.request_mut().quiescent_at_ms = None;
-    summary.request_mut().flips = Some(
+    summary.request_mut().reassignments = Some(
         (1..=u64::from(requests))
             .map(|request| (samples as u64 - 1) / (4 + request))
             .sum(),
@@ -285,8 +285,8 @@ impl Run {
             let before = request.holder.last().cloned().flatten();
             let flipped = u64::from(before.is_some() && before != holder);
             request
-                .flips
-                .push(request.flips.last().unwrap_or(&0) + flipped);
+                .reassignments
+                .push(request.reassignments.last().unwrap_or(&0) + flipped);
             request.holder.push(holder);
         }
     }
@@ -355,11 +355,11 @@ impl Run {
             validators: Vec::new(),
             messages_per_edge: None,
             hops: 9,
-            flips: self
+            reassignments: self
                 .time_series
                 .requests
                 .iter()
-                .map(|request| request.flips.last().copied())
+                .map(|request| request.reassignments.last().copied())
                 .sum(),
             agreement: self.time_series.agreement.last().copied().unwrap_or(0.0),
             sampling_interval_ms: 0.05,
@@ -496,7 +496,7 @@ pub fn results(
         "valid",
         "optimality",
         "messages",
-        "flips",
+        "reassignments",
         "converged_at_ms",
         "bytes",
         "ended_at_ms",

@@ -51,7 +51,7 @@ impl Judge {
 
     /// One verdict per expectation, in the order of the scenario reference. `summary` summarises `outcome`.
     ///
-    /// A number that a run does not have is outside all bounds: a run that never placed every request node has no `flips`.
+    /// A number that a run does not have is outside all bounds: a run that never placed every request node has no `reassignments`.
     pub fn judge(
         &self,
         plan: &Plan,

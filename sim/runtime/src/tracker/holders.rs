@@ -12,14 +12,14 @@ pub struct Holders {
     named: Vec<FxHashMap<ContainerId, u32>>,
     /// The holders at the last call of [`settle`](Self::settle).
     pub present: Vec<Option<ContainerId>>,
-    pub flips: Vec<u64>,
+    pub reassignments: Vec<u64>,
     /// Whether a request node is not requested now.
     is_absent: Vec<bool>,
     /// Whether a request node is added after the start of the run.
     comes: Vec<bool>,
     /// Whether a request node has had a holder since it was requested.
     was_held: Vec<bool>,
-    /// Whether flips are counted: all request nodes have had a holder at the same time, except for those that come or have left.
+    /// Whether reassignments are counted: all request nodes have had a holder at the same time, except for those that come or have left.
     pub are_counted: bool,
 }
 
@@ -34,7 +34,7 @@ impl Holders {
         Self {
             named,
             present,
-            flips: vec![0; requests],
+            reassignments: vec![0; requests],
             is_absent,
             comes,
             was_held,
@@ -42,7 +42,7 @@ impl Holders {
         }
     }
 
-    /// The request changes. A request node that is removed needs no holder any more, and losing it is not a flip.
+    /// The request changes. A request node that is removed needs no holder any more, and losing it is not a reassignment.
     pub fn change(&mut self, request: &Request) {
         self.is_absent = absent(request, self.is_absent.len());
     }
@@ -69,7 +69,7 @@ impl Holders {
         }
     }
 
-    /// Updates the holders: the container nodes that most views name; ties go to the lowest node. Each change counts as a flip.
+    /// Updates the holders: the container nodes that most views name; ties go to the lowest node. Each change counts as a reassignment.
     pub fn settle(&mut self) {
         let mut is_full = true;
         for (request, named) in self.named.iter().enumerate() {
@@ -79,7 +79,7 @@ impl Holders {
                 .map(|(node, _)| *node);
             let is_requested = !self.is_absent[request];
             let was_held = self.was_held[request] && is_requested;
-            self.flips[request] +=
+            self.reassignments[request] +=
                 u64::from(self.are_counted && was_held && most != self.present[request]);
             self.present[request] = most;
             self.was_held[request] = was_held || is_requested && most.is_some();

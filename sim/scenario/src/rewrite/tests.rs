@@ -163,35 +163,35 @@ fn a_value_that_is_one_of_several_from_now_on_becomes_a_list() {
 
 #[test]
 fn numbers_become_bounds_and_bounds_move_no_further_than_they_must() {
-    let before = "expect: {welfare: 5, messages: {at_most: 30}, flips: {at_least: 2, at_most: 4}, agreement:    1}\n";
+    let before = "expect: {welfare: 5, messages: {at_most: 30}, reassignments: {at_least: 2, at_most: 4}, agreement:    1}\n";
     let changes = [
         bounds("welfare", 4.0, 6.5),
         bounds("messages", 10.0, 31.0),
-        bounds("flips", 2.0, 3.0),
+        bounds("reassignments", 2.0, 3.0),
         bounds("agreement", 0.25, 0.25),
     ];
     assert_eq!(
         rewritten(before, &changes),
-        "expect: {welfare: {at_least: 4, at_most: 6.5}, messages: {at_most: 31}, flips: {at_least: 2, at_most: 4}, \
+        "expect: {welfare: {at_least: 4, at_most: 6.5}, messages: {at_most: 31}, reassignments: {at_least: 2, at_most: 4}, \
          agreement:    0.25}\n"
     );
 }
 
 #[test]
 fn nothing_written_is_a_value_that_can_be_replaced_and_come_back() {
-    let before = "expect:\n  flips:   # none\n  stitching: {x: , y: B}\n";
+    let before = "expect:\n  reassignments:   # none\n  stitching: {x: , y: B}\n";
     let changes = [
-        bounds("flips", 3.0, 3.0),
+        bounds("reassignments", 3.0, 3.0),
         set(&["stitching"], map(&[("x", text("A"))])),
     ];
     assert_eq!(
         rewritten(before, &changes),
-        "expect:\n  flips: 3   # none\n  stitching: {x: A , y: B}\n"
+        "expect:\n  reassignments: 3   # none\n  stitching: {x: A , y: B}\n"
     );
-    let block = "expect:\n  flips:\n    at_least: 2  # why\n  valid: true\n";
+    let block = "expect:\n  reassignments:\n    at_least: 2  # why\n  valid: true\n";
     assert_eq!(
-        rewritten(block, &[set(&["flips"], Written::Null)]),
-        "expect:\n  flips:\n    null  # why\n  valid: true\n"
+        rewritten(block, &[set(&["reassignments"], Written::Null)]),
+        "expect:\n  reassignments:\n    null  # why\n  valid: true\n"
     );
 }
 
@@ -301,8 +301,10 @@ fn what_cannot_be_changed_in_place_is_refused_with_its_line() {
         rewritten(whole, std::slice::from_ref(&change)),
         "a: &a {stitching: {x: A}}\nexpect: {stitching: {x: B}}\n"
     );
-    let lost = "expect:\n  flips:\n    at_least: 2\n    # a reason\n    at_most: 3\n";
-    assert!(refused(lost, set(&["flips"], Written::Null)).contains("comments would be lost"));
+    let lost = "expect:\n  reassignments:\n    at_least: 2\n    # a reason\n    at_most: 3\n";
+    assert!(
+        refused(lost, set(&["reassignments"], Written::Null)).contains("comments would be lost")
+    );
 }
 
 /// One way to write the section, with comments wherever one may stand.
@@ -391,7 +393,7 @@ impl Style {
             ", ".to_owned()
         };
         format!(
-            "expect: {{verdict: {}{comma}stitching: {{{}}}, welfare: {{at_least: {least} , at_most: 99}}, flips: 3}}{}",
+            "expect: {{verdict: {}{comma}stitching: {{{}}}, welfare: {{at_least: {least} , at_most: 99}}, reassignments: 3}}{}",
             self.name("converged"),
             stitches.join(&comma),
             self.end("section"),
@@ -407,7 +409,7 @@ impl Style {
             self.name("converged"),
             self.end("v")
         );
-        lines += &format!("{one}flips: 3{}", self.end("f"));
+        lines += &format!("{one}reassignments: 3{}", self.end("f"));
         if self.flow_bounds {
             lines += &format!(
                 "{one}welfare: {{at_least: {least}, at_most: 99}}{}",
@@ -459,7 +461,7 @@ proptest! {
         several in any::<bool>(),
         least in -3_i32..3,
         moved in -5_i32..5,
-        flips in prop::option::of(0_i32..9),
+        reassignments in prop::option::of(0_i32..9),
     ) {
         let before = style.scenario(&present, least);
         let stitching = |nodes: &mut dyn Iterator<Item = &String>| {
@@ -470,11 +472,11 @@ proptest! {
         if several && stitching(&mut nodes.iter().rev()) != choices[0] {
             choices.push(stitching(&mut nodes.iter().rev()));
         }
-        let flips = flips.map_or(Written::Null, |flips| Written::Number(f64::from(flips)));
+        let reassignments = reassignments.map_or(Written::Null, |reassignments| Written::Number(f64::from(reassignments)));
         let changes = [
             one_of("stitching", &choices),
             bounds("welfare", f64::from(moved), f64::from(moved) + 100.0),
-            set(&["flips"], flips),
+            set(&["reassignments"], reassignments),
             set(&["verdict"], text("exhausted")),
         ];
         let after = rewrite(&before, &changes).map_err(|error| TestCaseError::fail(format!("{error}\n{before}")))?;

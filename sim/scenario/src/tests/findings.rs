@@ -198,7 +198,7 @@ fn unknown_names_are_reported_with_the_nearest_known_one() {
         "bidding: {auction: {dutch: {duration: 0s}}}",
         "bidding: {start: [A, Z]}",
         "validate: {max_incoming_edges: {q: 5}}",
-        "expect: {verdict: converges, stitching: {z: A, x: C}, welfare: {at_least: 3, at_most: 2}, messages: -1, flips: {}}",
+        "expect: {verdict: converges, stitching: {z: A, x: C}, welfare: {at_least: 3, at_most: 2}, messages: -1, reassignments: {}}",
     ]));
 }
 

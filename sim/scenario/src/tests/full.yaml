@@ -51,4 +51,4 @@ expect:
   stitching: {x: A, y: null}
   welfare: {at_least: 2}
   messages: {at_most: 200}
-  flips: 3
+  reassignments: 3

@@ -78,7 +78,7 @@ fn the_settings_of_a_full_scenario_reach_the_plan() {
     assert!(
         plan.expect
             .metrics
-            .contains(&("flips".to_owned(), Expected::Within(three)))
+            .contains(&("reassignments".to_owned(), Expected::Within(three)))
     );
 }
 
@@ -801,7 +801,7 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     let plan = load(&with(
         "validate: {max_incoming_edges: {b: 5}}\n\
          expect: {verdict: [converged, exhausted], stitching: [{x: A}, {x: null, y: B}], validators: {max_incoming_edges.b: \
-         true}, flips: null, optimality: {at_least: 0.9}, runs: {at_least: 95 %}}",
+         true}, reassignments: null, optimality: {at_least: 0.9}, runs: {at_least: 95 %}}",
     ))
     .unwrap();
     let expect = &plan.expect;
@@ -820,7 +820,7 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     assert!(
         expect
             .metrics
-            .contains(&("flips".to_owned(), Expected::Absent))
+            .contains(&("reassignments".to_owned(), Expected::Absent))
     );
     assert_eq!(expect.runs, Quota::Share(950_000));
     assert!(

@@ -103,7 +103,7 @@ fn time_series(converged_at_ms: Option<f64>, changes: usize) -> TimeSeriesRecord
     let request = RequestSeries {
         name: "r0".to_owned(),
         holder: (0..time_ms.len()).map(holder).collect(),
-        flips: (0..time_ms.len() as u64).collect(),
+        reassignments: (0..time_ms.len() as u64).collect(),
     };
     let last = time_ms.len() - 1;
     TimeSeriesRecord {

@@ -7,21 +7,21 @@ fn title(chart: Chart, recording: &Recording) -> String {
 }
 
 /// A recording with these numbers of reassignments per request node.
-fn changed(flips: &[u64]) -> Recording {
-    let mut recording = example::recording(6, example::path(6), flips.len() as u32);
+fn changed(reassignments: &[u64]) -> Recording {
+    let mut recording = example::recording(6, example::path(6), reassignments.len() as u32);
     let time_series = recording.time_series.as_mut().unwrap();
     let samples = time_series.time_ms.len();
-    for (request, flips) in time_series.requests.iter_mut().zip(flips) {
-        request.flips = vec![0; samples];
-        request.flips[samples - 1] = *flips;
+    for (request, reassignments) in time_series.requests.iter_mut().zip(reassignments) {
+        request.reassignments = vec![0; samples];
+        request.reassignments[samples - 1] = *reassignments;
     }
-    recording.summary.request_mut().flips = Some(flips.iter().sum());
+    recording.summary.request_mut().reassignments = Some(reassignments.iter().sum());
     recording
 }
 
 #[test]
 fn the_title_on_stability_counts_reassignments() {
-    let title = |flips: &[u64]| title(Chart::Stability, &changed(flips));
+    let title = |reassignments: &[u64]| title(Chart::Stability, &changed(reassignments));
     let last = crate::wording::time(*changed(&[1]).time_series.unwrap().time_ms.last().unwrap());
     assert_eq!(title(&[0]), "The request node was never reassigned");
     assert_eq!(
@@ -36,16 +36,25 @@ fn the_title_on_stability_counts_reassignments() {
         title(&[2]),
         format!("The request node was reassigned 2 times, the last at {last}")
     );
-    for flips in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
-        let title = title(flips);
-        let last =
-            crate::wording::time(*changed(flips).time_series.unwrap().time_ms.last().unwrap());
-        let who = flips.iter().filter(|flips| **flips > 0).count();
-        let times = flips.iter().sum::<u64>();
+    for reassignments in [&[3, 0, 1, 4][..], &[1, 1], &[0, 0, 9], &[1_000, 0, 0, 1]] {
+        let title = title(reassignments);
+        let last = crate::wording::time(
+            *changed(reassignments)
+                .time_series
+                .unwrap()
+                .time_ms
+                .last()
+                .unwrap(),
+        );
+        let who = reassignments
+            .iter()
+            .filter(|reassignments| **reassignments > 0)
+            .count();
+        let times = reassignments.iter().sum::<u64>();
         let who = match who {
-            2 if flips.len() == 2 => "Both request nodes".to_owned(),
-            all if all == flips.len() => format!("All {all} request nodes"),
-            some => format!("{some} of {} request nodes", flips.len()),
+            2 if reassignments.len() == 2 => "Both request nodes".to_owned(),
+            all if all == reassignments.len() => format!("All {all} request nodes"),
+            some => format!("{some} of {} request nodes", reassignments.len()),
         };
         assert!(title.starts_with(&who), "{title}");
         let times = format!("{} times", crate::wording::count(times));
@@ -78,7 +87,7 @@ fn an_axis_of_welfare_that_does_not_start_at_0_says_so() {
 #[test]
 fn without_a_full_placement_the_title_claims_no_reassignment() {
     let mut recording = changed(&[3, 1]);
-    recording.summary.request_mut().flips = None;
+    recording.summary.request_mut().reassignments = None;
     assert_eq!(
         title(Chart::Stability, &recording),
         "The request nodes never all had a holder at the same time"

@@ -5,7 +5,7 @@ use huddle_samples as samples;
 use super::*;
 use crate::summarise;
 
-const TEXT: &str = "name: x\nexpect: {complete: true, flips: 3, converged_at_ms: {at_most: 9}, stitching: {x: A}}\n";
+const TEXT: &str = "name: x\nexpect: {complete: true, reassignments: 3, converged_at_ms: {at_most: 9}, stitching: {x: A}}\n";
 
 fn plan(expect: Expectations) -> Plan {
     Plan {
@@ -22,7 +22,7 @@ fn expecting() -> Expectations {
     Expectations {
         metrics: vec![
             ("complete".to_owned(), Expected::Is(true)),
-            ("flips".to_owned(), Expected::Within(three)),
+            ("reassignments".to_owned(), Expected::Within(three)),
             (
                 "converged_at_ms".to_owned(),
                 Expected::Within(Range {
@@ -60,24 +60,26 @@ fn tally(runs: &[Summary]) -> Tally {
 #[test]
 fn a_number_that_some_runs_lack_is_refused_and_one_that_all_lack_becomes_null() {
     let plan = plan(expecting());
-    let none = |outcome: &mut huddle_problem::outcome::Outcome| outcome.request_mut().flips = None;
-    let five =
-        |outcome: &mut huddle_problem::outcome::Outcome| outcome.request_mut().flips = Some(5);
+    let none =
+        |outcome: &mut huddle_problem::outcome::Outcome| outcome.request_mut().reassignments = None;
+    let five = |outcome: &mut huddle_problem::outcome::Outcome| {
+        outcome.request_mut().reassignments = Some(5)
+    };
     let blessed = bless(TEXT, &plan, &tally(&[run(&plan, none), run(&plan, none)]))
         .unwrap()
         .unwrap();
-    assert!(blessed.contains("flips: null"), "{blessed}");
+    assert!(blessed.contains("reassignments: null"), "{blessed}");
     let error = bless(TEXT, &plan, &tally(&[run(&plan, none), run(&plan, five)])).unwrap_err();
     assert!(
         error
             .to_string()
-            .contains("`flips` fits all runs: 1 of 2 runs have none"),
+            .contains("`reassignments` fits all runs: 1 of 2 runs have none"),
         "{error}"
     );
     let blessed = bless(TEXT, &plan, &tally(&[run(&plan, five), run(&plan, five)]))
         .unwrap()
         .unwrap();
-    assert!(blessed.contains("flips: 5"), "{blessed}");
+    assert!(blessed.contains("reassignments: 5"), "{blessed}");
 }
 
 #[test]
@@ -108,12 +110,12 @@ fn nothing_changes_when_enough_runs_are_as_expected() {
     };
     let plan = plan(share);
     let good = |outcome: &mut huddle_problem::outcome::Outcome| {
-        outcome.request_mut().flips = Some(3);
+        outcome.request_mut().reassignments = Some(3);
         outcome.request_mut().converged_at = Some(1);
     };
     let runs = [
         run(&plan, good),
-        run(&plan, |outcome| outcome.request_mut().flips = None),
+        run(&plan, |outcome| outcome.request_mut().reassignments = None),
     ];
     assert_eq!(bless(TEXT, &plan, &tally(&runs)).unwrap(), None);
 }
