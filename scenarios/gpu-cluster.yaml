@@ -1,6 +1,6 @@
 # Shows: jobs find their place on a real cluster without a scheduler.
 #
-# The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130 % of all GPUs, and run on. Each
+# The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and run on. Each
 # job is announced to the nodes up to three hops from the one where it arrives. They bid, and the best one gets the job.
 #
 # Look at: `allocated`, the share of all GPUs that jobs hold in the end, and the map in report.html.
@@ -36,7 +36,7 @@ workload:
   file: workloads/gpu-cluster.csv
   columns: {weight: jobs, demand: {cpu: cpu, gpu: gpu}}
   arrivals: {rate: 100}
-  until: {requested: {gpu: 130 %}}
+  until: {requested: {gpu: 130%}}
 bidding: {strategy: {contract_net: {reach: 3}}}
 credits: fragmentation
 network: {latency: {uniform: [1ms, 10ms]}}

@@ -271,7 +271,7 @@ impl Study {
         };
         let workload = format!(
             "{{file: {file:?}, columns: {{demand: {{cpu: cpu_milli / 1000, gpu: num_gpu * gpu_milli / 1000}}{models}}}, order: \
-             shuffled, arrivals: {{rate: 100}}, until: {{requested: {{gpu: 130 %}}}}}}"
+             shuffled, arrivals: {{rate: 100}}, until: {{requested: {{gpu: 130%}}}}}}"
         );
         let table = self.kept.join(format!("{list}-table.json"));
         if !table.exists() {
@@ -367,7 +367,7 @@ impl Study {
                 vary(
                     "messages lost",
                     "network.loss",
-                    &[("none", "0"), ("1 %", "0.01"), ("10 %", "0.1")],
+                    &[("none", "0"), ("1%", "0.01"), ("10%", "0.1")],
                 )?,
                 vary(
                     "links between nodes",
@@ -452,10 +452,10 @@ fn chart(price: &Price) -> Lines {
         words: Words {
             title: "Auctions in place of a scheduler".to_owned(),
             which: format!(
-                "a cluster of 1,213 nodes; jobs ask for 130 % of its GPUs; means of {} draws of jobs",
+                "a cluster of 1,213 nodes; jobs ask for 130% of its GPUs; means of {} draws of jobs",
                 price.draws
             ),
-            reading: "Bands: 95 % intervals.".to_owned(),
+            reading: "Bands: 95% intervals.".to_owned(),
             notes: Vec::new(),
         },
         parameter: "hops that a job is announced".to_owned(),

@@ -79,7 +79,7 @@ How much of a real cluster do jobs get if no scheduler places them, and what doe
 
 ![GPUs that no job gets and messages per job, by the hops that a job is announced](images/placement.svg)
 
-The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130 % of all GPUs, and run on. The
+The cluster has 1,213 nodes with 6,212 GPUs. Jobs arrive until they have asked for 130% of all GPUs, and run on. The
 nodes and the jobs are those of Weng et al., \"Beware of Fragmentation\" (USENIX ATC 2023), who published results of central
 schedulers on four lists of jobs. The figures for these lists are means of {draws} draws of jobs.
 
@@ -92,7 +92,7 @@ take 1 to 10 ms and 100 jobs arrive per second. One in {one_in:.0} requests for 
 ## Learned against published rules
 
 *Published* is the best of the published rules, least fragmentation. Both rules get the same jobs in the same order. Behind each
-difference stands its 95 % interval over the draws.
+difference stands its 95% interval over the draws.
 
 | list | placed by | GPUs allocated, %: published | learned | points more | jobs started: published | learned | more |
 |---|---|---|---|---|---|---|---|
@@ -116,7 +116,7 @@ pub fn price(price: &Price) -> String {
 
 Three hops, 100 jobs per second, links of 1 to 10 ms, and four random links for each node, unless the table says otherwise. The jobs
 are drawn from the table of kinds in `scenarios/gpu-cluster.yaml`, which counts those of the first list. One central scheduler allocates
-{} % of the GPUs for these jobs by the same rule, and {} % by best fit. These figures are means of {} draws, with 95 % intervals.
+{}% of the GPUs for these jobs by the same rule, and {}% by best fit. These figures are means of {} draws, with 95% intervals.
 {sections}
 ",
         percent(&price.central[0]),

@@ -37,7 +37,7 @@ class Study:
     def __init__(self, printed: Mapping[str, Any], folder: Folder, labels: Mapping[str, str]):
         self._study = File(folder, Path(printed["output"]) / "study.json", printed["study"])
         self._labels = labels
-        #: Everything in `study.json`: the variants with means and 95 % intervals, and the contrasts between
+        #: Everything in `study.json`: the variants with means and 95% intervals, and the contrasts between
         #: them.
         self.summary: dict[str, Any] = printed["study"]
 

@@ -67,7 +67,7 @@ Output:
   A folder output/<scenario>/compare-.../:
     study.json      what --format json prints
     runs.csv        a row for each run; also as Parquet
-    variants.csv    means and 95 % intervals of each variant
+    variants.csv    means and 95% intervals of each variant
     *.svg, *.png    the charts study and ecdf; with the solver exhaustive also
                     candidates and layers
     comparison.html for jobs: the first run of the first two, over time

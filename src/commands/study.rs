@@ -280,7 +280,7 @@ fn mean(variant: &VariantSummary, (key, metric): (&str, &Metric)) -> String {
 
 /// The metrics of a single variant, with their distributions.
 fn distribution(variant: &VariantSummary) -> String {
-    let mut table = vec![heads(&["", "mean", "median", "90 % up to", "range"])];
+    let mut table = vec![heads(&["", "mean", "median", "90% up to", "range"])];
     table.extend(
         variant
             .metrics
@@ -399,7 +399,7 @@ fn notes(summary: &StudySummary, folder: &str) -> String {
     } else {
         "this one problem (`compare --problems`)"
     };
-    let note = format!("means with [95 % intervals], about {about}");
+    let note = format!("means with [95% intervals], about {about}");
     rows.add("figures", summary.drawn.then(|| styled(FAINT, note)));
     if variants
         .iter()

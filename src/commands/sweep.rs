@@ -56,9 +56,9 @@ Output:
   ones are run, unless it is a --shard. After the last run, the folder
   output/NAME/sweep/ contains:
     runs.csv, runs.parquet   a row for each run, with the fields that vary
-    variants.csv             means and 95 % intervals of each combination
+    variants.csv             means and 95% intervals of each combination
     study.json               what --format json prints
-    study.svg, study.png     lines with 95 % bands, or heat maps for two fields
+    study.svg, study.png     lines with 95% bands, or heat maps for two fields
     ecdf.svg, ecdf.png       for one field: the share of runs that have converged
                              over time
   Whether a run meets its expectations is a column, and does not affect the exit

@@ -17,7 +17,7 @@ resources: {cpu: {}, gpu: {units: true}}
 workload:
   jobs: {one: {weight: 3, demand: {cpu: 1}}, half: {demand: {cpu: 1, gpu: 0.5}}}
   arrivals: {rate: 100}
-  until: {requested: {cpu: 130 %}}
+  until: {requested: {cpu: 130%}}
 bidding: {strategy: {contract_net: {reach: 3}}}
 credits: best_fit
 network: {latency: {uniform: [1ms, 10ms]}}
@@ -83,7 +83,7 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
         let in_use = (running as f64 / 200.0 * 1e3).round() / 10.0;
         assert_eq!(
             told[0],
-            (format!("{in_use} %"), "of all cpu in use".to_owned()),
+            (format!("{in_use}%"), "of all cpu in use".to_owned()),
             "at {share}"
         );
         assert_eq!(told[1].0, refused.to_string(), "at {share}: {told:?}");
@@ -104,7 +104,7 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
         let map = tab.value(TOLD);
         assert!(
             map.as_str()
-                .is_some_and(|map| map.contains(&format!("{in_use} % of cpu in use"))),
+                .is_some_and(|map| map.contains(&format!("{in_use}% of cpu in use"))),
             "{map}"
         );
     }
@@ -127,7 +127,7 @@ fn the_map_of_a_few_nodes_with_many_gpus_fits_the_screen() {
     let run = Run::of(
         &text
             .replace("demand: {cpu: 1}", "demand: {gpu: 1}")
-            .replace("{cpu: 130 %}", "{gpu: 90 %}"),
+            .replace("{cpu: 130%}", "{gpu: 90%}"),
         "",
     );
     let mut tab = browser.open(&run.page());
@@ -368,7 +368,7 @@ fn a_node_that_grows_is_never_more_than_full() {
         workload: {order: listed, when_full: wait, jobs: {j: {replicas: 5, demand: {cpu: 1}}}},
         events: [{at: 1s, attributes: {node: a, values: {cpu: 5}}}]}";
     let mut tab = browser.open(&Run::of(scenario, "").page());
-    assert_eq!(numbers(&mut tab)[0].0, "100 %");
+    assert_eq!(numbers(&mut tab)[0].0, "100%");
 }
 
 #[test]
@@ -438,7 +438,7 @@ events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
                 .count();
             assert_eq!(
                 numbers(&mut tab)[2].0,
-                format!("{held} %"),
+                format!("{held}%"),
                 "{strategy} at {share}"
             );
             held
@@ -513,7 +513,7 @@ fn what_is_free_follows_nodes_that_change_their_units_their_size_or_fail_in_thei
         "until: {jobs: 40001}",
         &format!("events: [{}]", change("b-0", 2)),
     ));
-    assert_eq!(told[2].0, "50 %");
+    assert_eq!(told[2].0, "50%");
     let pools = "a: {count: 10002, cpu: 1, zone: a}, b: {count: 10000, cpu: 1, zone: b}";
     let (_, map) = at_end(each_second(
         pools,

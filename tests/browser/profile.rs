@@ -62,7 +62,7 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
     for key in ["ArrowDown", "ArrowDown", "ArrowDown", "ArrowRight"] {
         tab.press(key);
     }
-    assert_eq!(told(&mut tab), "late</script>%{x} · 5 samples, 50 %");
+    assert_eq!(told(&mut tab), "late</script>%{x} · 5 samples, 50%");
     tab.press("Enter");
     assert!(!bars(&mut tab).contains("early"), "the bar fills the width");
     tab.value(
@@ -74,8 +74,7 @@ fn the_flame_graph_shows_what_is_selected_in_the_heat_map() {
     tab.click("#profile input[type=search]");
     tab.press("l");
     assert!(
-        tab.text("#profile .transport")
-            .contains("10 samples, 100 %"),
+        tab.text("#profile .transport").contains("10 samples, 100%"),
         "both names have an l, and count once"
     );
     tab.complains_of_nothing();

@@ -240,7 +240,7 @@ fn the_share_of_the_optimum_is_shown_if_the_scenario_asks_for_it() {
     for (scenario, is_asked) in [(SIXTY, true), (HOSTILE, false)] {
         let mut tab = browser.open(&Run::of(scenario, "").page());
         let told = tab.text("#figures");
-        assert_eq!(told.contains("of the optimum\n100 %"), is_asked, "{told}");
+        assert_eq!(told.contains("of the optimum\n100%"), is_asked, "{told}");
     }
 }
 
@@ -334,7 +334,7 @@ fn values_under_the_pointer_match_the_recording() {
                 .rfind(|(sample, _)| *sample <= at)
                 .expect("there is one at 0")
                 .1;
-            format!("{} %", (held * 1e3).round() / 10.0)
+            format!("{}%", (held * 1e3).round() / 10.0)
         };
         let near = [
             told_of(time),

@@ -409,11 +409,11 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     let told = "document.getElementById('map').getAttribute('aria-label')";
     tab.wait_until(&format!("{told}?.includes('by zone, 0 down')"));
     tab.click("#step");
-    tab.wait_until(&format!("{told}.includes('0 down; 5.6 % of cpu in use')"));
+    tab.wait_until(&format!("{told}.includes('0 down; 5.6% of cpu in use')"));
     // The page only gets rounded levels, which are exact for empty nodes.
     let zones = tab.value(told).to_string();
     assert_eq!(
-        [": ≈ 17 %", ": 0 %"].map(|share| zones.matches(share).count()),
+        [": ≈ 17%", ": 0%"].map(|share| zones.matches(share).count()),
         [1, 2],
         "{zones}"
     );
@@ -423,7 +423,7 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
     tab.click("#pause");
     wait_for_the_end(&mut tab);
     tab.wait_until(&format!(
-        "{told}.includes('by disk, 2 down; 66.7 % of cpu in use')"
+        "{told}.includes('by disk, 2 down; 66.7% of cpu in use')"
     ));
     assert_eq!(
         tab.rows("#inspector")[0],
@@ -445,7 +445,7 @@ fn the_live_page_of_jobs_shows_how_full_the_zones_are_and_where_jobs_move() {
         ("12".into(), "of 12 jobs run".into())
     );
     late.wait_until(&format!(
-        "{told}.endsWith('66.7 % of cpu in use. The map of this moment is missing.')"
+        "{told}.endsWith('66.7% of cpu in use. The map of this moment is missing.')"
     ));
 }
 

@@ -62,7 +62,7 @@ fn expected(summary: &Json) -> Vec<String> {
     };
     let percent = |share: &Json| {
         format!(
-            "{} %",
+            "{}%",
             (share.as_f64().expect("a share") * 1e3).round() / 10.0
         )
     };

@@ -1092,7 +1092,7 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
 
 #[test]
 fn all_questions_try_the_peak_of_each_resource() {
-    // First jobs need 80 % of all cpu, which only B has. Later, others need 75 % of all memory, which is too much without C.
+    // First jobs need 80% of all cpu, which only B has. Later, others need 75% of all memory, which is too much without C.
     let scenario = "{version: 1, name: it, resources: {cpu: {}, memory: {}}, container: {nodes: {
         A: {name: a, cpu: 1, memory: 1}, B: {name: b, cpu: 8, memory: 1}, C: {name: c, cpu: 1, memory: 2}}},
         workload: {order: listed, arrivals: {interval: 1s}, jobs: {

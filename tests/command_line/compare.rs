@@ -135,7 +135,7 @@ fn the_screen_stays_within_100_columns() {
         ended.output
     );
     assert!(
-        ended.output.contains("100 [83.9–100] %"),
+        ended.output.contains("100% [83.9%–100%]"),
         "{}",
         ended.output
     );

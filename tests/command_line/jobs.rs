@@ -19,7 +19,7 @@ resources: {cpu: {}}
 workload:
   jobs: {one: {weight: 3, demand: {cpu: 1}}, three: {demand: {cpu: 3}}}
   arrivals: {rate: 100}
-  until: {requested: {cpu: 130 %}}
+  until: {requested: {cpu: 130%}}
 credits: best_fit
 network: {latency: {uniform: [1ms, 10ms]}}
 run: {seed: 1}

@@ -59,7 +59,7 @@ fn the_screen_of_repeated_runs_with_a_required_share() {
     let often = TWO_GROUPS.replace("reassignments: {at_most: 3}", "");
     let drawn = often.replace(
         "expect: {",
-        "expect: {runs: {at_least: 95 %}, converged_at_ms: {at_most: 55}, ",
+        "expect: {runs: {at_least: 95%}, converged_at_ms: {at_most: 55}, ",
     );
     let place = Place::with(&[("two.yaml", &drawn)]);
     let ended = place.run("test --repeat 20 two.yaml");
@@ -71,7 +71,7 @@ fn the_screen_of_repeated_runs_with_a_required_share() {
     let met = line["runs_met"].as_u64().unwrap();
     assert!(met > 0 && met < 19, "{line}");
     // A share that is reached passes, in both commands.
-    let share = format!("expect.runs.at_least={} %", met * 5);
+    let share = format!("expect.runs.at_least={}%", met * 5);
     for command in ["test", "run --no-charts"] {
         let mut enough = place.huddle(&format!("{command} --repeat 20 two.yaml"));
         let ended = Ended::from(enough.args(["--set", &share]).output().unwrap());

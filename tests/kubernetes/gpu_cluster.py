@@ -22,7 +22,7 @@ from control_plane import ControlPlane
 
 GPU, MODEL = "example.com/gpu", "example.com/model"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
-# Half the width of a 95 % interval is this, times the standard deviation, by the root of the number of draws (Student's t).
+# Half the width of a 95% interval is this, times the standard deviation, by the root of the number of draws (Student's t).
 QUANTILES = {2: 12.706, 3: 4.303, 4: 3.182, 5: 2.776, 6: 2.571, 7: 2.447, 8: 2.365, 9: 2.306, 10: 2.262}
 RULES = ("least_allocated", "fragmentation")
 
@@ -114,10 +114,10 @@ def main():
         got = [by_scheduler(nodes, pods), *(by_bids(options.huddle, nodes, pods, rule) for rule in RULES)]
         for share, number in zip(shares.values(), got):
             share.append(100 * number / total)
-        print(f"draw {seed}, {len(pods)} pods:", *(f"{share[-1]:.2f} %" for share in shares.values()), flush=True)
+        print(f"draw {seed}, {len(pods)} pods:", *(f"{share[-1]:.2f}%" for share in shares.values()), flush=True)
     for name, share in shares.items():
         width = QUANTILES[len(share)] * statistics.stdev(share) / len(share) ** 0.5
-        print(f"{name}: {statistics.mean(share):.1f} ± {width:.1f} % of {total} GPUs")
+        print(f"{name}: {statistics.mean(share):.1f} ± {width:.1f}% of {total} GPUs")
 
 
 if __name__ == "__main__":

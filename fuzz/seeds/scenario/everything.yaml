@@ -33,4 +33,4 @@ events:
   - {at: 50ms, crash: n1}
   - {at: 90ms, restart: n1}
 run: {seed: 7, until: {time: 5s, messages: 1000}}
-expect: {verdict: [converged, exhausted], runs: {at_least: 50 %}}
+expect: {verdict: [converged, exhausted], runs: {at_least: 50%}}

@@ -42,7 +42,7 @@ pub struct Metric {
     pub is_main: bool,
     /// Why some runs have no such number, though others of their kind have.
     pub absent: Option<&'static str>,
-    /// The name of what is missing to 100 %, which charts show of some shares: small gaps are then easy to see.
+    /// The name of what is missing to 100%, which charts show of some shares: small gaps are then easy to see.
     pub gap: Option<&'static str>,
     /// Whether it says nothing of an invalid stitching, which may be worth more than any valid one.
     pub is_of_valid: bool,
@@ -74,7 +74,7 @@ pub enum Unit {
 }
 
 impl Unit {
-    /// A value in words: `98.5 %`, `311 ms`.
+    /// A value in words: `98.5%`, `311 ms`.
     pub fn text(self, value: f64) -> String {
         match self {
             Self::Truth | Self::Share => wording::percent(value),
@@ -176,7 +176,7 @@ static GROUPS: &[Group] = &[
     Group("frameworks.*.wait_s", Section::Frameworks, "seconds from arrival to start, or so far", &[
         main("mean", "mean wait", Seconds, Less, "the mean").or_none("there are no jobs"),
         metric("median", "median wait", Seconds, Less, "half of all jobs wait at most this long").or_none("there are no jobs"),
-        metric("p99", "wait of 99 %", Seconds, Less, "99 % of all jobs wait at most this long").or_none("there are no jobs"),
+        metric("p99", "wait of 99%", Seconds, Less, "99% of all jobs wait at most this long").or_none("there are no jobs"),
     ]),
     Group("frameworks.*.hosts", Section::Frameworks, "its hosts", &[
         main("mean", "hosts", Number, Less, "how many it holds on average"),
@@ -189,7 +189,7 @@ static GROUPS: &[Group] = &[
     Group("frameworks.*.ratio", Section::Frameworks, "the ratio that its controller looks at, while jobs wait", &[
         metric("mean", "ratio", Number, Neither, "the mean over time").or_none("no job ever waited"),
         main("overshoot", "overshoot", Share, Less, "how far it goes beyond the target, as a share of the target").or_none("it never reached it").at_least(0.0),
-        main("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10 % of the target").or_none("it did not"),
+        main("settling_s", "settling time", Seconds, Less, "seconds until it stays within 10% of the target").or_none("it did not"),
         metric("steady_error", "steady error", Number, Neither, "the target minus the mean in the last quarter of the run").or_none("no job waited then").at_least(f64::NEG_INFINITY),
     ]),
     Group("jobs", Section::Jobs, "how many jobs ended in each state", &[
@@ -207,7 +207,7 @@ static GROUPS: &[Group] = &[
     ]),
     Group("time_to_place_ms", Section::Jobs, "milliseconds from arrival to start; refused jobs and those that are `running` at the start do not count. One that still waits counts with its wait so far, but for `expect` it waits for ever if the run is completed", &[
         main("median", "median time to place", Milliseconds, Less, "of half of the jobs").or_none(NO_JOB),
-        main("p99", "time to place 99 %", Milliseconds, Less, "of 99 % of the jobs").or_none(NO_JOB),
+        main("p99", "time to place 99%", Milliseconds, Less, "of 99% of the jobs").or_none(NO_JOB),
         metric("mean", "mean time to place", Milliseconds, Less, "the mean").or_none(NO_JOB),
     ]),
     Group("kbit_per_s", Section::Jobs, "means up to the last message or the end of the run, in kilobits per second", &[
@@ -359,7 +359,7 @@ impl Metric {
         }
     }
 
-    /// Charts show what is missing to 100 %, under this name.
+    /// Charts show what is missing to 100%, under this name.
     const fn with_gap(self, name: Text) -> Self {
         Self {
             gap: Some(name),
@@ -401,7 +401,7 @@ impl Metric {
         self.bounds.0 < 0.0
     }
 
-    /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach below 0, or above 100 %.
+    /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach below 0, or above 100%.
     pub fn within_bounds(&self, mean: f64, (low, high): (f64, f64)) -> (f64, f64) {
         let (least, most) = self.bounds;
         (
@@ -528,7 +528,7 @@ mod tests {
             wait.path("frameworks.a.b.wait_s.p99").unwrap(),
             ["frameworks", "a.b", "wait_s", "p99"]
         );
-        assert_eq!(wait.label("frameworks.a.b.wait_s.p99"), "a.b: wait of 99 %");
+        assert_eq!(wait.label("frameworks.a.b.wait_s.p99"), "a.b: wait of 99%");
     }
 
     #[test]

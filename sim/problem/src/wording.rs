@@ -68,7 +68,7 @@ pub fn bytes(number: u64) -> String {
     format!("{} {}", decimal(size, 1), UNITS[unit])
 }
 
-/// A share as a percentage with one decimal. Only 1 becomes 100 %, and only 0 becomes 0 %.
+/// A share as a percentage with one decimal. Only 1 becomes 100%, and only 0 becomes 0%.
 pub fn percent(share: f64) -> String {
     let tenths = (share * 1e3).round();
     let tenths = if share > 0.0 && share < 1.0 {
@@ -76,7 +76,7 @@ pub fn percent(share: f64) -> String {
     } else {
         tenths
     };
-    format!("{} %", decimal(tenths / 10.0, 1))
+    format!("{}%", decimal(tenths / 10.0, 1))
 }
 
 /// A share as a whole percentage, without the sign. Only 1 becomes 100, and only 0 becomes 0.
@@ -162,10 +162,10 @@ mod tests {
     #[test]
     fn only_a_whole_share_is_100_percent_and_only_none_is_0() {
         let shown = [1.0, 0.999_99, 0.5, 0.000_01, 0.0].map(percent);
-        assert_eq!(shown, ["100 %", "99.9 %", "50 %", "0.1 %", "0 %"]);
+        assert_eq!(shown, ["100%", "99.9%", "50%", "0.1%", "0%"]);
         assert_eq!(
             [7.0 / 12.0, 3.0 / 12.0, 2.0 / 12.0].map(percent),
-            ["58.3 %", "25 %", "16.7 %"]
+            ["58.3%", "25%", "16.7%"]
         );
     }
 

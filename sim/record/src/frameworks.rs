@@ -32,7 +32,7 @@ pub struct Waits {
     pub mean: f64,
     /// Half of all jobs waited at most this long.
     pub median: f64,
-    /// 99 % of all jobs waited at most this long.
+    /// 99% of all jobs waited at most this long.
     pub p99: f64,
 }
 
@@ -62,7 +62,7 @@ pub struct RatioFigures {
     pub mean: Option<f64>,
     /// By how much the ratio was above the target at most, as a share of the target; `null` if it never reached it.
     pub overshoot: Option<f64>,
-    /// Seconds until the ratio stayed within 10 % of the target; `null` if it did not.
+    /// Seconds until the ratio stayed within 10% of the target; `null` if it did not.
     pub settling_s: Option<f64>,
     /// The target minus the mean ratio in the last quarter of the run; `null` if nothing was pending then.
     pub steady_error: Option<f64>,

@@ -127,7 +127,7 @@ pub struct ReservationCounts {
 pub struct Quantiles {
     /// Half of all values are at most this.
     pub median: f64,
-    /// 99 % of all values are at most this.
+    /// 99% of all values are at most this.
     pub p99: f64,
     /// The mean.
     pub mean: f64,
@@ -142,7 +142,7 @@ impl JobsSummary {
         self.mobility.is_none() || self.counts.arrived > 0
     }
 
-    /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99 % within 97 ms`. Refused ones do not count.
+    /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99% within 97 ms`. Refused ones do not count.
     pub fn waits(&self, time: impl Fn(f64) -> String) -> Option<String> {
         let noun = if self.frameworks.is_empty() {
             "job"
@@ -158,10 +158,10 @@ impl JobsSummary {
             ""
         };
         Some(match self.counts.waiting {
-            0 => format!("half of the {which}{noun}s start within {median}, 99 % within {p99}"),
+            0 => format!("half of the {which}{noun}s start within {median}, 99% within {p99}"),
             // Nobody knows how long these will have waited in the end.
             count => format!(
-                "so far, half of the {which}{noun}s have waited up to {median}, 99 % up to {p99}; {count} still wait{}",
+                "so far, half of the {which}{noun}s have waited up to {median}, 99% up to {p99}; {count} still wait{}",
                 if count == 1 { "s" } else { "" }
             ),
         })

@@ -145,7 +145,7 @@ impl Axis {
         }
     }
 
-    /// From 0 to 100 %.
+    /// From 0 to 100%.
     pub fn shares() -> Self {
         Self {
             scale: Scale::Shares,
@@ -252,7 +252,7 @@ impl Axis {
                 power_of_ten(at as i32),
                 number(power_of_ten(at as i32), power_of_ten(at as i32)),
             ),
-            Scale::Shares => (at, format!("{} %", number(at, step))),
+            Scale::Shares => (at, format!("{}%", number(at, step))),
             _ => (at, number(at, step)),
         };
         let (first, last) = ends(step);

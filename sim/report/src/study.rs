@@ -5,7 +5,7 @@
 //! measurements at several sizes ──▶ PowerLaw ──▶ Scaling
 //! ```
 //!
-//! Shares of runs always have a scale from 0 to 100 %, so that charts can be compared and small differences do not look large.
+//! Shares of runs always have a scale from 0 to 100%, so that charts can be compared and small differences do not look large.
 
 mod heat_maps;
 mod lines;

@@ -221,7 +221,7 @@ fn parse(
             "the jobs"
         };
         return Err(format!(
-            "{trained} and knows only {known:.0} % of {jobs} here, but must know {least:.0} %"
+            "{trained} and knows only {known:.0}% of {jobs} here, but must know {least:.0}%"
         ));
     }
     if !(0.0..=2.0).contains(&exponent) || price.is_some_and(|price| price <= 0.0) {

@@ -470,7 +470,7 @@ fn jobs_that_run_from_the_start_are_there_once_whatever_the_order_and_the_limit(
     let jobs = "a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}, db: {demand: {cpu: 4}, weight: 0, running: [a]}";
     for (order, until) in [
         ("listed", "time: 500ms"),
-        ("listed", "requested: {cpu: 20 %}"),
+        ("listed", "requested: {cpu: 20%}"),
         ("shuffled", "jobs: 9"),
     ] {
         let text = scenario([4, 4], "refuse", jobs, "")

@@ -422,7 +422,7 @@ fn crashes_and_lost_messages_break_no_promise() {
         };
         let mut plan = disturbed(&mut dice, 0.1);
         let nodes = plan.instance.container.len() as f64;
-        // From 1 % to 30 % of the nodes crash per minute.
+        // From 1% to 30% of the nodes crash per minute.
         let share = [0.01, 0.1, 0.3][dice.below(3)];
         plan.faults.churn.push(Churn {
             per_second: nodes * share / 60.0,

@@ -236,7 +236,7 @@ fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
     ))
     .len() as f64;
     let expected = 4.0 * (SITES as f64).sqrt() / side / std::f64::consts::PI * metres;
-    // About 16,000 borders; the deviation of their number is below 1 %.
+    // About 16,000 borders; the deviation of their number is below 1%.
     assert!(
         (found / expected - 1.0).abs() < 0.02,
         "{found} borders, expected {expected}"

@@ -35,7 +35,7 @@ pub fn add(rows: &mut Rows, summary: &JobsSummary) {
             "",
             "finished",
             "mean wait",
-            "99 %",
+            "99%",
             "hosts",
             "taken per day",
             "host hours",

@@ -120,7 +120,7 @@ fn message(case: &Case) -> String {
                 Quota::All => String::new(),
                 Quota::Share(share) => {
                     format!(
-                        ", at least {} % required",
+                        ", at least {}% required",
                         decimal(f64::from(share) / 1e4, 4)
                     )
                 }

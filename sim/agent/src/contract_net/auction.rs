@@ -396,7 +396,7 @@ impl Step<'_> {
                     lot,
                 );
             } else {
-                keep_best_of_places(&mut auction.bids, kind, affinities, lot)
+                keep_best_of_places(&mut auction.bids, kind, affinities, lot);
             }
         }
         self.answer_if_complete(position);

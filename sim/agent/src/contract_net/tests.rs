@@ -67,7 +67,7 @@ fn no_job_is_lost_whatever_fails() {
     settled.sort_by(f64::total_cmp);
     let at = |share: f64| settled[((settled.len() - 1) as f64 * share) as usize];
     println!(
-        "{schedules} schedules in {:.0} s, {} broken; settled within {:.1} leases (half), {:.1} (99 %), {:.1} (all)",
+        "{schedules} schedules in {:.0} s, {} broken; settled within {:.1} leases (half), {:.1} (99%), {:.1} (all)",
         begun.elapsed().as_secs_f64(),
         broken.len(),
         at(0.5),

@@ -535,7 +535,7 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     self.tell_whether_held(job);
                 }
                 if resigns {
-                    self.expect_election()
+                    self.expect_election();
                 } else {
                     self.post(
                         leader,

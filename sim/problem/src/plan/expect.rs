@@ -101,7 +101,7 @@ pub enum Quota {
     /// All of them.
     #[default]
     All,
-    /// At least this share, in millionths. Whole numbers avoid rounding: 95 % of 20 runs are exactly 19.
+    /// At least this share, in millionths. Whole numbers avoid rounding: 95% of 20 runs are exactly 19.
     Share(u32),
 }
 

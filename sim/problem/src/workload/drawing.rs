@@ -255,7 +255,7 @@ mod tests {
 
     #[test]
     fn the_job_that_would_exceed_the_requested_share_does_not_arrive() {
-        // 130 % of 20 cores are 26; jobs ask for 3 cores each.
+        // 130% of 20 cores are 26; jobs ask for 3 cores each.
         let mut workload = workload(&[1.0, 1.0, 1.0]);
         workload.source = Source::Shuffled(vec![Listed {
             kind: 2,

@@ -186,7 +186,7 @@ fn draw_in_flight(scene: &mut Scene, plot: &Plot, time_series: &TimeSeriesRecord
             last.right = right;
             last.top = last.top.min(top);
         } else {
-            bars.push(Area::new(left, top, right, plot.area.bottom))
+            bars.push(Area::new(left, top, right, plot.area.bottom));
         }
     }
     bars.retain(|bar| bar.width() > 0.0 && bar.height() > 0.0);
@@ -264,9 +264,9 @@ fn mark_moments(scene: &mut Scene, plots: &[Plot], moments: &[Moment], labels: A
         let label = format!("{name} {}", time(*at_ms));
         let face = Face::new(12.0).color(*color);
         if leftwards && at.x - face.width(&label) > style::MARGIN {
-            scene.text(&label, at - point(4.0, 0.0), face.right_aligned())
+            scene.text(&label, at - point(4.0, 0.0), face.right_aligned());
         } else {
-            scene.text(&label, at + point(4.0, 0.0), face)
+            scene.text(&label, at + point(4.0, 0.0), face);
         }
     }
 }

@@ -25,9 +25,9 @@ pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
         for x in places.dedup_by(|last, next| next - last < 1.5) {
             let ends = [point(x, plot.area.top - 3.0), point(x, plot.area.bottom)];
             if is_loss {
-                scene.line(ends, 1.0, style::MUTED)
+                scene.line(ends, 1.0, style::MUTED);
             } else {
-                scene.dashes(ends, 3.0, 1.0, style::MUTED)
+                scene.dashes(ends, 3.0, 1.0, style::MUTED);
             }
         }
     }

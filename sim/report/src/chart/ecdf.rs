@@ -1,5 +1,5 @@
 //! The `ecdf` chart: the share of all runs that converged within a time, and within a number of messages. A curve stays below
-//! 100 % if some runs never converge. A single curve also has its confidence band.
+//! 100% if some runs never converge. A single curve also has its confidence band.
 
 use itertools::Itertools;
 use plotters::style::Color as _;
@@ -17,7 +17,7 @@ const NAME_WIDTH: f64 = 220.0;
 /// ln(2 / 0.05), of the inequality behind [`Distribution::reach`].
 const LOGARITHM: f64 = 3.688_879_454_113_936;
 /// Explains the band.
-const BAND: &str = "Band: with 95 % confidence it contains the whole curve over all seeds (Dvoretzky, Kiefer and Wolfowitz; Massart 1990).";
+const BAND: &str = "Band: with 95% confidence it contains the whole curve over all seeds (Dvoretzky, Kiefer and Wolfowitz; Massart 1990).";
 
 /// The runs of one curve.
 #[derive(Clone, PartialEq, Debug)]
@@ -115,14 +115,14 @@ fn draw(
             .into_iter()
             .filter_map(|share| Some((share, curve.within(share)?)))
         {
-            let label = format!("{} % within {}", share * 100.0, in_words(value));
+            let label = format!("{}% within {}", share * 100.0, in_words(value));
             let at = plot.at(value, share);
             scene.disc(at, 3.5, style::BLUE);
             // A label is below and right of the curve, or above and left of it, so that the curve does not cross it.
             if at.x + 10.0 + LABEL.width(&label) <= plot.area.right {
-                scene.text(&label, at + point(8.0, 11.0), LABEL)
+                scene.text(&label, at + point(8.0, 11.0), LABEL);
             } else {
-                scene.text(&label, at - point(8.0, 10.0), LABEL.right_aligned())
+                scene.text(&label, at - point(8.0, 10.0), LABEL.right_aligned());
             }
         }
     }
@@ -172,7 +172,7 @@ impl Distribution {
         self.values.get(runs - 1).copied()
     }
 
-    /// Half the height of the band that contains the distribution over all seeds with 95 % confidence (the inequality of Dvoretzky,
+    /// Half the height of the band that contains the distribution over all seeds with 95% confidence (the inequality of Dvoretzky,
     /// Kiefer and Wolfowitz with the constant of Massart, 1990). `None` if there are too few runs, or all have the same value.
     fn reach(&self) -> Option<f64> {
         let is_one = self.values.len() == self.runs && self.values.first() == self.values.last();

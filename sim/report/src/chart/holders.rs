@@ -3,7 +3,7 @@
 //! ```text
 //! samples   A   A   A   A   -   B   B   A
 //! bands     |A              |-  |B      |A  |           stretches of time with one holder
-//! shares    |A 100 %        |- 25 %, B 50 %, A 25 %|    of equal stretches, if bands are too narrow to be seen
+//! shares    |A 100%        |- 25%, B 50%, A 25%|    of equal stretches, if bands are too narrow to be seen
 //! ```
 
 use std::collections::BTreeMap;

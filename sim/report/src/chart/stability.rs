@@ -72,7 +72,7 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         let plot = plot(scene.row(pitch));
         row.write_name(&mut scene, plot.area, &names, &holders);
         if row.is_sliced() {
-            row.draw_slices(&mut scene, &plot, &holders)
+            row.draw_slices(&mut scene, &plot, &holders);
         } else {
             for band in &row.bands {
                 draw_band(&mut scene, &plot, band, &holders);
@@ -224,7 +224,7 @@ impl Row<'_> {
                     .map(|(holder, share)| {
                         let holder =
                             NOTE.shorten_among(holder.unwrap_or("nobody"), holders, width * 0.3);
-                        format!("{holder} {:.0} %", share * 100.0)
+                        format!("{holder} {:.0}%", share * 100.0)
                     });
             scene.text(
                 &NOTE.cut(&main.join(", "), width),

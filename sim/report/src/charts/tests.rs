@@ -159,8 +159,7 @@ fn titles_state_the_result() {
         "{convergence}"
     );
     assert!(
-        convergence.contains("100 %")
-            && convergence.contains("time since the start of the run, ms")
+        convergence.contains("100%") && convergence.contains("time since the start of the run, ms")
     );
     assert!(
         texts(Chart::Stability).starts_with("Both request nodes were reassigned, 4 times in all, ")

@@ -30,7 +30,7 @@ function scarcest({ resources, zones }) {
   return shares.indexOf(Math.max(...shares));
 }
 
-/** "zone a: 48 of 50 nodes left, 62 % of cpu in use" */
+/** "zone a: 48 of 50 nodes left, 62% of cpu in use" */
 function zoneText(name, nodes, resources, resource) {
   const up = nodes.filter((node) => !node.is_lost);
   if (up.length === 0) return `${name}: lost`;

@@ -75,10 +75,10 @@ function trimmed(value, places = 6) {
   return FORMATS[places].format(value);
 }
 
-/** A share in percent with at most one decimal. Only 1 gives 100 %, and only 0 gives 0 %. */
+/** A share in percent with at most one decimal. Only 1 gives 100%, and only 0 gives 0%. */
 function percent(share) {
   const tenths = Math.round(share * 1000);
-  return `${trimmed((share > 0 && share < 1 ? Math.min(Math.max(tenths, 1), 999) : tenths) / 10)} %`;
+  return `${trimmed((share > 0 && share < 1 ? Math.min(Math.max(tenths, 1), 999) : tenths) / 10)}%`;
 }
 
 /** A metric in words; its unit is that of `Unit::sign`. */

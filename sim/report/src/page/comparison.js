@@ -86,11 +86,11 @@ function changeText(value, first) {
   if (typeof value !== "number" || typeof first !== "number" || value === first) return "";
   if (first === 0) return "";
   const change = (value - first) / Math.abs(first);
-  if (Math.abs(change) < 0.0005) return " (less than 0.1 %)";
+  if (Math.abs(change) < 0.0005) return " (less than 0.1%)";
   if (Math.abs(change) >= 9.995) return ` (× ${trimmed(value / first, 1)})`;
   const share = Math.abs(change) * 100, rounded = Number(share.toFixed(share < 10 || (share > 99 && share < 101) ? 1 : 0));
   const percentage = share < 100 ? Math.min(rounded, 99.9) : share > 100 ? Math.max(rounded, 100.1) : rounded;
-  return ` (${change > 0 ? "+" : "−"}${trimmed(percentage)} %)`;
+  return ` (${change > 0 ? "+" : "−"}${trimmed(percentage)}%)`;
 }
 
 function showFigures() {

@@ -120,7 +120,7 @@ function groupsOf() {
     byName.get(name).push(tile);
   }
   const size = (tile) => STAGE.amounts[tile][MAP.resource];
-  const groups = [...byName].map(([name, tiles]) => ({ name, tiles: IS_FEW ? tiles : tiles.sort((one, other) => size(other) - size(one) || BUSY[other] - BUSY[one] || one - other), wide: nameWidth(`${name}  100 %, ${HAS_DRAINS ? "99 drained" : "999 down"}`) }));
+  const groups = [...byName].map(([name, tiles]) => ({ name, tiles: IS_FEW ? tiles : tiles.sort((one, other) => size(other) - size(one) || BUSY[other] - BUSY[one] || one - other), wide: nameWidth(`${name}  100%, ${HAS_DRAINS ? "99 drained" : "999 down"}`) }));
   return groups.sort((one, other) => (IS_FEW ? one.name.localeCompare(other.name, "en", { numeric: true }) : other.tiles.length - one.tiles.length));
 }
 
@@ -322,7 +322,7 @@ function groupUse({ tiles }, { used, states }) {
 
 const groupText = (group, scene) => {
   const { share, down, drained } = groupUse(group, scene), closed = down > 0 ? `${tilesText(down)} down` : drained > 0 ? `${tilesText(drained)} drained` : null;
-  const shareText = () => (group.tiles.some((tile) => isRounded(scene, tile, MAP.resource)) ? `≈ ${Math.round(share * 100)} %` : percent(share));
+  const shareText = () => (group.tiles.some((tile) => isRounded(scene, tile, MAP.resource)) ? `≈ ${Math.round(share * 100)}%` : percent(share));
   return down === group.tiles.length ? "down" : [share === null ? null : shareText(), closed].filter(Boolean).join(", ");
 };
 

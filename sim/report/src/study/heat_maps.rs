@@ -29,7 +29,7 @@ pub struct Grid {
 pub struct HeatMap {
     /// What is measured, with its unit.
     pub name: String,
-    /// Whether it is a share of runs, with colours from 0 to 100 %. Other maps have a scale of their own.
+    /// Whether it is a share of runs, with colours from 0 to 100%. Other maps have a scale of their own.
     pub is_share: bool,
     /// The cells of the grid, row by row from the bottom, each from left to right; `None` without a measurement.
     pub cells: Vec<Option<f64>>,

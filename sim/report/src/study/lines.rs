@@ -1,4 +1,4 @@
-//! Measures over one parameter: a panel for each measure, with a line and its 95 % band for each series.
+//! Measures over one parameter: a panel for each measure, with a line and its 95% band for each series.
 
 use plotters::style::Color as _;
 
@@ -31,7 +31,7 @@ pub enum Places {
 pub struct Point {
     /// The mean.
     pub mean: f64,
-    /// The ends of its 95 % interval, if it has one.
+    /// The ends of its 95% interval, if it has one.
     pub interval: Option<(f64, f64)>,
 }
 
@@ -49,7 +49,7 @@ pub struct Series {
 pub struct Panel {
     /// What is measured, with its unit.
     pub name: String,
-    /// Whether it is a share, which is drawn from 0 to 100 %.
+    /// Whether it is a share, which is drawn from 0 to 100%.
     pub is_share: bool,
     /// The lines, in the same order in every panel.
     pub series: Vec<Series>,

@@ -31,7 +31,7 @@ const MAX_VARIANTS: u64 = 10_000;
 pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, ChartError> {
     let study = match shape(results) {
         Some(Shape::Lines { along, series }) => {
-            let reading = "Each panel has its own scale; shares of runs range from 0 to 100 %.";
+            let reading = "Each panel has its own scale; shares of runs range from 0 to 100%.";
             let each = unnamed_field(results, series)
                 .map(|field| format!("Each colour is a value of {field}."));
             let (columns, mut words) = differing(
@@ -39,7 +39,7 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
                 &each.iter().map(String::as_str).chain([reading]).join(" "),
             );
             if results.summary.drawn && results.study.runs_each() > 1 {
-                let intervals = "Bands and bars: 95 % intervals, after Wilson for shares of runs and after Student for means.";
+                let intervals = "Bands and bars: 95% intervals, after Wilson for shares of runs and after Student for means.";
                 words.notes.insert(0, intervals.to_owned());
             }
             let letters = letters(&results.study.factors);

@@ -1,4 +1,4 @@
-//! Estimates with 95 % intervals, and tests of differences in pairs.
+//! Estimates with 95% intervals, and tests of differences in pairs.
 //!
 //! | of | estimate | difference of pairs |
 //! |---|---|---|
@@ -20,7 +20,7 @@ pub const CONFIDENCE: f64 = 0.95;
 /// A difference is claimed if its corrected p-value is below this.
 pub const SIGNIFICANCE: f64 = 0.05;
 
-/// The 97.5 % quantile of the standard normal distribution.
+/// The 97.5% quantile of the standard normal distribution.
 const QUANTILE: f64 = 1.959_963_984_540_054;
 
 /// A mean or a share, with its interval.
@@ -30,7 +30,7 @@ pub struct Estimate {
     pub runs: u64,
     /// The mean, or the share of runs.
     pub mean: f64,
-    /// Lower end of the 95 % interval; `null` for a single run, or if runs do not depend on their seeds.
+    /// Lower end of the 95% interval; `null` for a single run, or if runs do not depend on their seeds.
     pub low: Option<f64>,
     /// Upper end of the interval.
     pub high: Option<f64>,
@@ -263,7 +263,7 @@ fn student_p(t: f64, freedom: f64) -> f64 {
     (freedom / (freedom + t * t)).inc_beta(a, b, a.ln_beta(b))
 }
 
-/// The 97.5 % quantile of Student's t.
+/// The 97.5% quantile of Student's t.
 fn student_quantile(freedom: f64) -> f64 {
     let a = freedom / 2.0;
     let b = 0.5;

@@ -758,7 +758,7 @@ fn only_fields_with_an_influence_are_named_in_the_headline() {
     });
     assert_eq!(
         found.summary.headline(&[]),
-        "valid: 0 % with classic, 100 % with coalition, on average"
+        "valid: 0% with classic, 100% with coalition, on average"
     );
 }
 

@@ -119,7 +119,7 @@ fn dropping_a_sample_keeps_its_peak_of_messages_in_flight() {
 fn thinning_does_not_make_brief_states_look_long() {
     let instance = Arc::new(instances::random(1, &Mix::small()));
     let mut tracker = Tracker::new(&instance, instance.container.division().clone());
-    // Four of five states last for 1 ns, and together for 0.4 % of the time.
+    // Four of five states last for 1 ns, and together for 0.4% of the time.
     for (round, step) in (0..5_000).cartesian_product(0..5) {
         tracker
             .sample(round * 1_000 + step, Traffic::default(), &mut |_| {

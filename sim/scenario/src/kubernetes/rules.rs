@@ -144,7 +144,7 @@ fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
                 });
                 node.marks.push((name.clone(), shown.clone()));
                 if is_hard {
-                    values.push((shown, taints))
+                    values.push((shown, taints));
                 } else {
                     values.extend(taints.into_iter().map(|taint| (value(&taint), vec![taint])));
                 }

@@ -1,4 +1,4 @@
-//! Durations as the scenario format writes them: a number and a unit, `5ms`. And shares as percentages, such as `95 %`.
+//! Durations as the scenario format writes them: a number and a unit, `5ms`. And shares as percentages, such as `95%`.
 
 use super::prelude::*;
 
@@ -72,7 +72,7 @@ pub fn in_nanos(nanos: f64) -> Option<Nanos> {
     ((0.0..=MAX_NANOS).contains(&rounded) && !vanishes).then_some(rounded as Nanos)
 }
 
-/// The regular expression of percentages up to 999 %.
+/// The regular expression of percentages up to 999%.
 pub const PERCENT: &str = r"^[0-9]{1,3}(\.[0-9]{1,4})?\s*%$";
 
 /// A percentage with up to six digits and four decimals, in millionths; `None` if the text is something else.
@@ -142,11 +142,11 @@ mod tests {
     fn percentages_have_up_to_four_decimals() {
         let read = |text: &str| millionths(text);
         assert_eq!(
-            ["95 %", "130%", "0.0001 %", "99.95 %"].map(read),
+            ["95%", "130%", "0.0001%", "99.95%"].map(read),
             [950_000, 1_300_000, 1, 999_500].map(Some)
         );
         assert_eq!(
-            ["95", "1e2 %", "-5 %", "%", ".5 %", "5. %", "1.23456 %"].map(read),
+            ["95", "1e2%", "-5%", "%", ".5%", "5. %", "1.23456%"].map(read),
             [None; 7]
         );
     }

@@ -39,7 +39,7 @@ const WITHOUT_METRICS: Form = declare! {
         "validators" = Any(&[Boolean, Map(&by("names of validators", Boolean, 1))])
             .such_as(&["true", "{max_incoming_edges.b: true}"]),
         /// with `run.repeat`: how many runs have to meet all of the above
-        "runs" = Any(&[Word(&["all"]), SHARE]).or("all").such_as(&["{at_least: 95 %}"]),
+        "runs" = Any(&[Word(&["all"]), SHARE]).or("all").such_as(&["{at_least: 95%}"]),
     }
 };
 
@@ -170,8 +170,8 @@ const SHARE: Form = declare! {
     /// A share of the runs.
     ("expect.runs") {
         /// this share of the runs
-        "at_least" = Pattern(PERCENT, "a share above 0 % and up to 100 %, with up to four decimals")
-            .required().such_as(&["95 %"]),
+        "at_least" = Pattern(PERCENT, "a share above 0% and up to 100%, with up to four decimals")
+            .required().such_as(&["95%"]),
     }
 };
 
@@ -320,7 +320,7 @@ fn read_metric(at: &At, metric: &Metric) -> Option<Expected> {
     {
         return at.fail(
             format!("found {bound}, but this is a share from 0 to 1"),
-            "5 % is written as 0.05",
+            "5% is written as 0.05",
         );
     }
     match at_least.zip(at_most) {
@@ -387,7 +387,7 @@ fn read_validators(at: &At, validators: &[Validator]) -> Option<ExpectedValidato
     }
 }
 
-/// `all`, or `{at_least: 95 %}`.
+/// `all`, or `{at_least: 95%}`.
 fn read_quota(at: &At) -> Option<Quota> {
     if !at.is_mapping() {
         return if at.node.text() == Some("all") {

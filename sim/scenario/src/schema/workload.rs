@@ -39,7 +39,7 @@ pub const WORKLOAD: Reader<Workload> = reader! {
         /// how long jobs run, if nothing else says so; by default for ever
         lifetime = Distribution::FORM.such_as(&["{exponential: {mean: 10min}}"]),
         /// when the last job has arrived; the first limit counts
-        "until" = Until::FORM.such_as(&["{requested: {cpu: 130 %}}"]),
+        "until" = Until::FORM.such_as(&["{requested: {cpu: 130%}}"]),
         /// what happens to a job for which there is no room; `wait`: a scheduler serves by priority and then first come, first served, and without one each job is tried again and again; `backfill`: jobs overtake others as long as the first that waits starts no later
         when_full = WhenFull::FORM.or("refuse"),
         /// whether jobs that fit start before earlier ones that wait; without a scheduler they always do
@@ -78,8 +78,8 @@ section! {
     /// When the last job has arrived.
     Until("workload.until") {
         /// the demands of all jobs so far, compared with what all nodes have of a resource; the job that would exceed the limit does not arrive
-        requested = Map(&by("one resource", Pattern(PERCENT, "a percentage, such as `130 %`"), 1))
-            .such_as(&["{gpu: 130 %}"]) => read_requested,
+        requested = Map(&by("one resource", Pattern(PERCENT, "a percentage, such as `130%`"), 1))
+            .such_as(&["{gpu: 130%}"]) => read_requested,
         /// a number of jobs
         jobs = Whole(1, Workload::MAX_JOBS as i128).such_as(&["10000"]),
         /// no job arrives later

@@ -422,11 +422,11 @@ fn invalid_expectations_are_reported() {
         "expect: {optimality: {at_least: -1}}",
         "expect: {welfare: null}",
         "expect: {runs: most}",
-        "expect: {runs: 95 %}",
+        "expect: {runs: 95%}",
         "expect: {runs: {at_least: 95}}",
-        "expect: {runs: {at_least: 0 %}}",
-        "expect: {runs: {at_least: 101 %}}",
-        "expect: {runs: {at_most: 5 %}}",
+        "expect: {runs: {at_least: 0%}}",
+        "expect: {runs: {at_least: 101%}}",
+        "expect: {runs: {at_most: 5%}}",
     ]));
 }
 

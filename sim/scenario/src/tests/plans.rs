@@ -801,7 +801,7 @@ fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     let plan = load(&with(
         "validate: {max_incoming_edges: {b: 5}}\n\
          expect: {verdict: [converged, exhausted], stitching: [{x: A}, {x: null, y: B}], validators: {max_incoming_edges.b: \
-         true}, reassignments: null, optimality: {at_least: 0.9}, runs: {at_least: 95 %}}",
+         true}, reassignments: null, optimality: {at_least: 0.9}, runs: {at_least: 95%}}",
     ))
     .unwrap();
     let expect = &plan.expect;

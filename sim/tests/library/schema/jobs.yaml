@@ -14,7 +14,7 @@ workload:
       conditions: [{diff: {nodes: [one, two]}}, {at_most: {nodes: [one, two], count: 1}}, {spread: {nodes: [one, two], attribute: zone, skew: 1}}]
   lifetime: {uniform: [1s, 2s]}
   arrivals: {interval: 10ms}
-  until: {requested: {cpu: 200 %}, jobs: 50, time: 10s}
+  until: {requested: {cpu: 200%}, jobs: 50, time: 10s}
   when_full: refuse
   seed: 3
 bidding: {strategy: {contract_net: {reach: 2, attempts: 3}}}

@@ -105,4 +105,4 @@ expect:
   reassignments: 3
   converged_at_ms: {at_most: 500}
   agreement: 1
-  runs: {at_least: 95 %}
+  runs: {at_least: 95%}

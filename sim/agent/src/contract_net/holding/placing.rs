@@ -225,9 +225,9 @@ impl Step<'_> {
             .net
             .choose(self.node.problem, job, &holding.bids, &others);
         if workers.is_empty() {
-            self.has_no_room(job, may_change)
+            self.has_no_room(job, may_change);
         } else {
-            self.offer(job, workers)
+            self.offer(job, workers);
         }
     }
 

@@ -330,9 +330,9 @@ impl Step<'_> {
         };
         let is_open = holding.workers.iter().any(|worker| worker.since.is_some());
         if is_open && self.now < self.next_round(job, holding) {
-            self.remind_workers(job)
+            self.remind_workers(job);
         } else {
-            self.renew_leases(job)
+            self.renew_leases(job);
         }
     }
 

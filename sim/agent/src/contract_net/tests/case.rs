@@ -326,7 +326,7 @@ fn connect_zones(
 }
 
 impl Case {
-    /// What the clock of a node shows. Clocks run at 97 to 103 %, and start anywhere.
+    /// What the clock of a node shows. Clocks run at 97 to 103%, and start anywhere.
     pub fn clock(&self, node: usize, now: Nanos) -> Nanos {
         now * self.drift(node) / 100 + mix(self.seed + node as u64) % 1_000 * LEASE
     }

@@ -742,9 +742,9 @@ impl<'a> World<'a> {
             }
             let Some(holder) = waits.first() else {
                 if self.excused.contains(&job) {
-                    self.report.excused += 1
+                    self.report.excused += 1;
                 } else {
-                    broken.push(format!("job {job} is lost"))
+                    broken.push(format!("job {job} is lost"));
                 }
                 continue;
             };

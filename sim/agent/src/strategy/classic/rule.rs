@@ -1,7 +1,7 @@
 //! The published rule: computes a node's bids from its base credits and the bids and claims that it knows.
 //!
-//! Source: graph_stitcher, docs/algorithms.md, "Bidding". A bid rises by 25 % if a bid of another node can help it, and
-//! by 50 % if that node holds an assignment. A group whose members know of a better group drops its bids.
+//! Source: graph_stitcher, docs/algorithms.md, "Bidding". A bid rises by 25% if a bid of another node can help it, and
+//! by 50% if that node holds an assignment. A group whose members know of a better group drops its bids.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

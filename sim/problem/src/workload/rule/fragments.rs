@@ -1,7 +1,7 @@
 //! Fragments: free units that popular jobs cannot use.
 //!
 //! After Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation Gradient Descent", USENIX ATC 2023.
-//! The fragments of a node are F = Σ p_k f_k over the kinds k of tasks that make up the most popular 95 % of the workload, with shares
+//! The fragments of a node are F = Σ p_k f_k over the kinds k of tasks that make up the most popular 95% of the workload, with shares
 //! p_k. If k cannot run on the node, or needs no unit, f_k is all that is idle of its units; otherwise it is the sum of those rests of
 //! units that are too small for k.
 //!
@@ -21,7 +21,7 @@ use crate::workload::{Demand, Room, WHOLE, Workload};
 /// The share of the workload whose kinds count.
 const POPULAR: f64 = 0.95;
 
-/// The weight of what a node has free. On the default trace of the study, 0 allocates 90.1 % of all GPUs, 0.001 95.0 %, and 0.003 95.5 %.
+/// The weight of what a node has free. On the default trace of the study, 0 allocates 90.1% of all GPUs, 0.001 95.0%, and 0.003 95.5%.
 const FREE_WEIGHT: f64 = 0.003;
 
 pub(super) struct Fragments {

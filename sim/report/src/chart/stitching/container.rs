@@ -221,9 +221,9 @@ impl<'a> Drawing<'a> {
             };
             shape::draw(scene, shape, node.at, node.radius + outline, ink);
             if node.is_stopped {
-                draw_stopped(scene, shape, node.at, node.radius)
+                draw_stopped(scene, shape, node.at, node.radius);
             } else {
-                shape::draw(scene, shape, node.at, node.radius, color)
+                shape::draw(scene, shape, node.at, node.radius, color);
             }
         }
     }
@@ -350,7 +350,7 @@ impl<'a> Drawing<'a> {
                     legend::draw_scale(scene, key, &ends);
                 });
             } else {
-                legend.add_color(&ends[0], style::sequential(low, (low, high)))
+                legend.add_color(&ends[0], style::sequential(low, (low, high)));
             }
             if self
                 .nodes

@@ -60,10 +60,10 @@ fn a_single_curve_says_within_what_half_of_all_runs_converge() {
     let times = (1..=15).map(f64::from).collect();
     let scene = overlay(&[times], 20);
     let texts: Vec<&str> = scene.texts().map(|text| text.text.as_str()).collect();
-    assert!(texts.contains(&"50 % within 10 ms"), "{texts:?}");
+    assert!(texts.contains(&"50% within 10 ms"), "{texts:?}");
     assert!(
-        !texts.iter().any(|text| text.starts_with("90 %")),
-        "only 75 % ever converge: {texts:?}"
+        !texts.iter().any(|text| text.starts_with("90%")),
+        "only 75% ever converge: {texts:?}"
     );
 }
 
@@ -84,12 +84,12 @@ fn the_charts_of_a_study_are_named_after_what_tests_have_shown() {
     assert_eq!(names, ["study.svg", "study.png", "ecdf.svg", "ecdf.png"]);
     let svg = std::fs::read_to_string(&files[0]).unwrap();
     assert!(
-        svg.contains("of the optimum: 98 % with cbba, 100 % with coalition"),
+        svg.contains("of the optimum: 98% with cbba, 100% with coalition"),
         "{}",
         &svg[..400]
     );
     assert!(
-        svg.contains("gap to the optimum, %") && svg.contains("without a panel: converged (100 %)")
+        svg.contains("gap to the optimum, %") && svg.contains("without a panel: converged (100%)")
     );
 }
 

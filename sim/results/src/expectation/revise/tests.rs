@@ -63,7 +63,7 @@ fn a_number_that_some_runs_lack_is_refused_and_one_that_all_lack_becomes_null() 
     let none =
         |outcome: &mut huddle_problem::outcome::Outcome| outcome.request_mut().reassignments = None;
     let five = |outcome: &mut huddle_problem::outcome::Outcome| {
-        outcome.request_mut().reassignments = Some(5)
+        outcome.request_mut().reassignments = Some(5);
     };
     let blessed = bless(TEXT, &plan, &tally(&[run(&plan, none), run(&plan, none)]))
         .unwrap()

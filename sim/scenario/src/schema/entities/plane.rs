@@ -94,7 +94,7 @@ impl Plane {
             if stretch(low, high) > MAX_STRETCH {
                 let percent = MAX_STRETCH * 100.0;
                 at.findings.notice(format!(
-                    "the nodes are too far apart for the flat map on which entities move: some distances are wrong by more than {percent} %"
+                    "the nodes are too far apart for the flat map on which entities move: some distances are wrong by more than {percent}%"
                 ));
             }
         } else {

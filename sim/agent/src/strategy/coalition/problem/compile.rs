@@ -82,9 +82,9 @@ impl Problem {
             }
         }
         if has_further_conditions {
-            problem.compare_within_equal_nodes()
+            problem.compare_within_equal_nodes();
         } else {
-            problem.compare_within_shared_values()
+            problem.compare_within_shared_values();
         }
         problem.components = problem.find_components();
         problem.number_bids();

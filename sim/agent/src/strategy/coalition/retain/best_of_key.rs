@@ -103,7 +103,7 @@ fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut 
         // A table of bytes stays in the cache, and at a hub the first bids fill all places. With the smaller changes that
         // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
         let mut taken = [0_u8; 256];
-        // With millions of bids, even these keys can miss the cache. This prefetch and that of `in_groups` together save another 9 %.
+        // With millions of bids, even these keys can miss the cache. This prefetch and that of `in_groups` together save another 9%.
         for id in ids.iter().take(BATCH) {
             prefetch(&problem.short_keys[id.0 as usize]);
         }
