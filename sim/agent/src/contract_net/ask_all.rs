@@ -333,11 +333,9 @@ impl Hints for AskAll {
         // The last messages that a node waits for make it merge its bids.
         if agent.waiting <= 1 {
             prefetch(self.rules.problem().ids_of(agent.node));
-            agent
-                .answers
-                .iter()
-                .flat_map(|(_, bids)| bids)
-                .for_each(Retained::prefetch);
+            for next in agent.answers.iter().flat_map(|(_, bids)| bids) {
+                Retained::prefetch(next);
+            }
             if let Message::Bids(bids) = message {
                 bids.prefetch();
             }

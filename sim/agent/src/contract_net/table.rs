@@ -149,10 +149,9 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         };
         prefetch(oldest);
         prefetch_bytes(newest, 2 * size_of::<V>());
-        [self.keys.front(), self.keys.back()]
-            .into_iter()
-            .flatten()
-            .for_each(prefetch);
+        for next in [self.keys.front(), self.keys.back()].into_iter().flatten() {
+            prefetch(next);
+        }
     }
 }
 

@@ -89,7 +89,9 @@ impl Open {
                 None
             }
         });
-        shared.clone().for_each(prefetch);
+        for next in shared.clone() {
+            prefetch(next);
+        }
         for before in shared {
             prefetch(&before.locals[..]);
         }

@@ -232,10 +232,9 @@ impl Links {
     #[inline]
     pub fn prefetch(&self, position: u32) {
         prefetch_bytes(self.links.as_ptr().wrapping_add(position as usize), 64);
-        self.moved
-            .get(position as usize)
-            .into_iter()
-            .for_each(prefetch);
+        if let Some(next) = self.moved.get(position as usize) {
+            prefetch(next);
+        }
     }
 }
 

@@ -141,7 +141,10 @@ impl CoalitionAgent {
     pub(super) fn prefetch(&self, coming: NextInput<'_, CoalitionMessage>) {
         match coming {
             NextInput::Message { .. } if self.flush_pending => {
-                return self.unread.last().into_iter().for_each(prefetch);
+                if let Some(last) = self.unread.last() {
+                    prefetch(last);
+                }
+                return;
             }
             NextInput::Message { neighbour, message } => {
                 message.retained.prefetch();
