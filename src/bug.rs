@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 use std::panic::{self, PanicHookInfo};
 
-/// Replaces the standard message of a panic. The exit code stays 101. If `RUST_BACKTRACE` is set, the standard message with
-/// its backtrace comes first.
+/// Replaces the standard message of a panic. The exit code stays 101. If `RUST_BACKTRACE` is set,
+/// the standard message with its backtrace comes first.
 pub fn install_hook() {
     let standard = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
@@ -22,9 +22,9 @@ fn report(panic: &PanicHookInfo<'_>) -> String {
         .location()
         .map_or_else(String::new, |place| format!(" at {place}"));
     format!(
-        "\nThis is a bug in huddle {version}, not a mistake of yours:\n  {message}{place}\n\
-         Please report it with these lines, the command, and the scenario file. RUST_BACKTRACE=1 also shows a \
-         backtrace.\nThe output folder of the unfinished run has not been changed.\n",
+        "\nThis is a bug in huddle {version}, not a mistake of yours:\n  {message}{place}\nPlease \
+         report it with these lines, the command, and the scenario file. RUST_BACKTRACE=1 also \
+         shows a backtrace.\nThe output folder of the unfinished run has not been changed.\n",
         version = env!("CARGO_PKG_VERSION"),
     )
 }

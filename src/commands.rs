@@ -33,9 +33,11 @@ use crate::options::Verbosity;
 const ABOUT: &str = "Simulates container nodes that bid on request nodes and agree by gossip alone";
 
 const LONG_ABOUT: &str = "\
-Huddle is an actor-based asynchronous bidding simulator. The nodes of a container graph bid on the nodes of a \
-request graph. By gossip alone, without a coordinator, they agree which container node each request node is \
-stitched to. A scenario file (YAML) describes both graphs, the conditions, and the expected outcome.";
+Huddle is an actor-based asynchronous bidding simulator. The nodes of a container graph bid on the \
+                          nodes of a request graph. By gossip alone, without a coordinator, they \
+                          agree which container node each request node is stitched to. A scenario \
+                          file (YAML) describes both graphs, the conditions, and the expected \
+                          outcome.";
 
 const EXIT_CODES: &str = "\
 Exit codes:
@@ -78,22 +80,26 @@ enum Command {
     /// Test scenarios: run each, and compare the result with its expectations
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(test::HELP))]
     Test(test::Arguments),
-    /// Compare strategies and solvers over many seeds: how often they converge, how close to the optimum, at what cost
+    /// Compare strategies and solvers over many seeds: how often they converge, how close to the
+    /// optimum, at what cost
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(compare::HELP))]
     Compare(compare::Arguments),
-    /// Explain a run: who holds each request node, why other container nodes do not, and which demands conflict
+    /// Explain a run: who holds each request node, why other container nodes do not, and which
+    /// demands conflict
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(explain::HELP))]
     Explain(explain::Arguments),
     /// Rebuild the page of a run from its recording, or compare several runs on one page
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(report::HELP))]
     Report(report::Arguments),
-    /// Show where the messages of a run go, or the time of a real program: a heat map and a flame graph
+    /// Show where the messages of a run go, or the time of a real program: a heat map and a flame
+    /// graph
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(profile::HELP))]
     Profile(profile::Arguments),
     /// Turn charts into PDF figures for a paper, of a given width
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(figure::HELP))]
     Figure(figure::Arguments),
-    /// Serve a local web page that lists recorded runs, shows their reports, and starts and follows new runs
+    /// Serve a local web page that lists recorded runs, shows their reports, and starts and follows
+    /// new runs
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(serve::HELP))]
     Serve(serve::Arguments),
     /// Check scenarios for mistakes without running them
@@ -102,7 +108,8 @@ enum Command {
     /// Explore every interleaving of small scenarios: find a proof or a shortest counterexample
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(check::HELP))]
     Check(check::Arguments),
-    /// Run a scenario with many values of its fields and many seeds; an interrupted sweep can be resumed
+    /// Run a scenario with many values of its fields and many seeds; an interrupted sweep can be
+    /// resumed
     #[command(after_help = EXIT_CODES, after_long_help = with_exit_codes(sweep::HELP))]
     Sweep(sweep::Arguments),
     /// Let nodes learn, in many episodes of a workload, what their free room is worth

@@ -1,7 +1,7 @@
 //! The two streams of a terminal: results on standard output, everything else on standard error.
 //!
-//! Text contains ANSI styles; they are removed if the stream is not a terminal or `NO_COLOR` is set. Characters in names that
-//! control a terminal are escaped, also in JSON.
+//! Text contains ANSI styles; they are removed if the stream is not a terminal or `NO_COLOR` is
+//! set. Characters in names that control a terminal are escaped, also in JSON.
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -35,7 +35,8 @@ pub fn styled(style: Style, text: impl std::fmt::Display) -> String {
     format!("{style}{text}{style:#}")
 }
 
-/// A name from a scenario in a style. It is [`printable`], so it cannot control the terminal or imitate a line of output.
+/// A name from a scenario in a style. It is [`printable`], so it cannot control the terminal or
+/// imitate a line of output.
 pub fn styled_name(style: Style, name: &str) -> String {
     styled(style, printable(name))
 }
@@ -55,7 +56,8 @@ pub fn json_line(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("results have text keys and plain values only") + "\n"
 }
 
-/// A JSON object with one more key at its end, as one line: `output`, the folder with the files of a result.
+/// A JSON object with one more key at its end, as one line: `output`, the folder with the files of
+/// a result.
 pub fn json_line_with_folder(result: &impl Serialize, folder: &Path) -> String {
     #[derive(Serialize)]
     struct Line<'a, T> {
@@ -81,8 +83,8 @@ pub struct Console {
 }
 
 impl Console {
-    /// Writes a result to standard output and flushes it. If the reader has gone (`| head`), results are dropped, but the
-    /// command goes on, because it also writes files.
+    /// Writes a result to standard output and flushes it. If the reader has gone (`| head`),
+    /// results are dropped, but the command goes on, because it also writes files.
     ///
     /// # Errors
     /// When standard output cannot be written for any other reason, such as a full disk.

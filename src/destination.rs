@@ -1,4 +1,5 @@
-//! Where commands write a new scenario or a page: the options, and what happens once the file is written.
+//! Where commands write a new scenario or a page: the options, and what happens once the file is
+//! written.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -26,7 +27,8 @@ pub struct ScenarioOutput {
 }
 
 impl ScenarioOutput {
-    /// Checks the options before any work, and returns the name of the scenario. Without a name and a file, it is `usual`.
+    /// Checks the options before any work, and returns the name of the scenario. Without a name and
+    /// a file, it is `usual`.
     ///
     /// # Errors
     /// When the file must not be replaced, or no name can be derived from it.
@@ -39,8 +41,8 @@ impl ScenarioOutput {
             (1..=MAX_NAME).contains(&name.len())
                 && !name.starts_with('.')
                 && name.chars().all(is_allowed),
-            "--name: `{name}` cannot be the name of a scenario; use at most 100 letters, digits, `.`, `_` and `-`, \
-             and do not start with `.`"
+            "--name: `{name}` cannot be the name of a scenario; use at most 100 letters, digits, \
+             `.`, `_` and `-`, and do not start with `.`"
         );
         if let Some(file) = &self.output {
             files::check_new(
@@ -55,7 +57,8 @@ impl ScenarioOutput {
     /// Prints the scenario, or writes it to the file and says how to run it.
     ///
     /// # Errors
-    /// When the file exists by now and must not be replaced, or the system refuses; nothing is changed then.
+    /// When the file exists by now and must not be replaced, or the system refuses; nothing is
+    /// changed then.
     pub fn write(&self, text: &str, console: &mut Console) -> Result<Exit, Failure> {
         let Some(file) = &self.output else {
             return console.result(text).map(|()| Exit::Done);
@@ -70,7 +73,8 @@ impl ScenarioOutput {
     }
 }
 
-/// Derives the name of a scenario from its file: without the extension, and with `-` for characters that a name cannot have.
+/// Derives the name of a scenario from its file: without the extension, and with `-` for characters
+/// that a name cannot have.
 pub fn name_of(file: &Path) -> Result<String, Failure> {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     let file = file.display();
@@ -90,7 +94,8 @@ pub fn name_of(file: &Path) -> Result<String, Failure> {
     ensure!(
         name.chars()
             .any(|character| character.is_ascii_alphanumeric()),
-        "cannot derive the name of the scenario from {file}; use letters or digits in the name of the file"
+        "cannot derive the name of the scenario from {file}; use letters or digits in the name of \
+         the file"
     );
     Ok(name)
 }
@@ -114,14 +119,16 @@ pub struct PageOutput {
 }
 
 impl PageOutput {
-    /// Refuses an existing file before the page is made, unless it may be replaced. `alternative` says what else to do.
+    /// Refuses an existing file before the page is made, unless it may be replaced. `alternative`
+    /// says what else to do.
     pub fn check(&self, alternative: &str) -> Result<(), Failure> {
         self.file.as_ref().map_or(Ok(()), |file| {
             files::check_new(file, self.force, alternative)
         })
     }
 
-    /// Writes the page to the file that the user named, or else over the `usual` one. Returns the file.
+    /// Writes the page to the file that the user named, or else over the `usual` one. Returns the
+    /// file.
     pub fn write(&self, page: &str, usual: PathBuf) -> Result<PathBuf, Failure> {
         match &self.file {
             Some(file) => files::write_new(file, page, self.force).map(|()| file.clone()),

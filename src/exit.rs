@@ -71,7 +71,8 @@ pub enum Failure {
     /// The system refused something.
     #[error("{0}")]
     System(String),
-    /// A strategy that is not built in cannot go on. There may be a file with a schedule that leads to it.
+    /// A strategy that is not built in cannot go on. There may be a file with a schedule that leads
+    /// to it.
     #[error("{0}{replay}", replay = .1.as_deref().map(replay).unwrap_or_default())]
     Strategy(Box<AgentFailure>, Option<PathBuf>),
 }
@@ -125,7 +126,8 @@ impl Failure {
         });
     }
 
-    /// Writes the schedule that leads to a failure of a strategy to a file in the folder for results.
+    /// Writes the schedule that leads to a failure of a strategy to a file in the folder for
+    /// results.
     pub fn keep_schedule(self, output: &Path) -> Self {
         let Self::Strategy(failure, None) = self else {
             return self;

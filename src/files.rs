@@ -10,7 +10,8 @@ use tempfile::{Builder, NamedTempFile};
 
 use crate::exit::{Failure, ensure};
 
-/// Checks before any work that [`write_new`] can write a file; `alternative` says what to do without one.
+/// Checks before any work that [`write_new`] can write a file; `alternative` says what to do
+/// without one.
 ///
 /// # Errors
 /// When it is a folder or another special file, exists and must not be replaced, or cannot be made.
@@ -39,8 +40,8 @@ pub fn check_new(file: &Path, force: bool, alternative: &str) -> Result<(), Fail
     Ok(())
 }
 
-/// Checks before any work that a file, if it exists, is `what` an option replaces: something that has `mark` near its beginning. So a slip such as
-/// `--junit *.yaml` destroys no input.
+/// Checks before any work that a file, if it exists, is `what` an option replaces: something that
+/// has `mark` near its beginning. So a slip such as `--junit *.yaml` destroys no input.
 ///
 /// # Errors
 /// When it is something else.
@@ -99,7 +100,8 @@ pub fn write_new(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
 /// # Errors
 /// When the system refuses; the file is then unchanged.
 pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
-    // Renaming ignores whether the old file is writable, so this is checked here. Root may write despite the mode.
+    // Renaming ignores whether the old file is writable, so this is checked here. Root may write
+    // despite the mode.
     let replaced = fs::metadata(path).and_then(|old| {
         if old.permissions().readonly() {
             Err(io::Error::new(
@@ -116,8 +118,9 @@ pub fn replace(path: &Path, text: &str) -> Result<(), Failure> {
     replaced.map_err(|error| Failure::cannot("write", path, &error))
 }
 
-/// Writes a file that huddle generates, over an earlier one. If the path is not a regular file, the contents are appended to
-/// it. That also applies to `/dev/stdout` and its like, because they may lead to a file that others write to.
+/// Writes a file that huddle generates, over an earlier one. If the path is not a regular file, the
+/// contents are appended to it. That also applies to `/dev/stdout` and its like, because they may
+/// lead to a file that others write to.
 ///
 /// # Errors
 /// When the system refuses; an earlier file is then unchanged.
@@ -135,7 +138,8 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<(), Failure> {
     written.map_err(|error| Failure::cannot("write", path, &error))
 }
 
-/// Puts new contents in place of a file. A symbolic link to it stays a link; hard links keep the old text.
+/// Puts new contents in place of a file. A symbolic link to it stays a link; hard links keep the
+/// old text.
 fn swap(path: &Path, contents: &[u8], old: &Metadata) -> io::Result<()> {
     let path = fs::canonicalize(path)?;
     Ok(temporary(&path, contents, Some(old))?
@@ -143,8 +147,9 @@ fn swap(path: &Path, contents: &[u8], old: &Metadata) -> io::Result<()> {
         .persist(&path)?)
 }
 
-/// A temporary file in the folder of `path` with these contents, synced to disk. It has the permissions and, if the system
-/// allows, the owner of the `old` file; without one, those of any new file.
+/// A temporary file in the folder of `path` with these contents, synced to disk. It has the
+/// permissions and, if the system allows, the owner of the `old` file; without one, those of any
+/// new file.
 fn temporary(path: &Path, contents: &[u8], old: Option<&Metadata>) -> io::Result<NamedTempFile> {
     let folder = path
         .parent()
@@ -167,7 +172,8 @@ fn temporary(path: &Path, contents: &[u8], old: Option<&Metadata>) -> io::Result
     if let Some(old) = old {
         // Again, because the umask may have removed some when the file was opened.
         file.as_file().set_permissions(old.permissions())?;
-        // Only root may do this. Otherwise the file belongs to the user who changed it, as with most editors.
+        // Only root may do this. Otherwise the file belongs to the user who changed it, as with
+        // most editors.
         #[cfg(unix)]
         let _ = fchown(file.as_file(), Some(old.uid()), Some(old.gid()));
     }

@@ -1,9 +1,12 @@
-//! Ctrl-C: the first one stops the run and keeps its partial result, the second one exits immediately.
+//! Ctrl-C: the first one stops the run and keeps its partial result, the second one exits
+//! immediately.
 //!
-//! Runs look for the signal between their steps. A step that takes longer than [`PATIENCE`], such as that of the solver `exhaustive`, is
-//! cut short: the program then ends without it. Only results that are being saved are waited for ([`saving`]).
+//! Runs look for the signal between their steps. A step that takes longer than [`PATIENCE`], such
+//! as that of the solver `exhaustive`, is cut short: the program then ends without it. Only results
+//! that are being saved are waited for ([`saving`]).
 //!
-//! On Unix, termination (SIGTERM) counts as Ctrl-C. On Linux, so does a closed terminal (SIGHUP), unless `nohup` has started the program.
+//! On Unix, termination (SIGTERM) counts as Ctrl-C. On Linux, so does a closed terminal (SIGHUP),
+//! unless `nohup` has started the program.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -20,18 +23,21 @@ use crate::exit::{Exit, Failure};
 /// How long an interrupted step may go on.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// Signals within this time count as one. `timeout` sends one to the program, and one to its group of processes.
+/// Signals within this time count as one. `timeout` sends one to the program, and one to its group
+/// of processes.
 const ECHO: Duration = Duration::from_millis(100);
 
 /// Held for reading while a result is being saved.
 static SAVING: RwLock<()> = RwLock::new(());
 
-/// Says that a result is being saved: as long as the guard exists, the first signal does not end the program.
+/// Says that a result is being saved: as long as the guard exists, the first signal does not end
+/// the program.
 pub fn saving() -> RwLockReadGuard<'static, ()> {
     SAVING.read_recursive()
 }
 
-/// Sets `flag` at the first signal, and exits at the second. A caller in this process handles signals itself.
+/// Sets `flag` at the first signal, and exits at the second. A caller in this process handles
+/// signals itself.
 ///
 /// # Errors
 /// When the system refuses a signal handler.
@@ -80,7 +86,8 @@ fn on_signals(handler: impl Fn() + Send + 'static) -> io::Result<()> {
 #[cfg(unix)]
 fn signals() -> io::Result<Vec<tokio::signal::unix::Signal>> {
     use tokio::signal::unix::{SignalKind, signal};
-    // The lowest bit of this mask stands for SIGHUP. Where it cannot be read, that signal is left alone.
+    // The lowest bit of this mask stands for SIGHUP. Where it cannot be read, that signal is left
+    // alone.
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status
         .lines()

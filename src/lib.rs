@@ -7,8 +7,9 @@
 //!                 console    print the screen of the command, or its JSON
 //! ```
 //!
-//! Each command has a module under `commands` with its options, its help and its screen, and goes through the stages that it
-//! needs. Everything about bidding is in the library `huddle_sim`, and the server is in `huddle_serve`.
+//! Each command has a module under `commands` with its options, its help and its screen, and goes
+//! through the stages that it needs. Everything about bidding is in the library `huddle_sim`, and
+//! the server is in `huddle_serve`.
 #![forbid(unsafe_code)]
 
 use std::ffi::OsString;
@@ -39,7 +40,8 @@ pub use caller::Caller;
 pub use exit::{Exit, Failure};
 pub use own::{Python, Registration, set_python};
 
-/// Runs a command line, of which the first argument is the name of the program, and prints what it has to say.
+/// Runs a command line, of which the first argument is the name of the program, and prints what it
+/// has to say.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     bug::install_hook();
     let arguments: Vec<OsString> = arguments.into_iter().collect();
@@ -51,7 +53,8 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     })
 }
 
-/// Runs a command line for a caller in this process, with strategies of its own. Returns how it ended, and what it would print.
+/// Runs a command line for a caller in this process, with strategies of its own. Returns how it
+/// ended, and what it would print.
 ///
 /// # Errors
 /// Why it failed. Nothing is printed.

@@ -1,4 +1,5 @@
-//! The first stage of commands: reads scenario files into plans, and finds the folders of recorded runs.
+//! The first stage of commands: reads scenario files into plans, and finds the folders of recorded
+//! runs.
 
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -31,7 +32,8 @@ pub fn load(file: &Path, overrides: &Overrides, registry: &Registry) -> Result<P
     Ok(plan)
 }
 
-/// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in their order.
+/// The mistake in a file whose strategy cannot place its jobs, or whose faults cannot happen in
+/// their order.
 pub fn refusal(file: &Path, plan: &Plan, overrides: &Overrides) -> Option<Diagnostics> {
     let of_faults = || {
         let error = plan
@@ -111,7 +113,8 @@ pub fn report_all(failures: impl Iterator<Item = Failure>) -> Result<(), Failure
     last.map_or(Ok(()), Err)
 }
 
-/// Refuses two plans with the same name whose results would go to the same folder. `also` says what else they have in common.
+/// Refuses two plans with the same name whose results would go to the same folder. `also` says what
+/// else they have in common.
 pub fn refuse_clashes(
     plans: &[(PathBuf, Plan)],
     clash: impl Fn(&Plan, &Plan) -> bool,
@@ -123,8 +126,8 @@ pub fn refuse_clashes(
         let name = &plan.name;
         ensure!(
             *name != other_plan.name || !clash(plan, other_plan),
-            "{one} and {other} would write to the same folder: both are named `{name}`{also}; rename one, or run them \
-             separately with different --output"
+            "{one} and {other} would write to the same folder: both are named `{name}`{also}; \
+             rename one, or run them separately with different --output"
         );
     }
     Ok(())
@@ -143,7 +146,8 @@ pub fn finding_json(finding: &Finding) -> Json {
     })
 }
 
-/// The folder of the run at `path`, which may be that folder, a file in it, or a folder that contains only that run.
+/// The folder of the run at `path`, which may be that folder, a file in it, or a folder that
+/// contains only that run.
 ///
 /// # Errors
 /// When there is no run, or more than one.

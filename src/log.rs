@@ -8,10 +8,12 @@ use tracing_subscriber::EnvFilter;
 use crate::console;
 use crate::options::Verbosity;
 
-/// Logs malformed requests to the server as errors. Anyone can send them, and the server answers them properly.
+/// Logs malformed requests to the server as errors. Anyone can send them, and the server answers
+/// them properly.
 const MALFORMED_REQUESTS: &str = "actix_http::h1::dispatcher";
 
-/// Starts logging: `-v` logs information, `-vv` debugging, `-vvv` everything. `RUST_LOG` takes precedence.
+/// Starts logging: `-v` logs information, `-vv` debugging, `-vvv` everything. `RUST_LOG` takes
+/// precedence.
 pub fn start(Verbosity { verbose, quiet }: Verbosity) {
     let level = match verbose {
         0 if quiet => LevelFilter::ERROR,

@@ -61,8 +61,8 @@ pub struct ResultOptions {
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Overrides of the scenario")]
 pub struct Changes {
-    /// The seed of the run: a different order of messages on the same container (to draw a different container, use
-    /// --set container.seed=NUMBER)
+    /// The seed of the run: a different order of messages on the same container (to draw a
+    /// different container, use --set container.seed=NUMBER)
     #[arg(long, value_name = "NUMBER")]
     pub seed: Option<u64>,
     /// How nodes bid
@@ -87,7 +87,8 @@ pub struct RunChanges {
     /// The number of threads of a virtual run
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     pub threads: Option<u32>,
-    /// Run this many times on the same container, with the seeds SEED, SEED + 1, ...; --seed repeats one of these runs
+    /// Run this many times on the same container, with the seeds SEED, SEED + 1, ...; --seed
+    /// repeats one of these runs
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     pub repeat: Option<u32>,
 }

@@ -6,8 +6,8 @@
 //!  arguments, scenarios ──▶ names ──▶ Python::load ──▶ registry()
 //! ```
 //!
-//! The program that cargo builds has no Python. It refuses such a name, and says why. The Python package sets an interpreter first, and then
-//! calls the same command line.
+//! The program that cargo builds has no Python. It refuses such a name, and says why. The Python
+//! package sets an interpreter first, and then calls the same command line.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -98,7 +98,8 @@ pub fn program_date() -> std::io::Result<SystemTime> {
     std::fs::metadata(program()?.1)?.modified()
 }
 
-/// Runs `act` with more strategies: these, and those that the arguments or the scenarios among them name.
+/// Runs `act` with more strategies: these, and those that the arguments or the scenarios among them
+/// name.
 pub fn with_strategies<T>(
     more: Vec<Registration>,
     arguments: &[OsString],
@@ -108,8 +109,9 @@ pub fn with_strategies<T>(
     for name in named(arguments) {
         let Some(python) = PYTHON.get() else {
             bail!(
-                "`{name}` is written in Python, and this program has none; install the Python package, whose command \
-                 `huddle` has it (docs/guide/python.md): pip install ./python"
+                "`{name}` is written in Python, and this program has none; install the Python \
+                 package, whose command `huddle` has it (docs/guide/python.md): pip install \
+                 ./python"
             );
         };
         all.push((python.load)(&name).map_err(Failure::Input)?);
@@ -120,7 +122,8 @@ pub fn with_strategies<T>(
     result
 }
 
-/// The names of strategies in Python files. Without Python, those of recorded runs are left out: most commands only read the recording.
+/// The names of strategies in Python files. Without Python, those of recorded runs are left out:
+/// most commands only read the recording.
 fn named(arguments: &[OsString]) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for argument in arguments.iter().skip(1) {
@@ -142,7 +145,8 @@ fn named(arguments: &[OsString]) -> BTreeSet<String> {
     names
 }
 
-/// The lines of YAML that mention a strategy or a contender, and those that belong to such a line. Descriptions and comments may name other classes.
+/// The lines of YAML that mention a strategy or a contender, and those that belong to such a line.
+/// Descriptions and comments may name other classes.
 fn about_strategies(text: &str) -> impl Iterator<Item = &str> {
     let mut outer = None;
     text.lines()
@@ -212,8 +216,9 @@ mod tests {
 
     #[test]
     fn names_are_found_below_a_key_for_strategies_but_not_in_comments_or_descriptions() {
-        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n\n    b.py:B:\n      patience: 2\n  start: 0s\ndescription: c.py:C\n\
-            vary:\n  bidding.strategy:\n  - d.py:D\n  contender: [e.py:E]\n";
+        let text = "# strategy: a.py:A\nbidding:\n  strategy:\n\n    b.py:B:\n      patience: 2\n  \
+             start: 0s\ndescription: c.py:C\nvary:\n  bidding.strategy:\n  - d.py:D\n  contender: \
+             [e.py:E]\n";
         assert_eq!(
             about_strategies(text)
                 .flat_map(names_in)

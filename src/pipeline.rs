@@ -1,4 +1,5 @@
-//! The stage of commands between loading and printing: runs plans in parallel, shows progress, and stops at Ctrl-C.
+//! The stage of commands between loading and printing: runs plans in parallel, shows progress, and
+//! stops at Ctrl-C.
 
 use std::ops::ControlFlow;
 
@@ -11,7 +12,8 @@ use crate::exit::{Exit, Failure};
 use crate::progress::ProgressLine;
 use crate::{interrupt, own};
 
-/// The most container nodes in all parallel runs together, so that they need at most a few gigabytes of memory.
+/// The most container nodes in all parallel runs together, so that they need at most a few
+/// gigabytes of memory.
 const MAX_PARALLEL_NODES: usize = 2_000_000;
 
 /// What all runs of a command share.
@@ -25,7 +27,8 @@ pub struct Pipeline {
 }
 
 impl Pipeline {
-    /// From now on, Ctrl-C cancels runs. With `shows_messages`, runs tell the line of progress how far they are.
+    /// From now on, Ctrl-C cancels runs. With `shows_messages`, runs tell the line of progress how
+    /// far they are.
     pub fn start(shows_messages: bool) -> Result<Self, Failure> {
         let progress = ProgressLine::new();
         let control = if shows_messages {
@@ -63,8 +66,9 @@ impl Pipeline {
         }
     }
 
-    /// Calls `work` with 0, 1, ... below `count` on several threads, and `take` with the results in this order. No more work
-    /// begins after an interrupt or a failure, which also removes the line of progress.
+    /// Calls `work` with 0, 1, ... below `count` on several threads, and `take` with the results in
+    /// this order. No more work begins after an interrupt or a failure, which also removes the line
+    /// of progress.
     pub fn run<T: Send>(
         &self,
         count: u64,
@@ -98,7 +102,8 @@ pub fn last_seed(first: u64, runs: u64) -> Result<u64, Failure> {
     first.checked_add(runs - 1).ok_or(Failure::Input(refusal))
 }
 
-/// How many runs of a plan go in parallel: `parallel`, or one per core. Live runs go one by one, because each uses all cores.
+/// How many runs of a plan go in parallel: `parallel`, or one per core. Live runs go one by one,
+/// because each uses all cores.
 pub fn threads(plan: &Plan, runs: u64, parallel: Option<u32>) -> usize {
     let most = match plan.run.runtime {
         RuntimeKind::Live => 1,

@@ -1,4 +1,5 @@
-//! Progress on standard error, if that is a terminal: one line for a command, or a line for each of several runs.
+//! Progress on standard error, if that is a terminal: one line for a command, or a line for each of
+//! several runs.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -50,7 +51,8 @@ impl ProgressLine {
         line.bar = None;
     }
 
-    /// Says that so many runs are done; the first call begins them. A single run keeps its `name` as the label.
+    /// Says that so many runs are done; the first call begins them. A single run keeps its `name`
+    /// as the label.
     pub fn count(&self, name: &str, done: u64, all: u64) {
         let label = if all > 1 {
             format!("{name}, {done} of {all} runs done")

@@ -6,8 +6,8 @@ use huddle_sim::diagnostic::drives_terminals;
 use huddle_sim::scenario::Overrides;
 use itertools::Itertools;
 
-/// Quotes a word for a shell. Control characters, which must not reach the screen, are escaped in `$'...'`, which bash, zsh and
-/// POSIX 2024 support.
+/// Quotes a word for a shell. Control characters, which must not reach the screen, are escaped in
+/// `$'...'`, which bash, zsh and POSIX 2024 support.
 pub fn word(text: &str) -> String {
     let is_plain =
         |character: char| character.is_ascii_alphanumeric() || "_-./=:,+@%".contains(character);

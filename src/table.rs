@@ -20,7 +20,8 @@ pub struct Rows {
 }
 
 impl Rows {
-    /// Adds rows with one label; without rows, adds nothing. Rows that are too long for the terminal are broken.
+    /// Adds rows with one label; without rows, adds nothing. Rows that are too long for the
+    /// terminal are broken.
     pub fn add(&mut self, label: &str, rows: impl IntoIterator<Item = String>) {
         for (position, row) in rows
             .into_iter()
@@ -47,7 +48,8 @@ pub fn heads(names: &[&str]) -> Vec<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
 }
 
-/// Aligns cells in columns: the first `left` columns to the left, the others to the right. The first row is the head.
+/// Aligns cells in columns: the first `left` columns to the left, the others to the right. The
+/// first row is the head.
 pub fn aligned(table: &[Vec<String>], left: usize) -> String {
     aligned_within(
         table,
@@ -56,7 +58,8 @@ pub fn aligned(table: &[Vec<String>], left: usize) -> String {
     )
 }
 
-/// As [`aligned`], in `room` columns of the screen: leaves out the last numbers, or breaks texts at the end of rows.
+/// As [`aligned`], in `room` columns of the screen: leaves out the last numbers, or breaks texts at
+/// the end of rows.
 pub fn aligned_within(table: &[Vec<String>], left: usize, room: usize) -> String {
     let Some(head) = table.first() else {
         return String::new();

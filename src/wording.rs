@@ -31,7 +31,8 @@ pub fn at_most(
         .collect()
 }
 
-/// Breaks a text into lines that fit the screen beside the labels of rows. All but the first line are indented.
+/// Breaks a text into lines that fit the screen beside the labels of rows. All but the first line
+/// are indented.
 pub fn wrapped(text: &str) -> Vec<String> {
     broken(text, room_for_rows().min(ROW_WIDTH))
 }

@@ -1,6 +1,8 @@
-//! Measures single parts of a run: merging and deciding. If whole runs become slower, this shows which part did.
+//! Measures single parts of a run: merging and deciding. If whole runs become slower, this shows
+//! which part did.
 //!
-//! Run `cargo bench --bench parts`. Options after `--` go to divan, such as part of a benchmark's name.
+//! Run `cargo bench --bench parts`. Options after `--` go to divan, such as part of a benchmark's
+//! name.
 
 #[expect(dead_code, reason = "the program over whole runs uses the rest")]
 #[path = "../runtimes/problem.rs"]
@@ -149,7 +151,8 @@ fn run_out(strategy: &Coalition, agent: &mut CoalitionAgent, world: &mut Kept) {
     }
 }
 
-/// A node merges the bids that it keeps from 500 bidders with those that a neighbour keeps from 500 others.
+/// A node merges the bids that it keeps from 500 bidders with those that a neighbour keeps from 500
+/// others.
 #[divan::bench(args = PROBLEMS)]
 fn merge_of_two_sets(bencher: Bencher, problem: &str) {
     let hubs = Hubs::new(problem, 500);

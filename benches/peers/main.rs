@@ -1,7 +1,8 @@
-//! Measures an exchange between two processes on this machine, compared with bare sockets that carry the same bytes.
+//! Measures an exchange between two processes on this machine, compared with bare sockets that
+//! carry the same bytes.
 //!
-//! Run `just peers`. Both are measured in turns, so that other work on the machine disturbs both. Printed are medians, and in brackets the
-//! fastest tenth and the slowest tenth.
+//! Run `just peers`. Both are measured in turns, so that other work on the machine disturbs both.
+//! Printed are medians, and in brackets the fastest tenth and the slowest tenth.
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -16,7 +17,8 @@ use huddle_runtime::Peers;
 /// Tells the second process where the first one listens: for the exchange, and for the bare socket.
 const SECOND: &str = "HUDDLE_BENCH_PEERS";
 
-/// How many bytes each process gives to the other, how often in a turn, and how many turns there are.
+/// How many bytes each process gives to the other, how often in a turn, and how many turns there
+/// are.
 const CASES: [(usize, usize, usize); 4] = [
     (8, 200, 50),
     (4 << 10, 200, 50),
@@ -121,7 +123,8 @@ fn time<T>(times: usize, prepare: impl Fn() -> T, action: impl Fn(T)) -> Duratio
     taken / times as u32
 }
 
-/// Sends bytes and receives as many, at the same time if they do not fit into the buffers of the system.
+/// Sends bytes and receives as many, at the same time if they do not fit into the buffers of the
+/// system.
 fn swap(mut socket: &TcpStream, given: &[u8]) {
     thread::scope(|scope| {
         let mut send = move || socket.write_all(given).expect("the other process reads");

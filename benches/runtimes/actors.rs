@@ -1,7 +1,7 @@
 //! The floor of the live runtime: bare actix actors that forward messages over the same graph.
 //!
-//! They count no messages in flight, and have no clock and no reports. Each message stops after its last hop, and the measurement
-//! ends when the last one has stopped.
+//! They count no messages in flight, and have no clock and no reports. Each message stops after its
+//! last hop, and the measurement ends when the last one has stopped.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -13,7 +13,8 @@ use actix::{Actor, Addr, Arbiter, ArbiterHandle, Context, Handler, Message, Syst
 use huddle_sim::model::{ContainerId, Instance};
 use tokio::sync::oneshot;
 
-/// Every node that starts sends a message to each neighbour, and each message is forwarded `times` times.
+/// Every node that starts sends a message to each neighbour, and each message is forwarded `times`
+/// times.
 #[derive(Clone)]
 pub struct Forward {
     instance: Arc<Instance>,
@@ -212,7 +213,8 @@ impl Bare {
                     made.send((id, node.start()))
                         .expect("the actors are gathered");
                 }
-                // This task runs after the first turn of every actor. When all senders are dropped, no further actor is expected.
+                // This task runs after the first turn of every actor. When all senders are dropped,
+                // no further actor is expected.
                 actix::spawn(async move { drop(made) });
             });
         }

@@ -6,8 +6,9 @@ use clap::{Parser, ValueEnum};
 
 use super::setting::{Problem, Setting, Subject, Topology};
 
-/// Measures the runtimes, compares them with bare event loops and bare actors, and prints tables with ratios and slopes. Each
-/// measurement runs in its own process. Without options, the whole grid is measured for at most 15 minutes.
+/// Measures the runtimes, compares them with bare event loops and bare actors, and prints tables
+/// with ratios and slopes. Each measurement runs in its own process. Without options, the whole
+/// grid is measured for at most 15 minutes.
 #[derive(Parser, Clone)]
 #[command(name = "just bench", bin_name = "just bench")]
 pub struct Arguments {
@@ -38,7 +39,8 @@ pub struct Arguments {
     /// Measure only the work that has a goal, and the same work by other simulators
     #[arg(long, conflicts_with = "write")]
     pub goals: bool,
-    /// The build of `huddle` for the goals, such as that of `just train` [default: that of the profile `dist`]
+    /// The build of `huddle` for the goals, such as that of `just train` [default: that of the
+    /// profile `dist`]
     #[arg(long, value_name = "FILE")]
     pub program: Option<PathBuf>,
     /// An earlier build of `huddle`, to measure the goals with in the same rounds
@@ -69,7 +71,8 @@ pub struct Arguments {
 const SIZES: [u32; 4] = [1_000, 10_000, 100_000, 1_000_000];
 const QUICK_SIZES: [u32; 3] = [1_000, 3_000, 10_000];
 
-/// `classic` and `cbba` are measured at the smallest size only, because their state grows with the container.
+/// `classic` and `cbba` are measured at the smallest size only, because their state grows with the
+/// container.
 const STRATEGY_SIZE: u32 = 1_000;
 
 /// Jobs are placed on containers of up to this many nodes.

@@ -1,11 +1,13 @@
-//! The floor of the virtual runtime: a bare event loop that delivers events over the same graph to a trivial handler.
+//! The floor of the virtual runtime: a bare event loop that delivers events over the same graph to
+//! a trivial handler.
 //!
-//! At the start one message is in flight on every directed link, and each receiver passes it on. Latencies are uniform from 1 to
-//! 10 ms, as in the plan, but drawn with a cheaper hash.
+//! At the start one message is in flight on every directed link, and each receiver passes it on.
+//! Latencies are uniform from 1 to 10 ms, as in the plan, but drawn with a cheaper hash.
 
 use huddle_sim::model::{Container, ContainerId};
 
-/// What an event carries: time, receiver, and a payload as large as a message of `coalition` with its envelope.
+/// What an event carries: time, receiver, and a payload as large as a message of `coalition` with
+/// its envelope.
 #[derive(Clone, Copy)]
 struct Event {
     at: u64,

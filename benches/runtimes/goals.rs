@@ -25,7 +25,8 @@ struct Work {
     unit: Unit,
     goal: Option<f64>,
     has_floor: bool,
-    /// A virtual machine may have given unused memory back to its host. So large work runs once before it is measured.
+    /// A virtual machine may have given unused memory back to its host. So large work runs once
+    /// before it is measured.
     is_large: bool,
 }
 
@@ -118,7 +119,8 @@ const WORK: [Work; 14] = [
     },
     Work {
         name: "backfilling, 20,000 jobs on 2,000 nodes",
-        words: "benches/jobs.yaml --set container.pools.host.count=2000 --set workload.until.jobs=20000 --set workload.when_full=backfill",
+        words: "benches/jobs.yaml --set container.pools.host.count=2000 --set \
+                workload.until.jobs=20000 --set workload.when_full=backfill",
         goal: None,
         ..CENTRAL
     },
@@ -131,7 +133,8 @@ const WORK: [Work; 14] = [
     },
     Work {
         name: "1,000 nodes elect leaders for 24 taxis",
-        words: "scenarios/taxi-day.yaml --set container.generate.nodes=1000 --set container.generate.radius=0.06",
+        words: "scenarios/taxi-day.yaml --set container.generate.nodes=1000 --set \
+                container.generate.radius=0.06",
         goal: None,
         ..CENTRAL
     },
@@ -191,7 +194,8 @@ impl Work {
         Ok((figure, timed))
     }
 
-    /// The seconds of a bare event loop that delivers so many messages over the graph of the scenario.
+    /// The seconds of a bare event loop that delivers so many messages over the graph of the
+    /// scenario.
     fn floor(&self, messages: u64) -> Result<f64, String> {
         let scenario = self.words.split(' ').next().unwrap_or_default();
         let plan = problem::read(scenario, &Overrides::default())?;
@@ -279,7 +283,8 @@ impl Round {
         })
     }
 
-    /// The thousands of states per second in the check of the ring. It is the last work, so that stateright is measured right after it.
+    /// The thousands of states per second in the check of the ring. It is the last work, so that
+    /// stateright is measured right after it.
     fn ring(&self) -> f64 {
         self.figures[WORK.len() - 1].own
     }
@@ -305,7 +310,8 @@ fn output(command: &mut Command) -> Result<(Vec<u8>, f64), String> {
     }
 }
 
-/// What a command of Huddle has measured itself and has `counted`, and the seconds of its whole process.
+/// What a command of Huddle has measured itself and has `counted`, and the seconds of its whole
+/// process.
 fn huddle(program: &Path, words: &str, counted: &str) -> Result<(Timed, f64), String> {
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
     let mut command = Command::new(absolute(program)?);
@@ -424,10 +430,12 @@ fn goals(rounds: &[Round], has_before: bool) -> Section {
         table.row(row[..columns].to_vec());
     }
     let reading = "Times of runs and checks leave out reading the scenario and writing results. \
-        Large requests run once before they are measured. \
-        The floor is a bare event loop on one thread that delivers as many messages over the same graph. `before` is an earlier build \
-        of Huddle, if one was given; it does the same work in the same rounds. A check takes each step of a node only once, so it is \
-        fast where many nodes have few states each, as in the ring, and slow where a few nodes have many.";
+                   Large requests run once before they are measured. The floor is a bare event \
+                   loop on one thread that delivers as many messages over the same graph. \
+                   `before` is an earlier build of Huddle, if one was given; it does the same \
+                   work in the same rounds. A check takes each step of a node only once, so it is \
+                   fast where many nodes have few states each, as in the ring, and slow where a \
+                   few nodes have many.";
     Section {
         title: "Goals",
         reading,

@@ -6,10 +6,12 @@ use super::figures::spread;
 use super::session::Cell;
 use super::setting::{Problem, Subject, Topology};
 
-/// The sizes between which power laws are fitted. A grid has a few nodes more or less than requested.
+/// The sizes between which power laws are fitted. A grid has a few nodes more or less than
+/// requested.
 const FITTED: std::ops::RangeInclusive<f64> = 9.9e3..=1.01e6;
 
-/// Seconds of a run on one thread by number of nodes: a panel for each graph, a line for each strategy.
+/// Seconds of a run on one thread by number of nodes: a panel for each graph, a line for each
+/// strategy.
 pub fn chart(cells: &[Cell], machine: &str) -> Option<Scaling> {
     let mut panels = Vec::new();
     for topology in [
@@ -58,8 +60,8 @@ pub fn chart(cells: &[Cell], machine: &str) -> Option<Scaling> {
     let words = Words {
         title: "Time until all nodes agree on one request".to_owned(),
         which: machine.to_owned(),
-        reading: "Dots are medians, bars show the range, and dashed lines are power laws fitted from 10,000 nodes on. Both scales \
-                  are logarithmic."
+        reading: "Dots are medians, bars show the range, and dashed lines are power laws fitted \
+                  from 10,000 nodes on. Both scales are logarithmic."
             .to_owned(),
         notes: Vec::new(),
     };

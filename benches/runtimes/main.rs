@@ -7,13 +7,15 @@
 //!                                  measure (graph, problem, run)
 //! ```
 //!
-//! `just bench` measures the whole grid in about 15 minutes, `just bench --quick` a small one in two. Options such as `--only`,
-//! `--topologies` and `--nodes` select parts of it, and `--write` writes `docs/performance.md`.
-//! `--goals` measures only the table of goals, and the same work by other simulators.
+//! `just bench` measures the whole grid in about 15 minutes, `just bench --quick` a small one in
+//! two. Options such as `--only`, `--topologies` and `--nodes` select parts of it, and `--write`
+//! writes `docs/performance.md`. `--goals` measures only the table of goals, and the same work by
+//! other simulators.
 //!
-//! - *virtual*: a strategy in the virtual runtime, compared with a bare event loop (`floor`) that delivers as many events over
-//!   the same graph.
-//! - *live*: the same under actix, compared with bare actors (`actors`) that forward as many messages of the same size.
+//! - *virtual*: a strategy in the virtual runtime, compared with a bare event loop (`floor`) that
+//!   delivers as many events over the same graph.
+//! - *live*: the same under actix, compared with bare actors (`actors`) that forward as many
+//!   messages of the same size.
 //!
 //! `benches/parts` measures single parts of a run.
 

@@ -17,7 +17,8 @@ use super::{floor, machine};
 /// threads wake up.
 const MIN_FORWARDED: u64 = 1_000_000;
 
-/// Measures a subject. `deliveries` is the number of messages that the subject it follows has delivered.
+/// Measures a subject. `deliveries` is the number of messages that the subject it follows has
+/// delivered.
 ///
 /// # Errors
 /// If the graph cannot be read or the run fails.
@@ -84,7 +85,8 @@ fn run(plan: &Plan) -> Result<Measurement, String> {
     Ok(of_outcome(seconds, &outcome, plan))
 }
 
-/// Live runs are timed from the first message to the last, without creating and stopping the actors.
+/// Live runs are timed from the first message to the last, without creating and stopping the
+/// actors.
 fn of_outcome(seconds: f64, outcome: &Outcome, plan: &Plan) -> Measurement {
     let is_live = plan.run.runtime == RuntimeKind::Live;
     Measurement {

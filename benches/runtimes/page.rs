@@ -77,8 +77,9 @@ fn text(
     chart: Option<&Scaling>,
 ) -> String {
     let mut page = String::from(
-        "# Performance\n\nHow long do runs take, and how much of that is bidding? Seconds are those of one machine, so each table also \
-         compares them with the least that such a run can cost.\n",
+        "# Performance\n\nHow long do runs take, and how much of that is bidding? Seconds are \
+         those of one machine, so each table also compares them with the least that such a run \
+         can cost.\n",
     );
     if let Some(chart) = chart {
         let _ = writeln!(page, "\n![{}](images/performance.svg)", chart.words.title);
@@ -116,23 +117,28 @@ fn method(arguments: &Arguments) -> String {
     let kdl = match std::env::var_os(KDL_VARIABLE) {
         Some(_) => format!("`Kdl-sized` is the graph of the file that `{KDL_VARIABLE}` named."),
         None => format!(
-            "`Kdl-sized` is a generated network as large as the largest one of the Internet Topology Zoo, with 754 nodes and 895 \
-             links. `{KDL_VARIABLE}` can name a GraphML file to use instead."
+            "`Kdl-sized` is a generated network as large as the largest one of the Internet \
+             Topology Zoo, with 754 nodes and 895 links. `{KDL_VARIABLE}` can name a GraphML file \
+             to use instead."
         ),
     };
     format!(
         "
-The first two tables time the program `huddle`: the one that `--program` names, or else one of the profile `dist`. `just train` builds \
-the program with profile-guided optimisation, as in releases for Linux. It trains on the shipped scenarios, including the GPU cluster, \
-and on smaller forms of the other work. All other tables time the library in the profile `dist`, without this optimisation.
+The first two tables time the program `huddle`: the one that `--program` names, or else one of the \
+         profile `dist`. `just train` builds the program with profile-guided optimisation, as in \
+         releases for Linux. It trains on the shipped scenarios, including the GPU cluster, and \
+         on smaller forms of the other work. All other tables time the library in the profile \
+         `dist`, without this optimisation.
 
-Each measurement runs in its own process, which first builds the graph and the problem. Measurements take turns: one of each \
-kind for every setting, then again, up to {} times and as long as time permits. So a busy machine slows everything alike that is \
-compared. Figures are medians, with the range in brackets; ratios are taken within a round.
+Each measurement runs in its own process, which first builds the graph and the problem. \
+         Measurements take turns: one of each kind for every setting, then again, up to {} times \
+         and as long as time permits. So a busy machine slows everything alike that is compared. \
+         Figures are medians, with the range in brackets; ratios are taken within a round.
 
-Graphs are Barabási–Albert (m = 2), random regular (degree 4) and square grids. {kdl} The five request nodes alternate between two \
-types, with credits from two attributes that are uniform from 0 to 10. `diff` applies to the first two, `share` to the others. \
-Latencies are uniform from 1 to 10 ms in virtual time; the live runtime adds none.
+Graphs are Barabási–Albert (m = 2), random regular (degree 4) and square grids. {kdl} The five \
+         request nodes alternate between two types, with credits from two attributes that are \
+         uniform from 0 to 10. `diff` applies to the first two, `share` to the others. Latencies \
+         are uniform from 1 to 10 ms in virtual time; the live runtime adds none.
 ",
         arguments.repetitions
     )

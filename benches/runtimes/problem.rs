@@ -1,4 +1,5 @@
-//! The problem to solve on a graph: five request nodes, a `diff`, a `share`, and credits from two attributes; or jobs to place.
+//! The problem to solve on a graph: five request nodes, a `diff`, a `share`, and credits from two
+//! attributes; or jobs to place.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -1,7 +1,9 @@
-//! Takes measurements in turns, so that a machine that is busy for a while slows everything alike that is compared.
+//! Takes measurements in turns, so that a machine that is busy for a while slows everything alike
+//! that is compared.
 //!
-//! Quick settings take a few rounds first, then everything else takes one round, quickest first, and then rounds continue as long
-//! as time permits. A round takes one measurement of each subject of a setting.
+//! Quick settings take a few rounds first, then everything else takes one round, quickest first,
+//! and then rounds continue as long as time permits. A round takes one measurement of each subject
+//! of a setting.
 
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -19,7 +21,8 @@ const GROWTH: f64 = 1.15;
 const FIRST_ROUNDS: usize = 3;
 const QUICK_SECONDS: f64 = 10.0;
 
-/// A measurement is stopped after this many times the expected time of its round, but not before it has had a few seconds.
+/// A measurement is stopped after this many times the expected time of its round, but not before it
+/// has had a few seconds.
 const LATE: f64 = 5.0;
 const MIN_LIMIT_SECONDS: f64 = 10.0;
 
@@ -132,7 +135,8 @@ impl Session<'_> {
         taken
     }
 
-    /// The quickest turn that has no measurements yet and can end in time. Its time helps to estimate larger graphs.
+    /// The quickest turn that has no measurements yet and can end in time. Its time helps to
+    /// estimate larger graphs.
     fn quickest_left(&self) -> Option<usize> {
         let left = self.arguments.seconds() - self.begun.elapsed().as_secs_f64();
         let unmeasured = (0..self.turns.len())
@@ -142,8 +146,8 @@ impl Session<'_> {
         (expected <= left).then_some(turn)
     }
 
-    /// Estimated time of the next round: that of the last one, or that of the next smaller graph, scaled up. 0 if nothing is
-    /// known, so that the round starts at once.
+    /// Estimated time of the next round: that of the last one, or that of the next smaller graph,
+    /// scaled up. 0 if nothing is known, so that the round starts at once.
     fn expected_seconds(&self, position: usize) -> f64 {
         if let Some(seconds) = self.turns[position].seconds {
             return seconds;
@@ -243,8 +247,8 @@ impl Session<'_> {
         turn.seconds = Some(begun.elapsed().as_secs_f64());
     }
 
-    /// How long a measurement may take: several times its expected time, but at least a tenth of the total, so that one that
-    /// never ends leaves time for the others.
+    /// How long a measurement may take: several times its expected time, but at least a tenth of
+    /// the total, so that one that never ends leaves time for the others.
     fn limit(&self, position: usize) -> Duration {
         let expected = LATE * self.expected_seconds(position);
         let left = self.arguments.seconds() - self.begun.elapsed().as_secs_f64();

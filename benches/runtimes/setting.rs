@@ -1,4 +1,5 @@
-//! What can be measured: settings (a problem on a graph with a strategy), and subjects, such as a runtime or its floor.
+//! What can be measured: settings (a problem on a graph with a strategy), and subjects, such as a
+//! runtime or its floor.
 
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
@@ -189,10 +190,12 @@ pub struct Measurement {
     /// Nodes and links of the graph.
     pub nodes: usize,
     pub links: usize,
-    /// Peak memory of the process in bytes, with the graph and the problem; 0 if the system does not report it.
+    /// Peak memory of the process in bytes, with the graph and the problem; 0 if the system does
+    /// not report it.
     pub peak_bytes: u64,
     /// How the run ended; empty if there was no run.
     pub verdict: String,
-    /// Milliseconds until every node held its final view, or until half of the jobs had started; simulated in virtual time.
+    /// Milliseconds until every node held its final view, or until half of the jobs had started;
+    /// simulated in virtual time.
     pub agreed_ms: Option<f64>,
 }

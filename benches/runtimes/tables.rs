@@ -116,10 +116,12 @@ fn one_request(cells: &[Cell]) -> Section {
         ]);
         table.row(row);
     }
-    let reading = "Seconds are those of a whole run, from making the strategy to the outcome. `agreed` is the simulated time until \
-        every node knew the outcome. The floor is a bare event loop that delivers as many events of the same size over the same \
-        graph to a handler that does almost nothing. `× floor` is the time per message on one thread as a multiple of the floor's \
-        in the same round. `MiB` is the peak of the process, with the graph.";
+    let reading = "Seconds are those of a whole run, from making the strategy to the outcome. \
+                   `agreed` is the simulated time until every node knew the outcome. The floor is \
+                   a bare event loop that delivers as many events of the same size over the same \
+                   graph to a handler that does almost nothing. `× floor` is the time per message \
+                   on one thread as a multiple of the floor's in the same round. `MiB` is the \
+                   peak of the process, with the graph.";
     Section {
         title: "One request",
         reading,
@@ -154,9 +156,10 @@ fn jobs(cells: &[Cell]) -> Section {
         ]);
         table.row(row);
     }
-    let reading = "Ten jobs for each node arrive within 100 s and run for 50 s on average. They need 1 or 8 of the 16 CPUs of a \
-        node. `central` is one scheduler that sees all nodes, so it takes no messages; `contract_net` announces each job up to two \
-        hops. Half of the jobs start within the time `to place`.";
+    let reading = "Ten jobs for each node arrive within 100 s and run for 50 s on average. They \
+                   need 1 or 8 of the 16 CPUs of a node. `central` is one scheduler that sees all \
+                   nodes, so it takes no messages; `contract_net` announces each job up to two \
+                   hops. Half of the jobs start within the time `to place`.";
     Section {
         title: "Jobs that come and go",
         reading,
@@ -183,8 +186,9 @@ fn live(cells: &[Cell]) -> Section {
         ]);
         table.row(row);
     }
-    let reading = "The first problems again, with one actor per node and one thread per core, from the first message to the last. \
-        The floor is bare actix actors that forward as many messages, but at least a million.";
+    let reading = "The first problems again, with one actor per node and one thread per core, \
+                   from the first message to the last. The floor is bare actix actors that \
+                   forward as many messages, but at least a million.";
     Section {
         title: "The live runtime",
         reading,

@@ -1,4 +1,5 @@
-//! The graphs to measure on: Barabási–Albert, random regular, a square grid, and one like a real provider's network.
+//! The graphs to measure on: Barabási–Albert, random regular, a square grid, and one like a real
+//! provider's network.
 
 use std::collections::VecDeque;
 use std::path::Path;
@@ -14,11 +15,12 @@ use super::setting::Topology;
 /// The seed of every graph.
 pub const SEED: u64 = 1;
 
-/// Environment variable that names a GraphML file to use instead of the generated network of Kdl's size.
+/// Environment variable that names a GraphML file to use instead of the generated network of Kdl's
+/// size.
 pub const KDL_VARIABLE: &str = "HUDDLE_KDL";
 
-/// Nodes and links of Kdl, the largest network of the Internet Topology Zoo (S. Knight and others: "The Internet Topology Zoo",
-/// IEEE JSAC 29(9), 2011).
+/// Nodes and links of Kdl, the largest network of the Internet Topology Zoo (S. Knight and others:
+/// "The Internet Topology Zoo", IEEE JSAC 29(9), 2011).
 pub const KDL_NODES: u32 = 754;
 const KDL_LINKS: usize = 895;
 
@@ -60,7 +62,8 @@ fn from_file(file: &Path) -> Result<ContainerBuilder, String> {
         .map_err(told)
 }
 
-/// Degree 4: two random cycles through all nodes, drawn like the shortcuts of an overlay. A few edges coincide.
+/// Degree 4: two random cycles through all nodes, drawn like the shortcuts of an overlay. A few
+/// edges coincide.
 fn random_regular(nodes: u32) -> ContainerBuilder {
     let path = generate(&generate::Topology::Path { nodes }, true, SEED).build();
     let mut builder = nodes_alone(nodes);
@@ -78,8 +81,8 @@ fn nodes_alone(nodes: u32) -> ContainerBuilder {
     builder
 }
 
-/// A network like those of providers: places connected with as little cable as possible, and rings closed where a short cable
-/// avoids a long detour.
+/// A network like those of providers: places connected with as little cable as possible, and rings
+/// closed where a short cable avoids a long detour.
 fn kdl_sized() -> ContainerBuilder {
     let place =
         |node: u32| [0, 1].map(|axis| unit(draw(SEED, Purpose::Topology, node.into(), axis)));
@@ -95,7 +98,8 @@ fn kdl_sized() -> ContainerBuilder {
         neighbours[to].push(from);
         edges.push((from, to));
     };
-    // The minimum spanning tree (R. C. Prim, 1957). `nearest` is the closest connected place of each place outside.
+    // The minimum spanning tree (R. C. Prim, 1957). `nearest` is the closest connected place of
+    // each place outside.
     let mut nearest: Vec<usize> = vec![0; places.len()];
     let mut outside: Vec<usize> = (1..places.len()).collect();
     while let Some(position) = (0..outside.len()).min_by(|left, right| {

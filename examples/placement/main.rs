@@ -1,7 +1,9 @@
-//! The study behind `docs/placement.md`: what jobs get of a real cluster without a scheduler, and what that costs.
+//! The study behind `docs/placement.md`: what jobs get of a real cluster without a scheduler, and
+//! what that costs.
 //!
-//! `just placement FOLDER` writes the page and its chart anew. The folder has the lists of jobs that were published with the cluster; the
-//! page tells where to get them. The same seeds give the same bytes on every machine. A study that was stopped goes on from the results in
+//! `just placement FOLDER` writes the page and its chart anew. The folder has the lists of jobs
+//! that were published with the cluster; the page tells where to get them. The same seeds give the
+//! same bytes on every machine. A study that was stopped goes on from the results in
 //! `target/placement`.
 
 mod page;
@@ -35,7 +37,8 @@ struct Arguments {
     /// Draws of jobs for each figure
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(2..=1_000))]
     draws: u64,
-    /// Measure only what jobs of the published lists get, and leave on the page what it says of the price
+    /// Measure only what jobs of the published lists get, and leave on the page what it says of the
+    /// price
     #[arg(long)]
     lists_only: bool,
     /// The folder that placement.md and images/ are written into
@@ -223,7 +226,8 @@ impl Study {
         Ok(Compared::of(&runs))
     }
 
-    /// Learns what free room is worth for these jobs, as `huddle learn --seed 1` does, and writes the table to a file.
+    /// Learns what free room is worth for these jobs, as `huddle learn --seed 1` does, and writes
+    /// the table to a file.
     fn learn(&self, workload: &str, file: &Path) -> Result<(), Box<dyn Error>> {
         const PAIRS: usize = 10;
         const ROUNDS: u64 = 30;
@@ -260,7 +264,8 @@ impl Study {
         )?)
     }
 
-    /// Places the jobs of a published list by published rules and by a table that is learned for them.
+    /// Places the jobs of a published list by published rules and by a table that is learned for
+    /// them.
     fn list(&self, list: &str) -> Result<List, Box<dyn Error>> {
         let file = self.folder.join(format!("openb_pod_list_{list}.csv"));
         // The jobs of this list accept any model of GPU.
@@ -270,8 +275,9 @@ impl Study {
             ", where: {model: gpu_spec}"
         };
         let workload = format!(
-            "{{file: {file:?}, columns: {{demand: {{cpu: cpu_milli / 1000, gpu: num_gpu * gpu_milli / 1000}}{models}}}, order: \
-             shuffled, arrivals: {{rate: 100}}, until: {{requested: {{gpu: 130%}}}}}}"
+            "{{file: {file:?}, columns: {{demand: {{cpu: cpu_milli / 1000, gpu: num_gpu * \
+             gpu_milli / 1000}}{models}}}, order: shuffled, arrivals: {{rate: 100}}, until: \
+             {{requested: {{gpu: 130%}}}}}}"
         );
         let table = self.kept.join(format!("{list}-table.json"));
         if !table.exists() {
@@ -452,7 +458,8 @@ fn chart(price: &Price) -> Lines {
         words: Words {
             title: "Auctions in place of a scheduler".to_owned(),
             which: format!(
-                "a cluster of 1,213 nodes; jobs ask for 130% of its GPUs; means of {} draws of jobs",
+                "a cluster of 1,213 nodes; jobs ask for 130% of its GPUs; means of {} draws of \
+                 jobs",
                 price.draws
             ),
             reading: "Bands: 95% intervals.".to_owned(),

@@ -4,7 +4,8 @@ use huddle_sim::results::experiment::Estimate;
 
 use crate::{ALLOCATED, Compared, Figures, LISTS, List, MESSAGES, Price, Variation};
 
-/// GPU allocation in percent, by rule and list of jobs: Weng et al., 2023, figure 9, from `analysis_allo_discrete.csv` in their repository.
+/// GPU allocation in percent, by rule and list of jobs: Weng et al., 2023, figure 9, from
+/// `analysis_allo_discrete.csv` in their repository.
 const PUBLISHED: [(&str, [f64; 4]); 3] = [
     ("random", [87.5, 86.5, 90.3, 91.2]),
     ("best fit", [93.1, 93.1, 95.7, 93.8]),
@@ -114,9 +115,12 @@ pub fn price(price: &Price) -> String {
     format!(
         "{PRICE}
 
-Three hops, 100 jobs per second, links of 1 to 10 ms, and four random links for each node, unless the table says otherwise. The jobs
-are drawn from the table of kinds in `scenarios/gpu-cluster.yaml`, which counts those of the first list. One central scheduler allocates
-{}% of the GPUs for these jobs by the same rule, and {}% by best fit. These figures are means of {} draws, with 95% intervals.
+Three hops, 100 jobs per second, links of 1 to 10 ms, and four random links for each node, unless \
+         the table says otherwise. The jobs
+are drawn from the table of kinds in `scenarios/gpu-cluster.yaml`, which counts those of the first \
+         list. One central scheduler allocates
+{}% of the GPUs for these jobs by the same rule, and {}% by best fit. These figures are means of \
+         {} draws, with 95% intervals.
 {sections}
 ",
         percent(&price.central[0]),
@@ -203,7 +207,8 @@ fn section(variation: &Variation) -> String {
     };
     let rows: String = variation.rows.iter().map(row).collect();
     format!(
-        "\n| {} | GPUs allocated, % | messages per job | median time to place | requests refused, % |\n|---|---|---|---|---|\n{rows}",
+        "\n| {} | GPUs allocated, % | messages per job | median time to place | requests refused, \
+         % |\n|---|---|---|---|---|\n{rows}",
         variation.name
     )
 }

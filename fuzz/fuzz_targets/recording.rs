@@ -1,6 +1,6 @@
-//! Reads any bytes as one file of a recording. The other files are intact copies of a run that is recorded when the target
-//! starts. The first byte selects the file: 0 `summary.json`, 1 `graph.json`, 2 `timeline.csv`, 3 `events.csv`, 4
-//! `events.parquet`.
+//! Reads any bytes as one file of a recording. The other files are intact copies of a run that is
+//! recorded when the target starts. The first byte selects the file: 0 `summary.json`, 1
+//! `graph.json`, 2 `timeline.csv`, 3 `events.csv`, 4 `events.parquet`.
 #![no_main]
 
 use std::path::{Path, PathBuf};
@@ -56,8 +56,8 @@ fn start() {
     LazyLock::force(&FOLDERS);
 }
 
-/// The fuzzer's hook ends the process at every panic. Panics of the Parquet library are expected: our reader reports them as
-/// damage.
+/// The fuzzer's hook ends the process at every panic. Panics of the Parquet library are expected:
+/// our reader reports them as damage.
 fn expect_panics_of_parquet() {
     let fatal = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
@@ -109,8 +109,8 @@ fn record_as(format: EventFormat, place: &Path) -> PathBuf {
     folder.commit().expect("folders can be moved")
 }
 
-/// Adds the recorded file as a seed. Event files are also added without a valid seal, so that damage reaches the parser behind
-/// it.
+/// Adds the recorded file as a seed. Event files are also added without a valid seal, so that
+/// damage reaches the parser behind it.
 fn seed_file(name: &str, recorded: &[PathBuf; 2]) {
     let choice = FILES
         .iter()

@@ -1,5 +1,6 @@
-//! Reads any text as a scenario. If it is valid, the scenario that a recording would contain must load again. Small scenarios are
-//! also run for a few messages, judged and blessed, and the run must meet the blessed expectations.
+//! Reads any text as a scenario. If it is valid, the scenario that a recording would contain must
+//! load again. Small scenarios are also run for a few messages, judged and blessed, and the run
+//! must meet the blessed expectations.
 #![no_main]
 
 use std::sync::LazyLock;

@@ -1,4 +1,5 @@
-//! Reads any text as a schedule for a small scenario. If it fits, it must read back the same after writing, and is replayed.
+//! Reads any text as a schedule for a small scenario. If it fits, it must read back the same after
+//! writing, and is replayed.
 #![no_main]
 
 use std::sync::LazyLock;
@@ -26,7 +27,8 @@ fuzz_target!(init: seed_counterexamples(), |text: &str| {
     }
 });
 
-/// Adds the counterexamples of `huddle check` as seeds, without faults and with one loss and one crash.
+/// Adds the counterexamples of `huddle check` as seeds, without faults and with one loss and one
+/// crash.
 fn seed_counterexamples() {
     for (losses, crashes) in [(0, 0), (1, 1)] {
         let faults = FaultBudget {

@@ -1,4 +1,5 @@
-//! Shared by the fuzz targets: problems to read inputs against, and checks on what is accepted or refused.
+//! Shared by the fuzz targets: problems to read inputs against, and checks on what is accepted or
+//! refused.
 
 use std::path::Path;
 

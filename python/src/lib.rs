@@ -62,7 +62,8 @@ fn main(py: Python<'_>, arguments: Vec<OsString>) -> u8 {
     py.detach(|| huddle::main(arguments).code())
 }
 
-/// Runs a command line, and returns its exit code and what it would print. `show` gets the progress: runs done, all runs, and a text.
+/// Runs a command line, and returns its exit code and what it would print. `show` gets the
+/// progress: runs done, all runs, and a text.
 #[pyfunction]
 fn call(
     py: Python<'_>,
@@ -94,7 +95,8 @@ fn call(
         let _ = sender.send(result);
     })?;
     let mut interrupt = None;
-    // The thread sends a result, whatever happens. A receiver can only go to another thread by a unique reference.
+    // The thread sends a result, whatever happens. A receiver can only go to another thread by a
+    // unique reference.
     let mut wait = || {
         let receiver = &mut receiver;
         py.detach(move || receiver.recv_timeout(GLANCE))
@@ -109,7 +111,8 @@ fn call(
         };
         let signalled = py.check_signals();
         if signalled.is_err() && interrupt.is_some() {
-            // A strategy in an endless loop never lets the run stop. One that waits outside of Python is left behind after a second.
+            // A strategy in an endless loop never lets the run stop. One that waits outside of
+            // Python is left behind after a second.
             for _ in 0..20 {
                 py.import("huddle.command")?
                     .call_method0("interrupt_nodes")?;
@@ -131,7 +134,8 @@ fn call(
     }
 }
 
-/// The name of a scenario, its strategy, its text, its graphs as JSON, the files that it names, and its notices.
+/// The name of a scenario, its strategy, its text, its graphs as JSON, the files that it names, and
+/// its notices.
 type Read = (String, String, String, String, Vec<PathBuf>, Vec<String>);
 
 /// Reads a scenario file with other values of some fields.
@@ -244,7 +248,8 @@ fn spec(name: String, summary: String, parameters: Vec<ParameterSpec>) -> Strate
     }
 }
 
-/// Loads a strategy from its name, such as `mine.py:Loudest`. The arguments of the class are its parameters.
+/// Loads a strategy from its name, such as `mine.py:Loudest`. The arguments of the class are its
+/// parameters.
 fn load(name: &str) -> Result<Registration, String> {
     Python::attach(|py| {
         let loaded = py

@@ -12,12 +12,14 @@ use crate::value::{copied, deep_copy, set_item};
 
 /// A container node under a strategy of your own.
 ///
-/// Derive a class from it and write `receive` and `holders`, and usually `start`. Every container node gets a copy of the object that you
-/// pass to `run`, `compare`, `sweep` or `check`. The attributes that you set are the state of the node: nodes share nothing, and a message
-/// is copied on its way.
+/// Derive a class from it and write `receive` and `holders`, and usually `start`. Every container
+/// node gets a copy of the object that you pass to `run`, `compare`, `sweep` or `check`. The
+/// attributes that you set are the state of the node: nodes share nothing, and a message is copied
+/// on its way.
 ///
-/// A strategy must not use the wall clock, random numbers without a fixed seed, or global variables that change. Go through sets with
-/// `sorted()`: their order differs between processes. Then the same seed gives the same run.
+/// A strategy must not use the wall clock, random numbers without a fixed seed, or global variables
+/// that change. Go through sets with `sorted()`: their order differs between processes. Then the
+/// same seed gives the same run.
 #[pyclass(subclass, module = "huddle")]
 #[derive(Default)]
 pub struct Node {
@@ -99,7 +101,8 @@ impl Node {
     }
 
     fn site(&self) -> PyResult<&Site> {
-        let text = "this object is not in a container yet: only `start`, `receive` and `holders` can use this";
+        let text = "this object is not in a container yet: only `start`, `receive` and `holders` \
+                    can use this";
         self.site
             .as_deref()
             .ok_or_else(|| PyValueError::new_err(text))
@@ -138,7 +141,8 @@ impl Node {
         Ok(self.site()?.attributes.clone_ref(py))
     }
 
-    /// The request nodes that this container node can take by itself, and the credits that each is worth to it.
+    /// The request nodes that this container node can take by itself, and the credits that each is
+    /// worth to it.
     #[getter]
     fn bids(&self, py: Python<'_>) -> PyResult<Py<PyMappingProxy>> {
         Ok(self.site()?.bids.clone_ref(py))
@@ -150,14 +154,16 @@ impl Node {
         Ok(self.site()?.capacity)
     }
 
-    /// The simulated time in seconds. `huddle.check` proves nothing about strategies that use it, as it explores all latencies at once.
+    /// The simulated time in seconds. `huddle.check` proves nothing about strategies that use it,
+    /// as it explores all latencies at once.
     #[getter]
     fn now(&mut self) -> f64 {
         self.has_read_clock = true;
         self.now
     }
 
-    /// Sends a message to a neighbour. It can be any object that `pickle` can write; the receiver gets a copy.
+    /// Sends a message to a neighbour. It can be any object that `pickle` can write; the receiver
+    /// gets a copy.
     ///
     /// Raises `ValueError` if `to` is not the name of a neighbour.
     fn send(&mut self, to: &Bound<'_, PyAny>, message: &Bound<'_, PyAny>) -> PyResult<()> {
@@ -184,7 +190,8 @@ impl Node {
         Ok(())
     }
 
-    /// Delivers a message to this node itself after some seconds of simulated time: `receive` gets it with the node's own name as the sender.
+    /// Delivers a message to this node itself after some seconds of simulated time: `receive` gets
+    /// it with the node's own name as the sender.
     ///
     /// Raises `ValueError` if the time is negative or not finite.
     fn after(&mut self, seconds: f64, message: &Bound<'_, PyAny>) -> PyResult<()> {
@@ -212,8 +219,9 @@ impl Node {
         Err(missing(slf, "receive(self, sender, message)"))
     }
 
-    /// Returns who holds which request node, as this node sees it: a dict from names of request nodes to names of container nodes.
-    /// Called after every step. It must depend on the state alone, and not change it.
+    /// Returns who holds which request node, as this node sees it: a dict from names of request
+    /// nodes to names of container nodes. Called after every step. It must depend on the state
+    /// alone, and not change it.
     fn holders(slf: &Bound<'_, Self>) -> PyResult<Py<PyDict>> {
         Err(missing(slf, "holders(self)"))
     }

@@ -250,7 +250,8 @@ impl PythonStrategy {
             .and_then(|traceback| traceback.format().ok())
             .unwrap_or_default();
         let told = format!("{traceback}{error}");
-        // Another thread of this run may have panicked while it held the lock; the first exception is still good.
+        // Another thread of this run may have panicked while it held the lock; the first exception
+        // is still good.
         self.raised
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
@@ -390,7 +391,8 @@ impl Inspect for PythonStrategy {
     }
 
     fn notices(&self) -> Vec<String> {
-        let unused = "`bidding.auction` and `bidding.gossip_interval` do not reach a class of your own; give it arguments with other names.";
+        let unused = "`bidding.auction` and `bidding.gossip_interval` do not reach a class of \
+                      your own; give it arguments with other names.";
         Vec::from_iter(self.has_unused_settings.then(|| unused.to_owned()))
     }
 

@@ -1,4 +1,5 @@
-//! Python objects as messages and states: copied, so that nodes share nothing, measured, and described for checks.
+//! Python objects as messages and states: copied, so that nodes share nothing, measured, and
+//! described for checks.
 
 use std::collections::HashMap;
 
@@ -12,7 +13,8 @@ use pyo3::types::{
     PyTuple, PyType,
 };
 
-/// Containers that are nested more deeply are left to Python's own functions, which know objects that contain themselves.
+/// Containers that are nested more deeply are left to Python's own functions, which know objects
+/// that contain themselves.
 const MAX_DEPTH: u32 = 32;
 
 /// Puts a value of a scenario into a dict.
@@ -80,7 +82,8 @@ fn copied_at<'py>(value: &Bound<'py, PyAny>, depth: u32) -> PyResult<Bound<'py, 
     deep_copy(value, &PyDict::new(py))
 }
 
-/// A copy by Python's own rules, which keeps what two attributes share. `known` has copies by the `id` of their originals.
+/// A copy by Python's own rules, which keeps what two attributes share. `known` has copies by the
+/// `id` of their originals.
 pub fn deep_copy<'py>(
     value: &Bound<'py, PyAny>,
     known: &Bound<'py, PyDict>,
@@ -121,8 +124,9 @@ fn is_constant(value: &Bound<'_, PyAny>) -> bool {
         || value.is_exact_instance_of::<PyBytes>()
 }
 
-/// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8, bytes as they are, and for a container the sum of what it
-/// holds. Other objects have the size of their pickle, and so has a message that contains itself.
+/// The size of a message in bytes: 8 for a number, 1 for a truth value or `None`, a text in UTF-8,
+/// bytes as they are, and for a container the sum of what it holds. Other objects have the size of
+/// their pickle, and so has a message that contains itself.
 pub fn size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
     size_at(value, 0).or_else(|_| pickled_size(value))
 }
@@ -161,7 +165,8 @@ fn size_at(value: &Bound<'_, PyAny>, depth: u32) -> PyResult<usize> {
     }
 }
 
-/// A pickle names the modules of classes. The workers of a pool have another name for the main one, which must not change a run.
+/// A pickle names the modules of classes. The workers of a pool have another name for the main one,
+/// which must not change a run.
 fn pickled_size(value: &Bound<'_, PyAny>) -> PyResult<usize> {
     const IN_WORKERS: &[u8] = b"__mp_main__";
     let bytes = pickled(value)?;
@@ -186,22 +191,26 @@ pub fn unpickled<'py>(py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAn
         .call_method1(intern!(py, "loads"), (PyBytes::new(py, bytes),))
 }
 
-/// Writes down everything that tells an object from others. A dict also differs by its order, which a strategy can see; a set does not.
+/// Writes down everything that tells an object from others. A dict also differs by its order, which
+/// a strategy can see; a set does not.
 ///
-/// Fails for objects that contain themselves, and for functions that keep something that can change: these are never copied.
+/// Fails for objects that contain themselves, and for functions that keep something that can
+/// change: these are never copied.
 pub fn describe(value: &Bound<'_, PyAny>, state: &mut Description) -> PyResult<()> {
     describe_at(value, state, (value, 0), &mut HashMap::new())
 }
 
-/// As [`describe`], for a message. If that fails, its pickle stands in for it, so equal messages may count as different, but never the other way
-/// round. Such a message has a pickle, or it would have had no [`size`].
+/// As [`describe`], for a message. If that fails, its pickle stands in for it, so equal messages
+/// may count as different, but never the other way round. Such a message has a pickle, or it would
+/// have had no [`size`].
 pub fn describe_sent(value: &Bound<'_, PyAny>, state: &mut Description) {
     if describe(value, state).is_err() {
         bytes(18, &pickled(value).unwrap_or_default(), state);
     }
 }
 
-/// `seen` numbers the objects so far that can change, by their address. It keeps them alive, so that no other one gets that address.
+/// `seen` numbers the objects so far that can change, by their address. It keeps them alive, so
+/// that no other one gets that address.
 fn describe_at<'py>(
     value: &Bound<'py, PyAny>,
     state: &mut Description,
@@ -295,7 +304,8 @@ fn describe_at<'py>(
     } else if let Ok(content) = value.cast::<PyBytes>() {
         bytes(13, content.as_bytes(), state);
     } else {
-        // What `pickle` would write down: how to make the object, and its attributes, items and entries.
+        // What `pickle` would write down: how to make the object, and its attributes, items and
+        // entries.
         let parts = value.call_method1(intern!(py, "__reduce_ex__"), (2,))?;
         state.word(14);
         if let Ok(name) = parts.cast::<PyString>() {

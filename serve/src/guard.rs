@@ -1,11 +1,14 @@
-//! Decides which requests are answered: those meant for this server, and, if they change something, only those of its own pages.
+//! Decides which requests are answered: those meant for this server, and, if they change something,
+//! only those of its own pages.
 //!
-//! - A foreign page can make its own name resolve to this machine ("DNS rebinding"), but then sends that name as `Host`. So only
-//!   addresses, `localhost` and the name from the command line are accepted.
-//! - A foreign page that sends a form or opens a socket sends its own `Origin`. So an `Origin` must be that of this server.
-//!   Programs other than browsers send none.
-//! - A foreign page can also load an address as an image, which may make the server run a scenario again. The browser then says so in
-//!   `Sec-Fetch-Site` and `Sec-Fetch-Dest`. Only links from elsewhere are followed.
+//! - A foreign page can make its own name resolve to this machine ("DNS rebinding"), but then sends
+//!   that name as `Host`. So only addresses, `localhost` and the name from the command line are
+//!   accepted.
+//! - A foreign page that sends a form or opens a socket sends its own `Origin`. So an `Origin` must
+//!   be that of this server. Programs other than browsers send none.
+//! - A foreign page can also load an address as an image, which may make the server run a scenario
+//!   again. The browser then says so in `Sec-Fetch-Site` and `Sec-Fetch-Dest`. Only links from
+//!   elsewhere are followed.
 
 use std::net::IpAddr;
 
@@ -20,15 +23,18 @@ use actix_web::web::Data;
 use super::Shared;
 use super::refusal::text;
 
-/// What a page of this server may do. The pages contain these rules too, except the one on frames, which only works in a header.
-pub const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; \
-                          connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+/// What a page of this server may do. The pages contain these rules too, except the one on frames,
+/// which only works in a header.
+pub const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src \
+                          'unsafe-inline'; img-src data:; connect-src 'self'; base-uri 'none'; \
+                          form-action 'none'; frame-ancestors 'none'";
 
-/// What a report from a folder may do, which may come from anywhere. Its scripts run without an origin, so they cannot send
-/// requests to this server; they may only save files, such as a chart.
-pub const FOREIGN_POLICY: &str = "sandbox allow-scripts allow-downloads; default-src 'none'; style-src 'unsafe-inline'; script-src \
-                                  'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; \
-                                  frame-ancestors 'none'";
+/// What a report from a folder may do, which may come from anywhere. Its scripts run without an
+/// origin, so they cannot send requests to this server; they may only save files, such as a chart.
+pub const FOREIGN_POLICY: &str = "sandbox allow-scripts allow-downloads; default-src 'none'; \
+                                  style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src \
+                                  data:; base-uri 'none'; form-action 'none'; frame-ancestors \
+                                  'none'";
 
 /// Headers of every answer that does not set its own.
 const HEADERS: [(HeaderName, &str); 5] = [
@@ -73,7 +79,8 @@ fn refusal(headers: &HeaderMap, method: &Method, served: &str) -> Option<&'stati
     let host = text(header::HOST).unwrap_or_default();
     if !is_own(host, served) {
         return Some(
-            "This server only answers to localhost, addresses such as 127.0.0.1, and the name given with --host.",
+            "This server only answers to localhost, addresses such as 127.0.0.1, and the name \
+             given with --host.",
         );
     }
     // Requests for a socket have this header, however they spell the path.

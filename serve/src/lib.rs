@@ -1,4 +1,5 @@
-//! The server behind `huddle serve`: it lists recorded runs, shows their pages, and starts and follows new runs.
+//! The server behind `huddle serve`: it lists recorded runs, shows their pages, and starts and
+//! follows new runs.
 //!
 //! ```text
 //!               ╭── run_list (runs found under a folder) ──▶ pages of huddle_sim::report
@@ -9,13 +10,13 @@
 //! curl ─────────╯── traces (posted traces of real programs) ──▶ their pages
 //! ```
 //!
-//! A run overwrites its latest status up to 20 times a second and never waits for a browser. Each socket sends the latest
-//! status once its browser has received the previous one, so a slow browser skips states and slows down nobody else. `scene` is the status
-//! of a run of jobs.
+//! A run overwrites its latest status up to 20 times a second and never waits for a browser. Each
+//! socket sends the latest status once its browser has received the previous one, so a slow browser
+//! skips states and slows down nobody else. `scene` is the status of a run of jobs.
 //!
-//! Anyone who can open the page can start the offered scenarios and stop runs. So `guard` accepts such requests only from
-//! pages of this server. No path is ever built from what a browser sends: browsers name runs and scenarios that the server
-//! has found itself.
+//! Anyone who can open the page can start the offered scenarios and stop runs. So `guard` accepts
+//! such requests only from pages of this server. No path is ever built from what a browser sends:
+//! browsers name runs and scenarios that the server has found itself.
 #![forbid(unsafe_code)]
 
 mod guard;
@@ -92,11 +93,12 @@ pub enum ServeError {
 fn remedy(error: &io::Error) -> &'static str {
     match error.kind() {
         ErrorKind::AddrInUse => {
-            "another program (or another huddle serve) uses this port; choose another with --port NUMBER, or any free one with \
-             --port 0"
+            "another program (or another huddle serve) uses this port; choose another with --port \
+             NUMBER, or any free one with --port 0"
         }
         ErrorKind::PermissionDenied => {
-            "ports below 1024 may need more rights; choose another with --port NUMBER, or any free one with --port 0"
+            "ports below 1024 may need more rights; choose another with --port NUMBER, or any free \
+             one with --port 0"
         }
         ErrorKind::AddrNotAvailable => {
             "--host must be an address of this machine; 127.0.0.1 always is"
@@ -163,7 +165,8 @@ impl Server {
         format!("http://{}/", SocketAddr::new(ip, self.bound.port()))
     }
 
-    /// Runs one of the offered scenarios, slowly enough to be followed. Returns the address of its live page.
+    /// Runs one of the offered scenarios, slowly enough to be followed. Returns the address of its
+    /// live page.
     ///
     /// # Errors
     /// When the scenario is wrong or cannot be run.
@@ -182,7 +185,8 @@ impl Server {
         !self.bound.ip().is_loopback()
     }
 
-    /// Serves until `interrupted` is set. Then stops the runs in progress and records what they reached.
+    /// Serves until `interrupted` is set. Then stops the runs in progress and records what they
+    /// reached.
     ///
     /// # Errors
     /// When the system refuses something, or the server stops without an interrupt.

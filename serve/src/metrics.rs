@@ -1,4 +1,5 @@
-//! The figures of all runs that were started from the page, in the OpenMetrics text format, for Prometheus and Grafana.
+//! The figures of all runs that were started from the page, in the OpenMetrics text format, for
+//! Prometheus and Grafana.
 //!
 //! `docs/guide/serve.md` lists the metrics. A run has the labels `scenario`, `strategy` and `seed`.
 
@@ -43,7 +44,8 @@ struct Metrics {
     node_capacity: Family<Labels, Share>,
 }
 
-/// The text for these runs, the oldest first. Of several runs with the same labels, only the last one counts.
+/// The text for these runs, the oldest first. Of several runs with the same labels, only the last
+/// one counts.
 ///
 /// # Errors
 /// Never: text can always be written.

@@ -1,4 +1,5 @@
-//! The addresses of the server. A query names runs and scenarios; they are looked up among those that the server has found.
+//! The addresses of the server. A query names runs and scenarios; they are looked up among those
+//! that the server has found.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -311,7 +312,8 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
     let outcome = registry
         .run(&plan, seed, None, &Control::tracing(job))
         .map_err(Refusal::invalid)?;
-    // Reading JSON can change the last bit of a number, so the new summary is written and read, too.
+    // Reading JSON can change the last bit of a number, so the new summary is written and read,
+    // too.
     let again = json!(summarise(&plan, seed, &outcome, Measured::default())).to_string();
     if serde_json::from_str::<Summary>(&again)
         .map_err(Refusal::system)?
@@ -319,7 +321,8 @@ fn trace_auction(folder: &Path, job: u32, recording: &mut Recording) -> Result<(
         != recording.summary.placed
     {
         return Err(Refusal::invalid(
-            "The run went differently this time. Huddle, or a file that the scenario names, has changed since it was recorded.",
+            "The run went differently this time. Huddle, or a file that the scenario names, has \
+             changed since it was recorded.",
         ));
     }
     recording.jobs.auctions = auctions::records(&plan, outcome.jobs());

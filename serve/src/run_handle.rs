@@ -1,4 +1,5 @@
-//! A run that was started from the page: the thread that runs and records it, and the status that browsers follow.
+//! A run that was started from the page: the thread that runs and records it, and the status that
+//! browsers follow.
 
 use std::io::{self, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -40,7 +41,8 @@ pub enum Command {
     Stop,
     /// Sets the speed of the run.
     Pace {
-        /// Simulated time per second, in nanoseconds; `null` for as fast as possible. It is required, so that a misspelt key is an error.
+        /// Simulated time per second, in nanoseconds; `null` for as fast as possible. It is
+        /// required, so that a misspelt key is an error.
         #[serde(deserialize_with = "Option::deserialize")]
         pace: Option<Nanos>,
     },
@@ -63,8 +65,8 @@ pub struct RunHandle {
 }
 
 impl RunHandle {
-    /// Starts a run in a thread of its own, which records it under `output` and then calls `on_end`. The `pace` is simulated
-    /// time per second.
+    /// Starts a run in a thread of its own, which records it under `output` and then calls
+    /// `on_end`. The `pace` is simulated time per second.
     ///
     /// # Errors
     /// When the system refuses a thread.
@@ -227,12 +229,14 @@ pub fn check_pace(pace: Option<Nanos>) -> Result<(), Refusal> {
     if pace != Some(0) {
         return Ok(());
     }
-    let message = "With a `pace` of 0 a run would never go on. A pace is the simulated time per second in nanoseconds, at least \
-                   1; without one, a run goes as fast as it can. To pause a run, send `pause`.";
+    let message = "With a `pace` of 0 a run would never go on. A pace is the simulated time per \
+                   second in nanoseconds, at least 1; without one, a run goes as fast as it can. \
+                   To pause a run, send `pause`.";
     Err(Refusal::invalid(message))
 }
 
-/// Whether a run has entities and no jobs. All their ways are found at once, so there is nothing to follow before the end.
+/// Whether a run has entities and no jobs. All their ways are found at once, so there is nothing to
+/// follow before the end.
 pub fn only_moves(plan: &Plan) -> bool {
     plan.mobility().is_some() && plan.workload().is_some_and(|it| it.kinds.is_empty())
 }

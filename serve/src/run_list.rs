@@ -1,7 +1,9 @@
-//! The runs recorded in a folder and all folders below it, the newest first, with repetitions, comparisons and sweeps.
+//! The runs recorded in a folder and all folders below it, the newest first, with repetitions,
+//! comparisons and sweeps.
 //!
-//! As for `huddle report`, a run is a folder with a `summary.json`; [`study`](super::study) knows the others. A summary that cannot be read is listed with the reason.
-//! Summaries are cached until their file changes.
+//! As for `huddle report`, a run is a folder with a `summary.json`; [`study`](super::study) knows
+//! the others. A summary that cannot be read is listed with the reason. Summaries are cached until
+//! their file changes.
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -128,7 +130,8 @@ impl RunList {
         found
     }
 
-    /// The line of a folder, which is the `cached` one unless its summary has changed; `None` if it has no summary.
+    /// The line of a folder, which is the `cached` one unless its summary has changed; `None` if it
+    /// has no summary.
     fn read(&self, folder: &Path, cached: Option<Listed>) -> Option<Listed> {
         let file = |name| {
             folder

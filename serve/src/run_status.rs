@@ -1,7 +1,9 @@
-//! The status of a run that browsers follow: its latest state and a thinned history, both of bounded size.
+//! The status of a run that browsers follow: its latest state and a thinned history, both of
+//! bounded size.
 //!
-//! A message to a browser has the latest state, and the part of the history that the browser lacks. The first message on a
-//! connection contains everything, so a browser that reconnects misses nothing. Times are in microseconds.
+//! A message to a browser has the latest state, and the part of the history that the browser lacks.
+//! The first message on a connection contains everything, so a browser that reconnects misses
+//! nothing. Times are in microseconds.
 
 use std::sync::Arc;
 
@@ -49,11 +51,13 @@ pub struct RunStatus {
     pub scene: Option<Arc<Scene>>,
     /// The latest state; `None` before the run begins, and for runs of jobs.
     pub now: Option<Now>,
-    /// Time, agreement, welfare, messages sent and in flight, and request nodes stitched, in time order.
+    /// Time, agreement, welfare, messages sent and in flight, and request nodes stitched, in time
+    /// order.
     trail: Vec<(u64, f64, f64, u64, u64, usize)>,
     /// Grows when earlier points of the trail change, so that all have to be sent again.
     trail_version: u32,
-    /// The last request nodes that passed to another holder, or to none: time, position, holder before and after.
+    /// The last request nodes that passed to another holder, or to none: time, position, holder
+    /// before and after.
     reassignments: Vec<(u64, usize, Option<String>, Option<String>)>,
     reassignments_total: u64,
     /// The result, and where it is recorded.

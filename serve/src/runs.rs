@@ -32,7 +32,8 @@ pub struct Runs {
     handles: Mutex<Handles>,
     /// How many runs have ended. It also tells its receivers when one starts.
     pub ended: watch::Sender<u64>,
-    /// When the server started; distinguishes its runs from those of an earlier server at the same address.
+    /// When the server started; distinguishes its runs from those of an earlier server at the same
+    /// address.
     since: u64,
 }
 
@@ -73,10 +74,12 @@ impl Runs {
         }
     }
 
-    /// Starts a run of one of the offered scenarios and returns its id. Reads the scenario first, which may take a while.
+    /// Starts a run of one of the offered scenarios and returns its id. Reads the scenario first,
+    /// which may take a while.
     ///
     /// # Errors
-    /// When the request or the scenario is wrong, too many runs are in progress, or the system refuses.
+    /// When the request or the scenario is wrong, too many runs are in progress, or the system
+    /// refuses.
     pub fn start(&self, request: &StartRequest, offered: &[PathBuf]) -> Result<String, Refusal> {
         let file = offered
             .iter()
@@ -111,7 +114,8 @@ impl Runs {
         )
     }
 
-    /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be followed.
+    /// As [`Runs::start`], with the seed and strategy of the scenario, and slowly enough to be
+    /// followed.
     pub fn start_watched(&self, file: &Path) -> Result<String, Refusal> {
         let plan = scenario::load(file, &Overrides::default(), &Registry::default().specs())?;
         let pace = plan
@@ -184,7 +188,8 @@ impl Runs {
     }
 }
 
-/// The lowest power of ten at which a run takes about a minute, or else the highest pace. `None` if everything happens at the start.
+/// The lowest power of ten at which a run takes about a minute, or else the highest pace. `None` if
+/// everything happens at the start.
 fn pace_to_watch(plan: &Plan, workload: &Workload) -> Option<Nanos> {
     let container = &plan.instance.container;
     let seed = plan.run.seed;
@@ -247,8 +252,8 @@ mod tests {
 
     #[test]
     fn a_long_queue_takes_about_a_minute_to_watch() {
-        let text =
-            "version: 1\nname: queue\ncontainer: {nodes: {a: {cpu: 2}}}\nresources: {cpu: {}}
+        let text = "version: 1\nname: queue\ncontainer: {nodes: {a: {cpu: 2}}}\nresources: {cpu: \
+                    {}}
 workload: {jobs: {w: {demand: {cpu: 1}, lifetime: 1h}}, until: {jobs: 200}, when_full: wait}";
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("queue.yaml");

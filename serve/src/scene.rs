@@ -1,4 +1,5 @@
-//! A run of jobs at one moment, for its live page and for figures: how full nodes are, and which are down.
+//! A run of jobs at one moment, for its live page and for figures: how full nodes are, and which
+//! are down.
 
 use std::sync::Arc;
 
@@ -87,7 +88,8 @@ impl Scene {
             "time_series": self.time_series(),
             // For each resource, a letter for each tile: how much of it is in use.
             "levels": levels,
-            // Job, when it lost its node, when it ran again or was given up, where it was, where it is.
+            // Job, when it lost its node, when it ran again or was given up, where it was, where it
+            // is.
             "moves": seen.moves.iter().map(moved).collect::<Vec<_>>(),
         });
         for (state, jobs) in self.jobs() {

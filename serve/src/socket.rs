@@ -1,7 +1,7 @@
 //! A socket to one browser.
 //!
-//! A ping follows each message, and the next message waits for the answer to that ping. So at most one message is on its way,
-//! and the next one contains the newest state.
+//! A ping follows each message, and the next message waits for the answer to that ping. So at most
+//! one message is on its way, and the next one contains the newest state.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -50,13 +50,15 @@ pub async fn follow_all(shared: Arc<Shared>, session: Session, stream: MessageSt
     follow(shared.runs.ended.subscribe(), next, session, stream).await;
 }
 
-/// Tells a browser that the server does not know the run: an earlier server started it, or it ended long ago.
+/// Tells a browser that the server does not know the run: an earlier server started it, or it ended
+/// long ago.
 pub async fn refuse(mut session: Session) {
     let _ = session.text(json!({"unknown": true}).to_string()).await;
     let _ = session.close(Some(CloseCode::Normal.into())).await;
 }
 
-/// Sends the message that `next` makes of the latest state, now and after each change, until `next` says that it is the last.
+/// Sends the message that `next` makes of the latest state, now and after each change, until `next`
+/// says that it is the last.
 async fn follow<T: Clone>(
     mut latest: watch::Receiver<T>,
     mut next: impl FnMut(&T) -> (String, bool),

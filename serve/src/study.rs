@@ -1,4 +1,5 @@
-//! What the list shows of studies: comparisons, sweeps and repeated runs. And the page with their charts.
+//! What the list shows of studies: comparisons, sweeps and repeated runs. And the page with their
+//! charts.
 
 use std::fs;
 use std::io;
@@ -20,7 +21,8 @@ pub struct Study {
     name: String,
     /// The result in a few words.
     result: String,
-    /// Whether every run converged to a complete and valid stitching, or was a run of jobs that came to its end, and met what it expects.
+    /// Whether every run converged to a complete and valid stitching, or was a run of jobs that
+    /// came to its end, and met what it expects.
     is_good: bool,
 }
 
@@ -81,11 +83,11 @@ pub fn page(folder: &Path) -> io::Result<String> {
     let Study { name, result, .. } = Study::read(folder).map_err(io::Error::other)?;
     let [name, result] = [name, result].map(|text| text.replace('&', "&amp;").replace('<', "&lt;"));
     let mut page = format!(
-        "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>{name}</title>\n\
-         <meta name=\"viewport\" content=\"width=device-width\">\n\
-         <style>body {{ max-width: 960px; margin: 0 auto; padding: 1rem; font-family: sans-serif }}\n\
-         div {{ overflow-x: auto }} svg {{ width: 100%; min-width: 640px; height: auto }}</style>\n\
-         <main><p><a href=\"/\">All runs</a></p>\n<h1>{name}</h1>\n<p>{result}</p>\n"
+        "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>{name}</title>\n<meta \
+         name=\"viewport\" content=\"width=device-width\">\n<style>body {{ max-width: 960px; \
+         margin: 0 auto; padding: 1rem; font-family: sans-serif }}\ndiv {{ overflow-x: auto }} \
+         svg {{ width: 100%; min-width: 640px; height: auto }}</style>\n<main><p><a \
+         href=\"/\">All runs</a></p>\n<h1>{name}</h1>\n<p>{result}</p>\n"
     );
     if charts.is_empty() {
         page.push_str("<p>There are no charts in this folder.</p>\n");

@@ -1,7 +1,9 @@
-//! Traces of real programs, posted as `perf script` prints them, and kept as they came in the folder `traces` beside the runs.
+//! Traces of real programs, posted as `perf script` prints them, and kept as they came in the
+//! folder `traces` beside the runs.
 //!
-//! A trace appears once it has arrived as a whole and can be read. Its file is named after the time and the name that its sender gave it, in
-//! which all characters but letters, digits, `-` and `_` are encoded. The number and the size of traces are limited; none is ever replaced.
+//! A trace appears once it has arrived as a whole and can be read. Its file is named after the time
+//! and the name that its sender gave it, in which all characters but letters, digits, `-` and `_`
+//! are encoded. The number and the size of traces are limited; none is ever replaced.
 
 use std::fs::{self, DirEntry, File};
 use std::io::{self, BufReader, Write};
@@ -27,7 +29,8 @@ const MAX_TRACES: usize = 100;
 /// The largest trace, in bytes.
 const MAX_TRACE_BYTES: u64 = 256 << 20;
 
-/// The most bytes of a name. Names of files have up to 255, and each byte may be encoded with three.
+/// The most bytes of a name. Names of files have up to 255, and each byte may be encoded with
+/// three.
 const MAX_NAME_BYTES: usize = 75;
 
 /// The header with the name of a trace.
@@ -35,7 +38,8 @@ pub const NAME_HEADER: &str = "x-name";
 
 const FOLDER: &str = "traces";
 const SUFFIX: &str = ".txt";
-/// Of traces that are still arriving. The list ignores them, as they have no time, but they take their place among the others.
+/// Of traces that are still arriving. The list ignores them, as they have no time, but they take
+/// their place among the others.
 const TEMPORARY_PREFIX: &str = ".posted-";
 
 /// An upload that has not grown for so long was given up.
@@ -86,7 +90,8 @@ impl Traces {
     /// Receives a trace into a temporary file, which [`Traces::keep`] then keeps.
     ///
     /// # Errors
-    /// When it does not arrive as a whole, it is too large, there is no room for it, or the system refuses.
+    /// When it does not arrive as a whole, it is too large, there is no room for it, or the system
+    /// refuses.
     pub async fn receive(&self, mut body: Payload) -> Result<NamedTempFile, Refusal> {
         let mut file = self.place()?;
         let mut bytes = 0;
@@ -106,7 +111,8 @@ impl Traces {
         Ok(file)
     }
 
-    /// An empty file for a trace, if there are not too many, counting those that are still arriving.
+    /// An empty file for a trace, if there are not too many, counting those that are still
+    /// arriving.
     fn place(&self) -> Result<NamedTempFile, Refusal> {
         let _placing = self.placing.lock();
         fs::create_dir_all(&self.folder).map_err(refused)?;
@@ -114,7 +120,8 @@ impl Traces {
         if entries.filter(takes_a_place).count() >= MAX_TRACES {
             let folder = self.folder.display();
             let reason = format!(
-                "{MAX_TRACES} traces are kept, and no more. To make room, delete files in {folder}."
+                "{MAX_TRACES} traces are kept, and no more. To make room, delete files in \
+                 {folder}."
             );
             return Err(Refusal::new(StatusCode::INSUFFICIENT_STORAGE, reason));
         }
@@ -192,7 +199,8 @@ impl Traces {
     }
 }
 
-/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was given up, or whose server was ended.
+/// Whether a file is a trace, or one that is still arriving. Removes one whose upload was given up,
+/// or whose server was ended.
 fn takes_a_place(entry: &DirEntry) -> bool {
     if !entry
         .file_name()

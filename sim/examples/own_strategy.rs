@@ -2,8 +2,9 @@
 //!
 //!     cargo run --example own_strategy
 //!
-//! The rule: every node remembers the best bid that it knows on each request node, and tells its neighbours when a better one
-//! arrives. It ignores composition conditions; `huddle_sim::agent::strategy::coalition` shows what they take.
+//! The rule: every node remembers the best bid that it knows on each request node, and tells its
+//! neighbours when a better one arrives. It ignores composition conditions;
+//! `huddle_sim::agent::strategy::coalition` shows what they take.
 
 use std::cmp::Reverse;
 use std::error::Error;

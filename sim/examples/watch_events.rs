@@ -2,7 +2,8 @@
 //!
 //!     cargo run --example watch_events
 //!
-//! Every runtime reports the same events. The recorder that writes `events.parquet` is an observer like this one.
+//! Every runtime reports the same events. The recorder that writes `events.parquet` is an observer
+//! like this one.
 
 use std::collections::BTreeMap;
 use std::error::Error;

@@ -1,6 +1,7 @@
 //! Runs a plan and leaves the folder of a recorded run, with its charts and its page.
 //!
-//! `huddle run` does this once for each seed, `huddle serve` for each run that is started from its page:
+//! `huddle run` does this once for each seed, `huddle serve` for each run that is started from its
+//! page:
 //!
 //! ```text
 //! Recorder::run ──▶ FinishedRun (the outcome is known) ──▶ FinishedRun::save ──▶ SavedRun (its folder is complete)
@@ -26,8 +27,8 @@ use crate::results::{RunWriter, Scope, summarise_by};
 use crate::runtime::Control;
 use crate::runtime::schedule::{Replay, StepKind};
 
-/// Runs on larger containers are recorded without events by default: events would take most of the time of the run, and
-/// gigabytes.
+/// Runs on larger containers are recorded without events by default: events would take most of the
+/// time of the run, and gigabytes.
 const MAX_NODES_WITH_EVENTS: usize = 20_000;
 
 /// The same for jobs, which need many more messages.
@@ -102,10 +103,12 @@ impl<'a> Recorder<'a> {
         }
     }
 
-    /// Runs a plan once. An earlier folder of the same run stays until [`FinishedRun::save`] replaces it.
+    /// Runs a plan once. An earlier folder of the same run stays until [`FinishedRun::save`]
+    /// replaces it.
     ///
     /// # Errors
-    /// [`io::ErrorKind::InvalidInput`] if the plan cannot be run, otherwise what the system refused.
+    /// [`io::ErrorKind::InvalidInput`] if the plan cannot be run, otherwise what the system
+    /// refused.
     pub fn run(self, plan: &Plan, seed: u64, judge: &Arc<Judge>) -> io::Result<FinishedRun> {
         let name = self
             .schedule
@@ -180,8 +183,8 @@ fn disturbances(schedule: &Replay, plan: &Plan) -> Vec<Disturbance> {
     changes.collect()
 }
 
-/// If several processes simulate the run, waits until all have come to its end. So none leaves a folder if another is lost. Also compares
-/// what they have found, unless the run was interrupted.
+/// If several processes simulate the run, waits until all have come to its end. So none leaves a
+/// folder if another is lost. Also compares what they have found, unless the run was interrupted.
 fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> {
     let Some(peers) = control.peers() else {
         return Ok(());
@@ -194,7 +197,8 @@ fn end_together(control: &Control, found: Option<&dyn Debug>) -> io::Result<()> 
     };
     let [own, other] = [&own, &all[number]].map(|text| String::from_utf8_lossy(text));
     let message = format!(
-        "this process and process {number} have come to different results, which is a bug: {own} and {other}"
+        "this process and process {number} have come to different results, which is a bug: {own} \
+         and {other}"
     );
     Err(io::Error::other(message))
 }
@@ -255,7 +259,8 @@ fn draw(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The observer that checks the properties of a request. `None` for jobs, whose properties are checked with their outcome.
+/// The observer that checks the properties of a request. `None` for jobs, whose properties are
+/// checked with their outcome.
 fn properties_of_request(
     registry: &Registry,
     plan: &Plan,
@@ -268,7 +273,8 @@ fn properties_of_request(
         .transpose()
 }
 
-/// Runs a plan once without recording it. Its properties are checked wherever a recording would check them by default.
+/// Runs a plan once without recording it. Its properties are checked wherever a recording would
+/// check them by default.
 ///
 /// # Errors
 /// [`io::ErrorKind::InvalidInput`] if the plan cannot be run.
@@ -300,8 +306,8 @@ pub fn run_unrecorded(
     Ok(summary)
 }
 
-/// The level at which a plan is recorded if the user does not choose one. If the container is too large for events, adds a
-/// notice to the plan.
+/// The level at which a plan is recorded if the user does not choose one. If the container is too
+/// large for events, adds a notice to the plan.
 pub fn default_level(plan: &mut Plan) -> RecordLevel {
     let nodes = plan.instance.container.len();
     if plan.workload().is_some() && nodes > MAX_NODES_WITH_JOB_EVENTS {
@@ -310,12 +316,14 @@ pub fn default_level(plan: &mut Plan) -> RecordLevel {
     if nodes <= MAX_NODES_WITH_EVENTS {
         return RecordLevel::Events;
     }
-    let notice = "events are not recorded, as the container has more than 20,000 nodes; `--record events` records them";
+    let notice = "events are not recorded, as the container has more than 20,000 nodes; `--record \
+                  events` records them";
     plan.notices.push(notice.to_owned());
     RecordLevel::Metrics
 }
 
-/// The name of a run's folder: seed, strategy and runtime, and the settings that options have changed.
+/// The name of a run's folder: seed, strategy and runtime, and the settings that options have
+/// changed.
 pub fn run_name(plan: &Plan, seed: u64) -> String {
     format!("seed{seed}-{}", settings_name(plan))
 }
@@ -334,7 +342,8 @@ pub fn settings_name(plan: &Plan) -> String {
     )
 }
 
-/// The name of a strategy as a part of a file's name. That of a strategy from a file has characters that some systems refuse.
+/// The name of a strategy as a part of a file's name. That of a strategy from a file has characters
+/// that some systems refuse.
 pub fn in_a_name(strategy: &str) -> String {
     strategy.replace(['/', '\\', ':'], "_")
 }

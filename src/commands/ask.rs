@@ -60,7 +60,8 @@ const MAX_MAPS: usize = 20;
 pub struct Arguments {
     #[command(subcommand)]
     question: Question,
-    /// The cluster: what `kubectl get` prints, manifests, or a scenario; can be given several times [default: standard input]
+    /// The cluster: what `kubectl get` prints, manifests, or a scenario; can be given several times
+    /// [default: standard input]
     #[arg(short, long = "file", value_name = "FILE", global = true)]
     files: Vec<PathBuf>,
     /// How to print the answer
@@ -262,13 +263,15 @@ impl Question {
             0 => format!("the node {first} has no label {label}, so its loss is not tried"),
             more => {
                 format!(
-                    "the node {first} and {more} more have no label {label}, so their loss is not tried"
+                    "the node {first} and {more} more have no label {label}, so their loss is not \
+                     tried"
                 )
             }
         })
     }
 
-    /// The answer, or why its runs have stopped. The outer error is about names or labels that mean nothing here.
+    /// The answer, or why its runs have stopped. The outer error is about names or labels that mean
+    /// nothing here.
     fn answer(&self, cluster: &Cluster) -> Result<io::Result<Answer>, String> {
         let directory = cluster.directory();
         let ids = |nodes: Vec<usize>| nodes.into_iter().map(ContainerId::at).collect_vec();

@@ -1,4 +1,5 @@
-//! `huddle check`: explores every interleaving of small scenarios, and saves counterexamples as schedules.
+//! `huddle check`: explores every interleaving of small scenarios, and saves counterexamples as
+//! schedules.
 
 mod screen;
 
@@ -99,23 +100,26 @@ pub struct Arguments {
         ("fifo", "As they were sent", LinkOrder::Fifo),
     ]))]
     links: LinkOrder,
-    /// The most messages and acknowledgements that may be lost in a run; nodes then gossip as on a lossy network
+    /// The most messages and acknowledgements that may be lost in a run; nodes then gossip as on a
+    /// lossy network
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     losses: u8,
-    /// The most crashes in a run, each at any time (with jobs: in the first half of a lease) and noticed by each neighbour at any later time
+    /// The most crashes in a run, each at any time (with jobs: in the first half of a lease) and
+    /// noticed by each neighbour at any later time
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     crashes: u8,
     /// Crashed nodes restart at any later time, without memory; otherwise they stay away
     #[arg(long, requires = "crashes")]
     restarts: bool,
-    /// How often nodes may take a living neighbour for dead in a run; they find it again at any later time
+    /// How often nodes may take a living neighbour for dead in a run; they find it again at any
+    /// later time
     #[arg(long, value_name = "NUMBER", default_value_t = 0, value_parser = clap::value_parser!(u8).range(..=16))]
     false_alarms: u8,
     /// The most states to explore (each takes from 100 bytes to a few kB)
     #[arg(long, value_name = "NUMBER", default_value_t = Settings::STATES, value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     states: u64,
-    /// The number of random schedules to try if there are more states [default: 1000]; if given, finding no counterexample
-    /// counts as success
+    /// The number of random schedules to try if there are more states [default: 1000]; if given,
+    /// finding no counterexample counts as success
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(..=1_000_000_000))]
     random: Option<u64>,
     #[command(flatten)]
@@ -219,7 +223,8 @@ fn peak_memory() -> u64 {
         .unwrap_or(0)
 }
 
-/// The progress of a check that ends at the latest after so many states, and then so many schedules.
+/// The progress of a check that ends at the latest after so many states, and then so many
+/// schedules.
 fn describe(
     label: &str,
     explored: &Explored,
@@ -234,7 +239,8 @@ fn describe(
     let left = milliseconds(passed.mul_f64(left).as_secs_f64() * 1e3);
     let [found, most, expanded] = [explored.states, states, explored.expanded].map(count);
     format!(
-        "{label}: {found} states of at most {most}, {expanded} of them explored; at most {left} more"
+        "{label}: {found} states of at most {most}, {expanded} of them explored; at most {left} \
+         more"
     )
 }
 

@@ -1,4 +1,5 @@
-//! `huddle compare`: runs strategies, solvers or values of fields with many seeds or on many problems, and says how they differ.
+//! `huddle compare`: runs strategies, solvers or values of fields with many seeds or on many
+//! problems, and says how they differ.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -79,14 +80,17 @@ pub struct Arguments {
     /// Scenario files; nothing is run unless all are valid
     #[arg(required = true, value_name = "SCENARIO")]
     files: Vec<PathBuf>,
-    /// The strategies and solvers to compare, separated by commas, each with optional settings: NAME:KEY=VALUE:... [default:
-    /// coalition,classic,cbba,exact,greedy; for jobs: central,contract_net:reach=1..3]
+    /// The strategies and solvers to compare, separated by commas, each with optional settings:
+    /// NAME:KEY=VALUE:... [default: coalition,classic,cbba,exact,greedy; for jobs:
+    /// central,contract_net:reach=1..3]
     #[arg(long, value_name = "NAME,...", value_parser = contenders, long_help = contenders_help())]
     with: Vec<Contenders>,
-    /// Compare these values of a field; can be given several times, and together with --with, for every combination
+    /// Compare these values of a field; can be given several times, and together with --with, for
+    /// every combination
     #[arg(long, value_name = "FIELD=VALUES", value_parser = listed_factor)]
     vary: Vec<Factor>,
-    /// The number of runs of each variant, with different seeds [default: 20, or 1 on each of several problems]
+    /// The number of runs of each variant, with different seeds [default: 20, or 1 on each of
+    /// several problems]
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     seeds: Option<u32>,
     /// The first seed [default: the scenario's]
@@ -95,24 +99,27 @@ pub struct Arguments {
     /// Draw this many problems from each scenario, and compare on all scenarios together
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     problems: Option<u32>,
-    /// The field that has a new seed for each problem, such as entities.taxi.walk.seed; can be given several times [default:
-    /// container.seed]
+    /// The field that has a new seed for each problem, such as entities.taxi.walk.seed; can be
+    /// given several times [default: container.seed]
     #[arg(long, value_name = "FIELD", requires = "problems")]
     draw: Vec<String>,
-    /// The most wall-clock time for the exact solver per problem; after that, its bound replaces the optimum [default: 60s]
+    /// The most wall-clock time for the exact solver per problem; after that, its bound replaces
+    /// the optimum [default: 60s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     exact_limit: Option<Duration>,
-    /// If no stitching is complete: the most wall-clock time to find the demands that conflict; after that, the demands found
-    /// so far are shown [default: 10s]
+    /// If no stitching is complete: the most wall-clock time to find the demands that conflict;
+    /// after that, the demands found so far are shown [default: 10s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     conflict_limit: Option<Duration>,
-    /// The number of candidates of the solver exhaustive to list and draw, valid ones first [default: 12]
+    /// The number of candidates of the solver exhaustive to list and draw, valid ones first
+    /// [default: 12]
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u8).range(..=60))]
     candidates: Option<u8>,
     /// The number of parallel runs [default: one per core]
     #[arg(short = 'j', long, value_name = "NUMBER", value_parser = positive())]
     parallel: Option<u32>,
-    /// Set any field of the scenario, such as network.latency=3ms; the value is YAML; can be given several times
+    /// Set any field of the scenario, such as network.latency=3ms; the value is YAML; can be given
+    /// several times
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
     assignments: Vec<(String, String)>,
     #[command(flatten)]
@@ -148,15 +155,17 @@ fn contenders_help() -> String {
         .map(|(name, summary)| format!("- {name}: {summary}"))
         .collect();
     format!(
-        "The strategies and solvers to compare, separated by commas; can be given several times.\n\n\
-         Settings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its parameters, auction, gossip_interval and \
-         start; a solver has its parameters. Values are YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n\
-         [default: {OF_REQUESTS}; for the jobs of a workload: {OF_JOBS}]\n\n{}",
+        "The strategies and solvers to compare, separated by commas; can be given several \
+         times.\n\nSettings follow the name: NAME:KEY=VALUE:KEY=VALUE. A strategy has its \
+         parameters, auction, gossip_interval and start; a solver has its parameters. Values are \
+         YAML. KEY=1..4 stands for one contender with each number from 1 to 4.\n\n[default: \
+         {OF_REQUESTS}; for the jobs of a workload: {OF_JOBS}]\n\n{}",
         lines.join("\n")
     )
 }
 
-/// Compares on each scenario if all are valid, or on all together. Stops when the system refuses something.
+/// Compares on each scenario if all are valid, or on all together. Stops when the system refuses
+/// something.
 pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments {
         files,
@@ -225,7 +234,8 @@ pub fn compare(arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
 }
 
 impl Arguments {
-    /// What varies: strategies and solvers, fields, or both. Refuses options that do not go with these plans.
+    /// What varies: strategies and solvers, fields, or both. Refuses options that do not go with
+    /// these plans.
     fn factors(&self, plans: &[(PathBuf, Plan)]) -> Result<Vec<Factor>, Failure> {
         let plans = plans.iter().map(|(_, plan)| plan);
         let Ok(has_jobs) = plans
@@ -241,8 +251,8 @@ impl Arguments {
         };
         ensure!(
             !self.vary.is_empty() || !plans.clone().any(only_moves),
-            "entities without jobs move alike under every strategy; compare values of a field, as in --vary \
-             clusters.hysteresis=0m,200m"
+            "entities without jobs move alike under every strategy; compare values of a field, as \
+             in --vary clusters.hysteresis=0m,200m"
         );
         let mut with: Vec<Contender> = self.with.iter().flat_map(|list| list.0.clone()).collect();
         if with.is_empty() && self.vary.is_empty() {
@@ -379,7 +389,8 @@ impl Arguments {
         finish(&results, folder, &self.results, console)
     }
 
-    /// The name of a comparison's folder. Comparisons of other runs have other names, so that none replaces another.
+    /// The name of a comparison's folder. Comparisons of other runs have other names, so that none
+    /// replaces another.
     fn folder_name(&self, study: &Study, plan: &Plan) -> String {
         let has_several = study.all_problems() > 1;
         let (what, count) = if has_several {
@@ -419,7 +430,8 @@ impl Arguments {
     }
 }
 
-/// Records the first run of the first two variants, and shows them side by side, unless they are cut short.
+/// Records the first run of the first two variants, and shows them side by side, unless they are
+/// cut short.
 fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(), Failure> {
     let study = &runner.study;
     let scratch = tempfile::tempdir_in(folder)?;
@@ -470,8 +482,9 @@ fn write_page(runner: &Runner, pipeline: &Pipeline, folder: &Path) -> Result<(),
     }
 }
 
-/// The names of variants as a part of a folder's name. Characters that some system refuses are replaced. A changed or long
-/// name ends in a hash, so that different variants have different folders.
+/// The names of variants as a part of a folder's name. Characters that some system refuses are
+/// replaced. A changed or long name ends in a hash, so that different variants have different
+/// folders.
 fn for_a_folder(names: &str) -> String {
     const MAX_CHARACTERS: usize = 120;
     let safe = names.replace(

@@ -46,13 +46,16 @@ pub struct Arguments {
     /// Explain only these request nodes; for jobs, their numbers or kinds
     #[arg(value_name = "REQUEST-NODE")]
     requests: Vec<String>,
-    /// The most rivals to show per request node: container nodes that could hold it, those with the most credits first
+    /// The most rivals to show per request node: container nodes that could hold it, those with the
+    /// most credits first
     #[arg(long, value_name = "NUMBER", default_value_t = 10)]
     rivals: usize,
-    /// The number of rivals for which to find the best stitching in which they hold the request node [default: 5]
+    /// The number of rivals for which to find the best stitching in which they hold the request
+    /// node [default: 5]
     #[arg(long, value_name = "NUMBER")]
     alternatives: Option<usize>,
-    /// The most wall-clock time to find each such stitching, and to find demands that conflict [default: 2s]
+    /// The most wall-clock time to find each such stitching, and to find demands that conflict
+    /// [default: 2s]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     limit: Option<Duration>,
     /// For jobs: set any field of the scenario; the value is YAML; can be given several times
@@ -107,13 +110,15 @@ pub fn explain(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
         );
         ensure!(
             plan.run.runtime != RuntimeKind::Live,
-            "jobs are explained by running them again, and a live run never repeats; use a run with --runtime virtual"
+            "jobs are explained by running them again, and a live run never repeats; use a run \
+             with --runtime virtual"
         );
         return jobs::explain(&plan, Some(&recording), arguments, console);
     }
     ensure!(
         recording.summary.strategy != QRouting::NAME,
-        "`q_routing` finds a way, and no node competes for a step; report.html of the run shows what each step is worth"
+        "`q_routing` finds a way, and no node competes for a step; report.html of the run shows \
+         what each step is worth"
     );
     let time = arguments.limit.unwrap_or(Duration::from_secs(2));
     let settings = Settings {

@@ -53,13 +53,15 @@ pub struct Arguments {
     /// Leave out the title and the lines below it
     #[arg(long)]
     no_title: bool,
-    /// Of a study: the metric to draw, or the columns of a table; such as messages,valid [default: messages if they differ, or else what does]
+    /// Of a study: the metric to draw, or the columns of a table; such as messages,valid [default:
+    /// messages if they differ, or else what does]
     #[arg(long, value_name = "METRICS", value_delimiter = ',')]
     metric: Vec<String>,
     /// Of a study: the size of letters in points
     #[arg(long, value_name = "POINTS", default_value_t = 8.0, value_parser = points)]
     letters: f64,
-    /// Of a study: another name for a field, a metric or a value. A share that is shown as a gap, such as "cpu not allocated", is then shown as itself
+    /// Of a study: another name for a field, a metric or a value. A share that is shown as a gap,
+    /// such as "cpu not allocated", is then shown as itself
     #[arg(long = "name", value_name = "OLD=NEW", value_parser = renamed)]
     names: Vec<String>,
     /// What to write; a chart can only become a PDF

@@ -30,7 +30,8 @@ which options these were. The container is written as a rule
 /// Arguments of `huddle generate`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The number of container nodes; topologies that only exist in some sizes, such as grids, get more or fewer
+    /// The number of container nodes; topologies that only exist in some sizes, such as grids, get
+    /// more or fewer
     #[arg(long, value_name = "NUMBER", default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..))]
     nodes: u32,
     /// The topology of the container graph
@@ -48,10 +49,12 @@ pub struct Arguments {
     /// The number of conditions on attributes
     #[arg(long, value_name = "NUMBER", default_value_t = 3, value_parser = clap::value_parser!(u32).range(..=i64::from(drawn::MAX_COUNT)))]
     conditions: u32,
-    /// The kinds of these conditions, each with an optional weight: gte=3,eq [default: all kinds, equally often]
+    /// The kinds of these conditions, each with an optional weight: gte=3,eq [default: all kinds,
+    /// equally often]
     #[arg(long, value_name = "KIND[=WEIGHT],...", value_delimiter = ',', value_parser = kind)]
     kinds: Vec<(TestKind, u32)>,
-    /// The share of ordered comparisons that are soft (they change bids but rule nothing out), from 0 to 1
+    /// The share of ordered comparisons that are soft (they change bids but rule nothing out), from
+    /// 0 to 1
     #[arg(long, value_name = "SHARE", default_value_t = 0.5)]
     soft: f64,
     /// Composition conditions, one for each name: share,diff,diff
@@ -62,7 +65,8 @@ pub struct Arguments {
         ("nshare", "Different values of an attribute", CompositionKind::Nshare),
     ]))]
     compositions: Vec<CompositionKind>,
-    /// The most request nodes that a container node can take; each node draws its own limit from 1 to this
+    /// The most request nodes that a container node can take; each node draws its own limit from 1
+    /// to this
     #[arg(long, value_name = "NUMBER", value_parser = positive())]
     capacity: Option<u32>,
     /// Only generate conditions that allow a complete valid stitching, which the scenario shows
@@ -75,7 +79,8 @@ pub struct Arguments {
     output: ScenarioOutput,
 }
 
-/// The names of the topologies with hyphens, as is usual on a command line; those with underscores work too.
+/// The names of the topologies with hyphens, as is usual on a command line; those with underscores
+/// work too.
 fn topologies() -> PossibleValuesParser {
     let names =
         drawn::topology_names().map(|name| PossibleValue::new(name.replace('_', "-")).alias(name));
@@ -128,8 +133,8 @@ pub fn generate(arguments: Arguments, console: &mut Console) -> Result<Exit, Fai
     };
     // The scenario begins with the command line that generates it again.
     let mut command = format!(
-        "huddle generate --nodes {nodes} --topology {topology} --requests {requests} --types {types} --groups {groups} \
-         --conditions {conditions} --soft {soft} --seed {seed}"
+        "huddle generate --nodes {nodes} --topology {topology} --requests {requests} --types \
+         {types} --groups {groups} --conditions {conditions} --soft {soft} --seed {seed}"
     );
     let kinds = tests
         .iter()

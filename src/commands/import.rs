@@ -44,7 +44,8 @@ container: {file: graph.gml}.";
 /// Arguments of `huddle import`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// Kubernetes objects (`-` for standard input); or the container, the request and the mapping of graph_stitcher
+    /// Kubernetes objects (`-` for standard input); or the container, the request and the mapping
+    /// of graph_stitcher
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
     /// Conditions, in the notation of graph_stitcher
@@ -86,7 +87,8 @@ pub fn import(arguments: Arguments, console: &mut Console) -> Result<Exit, Failu
             &strategies,
         )?,
         Err(files) => bail!(
-            "there are no Kubernetes objects in {}; graph_stitcher has three files: CONTAINER REQUEST MAPPING",
+            "there are no Kubernetes objects in {}; graph_stitcher has three files: CONTAINER \
+             REQUEST MAPPING",
             if files.len() == 1 {
                 "this file"
             } else {

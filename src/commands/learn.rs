@@ -54,7 +54,8 @@ pub struct Arguments {
     /// A scenario with a workload
     #[arg(value_name = "SCENARIO")]
     file: PathBuf,
-    /// The number of episodes; it is rounded down to whole rounds, which have up to 20 episodes each
+    /// The number of episodes; it is rounded down to whole rounds, which have up to 20 episodes
+    /// each
     #[arg(long, value_name = "NUMBER", default_value_t = 600, value_parser = clap::value_parser!(u64).range(4..=10_000_000))]
     episodes: u64,
     /// What the jobs of all episodes, and the tables that are tried, are drawn from
@@ -66,7 +67,8 @@ pub struct Arguments {
     /// Learn on from this table; rows of kinds that the scenario does not have are left out
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
-    /// Set any field, such as workload.arrivals.rate=10; the value is YAML; can be given several times
+    /// Set any field, such as workload.arrivals.rate=10; the value is YAML; can be given several
+    /// times
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
     assignments: Vec<(String, String)>,
     /// The number of parallel episodes [default: one per core]
@@ -80,8 +82,9 @@ const TRIES: u64 = 20;
 /// Draws of jobs on which the table is compared with others at the end.
 const DRAWS: u64 = 20;
 
-/// How often during learning the table is tried on other draws of jobs, and how many. The best one is kept: settings that hardly matter drift from
-/// round to round, and can make the table worse again.
+/// How often during learning the table is tried on other draws of jobs, and how many. The best one
+/// is kept: settings that hardly matter drift from round to round, and can make the table worse
+/// again.
 const CHECKS: u64 = 10;
 const CHECK_DRAWS: u64 = 8;
 
@@ -89,7 +92,8 @@ const CHECK_DRAWS: u64 = 8;
 struct Round {
     /// The episodes up to its end.
     episodes: u64,
-    /// The reward of what was learned before the round, less that of the table from which learning started.
+    /// The reward of what was learned before the round, less that of the table from which learning
+    /// started.
     gain: f64,
 }
 
@@ -119,7 +123,8 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         assignments
             .iter()
             .all(|(field, _)| field.split('.').next() != Some("credits")),
-        "`credits` are what is learned, so `--set` cannot change them; to start from a table, use --from"
+        "`credits` are what is learned, so `--set` cannot change them; to start from a table, use \
+         --from"
     );
     // The scenario may name the table that is about to be learned.
     let credits = (
@@ -192,7 +197,8 @@ pub fn learn(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
         let seen = count(seen as u64);
         let all = counted(jobs.len() as u64, "job");
         text += &format!(
-            "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have arrived\n"
+            "  notice      episodes stop at `run.until.time`, when only {seen} of {all} have \
+             arrived\n"
         );
     }
     let trained_on = TrainedOn {
@@ -318,7 +324,8 @@ impl Trainer<'_> {
         Ok(())
     }
 
-    /// The rewards of episodes, each with a rule and the number of its draw of jobs. After an interrupt, some are missing.
+    /// The rewards of episodes, each with a rule and the number of its draw of jobs. After an
+    /// interrupt, some are missing.
     fn rewards(&self, episodes: impl Iterator<Item = (Rule, u64)>) -> Result<Vec<f64>, Failure> {
         let episodes = episodes.collect_vec();
         let mut rewards = Vec::new();
@@ -334,7 +341,8 @@ impl Trainer<'_> {
         Ok(rewards)
     }
 
-    /// Whether learning helped: the table beside the one from which it started, with its name, and the named rules, on draws of jobs that no episode had.
+    /// Whether learning helped: the table beside the one from which it started, with its name, and
+    /// the named rules, on draws of jobs that no episode had.
     fn compare(
         &self,
         workload: &Workload,
@@ -359,7 +367,8 @@ impl Trainer<'_> {
         if self.pipeline.is_interrupted() {
             return Ok(String::new());
         }
-        // The same allocation can give sums that differ in their last digits, and that is no difference.
+        // The same allocation can give sums that differ in their last digits, and that is no
+        // difference.
         let rewards = rewards
             .iter()
             .map(|reward| (reward * 1e9).round() / 1e9)
@@ -430,18 +439,25 @@ impl Trainer<'_> {
         let only = "so this may hold only for the jobs that were learned from";
         let note = match (is_sample, &workload.source) {
             (false, _) if workload.has_worth() && mean(learned) >= 1.0 => {
-                "all jobs run in the end, so no rule can earn more; without `worth`, the reward is how much is allocated".to_owned()
+                "all jobs run in the end, so no rule can earn more; without `worth`, the reward is \
+                 how much is allocated"
+                    .to_owned()
             }
             (false, _) => format!("every draw gave the same result, {only}"),
             (true, Source::Listed(_)) => {
                 format!(
-                    "means of {DRAWS} draws; {tests}\n  every draw has the same list in the same order, {only}"
+                    "means of {DRAWS} draws; {tests}\n  every draw has the same list in the same \
+                     order, {only}"
                 )
             }
             (true, Source::Shuffled(_)) => {
-                format!("means of {DRAWS} draws; {tests}\n  every draw shuffles the same list, {only}")
+                format!(
+                    "means of {DRAWS} draws; {tests}\n  every draw shuffles the same list, {only}"
+                )
             }
-            (true, Source::Kinds) => format!("means of {DRAWS} draws of jobs that were not learned from; {tests}"),
+            (true, Source::Kinds) => {
+                format!("means of {DRAWS} draws of jobs that were not learned from; {tests}")
+            }
         };
         Ok(format!("{text}\n\n{}  {note}\n", aligned(&rows, 1)))
     }

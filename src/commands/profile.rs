@@ -1,4 +1,5 @@
-//! `huddle profile`: shows where the messages of a run go, or the time of a program, as a page, as folded stacks or as JSON.
+//! `huddle profile`: shows where the messages of a run go, or the time of a program, as a page, as
+//! folded stacks or as JSON.
 
 use std::fs::File;
 use std::io::{self, BufReader};
@@ -109,7 +110,8 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
     });
     ensure!(
         { scopes }.all_equal(),
-        "these runs recorded the events of different nodes, so their messages cannot be compared; record both with the same --events-of"
+        "these runs recorded the events of different nodes, so their messages cannot be compared; \
+         record both with the same --events-of"
     );
     if prints {
         let (profile, mut json) = match &sources[0] {
@@ -131,7 +133,8 @@ pub fn profile(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fai
                         .map(|(kind, events)| format!("{} of {kind:?}", count(*events)))
                         .join(", ");
                     message(&format!(
-                        "notice: only events {event:?} are printed; --event chooses others: {others}\n"
+                        "notice: only events {event:?} are printed; --event chooses others: \
+                         {others}\n"
                     ));
                 }
                 (

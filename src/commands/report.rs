@@ -1,4 +1,5 @@
-//! `huddle report`: rebuilds the page of a run from its recording, or compares several runs on one page.
+//! `huddle report`: rebuilds the page of a run from its recording, or compares several runs on one
+//! page.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -71,8 +72,8 @@ pub fn report(arguments: &Arguments, console: &mut Console) -> Result<Exit, Fail
     output.show(&file, console)
 }
 
-/// The folder that contains the runs, as `huddle run` writes them: the folder of their scenario, or the one above it. Also the
-/// names of the runs, which are their paths below that folder.
+/// The folder that contains the runs, as `huddle run` writes them: the folder of their scenario, or
+/// the one above it. Also the names of the runs, which are their paths below that folder.
 ///
 /// # Errors
 /// When a run is named twice, or when there is no such folder and no output file either.

@@ -70,7 +70,8 @@ pub struct Arguments {
     files: Vec<PathBuf>,
     #[command(flatten)]
     results: ResultOptions,
-    /// How much to record [default: events, or metrics if the container has more than 20,000 nodes, or 1,000 for jobs]
+    /// How much to record [default: events, or metrics if the container has more than 20,000 nodes,
+    /// or 1,000 for jobs]
     #[arg(long, value_name = "LEVEL", value_parser = choice([
         ("summary", "summary.json, graph.json and the stitching chart", RecordLevel::Summary),
         ("metrics", "Also timeline.csv, or the tables of jobs", RecordLevel::Metrics),
@@ -83,13 +84,15 @@ pub struct Arguments {
         ("csv", "Plain text", EventFormat::Csv),
     ]))]
     events: Option<EventFormat>,
-    /// Record only events of this container node, and messages from and to it; can be given several times
+    /// Record only events of this container node, and messages from and to it; can be given several
+    /// times
     #[arg(long, value_name = "NODE")]
     events_of: Vec<String>,
     /// Record only events of this many random container nodes, and messages from and to them
     #[arg(long, value_name = "COUNT", value_parser = positive())]
     events_sample: Option<u32>,
-    /// Replay the events in this file, one per millisecond, instead of using latencies; `huddle check` writes such files
+    /// Replay the events in this file, one per millisecond, instead of using latencies;
+    /// `huddle check` writes such files
     #[arg(long, value_name = "FILE", conflicts_with_all = ["repeat", "runtime", "processes", "hosts"])]
     schedule: Option<PathBuf>,
     #[command(flatten)]
@@ -137,7 +140,8 @@ pub fn run(mut arguments: Arguments, console: &mut Console) -> Result<Exit, Fail
             !wants_events
                 || plan.mobility().is_none()
                 || plan.workload().is_some_and(|it| !it.kinds.is_empty()),
-            "{}: entities without jobs have no events, since those of elections are not recorded; leave out --events, --events-of and --events-sample",
+            "{}: entities without jobs have no events, since those of elections are not recorded; \
+             leave out --events, --events-of and --events-sample",
             file.display()
         );
         Scope::named(&plan.instance.container, &arguments.events_of)
@@ -207,7 +211,8 @@ fn share_a_folder(plan: &Plan, other: &Plan) -> bool {
 }
 
 impl Session<'_> {
-    /// Runs a plan as often as it says, virtual runs in parallel. Prints each result in the order of the seeds, then a summary of several.
+    /// Runs a plan as often as it says, virtual runs in parallel. Prints each result in the order
+    /// of the seeds, then a summary of several.
     fn run(&self, mut plan: Plan, console: &mut Console) -> Result<Exit, Failure> {
         let Arguments {
             record,

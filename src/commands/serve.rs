@@ -38,10 +38,12 @@ runs and start the offered scenarios.";
 /// Arguments of `huddle serve`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The folder of the runs, searched with all folders in it; it need not exist yet. Or a scenario to run now
+    /// The folder of the runs, searched with all folders in it; it need not exist yet. Or a
+    /// scenario to run now
     #[arg(value_name = "DIR|SCENARIO", default_value = "output")]
     folder: PathBuf,
-    /// Offer this scenario on the page, or all YAML files in this folder; can be given several times
+    /// Offer this scenario on the page, or all YAML files in this folder; can be given several
+    /// times
     #[arg(long = "scenario", value_name = "PATH")]
     scenarios: Vec<PathBuf>,
     /// The address or name to listen on; 0.0.0.0 also admits other machines
@@ -89,7 +91,8 @@ pub fn serve(arguments: Arguments, console: &mut Console) -> Result<Exit, Failur
     console.note(&format!("{address}\n"))?;
     if server.is_public() {
         console::message(
-            "anyone who can reach this port can see the runs and start the offered scenarios; there is no password\n",
+            "anyone who can reach this port can see the runs and start the offered scenarios; \
+             there is no password\n",
         );
     }
     if open {

@@ -1,4 +1,5 @@
-//! What `compare`, `sweep`, `merge` and `run --repeat` leave and print: files, charts, and one screen for all studies.
+//! What `compare`, `sweep`, `merge` and `run --repeat` leave and print: files, charts, and one
+//! screen for all studies.
 
 use std::collections::BTreeMap;
 
@@ -47,7 +48,8 @@ pub fn factor(text: &str) -> Result<Factor, String> {
     })
 }
 
-/// Writes `study.json` and the charts, puts the folder in place, and prints the results. A run that broke a property shows in the exit.
+/// Writes `study.json` and the charts, puts the folder in place, and prints the results. A run that
+/// broke a property shows in the exit.
 pub fn finish(
     results: &Results,
     mut folder: RunFolder,
@@ -185,7 +187,9 @@ fn conflict(
     let size = demands.len();
     let proof = match (minimal, smallest) {
         _ if size == 0 => {
-            return "no container node is there to hold a request node, or all credits for one are out of range".into();
+            return "no container node is there to hold a request node, or all credits for one \
+                    are out of range"
+                .into();
         }
         (_, true) => only_if(size > 1, " (the smallest conflict)"),
         (true, false) => {
@@ -253,7 +257,8 @@ fn tables(study: &Study, variants: &[VariantSummary]) -> String {
         .collect()
 }
 
-/// Whether a variant has a metric that is worth showing. Those about outages are not if no job was interrupted.
+/// Whether a variant has a metric that is worth showing. Those about outages are not if no job was
+/// interrupted.
 fn is_shown(variant: &VariantSummary, key: &str) -> bool {
     let is_calm = variant
         .metrics
@@ -456,7 +461,8 @@ mod tests {
             text(&["a", "b"], true, true, 2),
             "no stitching can meet all of: a; b (the smallest conflict)"
         );
-        let open = "no stitching can meet all of: a; b; c (minimal; the smallest conflict has 2 to 3 demands)";
+        let open = "no stitching can meet all of: a; b; c (minimal; the smallest conflict has 2 \
+                    to 3 demands)";
         assert_eq!(text(&["a", "b", "c"], true, false, 2), open);
         assert!(
             text(&["a", "b"], false, false, 0)

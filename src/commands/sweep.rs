@@ -1,6 +1,7 @@
 //! `huddle sweep`: runs a scenario with many values of its fields and many seeds.
 //!
-//! Every run is appended to a journal when it ends. A sweep that starts again skips the runs in its journal.
+//! Every run is appended to a journal when it ends. A sweep that starts again skips the runs in its
+//! journal.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -37,7 +38,8 @@ Examples:
       two settings: also says how they differ
   huddle sweep edge-city.yaml --vary network.latency=1ms,10ms --problems 100
       100 random cities with each latency
-  huddle sweep two-groups.yaml --set bidding.strategy=classic --vary bidding.assigned_boost=1..2/0.05 --seeds 100
+  huddle sweep two-groups.yaml --set bidding.strategy=classic --vary \
+                        bidding.assigned_boost=1..2/0.05 --seeds 100
       a parameter of the strategy
   huddle sweep big.yaml --vary container.generate.nodes=100..10000 --latin-hypercube 500
       500 points spread over the range
@@ -74,7 +76,8 @@ pub struct Arguments {
     /// A field of the scenario and its values; can be given several times, to run every combination
     #[arg(long, value_name = "FIELD=VALUES", value_parser = factor)]
     vary: Vec<Factor>,
-    /// The number of runs of each combination, with the first seed and the following ones [default: 1, or the study's]
+    /// The number of runs of each combination, with the first seed and the following ones [default:
+    /// 1, or the study's]
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
     /// The first seed [default: the scenario's]
@@ -92,13 +95,15 @@ pub struct Arguments {
     /// The seed of random points
     #[arg(long, value_name = "NUMBER", default_value_t = 1, requires = "design")]
     design_seed: u64,
-    /// Set any field in all runs, such as network.latency=3ms; the value is YAML; can be given several times
+    /// Set any field in all runs, such as network.latency=3ms; the value is YAML; can be given
+    /// several times
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = assignment)]
     assignments: Vec<(String, String)>,
     /// The name of the study [default: the study's, or the scenario's with the fields that vary]
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
-    /// Also solve each problem exactly, within this wall-clock time, and show which runs are optimal
+    /// Also solve each problem exactly, within this wall-clock time, and show which runs are
+    /// optimal
     #[arg(long, value_name = "TIME", value_parser = duration)]
     exact_limit: Option<Duration>,
     /// Run only this part, such as 2/8; `huddle merge` merges the parts
@@ -172,7 +177,8 @@ impl Arguments {
     }
 }
 
-/// Makes the runs of a study that are not in its journal yet. After the last one, writes and prints the results.
+/// Makes the runs of a study that are not in its journal yet. After the last one, writes and prints
+/// the results.
 pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments {
         exact_limit,
@@ -258,7 +264,8 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
         return Ok(Exit::Interrupted);
     }
     if arguments.shard.is_none() {
-        // The lock keeps other sweeps from emptying the journal while it is read. On Windows, it would also keep out this reader.
+        // The lock keeps other sweeps from emptying the journal while it is read. On Windows, it
+        // would also keep out this reader.
         let _lock = cfg!(not(windows)).then_some(journal);
         return merge::finish(&[path], results, console);
     }
@@ -272,13 +279,15 @@ pub fn sweep(arguments: &Arguments, console: &mut Console) -> Result<Exit, Failu
     Ok(Exit::Done)
 }
 
-/// Whether the program was built or installed after a file was last written. Builds of one version can simulate differently.
+/// Whether the program was built or installed after a file was last written. Builds of one version
+/// can simulate differently.
 fn is_older_than_program(file: &Path) -> bool {
     let written = fs::metadata(file).and_then(|it| it.modified());
     written.is_ok_and(|written| own::program_date().is_ok_and(|built| written < built))
 }
 
-/// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the journal has then.
+/// Makes runs in parallel, and appends each to the journal as soon as it ends. Returns how many the
+/// journal has then.
 fn run(
     runner: &Runner,
     journal: &mut Journal,

@@ -52,10 +52,12 @@ Exit codes of a test:
 /// Arguments of `huddle test`.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// Scenario files, and folders to search for *.yaml and *.yml (without `output` and recorded runs in them)
+    /// Scenario files, and folders to search for *.yaml and *.yml (without `output` and recorded
+    /// runs in them)
     #[arg(value_name = "PATH", default_value = "scenarios")]
     paths: Vec<PathBuf>,
-    /// Test only scenarios with this text in their path; can be given several times, to test those with any of the texts
+    /// Test only scenarios with this text in their path; can be given several times, to test those
+    /// with any of the texts
     #[arg(long, value_name = "TEXT")]
     filter: Vec<String>,
     /// The number of parallel runs [default: one per core]
@@ -80,8 +82,8 @@ pub struct Arguments {
     changes: RunChanges,
 }
 
-/// Tests all valid scenarios, also if others have mistakes. Prints the results in the order of the files, each as soon as
-/// possible.
+/// Tests all valid scenarios, also if others have mistakes. Prints the results in the order of the
+/// files, each as soon as possible.
 pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure> {
     let Arguments {
         paths,
@@ -97,8 +99,8 @@ pub fn test(arguments: Arguments, console: &mut Console) -> Result<Exit, Failure
     let overrides = Overrides::from(changes);
     ensure!(
         !bless || !is_set(std::env::var_os("CI").as_deref()),
-        "--bless changes scenarios, which continuous integration must not do (the environment variable CI is set); \
-         use it where you can review and commit the changes"
+        "--bless changes scenarios, which continuous integration must not do (the environment \
+         variable CI is set); use it where you can review and commit the changes"
     );
     junit
         .iter()
@@ -216,7 +218,8 @@ fn runs_with(runtime: RuntimeKind, plans: &[Option<(Plan, Judge)>]) -> Vec<Run<'
 }
 
 impl Run<'_> {
-    /// Its summary, and how long it took. Sets `has_failed` if the scenario fails because of this run alone.
+    /// Its summary, and how long it took. Sets `has_failed` if the scenario fails because of this
+    /// run alone.
     fn judged(
         &self,
         pipeline: &Pipeline,

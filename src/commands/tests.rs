@@ -19,7 +19,8 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
-/// The commands in the code blocks of a page: lines that start with `huddle `, joined with the next line after a backslash.
+/// The commands in the code blocks of a page: lines that start with `huddle `, joined with the next
+/// line after a backslash.
 fn commands(text: &str) -> Vec<String> {
     let mut commands = Vec::new();
     let mut is_code = false;

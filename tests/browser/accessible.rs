@@ -1,6 +1,7 @@
 //! Checks the accessibility of pages with axe-core (<https://github.com/dequelabs/axe-core>).
 //!
-//! The checker is not part of this project: `.ci/run` downloads it to the build folder. `HUDDLE_AXE` names another copy.
+//! The checker is not part of this project: `.ci/run` downloads it to the build folder.
+//! `HUDDLE_AXE` names another copy.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -16,9 +17,12 @@ const ALL_RULES: &str = "['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'
 /// Those of them that depend on colours.
 const COLOUR_RULES: &str = "['color-contrast', 'link-in-text-block']";
 
-/// Pages in frames are checked on their own: the checker cannot reach into them, and the browser warns when it tries.
-const CHECK: &str = "(runOnly => axe.run(document, {iframes: false, runOnly, resultTypes: ['violations']})\
-    .then(found => found.violations.map(one => one.id + ': ' + one.help + ' ' + one.nodes.map(node => node.target + ' ' + node.failureSummary).join('; '))))";
+/// Pages in frames are checked on their own: the checker cannot reach into them, and the browser
+/// warns when it tries.
+const CHECK: &str = "(runOnly => axe.run(document, {iframes: false, runOnly, resultTypes: \
+                     ['violations']}).then(found => found.violations.map(one => one.id + ': ' + \
+                     one.help + ' ' + one.nodes.map(node => node.target + ' ' + \
+                     node.failureSummary).join('; '))))";
 
 /// The checker, if it was downloaded.
 fn checker() -> Option<String> {

@@ -14,7 +14,8 @@ fn the_page_of_an_answer_shows_the_nodes_that_are_lost_and_the_pods_that_do_not_
     let mut tab = browser.open(&place.path("answer.html"));
     tab.wait_until("document.querySelector('.tiles')");
     assert_eq!(Some(&*tab.text("h1")), asked.output.lines().next());
-    // Five nodes in three zones, before and after the loss of each zone. The only node of zone c is not ready, so its loss needs one map.
+    // Five nodes in three zones, before and after the loss of each zone. The only node of zone c is
+    // not ready, so its loss needs one map.
     let count = |selector: &str| format!("document.querySelectorAll('{selector}').length");
     assert_eq!(
         (

@@ -15,7 +15,8 @@ use serde_json::json;
 use crate::connection::Connection;
 use crate::tab::Tab;
 
-/// The names of browsers that support the protocol. The first has no windows, and so it is the fastest.
+/// The names of browsers that support the protocol. The first has no windows, and so it is the
+/// fastest.
 const NAMES: [&str; 7] = [
     "chromium-headless-shell",
     "chromium",
@@ -26,7 +27,8 @@ const NAMES: [&str; 7] = [
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 ];
 
-/// Headless, without a sandbox (which containers and root do not have), and without requests of its own.
+/// Headless, without a sandbox (which containers and root do not have), and without requests of its
+/// own.
 const OPTIONS: [&str; 13] = [
     "--headless",
     "--no-sandbox",
@@ -39,14 +41,15 @@ const OPTIONS: [&str; 13] = [
     "--disable-sync",
     "--disable-extensions",
     // Every window would load pages for its own address bar, which took a third of the time.
-    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,PreloadTopChromeWebUI,\
-     SpareRendererForSitePerProcess",
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,\
+     PreloadTopChromeWebUI,SpareRendererForSitePerProcess",
     "--hide-scrollbars",
     "--remote-debugging-port=0",
 ];
 
-/// Ends the browser and removes its folder once nobody holds the other end of standard input: also if the tests are killed.
-/// The program can be a script that starts the browser, so this ends its whole process group, and waits until all have closed their output.
+/// Ends the browser and removes its folder once nobody holds the other end of standard input: also
+/// if the tests are killed. The program can be a script that starts the browser, so this ends its
+/// whole process group, and waits until all have closed their output.
 const GUARD: &str = r#"folder=$1; shift; { "$@" </dev/null & cat; kill 0; } | { trap '' TERM; cat; rm -rf "$folder"; }"#;
 
 /// How long a browser may take to start.
@@ -74,7 +77,8 @@ impl Browser {
     fn launched() -> Option<Self> {
         let Some(program) = program() else {
             notice(
-                "no browser was found (chromium or chrome; HUDDLE_BROWSER names one), so pages were not tested in one",
+                "no browser was found (chromium or chrome; HUDDLE_BROWSER names one), so pages \
+                 were not tested in one",
             );
             return None;
         };
@@ -188,7 +192,8 @@ fn program() -> Option<PathBuf> {
         .find(|path| path.is_file())
 }
 
-/// Prints a notice once. It is written to the stream directly, because the test runner captures printed text.
+/// Prints a notice once. It is written to the stream directly, because the test runner captures
+/// printed text.
 pub fn notice(text: &str) {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {

@@ -27,7 +27,8 @@ pub fn hint(tab: &mut Tab, lane: &str, share: f64) -> String {
 
 /// The times under each chart.
 pub fn times(tab: &mut Tab) -> Vec<String> {
-    let times = "[...document.querySelectorAll('#charts .plot')].map(plot => [...plot.querySelectorAll('text.tick')].map(text => text.textContent).join(' '))";
+    let times = "[...document.querySelectorAll('#charts .plot')].map(plot => \
+                 [...plot.querySelectorAll('text.tick')].map(text => text.textContent).join(' '))";
     serde_json::from_value(tab.value(times)).expect("texts")
 }
 

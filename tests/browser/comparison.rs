@@ -64,12 +64,16 @@ fn two_runs_side_by_side_show_the_same_moment() {
     };
     let (_run, page) = compared(SIXTY, &["--seed 9"]);
     let mut tab = browser.open(&page);
-    let clock = "[...document.querySelectorAll('iframe')].map(pane => pane.contentDocument?.getElementById('clock')?.textContent)";
+    let clock = "[...document.querySelectorAll('iframe')].map(pane => \
+                 pane.contentDocument?.getElementById('clock')?.textContent)";
     tab.wait_until(&format!(
         "(([one, other]) => one && one === other)({clock})"
     ));
     let end = tab.value(clock);
-    tab.value("(time => { time.value = 300000; time.dispatchEvent(new Event('input')); })(document.querySelector('iframe').contentDocument.getElementById('time')); 1");
+    tab.value(
+        "(time => { time.value = 300000; time.dispatchEvent(new Event('input')); \
+         })(document.querySelector('iframe').contentDocument.getElementById('time')); 1",
+    );
     tab.wait_until(&format!(
         "(([one, other]) => one === other && one !== {})({clock})",
         end[0]
@@ -99,7 +103,8 @@ fn runs_of_jobs_side_by_side_begin_at_the_same_moment() {
     let (_run, page) = compared(FLEETING, &["--seed 9"]);
     let mut tab = browser.open(&page);
     // Alone, each page would begin where its own cluster is fullest.
-    let slider = "[...document.querySelectorAll('iframe')].map(pane => pane.contentDocument?.getElementById('time')?.value)";
+    let slider = "[...document.querySelectorAll('iframe')].map(pane => \
+                  pane.contentDocument?.getElementById('time')?.value)";
     tab.wait_until(&format!(
         "(([one, other]) => one && one === other && one !== '1000000')({slider})"
     ));

@@ -1,5 +1,5 @@
-//! The DevTools protocol (<https://chromedevtools.github.io/devtools-protocol/>): JSON messages over one WebSocket. An answer has the
-//! number of its call; other messages are events.
+//! The DevTools protocol (<https://chromedevtools.github.io/devtools-protocol/>): JSON messages
+//! over one WebSocket. An answer has the number of its call; other messages are events.
 
 use std::io::ErrorKind;
 use std::net::TcpStream;
@@ -9,7 +9,8 @@ use serde_json::{Value as Json, json};
 use tungstenite::stream::MaybeTlsStream;
 use tungstenite::{Error, Message, WebSocket};
 
-/// How long an answer may take. On a busy machine, a page with a thousand nodes answers within two seconds.
+/// How long an answer may take. On a busy machine, a page with a thousand nodes answers within two
+/// seconds.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A connection to a browser.
@@ -30,7 +31,8 @@ impl Connection {
         Self { socket, calls: 0 }
     }
 
-    /// Calls a method, of a tab if there is a session. Events that arrive before the answer go to `event`.
+    /// Calls a method, of a tab if there is a session. Events that arrive before the answer go to
+    /// `event`.
     ///
     /// # Panics
     /// When the browser answers with an error or not at all.

@@ -29,13 +29,18 @@ const TOLD: &str = "document.getElementById('map').getAttribute('aria-label')";
 
 /// The three numbers above the map, each with what it is.
 pub fn numbers(tab: &mut crate::tab::Tab) -> Vec<(String, String)> {
-    let pairs = "[...document.querySelectorAll('#numbers div')].map(pair => [pair.lastChild.textContent, pair.firstChild.textContent])";
+    let pairs = "[...document.querySelectorAll('#numbers div')].map(pair => \
+                 [pair.lastChild.textContent, pair.firstChild.textContent])";
     serde_json::from_value(tab.value(pairs)).expect("pairs of texts")
 }
 
 /// Moves the slider to a share of the run.
 pub fn go(tab: &mut crate::tab::Tab, share: f64) {
-    tab.value(&format!("(slider => {{ slider.value = {}; slider.dispatchEvent(new Event('input')); return 1; }})(document.getElementById('time'))", share * 1e6));
+    tab.value(&format!(
+        "(slider => {{ slider.value = {}; slider.dispatchEvent(new Event('input')); return 1; \
+         }})(document.getElementById('time'))",
+        share * 1e6
+    ));
     tab.settle();
 }
 
@@ -52,7 +57,8 @@ fn numbers_and_map_agree_with_the_tables_of_the_run_at_any_position_of_the_slide
     let end = summary["ended_at_ms"].as_f64().expect("a number");
     let replay: serde_json::Value =
         serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
-    // job, kind, entry, arrives_ms, started_ms, ended_ms, state, nodes; every job needs 1 cpu of 200.
+    // job, kind, entry, arrives_ms, started_ms, ended_ms, state, nodes; every job needs 1 cpu of
+    // 200.
     let jobs: Vec<(f64, Option<f64>, Option<f64>)> = table
         .lines()
         .skip(1)
@@ -187,7 +193,10 @@ fn an_auction_spreads_returns_and_settles_on_the_nodes_that_run_the_job() {
         .expect("the job is listed");
     assert!(!node.is_empty(), "the job runs");
     tab.wait_until(&format!("{told}.endsWith('; the job runs on {node}')"));
-    tab.value("const at = document.getElementById('auction-time'); at.value = 0; at.dispatchEvent(new Event('input')); 1");
+    tab.value(
+        "const at = document.getElementById('auction-time'); at.value = 0; at.dispatchEvent(new \
+         Event('input')); 1",
+    );
     assert_eq!(tab.value(told), "0 nodes asked, 0 answered");
     tab.click("#auction-play");
     tab.wait_until(&format!("/^[1-9].* nodes asked, 0 answered$/.test({told})"));
@@ -219,7 +228,8 @@ const LOST: &str = "\
 version: 1
 name: lost
 container:
-  pools: {a: {count: 2, zone: a, cpu: 3}, b: {count: 2, zone: b, cpu: 3}, c: {count: 2, zone: c, cpu: 3}}
+  pools: {a: {count: 2, zone: a, cpu: 3}, b: {count: 2, zone: b, cpu: 3}, c: {count: 2, zone: c, \
+                    cpu: 3}}
   generate: {topology: random_regular, degree: 4}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 10ms}, until: {jobs: 14}}
@@ -316,7 +326,8 @@ container: {pools: {node: {count: 6, cpu: 1}}, generate: {topology: ring}}
 resources: {cpu: {}}
 frameworks:
   tasks:
-    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 30s}}, arrivals: {interval: 20s}, until: {jobs: 12}}
+    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 30s}}, arrivals: {interval: 20s}, until: \
+                     {jobs: 12}}
     host: {cpu: 1}
     control: {pid: {target: 0.5, ratio: running/pending, interval: 5s, gains: [1, 0.1, 0]}}
 ";
@@ -363,8 +374,8 @@ fn a_node_that_grows_is_never_more_than_full() {
     let Some(browser) = Browser::start() else {
         return;
     };
-    let scenario =
-        "{version: 1, name: grows, container: {nodes: {a: {cpu: 2}}}, resources: {cpu: {}},
+    let scenario = "{version: 1, name: grows, container: {nodes: {a: {cpu: 2}}}, resources: {cpu: \
+                    {}},
         workload: {order: listed, when_full: wait, jobs: {j: {replicas: 5, demand: {cpu: 1}}}},
         events: [{at: 1s, attributes: {node: a, values: {cpu: 5}}}]}";
     let mut tab = browser.open(&Run::of(scenario, "").page());
@@ -376,8 +387,10 @@ fn after_a_partition_no_job_runs_again_before_it_has_lost_its_node() {
     let Some(browser) = Browser::start() else {
         return;
     };
-    let scenario = "{version: 1, name: cut, resources: {cpu: {}}, bidding: {strategy: contract_net},
-        container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 4}, zone: {cycle: [a, b]}}},
+    let scenario = "{version: 1, name: cut, resources: {cpu: {}}, bidding: {strategy: \
+                    contract_net},
+        container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 4}, \
+                    zone: {cycle: [a, b]}}},
         workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}}}}, credits: spread,
         events: [{at: 10s, partition: {zone: b}, lasts: 40s}]}";
     let run = Run::of(scenario, "");
@@ -406,9 +419,11 @@ fn the_map_shows_all_room_that_nodes_have_given_also_to_second_copies() {
         let scenario = format!(
             "version: 1
 name: cut
-container: {{pools: {{a: {{count: 5, zone: a, cpu: 10}}, b: {{count: 5, zone: b, cpu: 10}}}}, generate: {{topology: complete}}}}
+container: {{pools: {{a: {{count: 5, zone: a, cpu: 10}}, b: {{count: 5, zone: b, cpu: 10}}}}, \
+             generate: {{topology: complete}}}}
 resources: {{cpu: {{}}}}
-workload: {{order: listed, jobs: {{web: {{replicas: 30, demand: {{cpu: 1}}}}, huge: {{demand: {{cpu: 11}}}}}}}}
+workload: {{order: listed, jobs: {{web: {{replicas: 30, demand: {{cpu: 1}}}}, huge: {{demand: \
+             {{cpu: 11}}}}}}}}
 credits: spread
 bidding: {{strategy: {strategy}}}
 events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
@@ -456,16 +471,17 @@ events: [{{at: 20s, partition: {{zone: a}}, lasts: 200s}}]
 /// A scenario in which jobs that need one `cpu` arrive each second.
 fn each_second(pools: &str, cpu: &str, workload: &str, rest: &str) -> &'static Run {
     let text = format!(
-        "version: 1\nname: it\ncontainer: {{pools: {{{pools}}}, generate: {{topology: ring}}}}\nresources: {{cpu: {{{cpu}}}}}\n\
-        workload: {{jobs: {{j: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 1s}}, {workload}}}\n{rest}"
+        "version: 1\nname: it\ncontainer: {{pools: {{{pools}}}, generate: {{topology: \
+         ring}}}}\nresources: {{cpu: {{{cpu}}}}}\nworkload: {{jobs: {{j: {{demand: {{cpu: \
+         1}}}}}}, arrivals: {{interval: 1s}}, {workload}}}\n{rest}"
     );
     Run::of(&text, "")
 }
 
 #[test]
 fn an_outage_ends_when_its_own_nodes_or_links_are_back() {
-    let events = "events: [{at: 2s, crash: n-0, lasts: 1s}, {at: 3s, crash: n-1, lasts: 1s}, \
-        {at: 5s, link_down: [n-1, n-2]}, {at: 6s, link_down: [n-2, n-3], lasts: 1s}]";
+    let events = "events: [{at: 2s, crash: n-0, lasts: 1s}, {at: 3s, crash: n-1, lasts: 1s}, {at: \
+                  5s, link_down: [n-1, n-2]}, {at: 6s, link_down: [n-2, n-3], lasts: 1s}]";
     let run = each_second("n: {count: 4, cpu: 4}", "", "until: {jobs: 10}", events);
     let replay: serde_json::Value =
         serde_json::from_slice(&fs::read(run.folder.join("replay.json")).unwrap()).unwrap();
@@ -565,9 +581,11 @@ fn a_page_of_very_many_jobs_counts_only_the_nodes_that_were_lost_until_then() {
         (0..100).map(|number| format!("{{at: {}s, crash: a, lasts: 1s}}", 200 + 410 * number)),
     );
     let text = format!(
-        "{{version: 1, name: it, container: {{nodes: {{a: {{gpu: 1}}, b: {{cpu: 1}}}}}}, resources: {{cpu: {{}}, gpu: {{}}}},
+        "{{version: 1, name: it, container: {{nodes: {{a: {{gpu: 1}}, b: {{cpu: 1}}}}}}, \
+         resources: {{cpu: {{}}, gpu: {{}}}},
         events: [{}], workload: {{order: listed, when_full: wait, overtaking: true, jobs: {{
-        stays: {{demand: {{gpu: 1}}}}, short: {{demand: {{cpu: 1}}, lifetime: 1s, replicas: 41000}}}}}}}}",
+        stays: {{demand: {{gpu: 1}}}}, short: {{demand: {{cpu: 1}}, lifetime: 1s, replicas: \
+         41000}}}}}}}}",
         crashes.join(", ")
     );
     let run = Run::of(&text, "");
@@ -582,8 +600,10 @@ fn jobs_that_are_lost_are_not_said_to_wait() {
     let Some(browser) = Browser::start() else {
         return;
     };
-    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 2}, b: {cpu: 2}}, edges: [[a, b]]}, resources: {cpu: {}},
-        workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, arrivals: {interval: 1s}}, bidding: {strategy: contract_net},
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 2}, b: {cpu: 2}}, edges: [[a, \
+                b]]}, resources: {cpu: {}},
+        workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 3}, arrivals: {interval: 1s}}, \
+                bidding: {strategy: contract_net},
         events: [{at: 10s, crash: [a, b], lasts: 60s}]}";
     let run = Run::of(text, "");
     let mut tab = browser.open(&run.page());
@@ -601,8 +621,10 @@ fn jobs_that_are_forgotten_wait_until_then_and_the_page_opens_after_the_loss() {
     let Some(browser) = Browser::start() else {
         return;
     };
-    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {s: {cpu: 1}, w: {cpu: 2}}, edges: [[s, w]]},
-        workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, when_full: wait},
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {s: {cpu: 1}, w: \
+                {cpu: 2}}, edges: [[s, w]]},
+        workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, \
+                when_full: wait},
         bidding: {strategy: {central: {at: s}}}, events: [{at: 600s, crash: [s], lasts: 30s}]}";
     let run = Run::of(text, "");
     let mut tab = browser.open(&run.page());

@@ -6,8 +6,8 @@
 //!                                   ╰──▶ console messages, requests, dialogs
 //! ```
 //!
-//! Without a browser, the tests pass with a notice on standard error. `HUDDLE_BROWSER` names a browser outside the path, and
-//! `HUDDLE_SCREENSHOTS` a folder for screenshots.
+//! Without a browser, the tests pass with a notice on standard error. `HUDDLE_BROWSER` names a
+//! browser outside the path, and `HUDDLE_SCREENSHOTS` a folder for screenshots.
 
 mod accessible;
 mod answer;

@@ -10,7 +10,8 @@ use crate::tab::Tab;
 const FLAMES: &str = "#profile .flames";
 const HEAT: &str = "#profile .heat canvas + canvas";
 
-/// One event per second for ten seconds. The first five are in `early`, the others in `late`, whose names look like markup.
+/// One event per second for ten seconds. The first five are in `early`, the others in `late`, whose
+/// names look like markup.
 fn trace() -> String {
     let event = |second: u32| {
         let name = if second < 5 {
@@ -25,7 +26,8 @@ fn trace() -> String {
 
 /// The texts in the bars.
 fn bars(tab: &mut Tab) -> String {
-    let texts = "[...document.querySelectorAll('#profile .flames text')].map(text => text.textContent).join(' ')";
+    let texts = "[...document.querySelectorAll('#profile .flames text')].map(text => \
+                 text.textContent).join(' ')";
     tab.value(texts).as_str().expect("a text").to_owned()
 }
 

@@ -29,7 +29,8 @@ impl Proxy {
                 let Ok(far) = TcpStream::connect(&server) else {
                     continue;
                 };
-                // Registered before it forwards anything, so that every working connection can be dropped.
+                // Registered before it forwards anything, so that every working connection can be
+                // dropped.
                 kept.lock()
                     .extend([near.try_clone().unwrap(), far.try_clone().unwrap()]);
                 for (from, to) in [(&near, &far), (&far, &near)] {

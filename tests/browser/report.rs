@@ -25,15 +25,17 @@ fn stitching(run: &Run) -> BTreeMap<String, String> {
     serde_json::from_value(run.summary()["stitching"].clone()).expect("a stitching")
 }
 
-/// Where in the window the hint beside the picture starts with this name: the pointer is led over it, in the page itself, since
-/// each move from outside takes a while.
+/// Where in the window the hint beside the picture starts with this name: the pointer is led over
+/// it, in the page itself, since each move from outside takes a while.
 fn find(tab: &mut Tab, name: &str) -> (f64, f64) {
     tab.place("#map");
     let look = "(name => {
-        const canvas = document.getElementById('map'), tip = document.getElementById('tip'), at = canvas.getBoundingClientRect();
+        const canvas = document.getElementById('map'), tip = document.getElementById('tip'), at = \
+                canvas.getBoundingClientRect();
         for (let y = at.top + 4; y < at.bottom; y += 5)
             for (let x = at.left + 4; x < at.right; x += 5) {
-                canvas.dispatchEvent(new PointerEvent('pointermove', {clientX: x, clientY: y, bubbles: true}));
+                canvas.dispatchEvent(new PointerEvent('pointermove', {clientX: x, clientY: y, \
+                bubbles: true}));
                 if (!tip.hidden && tip.textContent.split('\\n')[0] === name) return [x, y];
             }
         return null;
@@ -355,7 +357,10 @@ fn every_chart_shows_the_moment_of_the_replay() {
     };
     let run = Run::of(SIXTY, "");
     let mut tab = browser.open(&run.page());
-    let shown = "[...document.querySelectorAll('#charts .lane')].map(lane => lane.firstChild.hidden ? null : Math.round(1e2 * (lane.firstChild.getBoundingClientRect().left - lane.getBoundingClientRect().left) / lane.clientWidth) + 0)";
+    let shown = "[...document.querySelectorAll('#charts .lane')].map(lane => \
+                 lane.firstChild.hidden ? null : Math.round(1e2 * \
+                 (lane.firstChild.getBoundingClientRect().left - \
+                 lane.getBoundingClientRect().left) / lane.clientWidth) + 0)";
     for (key, place) in [("Home", 0), ("End", 100)] {
         tab.press(key);
         assert_eq!(tab.value(shown), json!(vec![place; 6]), "{key}");
@@ -417,7 +422,8 @@ fn a_chart_is_saved_as_it_is_shown() {
     tab.value("URL.createObjectURL = file => { window.saved = file; return 'data:,'; }; 1");
     tab.click("#charts figure:nth-of-type(5) button");
     tab.wait_until("window.saved");
-    let read = "window.saved.text().then(text => [...new DOMParser().parseFromString(text, 'image/svg+xml').querySelectorAll('svg text')].map(one => one.textContent))";
+    let read = "window.saved.text().then(text => [...new DOMParser().parseFromString(text, \
+                'image/svg+xml').querySelectorAll('svg text')].map(one => one.textContent))";
     let texts = tab.value(read);
     assert!(
         texts
@@ -472,7 +478,9 @@ fn the_replay_can_be_controlled_by_keyboard() {
     for _ in 0..60 {
         tab.press("Tab");
         let focus = tab.value(
-            "(() => { const at = document.activeElement, style = getComputedStyle(at); return [at.id || at.className || at.tagName, at.tagName === 'BODY' || (style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2)]; })()",
+            "(() => { const at = document.activeElement, style = getComputedStyle(at); return \
+             [at.id || at.className || at.tagName, at.tagName === 'BODY' || (style.outlineStyle \
+             !== 'none' && parseFloat(style.outlineWidth) >= 2)]; })()",
         );
         assert_eq!(
             focus[1],
@@ -569,8 +577,9 @@ fn crowd() -> String {
         .map(|request| format!("r{request}: {{type: t}}"))
         .collect();
     format!(
-        "version: 1\nname: crowd\ncontainer: {{generate: {{topology: ring, nodes: 12}}, attributes: {{type: {{constant: a}}}}}}\n\
-         request: {{nodes: {{{}}}}}\nmapping: {{t: a}}\nnetwork: {{latency: 5ms}}\n",
+        "version: 1\nname: crowd\ncontainer: {{generate: {{topology: ring, nodes: 12}}, \
+         attributes: {{type: {{constant: a}}}}}}\nrequest: {{nodes: {{{}}}}}\nmapping: {{t: \
+         a}}\nnetwork: {{latency: 5ms}}\n",
         nodes.join(", ")
     )
 }
@@ -585,11 +594,14 @@ fn a_printed_report_is_complete_and_light() {
     let mut tab = browser.open(&run.page());
     tab.prefer("dark");
     let measure = "(() => {
-        const edges = selector => [...document.querySelectorAll(selector)].map(one => one.getBoundingClientRect());
+        const edges = selector => [...document.querySelectorAll(selector)].map(one => \
+                   one.getBoundingClientRect());
         const [body] = edges('body'), graph = document.getElementById('map');
-        const copy = new OffscreenCanvas(graph.width, graph.height).getContext('2d', {willReadFrequently: true});
+        const copy = new OffscreenCanvas(graph.width, graph.height).getContext('2d', \
+                   {willReadFrequently: true});
         copy.drawImage(graph, 0, 0);
-        const pixels = new Uint32Array(copy.getImageData(0, 0, graph.width, graph.height).data.buffer);
+        const pixels = new Uint32Array(copy.getImageData(0, 0, graph.width, \
+                   graph.height).data.buffer);
         return {
             charts: Math.max(...edges('#charts .plot svg').map(one => one.right - body.left)),
             picture: graph.getBoundingClientRect().width,
@@ -597,7 +609,8 @@ fn a_printed_report_is_complete_and_light() {
         };
     })()";
     tab.value(&format!(
-        "addEventListener('beforeprint', () => window.before = {measure}); addEventListener('afterprint', () => window.after = {measure}); 1"
+        "addEventListener('beforeprint', () => window.before = {measure}); \
+         addEventListener('afterprint', () => window.after = {measure}); 1"
     ));
     let paper = json!({"printBackground": true, "paperWidth": 8.27, "paperHeight": 11.69});
     tab.call("Page.printToPDF", paper);
@@ -630,7 +643,8 @@ fn a_printed_report_is_complete_and_light() {
     tab.resize(A4_WITHIN_MARGINS, 1_000);
     let charts = tab.value(measure)["charts"].as_f64();
     assert!(charts <= Some(A4_WITHIN_MARGINS.into()), "{charts:?}");
-    let cut = "[...document.querySelectorAll('.scrolling, #inspector')].map(one => one.scrollHeight - one.clientHeight)";
+    let cut = "[...document.querySelectorAll('.scrolling, #inspector')].map(one => \
+               one.scrollHeight - one.clientHeight)";
     let cut: Vec<i64> = serde_json::from_value(tab.value(cut)).unwrap();
     assert!(
         cut.len() > 1 && cut.iter().all(|hidden| *hidden <= 1),
@@ -689,7 +703,9 @@ fn a_link_selects_what_it_names_or_explains_why_not() {
     tab.complains_of_nothing();
     let run = Run::of(MANY, "");
     let mut tab = browser.open(&run.page());
-    let member = "(({named, places}) => named.find(([name, place]) => places[place].nodes > 1 && places[place].name !== name)[0])(JSON.parse(document.getElementById('run').textContent).graph)";
+    let member = "(({named, places}) => named.find(([name, place]) => places[place].nodes > 1 && \
+                  places[place].name !== \
+                  name)[0])(JSON.parse(document.getElementById('run').textContent).graph)";
     let member = tab
         .value(member)
         .as_str()
@@ -780,9 +796,10 @@ fn a_link_is_dashed_only_while_it_is_down() {
     let Some(browser) = Browser::start() else {
         return;
     };
-    let scenario =
-        "{version: 1, name: cut, container: {nodes: {A: {type: s}, B: {type: s}}, edges: [[A, B]]},
-        request: {nodes: {x: {type: t}}}, mapping: {t: s}, events: [{at: 1s, link_down: [A, B], lasts: 1s}]}";
+    let scenario = "{version: 1, name: cut, container: {nodes: {A: {type: s}, B: {type: s}}, \
+                    edges: [[A, B]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: s}, events: [{at: 1s, link_down: [A, B], \
+                    lasts: 1s}]}";
     let mut tab = browser.open(&Run::of(scenario, "--record metrics").page());
     let mut picture = |share: f64| {
         crate::jobs::go(&mut tab, share);

@@ -22,13 +22,15 @@ container:
     C: {type: a, group: g2, rank: 5}
     \"<img src=x onerror=alert(1)>\": {type: b, group: g2, rank: 1}
   edges: [[A, B], [B, C], [C, \"<img src=x onerror=alert(1)>\"]]
-request: {nodes: {\"</script><b>y\": {type: t2}, x: {type: t1}, \"1\": {type: t1}, \"$x$ %{x}&amp;\": {type: t1}}}
+request: {nodes: {\"</script><b>y\": {type: t2}, x: {type: t1}, \"1\": {type: t1}, \"$x$ \
+                           %{x}&amp;\": {type: t1}}}
 mapping: {t1: a, t2: [b, a]}
 conditions:
   - gt: {node: x, attribute: rank, value: 2, enforce: soft}
   - diff: {nodes: [x, \"</script><b>y\"]}
   - share: {nodes: [x, \"</script><b>y\"], attribute: group}
-expect: {verdict: [converged, oscillating], welfare: {at_least: 1}, messages: {at_most: 1}, stitching: {x: C, \"</script><b>y\": \"<img src=x onerror=alert(1)>\"}}
+expect: {verdict: [converged, oscillating], welfare: {at_least: 1}, messages: {at_most: 1}, \
+                           stitching: {x: C, \"</script><b>y\": \"<img src=x onerror=alert(1)>\"}}
 ";
 
 /// Sixty nodes that bid on four request nodes, with message loss and a crash.
@@ -37,8 +39,10 @@ version: 1
 name: sixty
 container:
   generate: {topology: barabasi_albert, nodes: 60, m: 2}
-  attributes: {type: {choice: [a, b, c]}, rank: {uniform_int: [0, 99]}, group: {uniform_int: [0, 20]}}
-request: {nodes: {w: {type: t1}, x: {type: t2}, y: {type: t1}, z: {type: t3}}, edges: [[w, x], [x, y], [y, z]]}
+  attributes: {type: {choice: [a, b, c]}, rank: {uniform_int: [0, 99]}, group: {uniform_int: [0, \
+                         20]}}
+request: {nodes: {w: {type: t1}, x: {type: t2}, y: {type: t1}, z: {type: t3}}, edges: [[w, x], [x, \
+                         y], [y, z]]}
 mapping: {t1: a, t2: [b, c], t3: c}
 conditions:
   - gt: {node: w, attribute: rank, value: 10}
@@ -54,7 +58,8 @@ pub const PARTS: &str = "\
 version: 1
 name: parts
 container:
-  nodes: {A: {type: a, rank: 1}, B: {type: a, rank: 2}, C: {type: a, rank: 1}, D: {type: a, rank: 7}, E: {type: a, rank: 1}}
+  nodes: {A: {type: a, rank: 1}, B: {type: a, rank: 2}, C: {type: a, rank: 1}, D: {type: a, rank: \
+                         7}, E: {type: a, rank: 1}}
   edges: [[A, B], [B, C], [D, E]]
 request: {nodes: {x: {type: t}}}
 mapping: {t: a}

@@ -62,7 +62,11 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
     let run = serving.start(&json!({"scenario": "sixty.yaml", "paused": true}));
     let mut tab = browser.visit(&format!("http://{}/live?run={run}", proxy.host));
     tab.wait_until("document.getElementById('phase').textContent === 'paused'");
-    tab.value("window.told = []; new MutationObserver(() => told.push(document.getElementById('connection').textContent)).observe(document.getElementById('connection'), {childList: true, characterData: true, subtree: true}); 1");
+    tab.value(
+        "window.told = []; new MutationObserver(() => \
+         told.push(document.getElementById('connection').textContent)).observe(document.\
+         getElementById('connection'), {childList: true, characterData: true, subtree: true}); 1",
+    );
     proxy.drop_all();
     // What happens meanwhile is not lost.
     let mut followed = serving.follow(&run);
@@ -73,7 +77,8 @@ fn the_live_page_follows_a_run_to_its_end_and_survives_a_dropped_socket() {
     }
     let sent = now["sent"].as_u64().expect("messages were sent");
     tab.wait_until(&format!(
-        "[...document.querySelectorAll('#numbers dd')].some(one => one.textContent.replace(',', '') === '{sent}')"
+        "[...document.querySelectorAll('#numbers dd')].some(one => one.textContent.replace(',', \
+         '') === '{sent}')"
     ));
     let told = tab.value("told");
     assert_eq!(told, json!(["Connection lost, trying again …", ""]));
@@ -112,7 +117,9 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
     for _ in 0..12 {
         tab.press("Tab");
         let focus = tab.value(
-            "(() => { const at = document.activeElement, style = getComputedStyle(at); return [at.id || at.className || at.textContent, at.tagName === 'BODY' || (style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2)]; })()",
+            "(() => { const at = document.activeElement, style = getComputedStyle(at); return \
+             [at.id || at.className || at.textContent, at.tagName === 'BODY' || \
+             (style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2)]; })()",
         );
         assert_eq!(
             focus[1],
@@ -135,7 +142,8 @@ fn a_run_can_be_started_paused_stepped_and_stopped_by_keyboard() {
     }
     tab.press("Enter");
     tab.wait_until(
-        "location.pathname === '/live' && document.getElementById('phase')?.textContent === 'paused'",
+        "location.pathname === '/live' && document.getElementById('phase')?.textContent === \
+         'paused'",
     );
     let clock = tab.text("#clock");
     // The first sample is that of the start.
@@ -318,7 +326,8 @@ fn the_served_pages_are_accessible_and_show_hostile_names_as_text() {
     is_for_everybody(&mut tab);
 }
 
-/// Holds what a tab shows against names that became markup, and axe-core, in a wide and in a narrow window.
+/// Holds what a tab shows against names that became markup, and axe-core, in a wide and in a narrow
+/// window.
 fn is_for_everybody(tab: &mut Tab) {
     assert_eq!(
         tab.value("document.querySelectorAll('img, main b').length"),
@@ -387,7 +396,8 @@ const ZONES: &str = "\
 version: 1
 name: zones
 container:
-  pools: {a: {count: 2, zone: a, cpu: 3}, b: {count: 2, zone: b, cpu: 3}, c: {count: 2, zone: c, cpu: 3}}
+  pools: {a: {count: 2, zone: a, cpu: 3}, b: {count: 2, zone: b, cpu: 3}, c: {count: 2, zone: c, \
+                     cpu: 3}}
   generate: {topology: random_regular, degree: 4}
   attributes: {disk: {cycle: [hdd, ssd]}}
 resources: {cpu: {}}
@@ -487,7 +497,10 @@ fn the_server_finds_out_the_auction_of_any_job() {
     let run = "full/seed1-contract_net-virtual";
     let mut tab = browser.visit(&page(&serving, &format!("/report?run={run}#job=7")));
     tab.click("#inspector a");
-    tab.wait_until("location.search.includes('auction=7') && document.getElementById('auction-job')?.selectedOptions[0]?.text.startsWith('job 7,')");
+    tab.wait_until(
+        "location.search.includes('auction=7') && \
+         document.getElementById('auction-job')?.selectedOptions[0]?.text.startsWith('job 7,')",
+    );
     let jobs =
         fs::read_to_string(place.path(&format!("output/{run}/jobs.csv"))).expect("it is written");
     let node = jobs

@@ -1,4 +1,5 @@
-//! The pages of shipped scenarios, one of each kind, in wide and narrow windows, light and dark, and printed.
+//! The pages of shipped scenarios, one of each kind, in wide and narrow windows, light and dark,
+//! and printed.
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
@@ -34,14 +35,16 @@ const WATCH: &str = "window.written = Infinity;
     for (const name of ['fillText', 'strokeText']) {
         const write = CanvasRenderingContext2D.prototype[name];
         CanvasRenderingContext2D.prototype[name] = function (text, ...rest) {
-            if (text.trim() !== '') window.written = Math.min(window.written, parseFloat(/([\\d.]+)px/.exec(this.font)[1]));
+            if (text.trim() !== '') window.written = Math.min(window.written, \
+                     parseFloat(/([\\d.]+)px/.exec(this.font)[1]));
             return write.call(this, text, ...rest);
         };
     }";
 
 /// The smallest visible text: on a canvas, or in an element.
 const SMALLEST: &str = "Math.min(window.written, ...[...document.querySelectorAll('body *')]
-    .filter(one => one.getClientRects().length > 0 && [...one.childNodes].some(node => node.nodeType === 3 && node.data.trim() !== ''))
+    .filter(one => one.getClientRects().length > 0 && [...one.childNodes].some(node => \
+                        node.nodeType === 3 && node.data.trim() !== ''))
     .map(one => parseFloat(getComputedStyle(one).fontSize)))";
 
 fn scenarios() -> PathBuf {
@@ -184,7 +187,8 @@ fn are_fit_live(names: &[impl Display]) {
         }
         // If entities only move, the report takes the place of this page.
         tab.wait_until(
-            "document.readyState === 'complete' && !(location.pathname === '/live' && document.getElementById('stage').hidden)",
+            "document.readyState === 'complete' && !(location.pathname === '/live' && \
+             document.getElementById('stage').hidden)",
         );
         is_fit(&mut tab, &format!("{name}-live"));
     }

@@ -100,7 +100,8 @@ impl Tab {
     /// The cells of the first table below an element, row by row.
     pub fn rows(&mut self, selector: &str) -> Vec<Vec<String>> {
         let rows = format!(
-            "[...document.querySelector({}).querySelector('table').tBodies[0].rows].map(row => [...row.cells].map(cell => cell.innerText))",
+            "[...document.querySelector({}).querySelector('table').tBodies[0].rows].map(row => \
+             [...row.cells].map(cell => cell.innerText))",
             json!(selector)
         );
         serde_json::from_value(self.value(&rows)).expect("rows of text")
@@ -120,13 +121,15 @@ impl Tab {
 
     /// Waits until the page is painted again, or another page is loaded.
     pub fn settle(&mut self) {
-        let painted = "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(1))))";
+        let painted = "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() \
+                       => done(1))))";
         if self.value_here(painted).is_none() {
             self.wait_until("document.readyState === 'complete'");
         }
     }
 
-    /// Presses a key: a character, or a name such as `ArrowLeft`, with Shift if it starts with `Shift+`.
+    /// Presses a key: a character, or a name such as `ArrowLeft`, with Shift if it starts with
+    /// `Shift+`.
     pub fn press(&mut self, key: &str) {
         let (key, shift) = key
             .strip_prefix("Shift+")
@@ -200,7 +203,9 @@ impl Tab {
     /// Scrolls an element into the window, and returns its left and upper edge, width and height.
     pub fn place(&mut self, selector: &str) -> (f64, f64, f64, f64) {
         let place = format!(
-            "(() => {{ const found = document.querySelector({}); found.scrollIntoView({{block: 'center', behavior: 'instant'}}); const at = found.getBoundingClientRect(); return [at.x, at.y, at.width, at.height]; }})()",
+            "(() => {{ const found = document.querySelector({}); found.scrollIntoView({{block: \
+             'center', behavior: 'instant'}}); const at = found.getBoundingClientRect(); return \
+             [at.x, at.y, at.width, at.height]; }})()",
             json!(selector)
         );
         let place = self.value(&place);
@@ -211,7 +216,9 @@ impl Tab {
     /// Selects an option by its text.
     pub fn choose(&mut self, selector: &str, label: &str) {
         let choose = format!(
-            "(() => {{ const list = document.querySelector({}); const found = [...list.options].findIndex(option => option.text === {}); list.selectedIndex = found; list.dispatchEvent(new Event('change')); return found; }})()",
+            "(() => {{ const list = document.querySelector({}); const found = \
+             [...list.options].findIndex(option => option.text === {}); list.selectedIndex = \
+             found; list.dispatchEvent(new Event('change')); return found; }})()",
             json!(selector),
             json!(label)
         );

@@ -20,7 +20,8 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// Zones with nodes of 4 cores, named `a-0`, `a-1`, `b-0` and so on. Other drivers have labels for zones, too.
+    /// Zones with nodes of 4 cores, named `a-0`, `a-1`, `b-0` and so on. Other drivers have labels
+    /// for zones, too.
     fn with(zones: &[&str], nodes: usize) -> Self {
         let mut cluster = Self::default();
         for (zone, number) in zones
@@ -40,7 +41,8 @@ impl Cluster {
         cluster
     }
 
-    /// A Deployment in the namespace `shop`, with a pod on each of these nodes, or none where there is no name.
+    /// A Deployment in the namespace `shop`, with a pod on each of these nodes, or none where there
+    /// is no name.
     fn deploy(mut self, name: &str, spec: Value, nodes: &[&str]) -> Self {
         let labels = serde_json::json!({"app": name});
         self.items.push(serde_json::json!({
@@ -126,7 +128,8 @@ fn pods_run_again_without_a_zone_if_the_others_have_room_for_them() {
         .deploy("web", cores("2"), &nodes)
         .place();
     let (text, code) = answer(&place, "lose --each zone");
-    let expected = "No: if zone a is lost, 3 of 4 pods do not run again; if zone b is, 3 of 4; if zone c is, 3 of 3.";
+    let expected = "No: if zone a is lost, 3 of 4 pods do not run again; if zone b is, 3 of 4; if \
+                    zone c is, 3 of 3.";
     assert_eq!((text.as_str(), code), (expected, Some(1)));
     let (text, code) = answer(&place, "lose node/c-1");
     assert_eq!(
@@ -285,7 +288,8 @@ fn an_upgrade_breaks_a_budget_if_too_many_copies_stop_at_once() {
         )
     );
     let (text, code) = answer(&place, "upgrade --at-once 2");
-    let expected = "No: the disruption budget of deployment/web -n shop is broken: 0 of 3 copies stay up, and it asks for 1.";
+    let expected = "No: the disruption budget of deployment/web -n shop is broken: 0 of 3 copies \
+                    stay up, and it asks for 1.";
     assert_eq!((text.as_str(), code), (expected, Some(1)));
 }
 
@@ -337,7 +341,8 @@ fn a_budget_covers_all_pods_of_a_workload_also_if_they_differ_or_wait() {
     let (text, _) = answer(&cluster.place(), "upgrade");
     assert_eq!(
         text,
-        "Yes: all pods run again, and every running workload always has a copy up. 1 pod waits already."
+        "Yes: all pods run again, and every running workload always has a copy up. 1 pod waits \
+         already."
     );
 }
 
@@ -389,8 +394,9 @@ fn a_pod_of_a_higher_priority_takes_its_room_before_any_node_is_lost() {
         .deploy("low", cores("3"), &["a-0"])
         .deploy("high", high, &[""]);
     let ended = cluster.place().run("ask pending -f cluster.json");
-    let expected = "1 of 2 pods waits. There is room for 1 more without a node yet. This assumes that waiting pods of a higher \
-                    priority first preempt 1 running pod of deployment/low -n shop.\n";
+    let expected = "1 of 2 pods waits. There is room for 1 more without a node yet. This assumes \
+                    that waiting pods of a higher priority first preempt 1 running pod of \
+                    deployment/low -n shop.\n";
     assert!(
         ended.output.starts_with(expected) && !ended.output.contains("deployment/high"),
         "{ended:?}"
@@ -407,7 +413,8 @@ fn an_answer_says_that_the_pods_of_a_lost_node_preempt_others() {
     let (text, _) = answer(&cluster.place(), "lose a-1");
     assert!(
         text.ends_with(
-            "2 of 3 pods do not run again. Pods of a higher priority preempt 2 pods on the other nodes."
+            "2 of 3 pods do not run again. Pods of a higher priority preempt 2 pods on the other \
+             nodes."
         ),
         "{text}"
     );
@@ -462,7 +469,8 @@ fn tasks_of_one_job_may_need_different_nodes_and_all_nodes_may_be_lost() {
 version: 1
 name: two
 resources: {cpu: {}, gpu: {}}
-workload: {jobs: {train: {request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {gpu: 1}}}}}}, until: {jobs: 1}}
+workload: {jobs: {train: {request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {gpu: 1}}}}}}, \
+                    until: {jobs: 1}}
 container: {nodes: {A: {cpu: 8}, B: {gpu: 8}}, edges: [[A, B]]}
 ";
     let place = Place::with(&[
@@ -493,7 +501,8 @@ version: 1
 name: two
 resources: {cpu: {}}
 workload: {order: listed, arrivals: {interval: 1ms}, jobs: {web: {replicas: 3, demand: {cpu: 2}}}}
-container: {nodes: {A: {cpu: 4, topology.kubernetes.io/zone: a}, B: {cpu: 2, topology.kubernetes.io/zone: b}}, edges: [[A, B]]}
+container: {nodes: {A: {cpu: 4, topology.kubernetes.io/zone: a}, B: {cpu: 2, \
+                    topology.kubernetes.io/zone: b}}, edges: [[A, B]]}
 events: [{at: 1s, crash: {zone: b}}]
 ";
     let place = Place::with(&[("two.yaml", scenario)]);
@@ -783,7 +792,8 @@ fn a_cluster_without_pods_can_be_asked_too() {
     );
 }
 
-/// The scheduler of Kubernetes 1.34 left `db` without a node in 6 of 10 trials in which `web` came first.
+/// The scheduler of Kubernetes 1.34 left `db` without a node in 6 of 10 trials in which `web` came
+/// first.
 #[test]
 fn an_answer_does_not_rely_on_which_of_equal_nodes_comes_first() {
     for with_disk in [1, 2] {
@@ -911,8 +921,8 @@ fn answers_say_what_they_leave_out_about_a_daemon_set() {
 
 #[test]
 fn the_rests_of_several_gpus_do_not_add_up_in_what_a_node_lacks() {
-    let scenario =
-        "version: 1\nname: g\ncontainer: {nodes: {a: {gpu: 2}}}\nresources: {gpu: {units: true}}
+    let scenario = "version: 1\nname: g\ncontainer: {nodes: {a: {gpu: 2}}}\nresources: {gpu: \
+                    {units: true}}
 workload: {order: listed, jobs: {part: {replicas: 2, demand: {gpu: 0.6}, running: [a, a]}}}";
     let ended = Place::with(&[("g.yaml", scenario)]).run("ask fit part -f g.yaml");
     assert!(ended.output.contains("a lacks 0.2 gpu"), "{ended:?}");
@@ -960,7 +970,8 @@ fn a_pod_that_must_spread_waits_for_its_zone_during_an_upgrade_unless_it_honours
     }
 }
 
-/// The pod that waits takes the first node that comes back. Which pod then has no node depends on the order.
+/// The pod that waits takes the first node that comes back. Which pod then has no node depends on
+/// the order.
 #[test]
 fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
     let mut large = cores("4");
@@ -987,15 +998,16 @@ fn the_pods_that_an_upgrade_loses_are_those_of_one_order() {
 /// Asks about a scenario with these nodes and kinds of jobs.
 fn answer_about(nodes: &str, jobs: &str, question: &str) -> Ended {
     let text = format!(
-        "version: 1\nname: x\nresources: {{gpu: {{units: true}}}}\ncontainer: {{nodes: {nodes}}}\nworkload: {{order: listed, jobs: {jobs}}}\n"
+        "version: 1\nname: x\nresources: {{gpu: {{units: true}}}}\ncontainer: {{nodes: \
+         {nodes}}}\nworkload: {{order: listed, jobs: {jobs}}}\n"
     );
     Place::with(&[("x.yaml", &text)]).run(&format!("ask {question} -f x.yaml"))
 }
 
 #[test]
 fn jobs_that_share_units_stay_where_they_run_in_every_order() {
-    let jobs = "{half: {demand: {gpu: 0.5}, replicas: 2, running: [a, a]}, big: {demand: {gpu: 0.6}, running: [a]}, \
-        small: {demand: {gpu: 0.4}, running: [a]}}";
+    let jobs = "{half: {demand: {gpu: 0.5}, replicas: 2, running: [a, a]}, big: {demand: {gpu: \
+                0.6}, running: [a]}, small: {demand: {gpu: 0.4}, running: [a]}}";
     let ended = answer_about("{a: {gpu: 2}, b: {gpu: 1}}", jobs, "lose b");
     assert!(
         ended.output.contains("no pod has to move") && !ended.output.contains("no room"),
@@ -1020,7 +1032,8 @@ fn an_answer_says_if_running_jobs_have_no_room_on_their_node() {
 
 #[test]
 fn copies_fit_into_the_room_that_waiting_ones_free_by_preemption() {
-    let jobs = "{low: {demand: {gpu: 4}, running: [a]}, high: {demand: {gpu: 1}, priority: 5}, other: {demand: {gpu: 4}, running: [b]}}";
+    let jobs = "{low: {demand: {gpu: 4}, running: [a]}, high: {demand: {gpu: 1}, priority: 5}, \
+                other: {demand: {gpu: 4}, running: [b]}}";
     let ended = answer_about("{a: {gpu: 4}, b: {gpu: 4}}", jobs, "fit high");
     assert!(ended.output.starts_with("Yes: 3 more copies"), "{ended:?}");
 }
@@ -1028,8 +1041,9 @@ fn copies_fit_into_the_room_that_waiting_ones_free_by_preemption() {
 /// `high` preempts on `a` or on `b`. Only the job from `a` finds another node.
 #[test]
 fn the_order_of_nodes_does_not_decide_who_is_preempted() {
-    let jobs = "{x: {demand: {gpu: 1}, running: [a]}, y: {demand: {gpu: 1}, running: [b], where: {pool: [fast]}}, \
-        high: {demand: {gpu: 1}, priority: 5, running: [d], where: {pool: [fast]}}}";
+    let jobs = "{x: {demand: {gpu: 1}, running: [a]}, y: {demand: {gpu: 1}, running: [b], where: \
+                {pool: [fast]}}, high: {demand: {gpu: 1}, priority: 5, running: [d], where: \
+                {pool: [fast]}}}";
     for [one, other] in [["a", "b"], ["b", "a"]] {
         let nodes = [one, other, "d"]
             .map(|name| format!("{name}: {{gpu: 1, pool: fast}}"))
@@ -1079,8 +1093,10 @@ fn a_pod_stands_for_the_next_pod_of_its_controller() {
 
 #[test]
 fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 4}}}, resources: {cpu: {}},
-        workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, lifetime: 3s, until: {jobs: 100}}}";
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 4}}}, \
+                    resources: {cpu: {}},
+        workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, lifetime: 3s, until: \
+                    {jobs: 100}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask fit web -f it.yaml");
     assert!(
@@ -1092,11 +1108,14 @@ fn jobs_that_come_and_go_count_as_far_as_they_are_there_at_once() {
 
 #[test]
 fn all_questions_try_the_peak_of_each_resource() {
-    // First jobs need 80% of all cpu, which only B has. Later, others need 75% of all memory, which is too much without C.
+    // First jobs need 80% of all cpu, which only B has. Later, others need 75% of all memory, which
+    // is too much without C.
     let scenario = "{version: 1, name: it, resources: {cpu: {}, memory: {}}, container: {nodes: {
-        A: {name: a, cpu: 1, memory: 1}, B: {name: b, cpu: 8, memory: 1}, C: {name: c, cpu: 1, memory: 2}}},
+        A: {name: a, cpu: 1, memory: 1}, B: {name: b, cpu: 8, memory: 1}, C: {name: c, cpu: 1, \
+                    memory: 2}}},
         workload: {order: listed, arrivals: {interval: 1s}, jobs: {
-        wide: {demand: {cpu: 8}, lifetime: 1ms}, a/100: {demand: {memory: 1}, replicas: 3, lifetime: 9s}}}}";
+        wide: {demand: {cpu: 8}, lifetime: 1ms}, a/100: {demand: {memory: 1}, replicas: 3, \
+                    lifetime: 9s}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ask = |question: &str| place.run(&format!("ask {question} -f it.yaml"));
     for (question, code, said) in [
@@ -1130,9 +1149,12 @@ fn all_questions_try_the_peak_of_each_resource() {
 
 #[test]
 fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have_ended() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4, memory: 4}, B: {cpu: 4, memory: 4, gpu: 1}}},
-        resources: {cpu: {}, memory: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: 10s}, lifetime: 1ms, jobs: {
-        first: {demand: {cpu: 0.1}},         old: {demand: {cpu: 3, memory: 3}, replicas: 2, running: [A, B]}, train: {demand: {gpu: 1}}}}}";
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4, memory: 4}, B: {cpu: \
+                    4, memory: 4, gpu: 1}}},
+        resources: {cpu: {}, memory: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: \
+                    10s}, lifetime: 1ms, jobs: {
+        first: {demand: {cpu: 0.1}},         old: {demand: {cpu: 3, memory: 3}, replicas: 2, \
+                    running: [A, B]}, train: {demand: {gpu: 1}}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask lose B -f it.yaml");
     assert!(
@@ -1145,8 +1167,8 @@ fn the_fullest_moment_is_that_of_the_scarcest_resource_and_has_no_jobs_that_have
 
 #[test]
 fn a_job_that_fits_nowhere_neither_chooses_the_moment_nor_is_forgotten() {
-    let scenario =
-        "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 4}}}, resources: {cpu: {}},
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 4}}}, \
+                    resources: {cpu: {}},
         workload: {order: listed, arrivals: {interval: 10s}, jobs: {
         huge: {demand: {cpu: 7}, lifetime: 1s}, web: {demand: {cpu: 3}, replicas: 2}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
@@ -1161,8 +1183,10 @@ fn a_job_that_fits_nowhere_neither_chooses_the_moment_nor_is_forgotten() {
 
 #[test]
 fn a_node_cannot_go_if_a_job_of_another_time_fits_nowhere_else() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 8}, B: {cpu: 4, gpu: 2}, C: {cpu: 8}}},
-        resources: {cpu: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: 10s}, lifetime: 1s, jobs: {
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 8}, B: {cpu: 4, gpu: 2}, \
+                    C: {cpu: 8}}},
+        resources: {cpu: {}, gpu: {}}, workload: {order: listed, arrivals: {interval: 10s}, \
+                    lifetime: 1s, jobs: {
         train: {demand: {gpu: 0.1}}, web: {demand: {cpu: 8}}}}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run("ask lose B -f it.yaml");
@@ -1284,8 +1308,8 @@ fn a_pipe_from_a_kubectl_that_has_failed_is_not_read_as_a_scenario() {
 
 #[test]
 fn an_object_without_an_api_version_is_refused() {
-    let beside_a_node =
-        "{apiVersion: v1, kind: Node, metadata: {name: n}, status: {allocatable: {pods: 9}}}
+    let beside_a_node = "{apiVersion: v1, kind: Node, metadata: {name: n}, status: {allocatable: \
+                         {pods: 9}}}
 ---
 {kind: Deployment, metadata: {name: d}}";
     for (text, position) in [
@@ -1312,11 +1336,14 @@ fn an_object_without_an_api_version_is_refused() {
 
 #[test]
 fn slips_in_amounts_budgets_and_selectors_are_refused() {
-    let cluster = "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {zone: a}}, status: {allocatable: {cpu: 4, pods: 9}}}
+    let cluster = "{apiVersion: v1, kind: Node, metadata: {name: n, labels: {zone: a}}, status: \
+                   {allocatable: {cpu: 4, pods: 9}}}
 ---
-{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {a: b}}, spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}
+{apiVersion: v1, kind: Pod, metadata: {name: p, labels: {a: b}}, spec: {containers: [{name: c, \
+                   resources: {requests: {cpu: 1}}}]}}
 ---
-{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: b}, spec: {minAvailable: 50%, selector: {matchLabels: {a: b}}}}";
+{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: b}, spec: {minAvailable: 50%, \
+                   selector: {matchLabels: {a: b}}}}";
     for (text, selector, why) in [
         (
             cluster.replace("cpu: 1", "cpu: -1"),
@@ -1341,9 +1368,11 @@ fn slips_in_amounts_budgets_and_selectors_are_refused() {
 
 #[test]
 fn a_job_of_several_tasks_that_runs_at_another_time_must_still_fit() {
-    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {pools: {n: {count: 3, cpu: 8}}}, events: [{at: 1s, crash: n-0}],
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {pools: {n: {count: 3, \
+                cpu: 8}}}, events: [{at: 1s, crash: n-0}],
         workload: {order: listed, arrivals: {interval: 1h}, lifetime: 10min, jobs: {
-        mpi: {replicas: 3, together: true, demand: {cpu: 5}}, large: {replicas: 2, together: true, demand: {cpu: 8}}}}}";
+        mpi: {replicas: 3, together: true, demand: {cpu: 5}}, large: {replicas: 2, together: true, \
+                demand: {cpu: 8}}}}}";
     let ended = Place::with(&[("it.yaml", text)]).run("ask lose n-0 -f it.yaml");
     assert!(
         ended.code == Some(1) && ended.output.contains("mpi"),

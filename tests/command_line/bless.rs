@@ -11,9 +11,10 @@ fn read(place: &Place, file: &str) -> String {
 #[test]
 fn a_blessed_scenario_passes_and_only_unmet_expectations_change() {
     let before = TWO_GROUPS.replace(
-        "expect: {verdict: converged, complete: true, valid: true, stitching: {r1: Y, r2: X}, welfare: {at_least: 5}}",
-        "expect:   # what comes out\n  verdict: converged # always\n  stitching:\n    r1: A  # not so\n    r2: X\n  \
-         welfare: {at_least: 7, at_most: 9}\n",
+        "expect: {verdict: converged, complete: true, valid: true, stitching: {r1: Y, r2: X}, \
+         welfare: {at_least: 5}}",
+        "expect:   # what comes out\n  verdict: converged # always\n  stitching:\n    r1: A  # \
+         not so\n    r2: X\n  welfare: {at_least: 7, at_most: 9}\n",
     );
     let place = Place::with(&[("two.yaml", &before.replace('\n', "\r\n"))]);
     let ended = place.run("test --bless two.yaml");
@@ -44,7 +45,8 @@ fn a_blessed_scenario_without_expectations_gets_a_new_section() {
     let place = Place::with(&[("bare.yaml", bare)]);
     assert_eq!(place.run("test bare.yaml").code, Some(2));
     assert_eq!(place.run("test --bless bare.yaml").code, Some(0));
-    let section = "expect:\n  verdict: converged\n  complete: true\n  valid: true\n  stitching: {r1: Y, r2: X}\n  welfare: 5\n";
+    let section = "expect:\n  verdict: converged\n  complete: true\n  valid: true\n  stitching: \
+                   {r1: Y, r2: X}\n  welfare: 5\n";
     assert_eq!(read(&place, "bare.yaml"), format!("{bare}{section}"));
     assert_eq!(place.run("test bare.yaml").code, Some(0));
 }
@@ -248,10 +250,12 @@ fn an_expectation_that_checks_nothing_or_hides_another_is_refused() {
 
 #[test]
 fn the_first_expectations_cover_frameworks_and_entities() {
-    let nodes = "version: 1\nname: new\ncontainer: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: 500, y: 0, cpu: 2}}}\n";
+    let nodes = "version: 1\nname: new\ncontainer: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: \
+                 500, y: 0, cpu: 2}}}\n";
     let frameworks = "resources: {cpu: {}}
 frameworks:
-  batch: {host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, until: {jobs: 3}}}
+  batch: {host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, until: {jobs: \
+                      3}}}
 ";
     let entities =
         "entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}\nclusters: {leaders: all}\n";
@@ -277,9 +281,10 @@ fn what_is_blessed_comes_with_the_notices_that_may_explain_it() {
 
 #[test]
 fn nothing_is_blessed_that_would_make_the_scenario_invalid() {
-    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]}\nmapping: {t: a}\n\
-        request: {nodes: {x: {type: t}, y: {type: t}}}\nconditions: [{diff: {nodes: [x, y], enforce: soft, weight: 3}}]\n\
-        bidding: {strategy: cbba}\nexpect: {optimality: {at_least: 0.9}}\n";
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: a}, B: {type: a}}, edges: \
+                [[A, B]]}\nmapping: {t: a}\nrequest: {nodes: {x: {type: t}, y: {type: \
+                t}}}\nconditions: [{diff: {nodes: [x, y], enforce: soft, weight: 3}}]\nbidding: \
+                {strategy: cbba}\nexpect: {optimality: {at_least: 0.9}}\n";
     let place = Place::with(&[("it.yaml", text)]);
     let ended = place.run("test --bless it.yaml");
     assert!(
@@ -290,9 +295,11 @@ fn nothing_is_blessed_that_would_make_the_scenario_invalid() {
 
 #[test]
 fn a_bound_on_outages_moves_even_if_some_runs_have_none() {
-    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {cpu: 4}, B: {cpu: 4}}, edges: [[A, B]]}\nresources: {cpu: {}}\n\
-        workload: {jobs: {a: {demand: {cpu: 3}, lifetime: 10s}}, arrivals: {interval: 1ms}, until: {jobs: 2}, when_full: wait}\n\
-        events: [{rate: 0.1, until: 10s, crash: any, lasts: 1s}]\nrun: {repeat: 6}\nexpect: {disturbed: {longest_outage_ms: {at_most: 5}}}\n";
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {cpu: 4}, B: {cpu: 4}}, edges: [[A, \
+                B]]}\nresources: {cpu: {}}\nworkload: {jobs: {a: {demand: {cpu: 3}, lifetime: \
+                10s}}, arrivals: {interval: 1ms}, until: {jobs: 2}, when_full: wait}\nevents: \
+                [{rate: 0.1, until: 10s, crash: any, lasts: 1s}]\nrun: {repeat: 6}\nexpect: \
+                {disturbed: {longest_outage_ms: {at_most: 5}}}\n";
     let place = Place::with(&[("it.yaml", text)]);
     assert_eq!(
         ["test", "test --bless", "test"].map(|it| place.run(&format!("{it} it.yaml")).code),
@@ -304,8 +311,10 @@ fn a_bound_on_outages_moves_even_if_some_runs_have_none() {
 fn an_outage_without_an_end_meets_no_expectation_and_is_not_blessed() {
     for expected in ["null", "{at_most: 30000}"] {
         let text = format!(
-            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: {{}}}}, events: [{{at: 10s, crash: A}}],
-            workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, expect: {{disturbed: {{longest_outage_ms: {expected}}}}}}}"
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: \
+             {{}}}}, events: [{{at: 10s, crash: A}}],
+            workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, expect: \
+             {{disturbed: {{longest_outage_ms: {expected}}}}}}}"
         );
         let place = Place::with(&[("it.yaml", &text)]);
         let ended = place.run("test --bless it.yaml");

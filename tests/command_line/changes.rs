@@ -169,8 +169,10 @@ fn a_seed_with_which_all_nodes_crash_is_a_result() {
 
 #[test]
 fn the_latency_of_shortcuts_does_not_concern_a_limit_between_request_nodes() {
-    let request = "{nodes: {x: {type: t}, y: {type: t}}, edges: [{from: x, to: y, latency: {at_most: 20ms}}]}";
-    let overlay = "{latency: 5ms, overlay: {topology: random_regular, degree: 3, latency: {exponential: {mean: 9ms}}}}";
+    let request = "{nodes: {x: {type: t}, y: {type: t}}, edges: [{from: x, to: y, latency: \
+                   {at_most: 20ms}}]}";
+    let overlay = "{latency: 5ms, overlay: {topology: random_regular, degree: 3, latency: \
+                   {exponential: {mean: 9ms}}}}";
     let text = KITE
         .replace("{nodes: {x: {type: t}}}", request)
         .replace("{latency: 5ms}", overlay);
@@ -183,7 +185,8 @@ fn a_learned_way_takes_neither_shortcuts_nor_withdrawn_steps() {
         let text = format!(
             "version: 1
 name: way
-container: {{nodes: {{a: {{type: s}}, b: {{type: s}}, c: {{type: s}}, d: {{type: s}}}}, edges: [[a, b], [b, c], [c, d]]}}
+container: {{nodes: {{a: {{type: s}}, b: {{type: s}}, c: {{type: s}}, d: {{type: s}}}}, edges: \
+             [[a, b], [b, c], [c, d]]}}
 request: {{nodes: {{b: {{type: t}}, c: {{type: t}}, d: {{type: t}}}}}}
 mapping: {{t: s}}
 bidding: {{strategy: q_routing}}
@@ -217,8 +220,10 @@ fn a_link_that_is_named_at_a_rate_is_the_only_one_that_fails() {
 }
 
 /// `x` goes to `B`, and then to `A` when `B` has fewer cores.
-const CHANGING: &str = "{version: 1, name: it, container: {nodes: {A: {type: host, cores: 2}, B: {type: host, cores: 9}}, edges: [[A, B]]},
-    request: {nodes: {x: {type: job}}}, mapping: {job: host}, conditions: [{gte: {node: x, attribute: cores, value: 1}}],
+const CHANGING: &str = "{version: 1, name: it, container: {nodes: {A: {type: host, cores: 2}, B: \
+                        {type: host, cores: 9}}, edges: [[A, B]]},
+    request: {nodes: {x: {type: job}}}, mapping: {job: host}, conditions: [{gte: {node: x, \
+                        attribute: cores, value: 1}}],
     events: [{at: 1s, attributes: {node: B, values: {cores: 0}}}MORE]}";
 
 fn summary_of_changing(more: &str, options: &str) -> serde_json::Value {
@@ -259,8 +264,8 @@ fn a_request_that_runs_out_of_messages_says_that_later_events_count() {
 
 #[test]
 fn a_validator_counts_the_edges_of_a_type_that_an_event_sets() {
-    let text =
-        "{version: 1, name: it, container: {nodes: {a: {type: x}, b: {type: x}}, edges: [[a, b]]},
+    let text = "{version: 1, name: it, container: {nodes: {a: {type: x}, b: {type: x}}, edges: \
+                [[a, b]]},
         request: {nodes: {r: {type: t}}}, mapping: {t: y}, validate: {max_incoming_edges: {y: 1}},
         events: [{at: 1s, attributes: {node: b, values: {type: y}}}],
         expect: {stitching: {r: b}, validators: {max_incoming_edges.y: false}}}";
@@ -272,10 +277,12 @@ fn a_validator_counts_the_edges_of_a_type_that_an_event_sets() {
 fn the_conditions_of_a_request_node_hold_again_when_it_returns() {
     let text = |nodes: &str| {
         format!(
-            "version: 1\nname: it\ncontainer: {{nodes: {{A: {{type: s, disk: hdd}}, B: {{type: s, disk: ssd}}}}, edges: [[A, B]]}}
+            "version: 1\nname: it\ncontainer: {{nodes: {{A: {{type: s, disk: hdd}}, B: {{type: s, \
+             disk: ssd}}}}, edges: [[A, B]]}}
 request: {{nodes: {{web: {{type: j}}, db: {{type: j, replicas: 2}}}}}}\nmapping: {{j: s}}
 conditions: [eq: {{node: db, attribute: disk, value: ssd}}]
-events: [{{at: 1s, request: {{nodes: {{web: {{type: j}}}}}}}}, {{at: 2s, request: {{nodes: {{{nodes}}}}}}}]"
+events: [{{at: 1s, request: {{nodes: {{web: {{type: j}}}}}}}}, {{at: 2s, request: {{nodes: \
+             {{{nodes}}}}}}}]"
         )
     };
     let stitching = &crate::place::summary(&text("db: {type: j, replicas: 2}"), "")["stitching"];

@@ -8,7 +8,8 @@ pub const PAIR: &str = "\
 version: 1
 name: pair
 container:
-  nodes: {A: {type: a, zone: east, rank: 0}, B: {type: a, zone: west, rank: 5}, C: {type: a, zone: east, rank: 6}}
+  nodes: {A: {type: a, zone: east, rank: 0}, B: {type: a, zone: west, rank: 5}, C: {type: a, zone: \
+                        east, rank: 6}}
   edges: [[A, B], [B, C], [C, A]]
 request: {nodes: {x: {type: t}, y: {type: t}}}
 mapping: {t: a}
@@ -105,7 +106,8 @@ fn bad_scenarios_and_bad_schedules_end_with_2() {
     assert_eq!(place.run("check pair.yaml bad.yaml").code, Some(2));
     fs::write(
         place.path("early.yaml"),
-        "version: 1\nscenario: pair\nstrategy: coalition\nsteps:\n  - {node: A, from: B, message: 1}\n",
+        "version: 1\nscenario: pair\nstrategy: coalition\nsteps:\n  - {node: A, from: B, message: \
+         1}\n",
     )
     .unwrap();
     let ended = place.run("run pair.yaml --schedule early.yaml");
@@ -295,7 +297,8 @@ run: {repeat: 3}
 #[test]
 fn faults_that_come_together_give_no_counterexample_that_a_detector_would_mend() {
     let place = Place::with(&[("two.yaml", TWO)]);
-    // A late packet makes a crashed node look alive; and two nodes that have restarted give each other up.
+    // A late packet makes a crashed node look alive; and two nodes that have restarted give each
+    // other up.
     for faults in [
         "--crashes 1 --false-alarms 1",
         "--crashes 2 --restarts --losses 2 --strategy contract_net",
@@ -307,8 +310,10 @@ fn faults_that_come_together_give_no_counterexample_that_a_detector_would_mend()
 
 #[test]
 fn a_replay_is_one_run_and_judges_only_the_nodes_that_are_left() {
-    let schedule = "version: 1\nscenario: two\nstrategy: coalition\nresilient: true\nsteps: [{node: A, start: true}, {node: B, start: true}, \
-        {node: A, crash: true}, {node: B, timer: 0}, {node: B, notices: A, incarnation: 1}, {node: B, timer: 0}]";
+    let schedule = "version: 1\nscenario: two\nstrategy: coalition\nresilient: true\nsteps: \
+                    [{node: A, start: true}, {node: B, start: true}, {node: A, crash: true}, \
+                    {node: B, timer: 0}, {node: B, notices: A, incarnation: 1}, {node: B, timer: \
+                    0}]";
     let place = Place::with(&[("two.yaml", TWO), ("crash.yaml", schedule)]);
     let ended = place.run("run two.yaml --no-charts --schedule crash.yaml --format json");
     assert_eq!(
@@ -353,10 +358,12 @@ fn a_search_whose_schedules_do_not_end_is_no_success() {
 
 #[test]
 fn jobs_that_fill_a_node_exactly_or_wait_rightly_are_no_counterexamples() {
-    let preempts = "low: {demand: {cpu: 4.1}, replicas: 2, running: [A, B]}, high: {demand: {cpu: 4.1}, priority: 1}";
+    let preempts = "low: {demand: {cpu: 4.1}, replicas: 2, running: [A, B]}, high: {demand: {cpu: \
+                    4.1}, priority: 1}";
     for jobs in ["big: {demand: {cpu: 4.1}}", preempts] {
         let text = format!(
-            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 4.1}}, B: {{cpu: 4.1}}}}, edges: [[A, B]]}}, resources: {{cpu: {{}}}},
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 4.1}}, B: {{cpu: 4.1}}}}, \
+             edges: [[A, B]]}}, resources: {{cpu: {{}}}},
             workload: {{order: listed, jobs: {{{jobs}}}}}, bidding: {{strategy: contract_net}}}}"
         );
         let ended = Place::with(&[("it.yaml", &text)]).run("check it.yaml");
@@ -366,8 +373,10 @@ fn jobs_that_fill_a_node_exactly_or_wait_rightly_are_no_counterexamples() {
 
 #[test]
 fn a_request_for_room_that_is_three_leases_late_gives_no_task_room_twice() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 1}}, edges: [[A, B]]}, resources: {cpu: {}},
-        workload: {jobs: {pair: {demand: {cpu: 1}, lifetime: 30s, replicas: 2, together: true}}, arrivals: {rate: 1}, until: {jobs: 2}},
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}, B: {cpu: 1}}, edges: [[A, \
+                B]]}, resources: {cpu: {}},
+        workload: {jobs: {pair: {demand: {cpu: 1}, lifetime: 30s, replicas: 2, together: true}}, \
+                arrivals: {rate: 1}, until: {jobs: 2}},
         bidding: {strategy: contract_net}}";
     let ended = Place::with(&[("it.yaml", text)]).run("check --losses 1 it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
@@ -417,7 +426,8 @@ fn the_counterexamples_of_a_dutch_auction_can_be_replayed() {
     let scenario = "version: 1\nname: dutch
 container: {nodes: {A: {type: a, rank: 2}, B: {type: a, rank: 2}}, edges: [[A, B]]}
 request: {nodes: {x: {type: t}, y: {type: t}}}\nmapping: {t: a}
-conditions: [gte: {node: x, attribute: rank, value: 1}, gte: {node: y, attribute: rank, value: 1}, diff: {nodes: [x, y]}]
+conditions: [gte: {node: x, attribute: rank, value: 1}, gte: {node: y, attribute: rank, value: 1}, \
+                    diff: {nodes: [x, y]}]
 bidding: {strategy: classic_sync, auction: {dutch: {duration: 1s}}}";
     let place = Place::with(&[("dutch.yaml", scenario)]);
     assert_eq!(place.run("check dutch.yaml --random 50").code, Some(1));
@@ -434,8 +444,10 @@ bidding: {strategy: classic_sync, auction: {dutch: {duration: 1s}}}";
 
 #[test]
 fn a_node_that_crashes_in_a_schedule_is_no_part_of_the_optimum_and_no_rival() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {type: a}, B: {type: a}}, edges: [[A, B]]},
-        request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}}}, mapping: {t: a}, expect: {optimality: {at_least: 1}}}";
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {type: a}, B: {type: a}}, \
+                    edges: [[A, B]]},
+        request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}}}, mapping: {t: a}, expect: \
+                    {optimality: {at_least: 1}}}";
     let schedule = "{version: 1, scenario: it, strategy: coalition, resilient: true, steps: [
         {node: B, crash: true}, {node: A, start: true}, {node: A, notices: B, incarnation: 1}]}";
     let place = Place::with(&[("it.yaml", scenario), ("crash.yaml", schedule)]);

@@ -370,8 +370,10 @@ fn contenders_are_compared_on_many_problems_and_the_screen_answers_in_a_sentence
         "{screen}"
     );
     assert!(screen.contains("about problems of this kind"), "{screen}");
-    let both = place
-        .run("compare --format json --no-charts --problems 1 --with coalition,greedy drawn.yaml two.yaml");
+    let both = place.run(
+        "compare --format json --no-charts --problems 1 --with coalition,greedy drawn.yaml \
+         two.yaml",
+    );
     assert_eq!(both.json_lines()[0]["study"]["problems"], 2);
     let fixed = place.run("compare --problems 5 two.yaml");
     assert!(
@@ -381,8 +383,10 @@ fn contenders_are_compared_on_many_problems_and_the_screen_answers_in_a_sentence
 }
 
 /// Two nodes that are full, so that a job never runs again if its node crashes.
-const FULL: &str = "version: 1\nname: full\ncontainer: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: [[A, B]]}\nresources: {cpu: {}}
-workload: {order: listed, jobs: {web: {replicas: 2, demand: {cpu: 2}}}}\nevents: [{at: 10s, crash: A}]\n";
+const FULL: &str = "version: 1\nname: full\ncontainer: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: \
+                    [[A, B]]}\nresources: {cpu: {}}
+workload: {order: listed, jobs: {web: {replicas: 2, demand: {cpu: 2}}}}\nevents: [{at: 10s, crash: \
+                    A}]\n";
 
 #[test]
 fn without_faults_no_interrupted_job_waits() {
@@ -562,8 +566,10 @@ fn no_optimum_is_named_if_variants_have_different_ones() {
 #[test]
 fn a_share_of_few_problems_has_the_interval_of_wilson_however_many_seeds_each_has() {
     let place = Place::with(&[("apart.yaml", APART), ("two.yaml", TWO_GROUPS)]);
-    let ended = place
-        .run("compare --no-charts --format json --with coalition --problems 1 --seeds 3 apart.yaml two.yaml");
+    let ended = place.run(
+        "compare --no-charts --format json --with coalition --problems 1 --seeds 3 apart.yaml \
+         two.yaml",
+    );
     let valid = &ended.json_lines()[0]["study"]["variants"][0]["metrics"]["valid"];
     // scipy.stats.binomtest(2, 2).proportion_ci(method="wilson")
     assert!(
@@ -574,8 +580,10 @@ fn a_share_of_few_problems_has_the_interval_of_wilson_however_many_seeds_each_ha
 
 /// The number of messages of each run of a sweep of a job on a ring, which grows with `reach`.
 fn messages_by_variant(options: &str) -> Vec<String> {
-    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: 1}}},
-        resources: {cpu: {}}, workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 1}}, bidding: {strategy: contract_net}}";
+    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 9}, \
+                    attributes: {cpu: {constant: 1}}},
+        resources: {cpu: {}}, workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 1}}, \
+                    bidding: {strategy: contract_net}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let ended = place.run(&format!("sweep it.yaml --no-charts --name it {options}"));
     assert_eq!(ended.code, Some(0), "{ended:?}");
@@ -655,7 +663,8 @@ fn comparisons_with_other_settings_have_folders_of_their_own() {
 
 #[test]
 fn a_comparison_says_if_exhaustive_did_not_search_and_can_vary_the_settings_of_a_solver() {
-    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 100}, attributes: {type: {constant: host}}},
+    let scenario = "{version: 1, name: it, container: {generate: {topology: ring, nodes: 100}, \
+                    attributes: {type: {constant: host}}},
         request: {nodes: {r: {type: job, replicas: 12}}}, mapping: {job: host}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     let screen = place
@@ -700,8 +709,10 @@ fn a_comparison_says_if_central_keeps_the_node_that_the_scenario_gives_it() {
 
 #[test]
 fn one_seed_tests_nothing_and_the_values_of_a_seed_that_varies_are_no_sample() {
-    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 4, cpu: 8}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
-        workload: {jobs: {small: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}}, arrivals: {rate: 1}, lifetime: {exponential: {mean: 9s}}, until: {jobs: 50}}";
+    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 4, cpu: 8}}, generate: \
+                {topology: ring}}\nresources: {cpu: {}}\nworkload: {jobs: {small: {demand: {cpu: \
+                1}}, large: {demand: {cpu: 6}}}, arrivals: {rate: 1}, lifetime: {exponential: \
+                {mean: 9s}}, until: {jobs: 50}}";
     let compare = |other| {
         compared(
             text,
@@ -739,7 +750,8 @@ fn contenders_with_long_names_get_letters_in_the_chart() {
 /// Large jobs wait for a node that small ones keep busy.
 const QUEUE: &str = "{version: 1, name: it, resources: {cpu: {}},
     container: {pools: {m: {count: 6, cpu: 8}}, generate: {topology: ring}},
-    workload: {jobs: {small: {demand: {cpu: 1}}, big: {demand: {cpu: 6}}}, arrivals: {rate: 2}, lifetime: 10s, until: {jobs: 60}, when_full: wait}}";
+    workload: {jobs: {small: {demand: {cpu: 1}}, big: {demand: {cpu: 6}}}, arrivals: {rate: 2}, \
+                     lifetime: 10s, until: {jobs: 60}, when_full: wait}}";
 
 /// What `compare` prints about [`QUEUE`], in one line.
 fn comparison(options: &str) -> String {
@@ -779,9 +791,11 @@ fn a_comparison_says_what_its_figures_are_about() {
 
 #[test]
 fn a_conflict_with_a_spread_is_one_by_itself() {
-    let text = "version: 1\nname: it\nrequest: {nodes: {w: {type: s, replicas: 3}}}\nmapping: {s: h}\ncapacity: {attribute: slots}\n\
-        container: {nodes: {A: {type: h, zone: a, disk: ssd}, B: {type: h, zone: b, disk: ssd, slots: 0}, C: {type: h, zone: b, disk: hdd}}, \
-        edges: [[A, B], [A, C]]}\nconditions: [{spread: {nodes: [w], attribute: zone, skew: 1}}, {eq: {node: w, attribute: disk, value: ssd}}]";
+    let text = "version: 1\nname: it\nrequest: {nodes: {w: {type: s, replicas: 3}}}\nmapping: {s: \
+                h}\ncapacity: {attribute: slots}\ncontainer: {nodes: {A: {type: h, zone: a, disk: \
+                ssd}, B: {type: h, zone: b, disk: ssd, slots: 0}, C: {type: h, zone: b, disk: \
+                hdd}}, edges: [[A, B], [A, C]]}\nconditions: [{spread: {nodes: [w], attribute: \
+                zone, skew: 1}}, {eq: {node: w, attribute: disk, value: ssd}}]";
     // If any of them may be on C, zone b has room.
     assert_eq!(
         compared(text, "--seeds 1 --with exact")
@@ -793,8 +807,9 @@ fn a_conflict_with_a_spread_is_one_by_itself() {
 
 #[test]
 fn the_conflict_of_a_thousand_copies_names_one_of_them() {
-    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: h, rank: 0}}}\nrequest: {nodes: {w: {type: s, replicas: 1000}}}\n\
-        mapping: {s: h}\nconditions: [{gte: {node: w, attribute: rank, value: 1}}]";
+    let text = "version: 1\nname: it\ncontainer: {nodes: {A: {type: h, rank: 0}}}\nrequest: \
+                {nodes: {w: {type: s, replicas: 1000}}}\nmapping: {s: h}\nconditions: [{gte: \
+                {node: w, attribute: rank, value: 1}}]";
     assert!(
         compared(text, "--seeds 1 --with greedy")
             .contains("no stitching can meet: rank gte 1 for w-1 ")
@@ -835,7 +850,8 @@ fn contenders_and_runtimes_can_vary_like_other_fields() {
 #[test]
 fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
     let place = Place::with(&[("it.yaml", &shipped("edge-city.yaml"))]);
-    let sweep = "sweep it.yaml --name it --no-charts --set bidding.strategy=classic --vary run.until.time=1s,100ms --problems 3 --seeds 4";
+    let sweep = "sweep it.yaml --name it --no-charts --set bidding.strategy=classic --vary \
+                 run.until.time=1s,100ms --problems 3 --seeds 4";
     let screen = place.run(sweep).output;
     let runs = fs::read_to_string(place.path("output/it/sweep/runs.csv")).expect("it is written");
     let converged = runs
@@ -859,7 +875,10 @@ fn a_mean_over_problems_says_how_many_runs_it_leaves_out() {
 fn runs_that_all_stop_at_a_limit_get_a_caveat_and_no_chart_of_their_convergence() {
     let place = Place::with(&[("it.yaml", &shipped("lossy-network.yaml"))]);
     let screen = place
-        .run("sweep it.yaml --name it --set run.until.time=20ms --vary network.loss=0.1,0.9 --seeds 3")
+        .run(
+            "sweep it.yaml --name it --set run.until.time=20ms --vary network.loss=0.1,0.9 \
+             --seeds 3",
+        )
         .output;
     assert!(
         screen
@@ -879,7 +898,8 @@ fn fields_with_the_same_last_key_are_told_apart() {
     let text = two_nodes("a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}", "");
     let screen = compared(
         &text,
-        "--seeds 1 --with central --vary workload.jobs.a.demand.cpu=1,2 --vary workload.jobs.b.demand.cpu=1,2",
+        "--seeds 1 --with central --vary workload.jobs.a.demand.cpu=1,2 --vary \
+         workload.jobs.b.demand.cpu=1,2",
     );
     assert!(
         screen.contains("a.demand.cpu 2 instead of a.demand.cpu 1, on average over b.demand.cpu"),
@@ -943,9 +963,12 @@ fn random_points_from_ranges_make_a_table_but_no_figure() {
 }
 
 /// The best stitching costs 5 credits, and 3 more since both nodes are in one zone.
-const COSTS: &str = "{version: 1, name: it, container: {nodes: {A: {type: h, zone: a}, B: {type: h, zone: a}}, edges: [[A, B]]}, mapping: {t: h},
-    request: {nodes: {x: {type: t, scores: {A: -1, B: -2}}, y: {type: t, scores: {A: -3, B: -90}}}},
-    conditions: [diff: {nodes: [x, y]}, nshare: {nodes: [x, y], attribute: zone, enforce: soft, weight: 3}]}";
+const COSTS: &str = "{version: 1, name: it, container: {nodes: {A: {type: h, zone: a}, B: {type: \
+                     h, zone: a}}, edges: [[A, B]]}, mapping: {t: h},
+    request: {nodes: {x: {type: t, scores: {A: -1, B: -2}}, y: {type: t, scores: {A: -3, B: \
+                     -90}}}},
+    conditions: [diff: {nodes: [x, y]}, nshare: {nodes: [x, y], attribute: zone, enforce: soft, \
+                     weight: 3}]}";
 
 #[test]
 fn costs_are_compared_by_welfare_since_they_have_no_share_of_the_optimum() {
@@ -969,8 +992,10 @@ fn a_run_shows_the_breaches_that_lower_its_welfare() {
 #[test]
 fn a_table_for_a_paper_says_whose_search_reached_its_limit() {
     let place = Place::with(&[("it.yaml", COSTS)]);
-    let study = place
-        .run("compare it.yaml --with exact,coalition:decision_budget=1 --seeds 2 --no-charts --format json");
+    let study = place.run(
+        "compare it.yaml --with exact,coalition:decision_budget=1 --seeds 2 --no-charts --format \
+         json",
+    );
     let folder = study.json_lines()[0]["output"].as_str().unwrap().to_owned();
     let ended = place.run(&format!("figure --format markdown {folder}/study.json"));
     assert!(

@@ -84,7 +84,8 @@ fn bash_completes_a_command_with_its_script() {
         return;
     };
     assert!(checked.success());
-    let complete = "source \"$1\"; COMP_WORDS=(huddle val); COMP_CWORD=1; _huddle huddle val huddle; echo \"${COMPREPLY[@]}\"";
+    let complete = "source \"$1\"; COMP_WORDS=(huddle val); COMP_CWORD=1; _huddle huddle val \
+                    huddle; echo \"${COMPREPLY[@]}\"";
     let completed = Command::new("bash")
         .args(["-c", complete, "bash"])
         .arg(&script)

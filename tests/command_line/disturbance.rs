@@ -12,7 +12,8 @@ pub const ZONES: &str = "\
 version: 1
 name: zones
 container:
-  pools: {a: {count: 2, zone: a, cpu: 3}, b: {count: 2, zone: b, cpu: 3}, c: {count: 2, zone: c, cpu: 3}}
+  pools: {a: {count: 2, zone: a, cpu: 3}, b: {count: 2, zone: b, cpu: 3}, c: {count: 2, zone: c, \
+                         cpu: 3}}
   generate: {topology: random_regular, degree: 4}
 resources: {cpu: {}}
 workload:
@@ -205,7 +206,8 @@ fn a_selector_that_matches_nothing_is_refused_with_what_would_fit() {
     }
 }
 
-/// The tables of a run are enough to count its jobs: a short program in Python finds what the run says.
+/// The tables of a run are enough to count its jobs: a short program in Python finds what the run
+/// says.
 #[test]
 fn an_independent_program_counts_the_same_jobs() {
     if Command::new("python3").arg("--version").output().is_err() {
@@ -298,8 +300,10 @@ fn jobs_that_are_refused_while_their_zone_is_down_are_not_too_large_or_out_of_re
 
 #[test]
 fn the_crash_of_a_router_without_resources_is_a_disturbance() {
-    let text = "version: 1\nname: relay\ncontainer: {nodes: {S: {cpu: 8}, R: {}, W: {cpu: 2}}, edges: [[S, R], [R, W]]}
-resources: {cpu: {}}\nworkload: {order: listed, jobs: {w: {demand: {cpu: 1}}}}\nevents: [{at: 10s, crash: R}]\n";
+    let text = "version: 1\nname: relay\ncontainer: {nodes: {S: {cpu: 8}, R: {}, W: {cpu: 2}}, \
+                edges: [[S, R], [R, W]]}
+resources: {cpu: {}}\nworkload: {order: listed, jobs: {w: {demand: {cpu: 1}}}}\nevents: [{at: 10s, \
+                crash: R}]\n";
     let ended = Place::with(&[("relay.yaml", text)]).run("run --no-charts relay.yaml");
     assert!(
         ended.output.contains("R crashes: no job lost its node"),
@@ -313,8 +317,10 @@ fn the_screen_lists_the_events_that_stopped_most_jobs() {
         .map(|at| format!("{{at: {at}s, crash: idle, lasts: 1ms}}, "))
         .collect();
     let scenario = format!(
-        "{{version: 1, name: it, container: {{nodes: {{busy: {{cpu: 1}}, idle: {{cpu: 0}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: central}},
-        workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, events: [{harmless}{{at: 9s, crash: busy, lasts: 1s}}]}}"
+        "{{version: 1, name: it, container: {{nodes: {{busy: {{cpu: 1}}, idle: {{cpu: 0}}}}}}, \
+         resources: {{cpu: {{}}}}, bidding: {{strategy: central}},
+        workload: {{order: listed, jobs: {{web: {{demand: {{cpu: 1}}}}}}}}, events: \
+         [{harmless}{{at: 9s, crash: busy, lasts: 1s}}]}}"
     );
     let screen = Place::with(&[("it.yaml", &scenario)])
         .run("run it.yaml --no-charts")
@@ -324,8 +330,10 @@ fn the_screen_lists_the_events_that_stopped_most_jobs() {
 
 #[test]
 fn a_job_runs_twice_if_its_second_copy_starts_as_the_run_ends() {
-    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}, edges: [[a, b]]},
-        workload: {jobs: {web: {demand: {cpu: 4}, running: [b]}}, order: listed}, events: [{at: 1s, partition: [b]}]}";
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: \
+                {cpu: 4}}, edges: [[a, b]]},
+        workload: {jobs: {web: {demand: {cpu: 4}, running: [b]}}, order: listed}, events: [{at: \
+                1s, partition: [b]}]}";
     assert_eq!(
         summary(text, "--set bidding.strategy.central.at=a")["disturbed"]["doubled"],
         1
@@ -334,8 +342,8 @@ fn a_job_runs_twice_if_its_second_copy_starts_as_the_run_ends() {
 
 #[test]
 fn a_node_that_loses_one_of_its_resources_is_not_drained() {
-    let text =
-        "{version: 1, name: it, container: {nodes: {a: {cpu: 4, gpu: 1}}}, resources: {cpu: {}, gpu: {}},
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 4, gpu: 1}}}, resources: \
+                {cpu: {}, gpu: {}},
         workload: {jobs: {train: {demand: {cpu: 1, gpu: 1}}}, until: {jobs: 1}},
         events: [{at: 5s, attributes: {node: a, values: {gpu: 0}}}]}";
     let screen = Place::with(&[("it.yaml", text)])
@@ -346,8 +354,10 @@ fn a_node_that_loses_one_of_its_resources_is_not_drained() {
 
 #[test]
 fn a_reason_from_the_end_of_the_run_says_so() {
-    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}},
-        workload: {order: listed, jobs: {web: {replicas: 2, demand: {cpu: 4}}}}, events: [{at: 10s, crash: a}, {at: 1h, crash: b}]}";
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: \
+                {cpu: 4}}},
+        workload: {order: listed, jobs: {web: {replicas: 2, demand: {cpu: 4}}}}, events: [{at: \
+                10s, crash: a}, {at: 1h, crash: b}]}";
     let events = &crate::place::summary(text, "")["disturbed"]["events"];
     let why = |event: usize| events[event]["unplaced"][0]["why"].as_str();
     assert_eq!(
@@ -363,9 +373,12 @@ fn a_reason_from_the_end_of_the_run_says_so() {
 fn a_finished_job_gets_no_permits_when_a_node_that_claimed_it_is_reached_again() {
     for seconds in 61..=63 {
         let text = format!(
-            "{{version: 1, name: it, container: {{pools: {{n: {{count: 4, cpu: 4}}}}, generate: {{topology: complete}}}}, resources: {{cpu: {{}}}},
-            workload: {{order: listed, jobs: {{ledger: {{demand: {{cpu: 1}}, at_most_once: true, lifetime: 30s}}}}}}, network: {{latency: 5ms}},
-            events: [{{at: 10s, partition: n-3, lasts: {seconds}s}}], bidding: {{strategy: contract_net}}}}"
+            "{{version: 1, name: it, container: {{pools: {{n: {{count: 4, cpu: 4}}}}, generate: \
+             {{topology: complete}}}}, resources: {{cpu: {{}}}},
+            workload: {{order: listed, jobs: {{ledger: {{demand: {{cpu: 1}}, at_most_once: true, \
+             lifetime: 30s}}}}}}, network: {{latency: 5ms}},
+            events: [{{at: 10s, partition: n-3, lasts: {seconds}s}}], bidding: {{strategy: \
+             contract_net}}}}"
         );
         for seed in 0..4 {
             let found = crate::place::summary(&text, &format!("--seed {seed}"));
@@ -380,17 +393,22 @@ fn a_finished_job_gets_no_permits_when_a_node_that_claimed_it_is_reached_again()
 
 #[test]
 fn a_job_may_run_again_if_a_node_is_drained_before_it_hears_of_the_end() {
-    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}, resources: {cpu: {}},
-        workload: {order: listed, jobs: {pair: {replicas: 2, together: true, demand: {cpu: 1}, lifetime: 10s}}},
-        bidding: {strategy: contract_net}, network: {latency: 50ms}, events: [{at: 10.22s, drain: b, lasts: 5s}]}";
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, \
+                b]]}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {pair: {replicas: 2, together: true, demand: {cpu: 1}, \
+                lifetime: 10s}}},
+        bidding: {strategy: contract_net}, network: {latency: 50ms}, events: [{at: 10.22s, drain: \
+                b, lasts: 5s}]}";
     let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }
 
 #[test]
 fn a_spread_over_two_places_holds_while_the_first_job_of_one_is_on_its_way() {
-    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 8, zone: a}, b: {cpu: 8, zone: b}}, edges: [[a, b]]}, resources: {cpu: {}},
-        workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}, where: [spread: {attribute: zone, skew: 1, places: 2}]}}},
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 8, zone: a}, b: {cpu: 8, \
+                zone: b}}, edges: [[a, b]]}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {web: {replicas: 6, demand: {cpu: 1}, where: [spread: \
+                {attribute: zone, skew: 1, places: 2}]}}},
         bidding: {strategy: {central: {at: a}}}, network: {latency: 5ms, duplication: 0.01}}";
     let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
@@ -398,8 +416,10 @@ fn a_spread_over_two_places_holds_while_the_first_job_of_one_is_on_its_way() {
 
 #[test]
 fn a_node_that_returns_after_hours_does_not_bring_back_a_job_that_has_finished_elsewhere() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 3, cpu: 1}}, generate: {topology: complete}}, resources: {cpu: {}},
-        workload: {order: listed, jobs: {batch: {demand: {cpu: 1}, lifetime: 60s, running: [n-2]}}},
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 3, cpu: 1}}, generate: \
+                {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {batch: {demand: {cpu: 1}, lifetime: 60s, running: \
+                [n-2]}}},
         bidding: {strategy: contract_net}, events: [{at: 30s, crash: n-2, lasts: 2h}]}";
     assert_eq!(
         crate::place::summary(text, "")["disturbed"]["repeated"]
@@ -416,8 +436,10 @@ fn a_node_takes_the_job_that_arrives_in_the_moment_of_its_return() {
         [true, false]
     ) {
         let text = format!(
-            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 9}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: {strategy}}},
-            workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{interval: 10s}}, until: {{jobs: 6}}}},
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 9}}}}}}, resources: {{cpu: \
+             {{}}}}, bidding: {{strategy: {strategy}}},
+            workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{interval: \
+             10s}}, until: {{jobs: 6}}}},
             events: [{{at: 15s, crash: A, lasts: 15s, memory: {memory}}}]}}"
         );
         assert_eq!(
@@ -430,10 +452,13 @@ fn a_node_takes_the_job_that_arrives_in_the_moment_of_its_return() {
 
 #[test]
 fn a_node_that_returns_crashes_and_restarts_in_one_moment_gives_no_more_than_it_has() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 3}, B: {cpu: 3}}, edges: [[A, B]]}, resources: {cpu: {}},
-        workload: {jobs: {a: {demand: {cpu: 2}, lifetime: 20s, at_most_once: true}}, arrivals: {interval: 5s}, until: {jobs: 6}, when_full: wait},
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 3}, B: {cpu: 3}}, edges: [[A, \
+                B]]}, resources: {cpu: {}},
+        workload: {jobs: {a: {demand: {cpu: 2}, lifetime: 20s, at_most_once: true}}, arrivals: \
+                {interval: 5s}, until: {jobs: 6}, when_full: wait},
         bidding: {strategy: {central: {at: A}}},
-        events: [{at: 10s, drain: A, lasts: 10s}, {at: 20s, leave: A}, {at: 30s, restart: A, memory: true}, {at: 30s, crash: A}, {at: 30s, restart: A}]}";
+        events: [{at: 10s, drain: A, lasts: 10s}, {at: 20s, leave: A}, {at: 30s, restart: A, \
+                memory: true}, {at: 30s, crash: A}, {at: 30s, restart: A}]}";
     for options in ["", "--processes 2"] {
         let found = summary(text, options);
         assert!(
@@ -451,9 +476,12 @@ fn a_node_that_returns_crashes_and_restarts_in_one_moment_gives_no_more_than_it_
 fn a_node_that_leaves_and_returns_ignores_the_orders_that_were_on_their_way() {
     for at in (0..600).step_by(50) {
         let text = format!(
-            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 9}}, C: {{cpu: 1}}}}, edges: [[A, B], [A, C]]}},
-            resources: {{cpu: {{}}}}, credits: spread, bidding: {{strategy: {{central: {{at: A}}}}}}, network: {{latency: 100ms}},
-            workload: {{jobs: {{a: {{demand: {{cpu: 1}}, at_most_once: true}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 1}}, when_full: wait}},
+            "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 9}}, C: \
+             {{cpu: 1}}}}, edges: [[A, B], [A, C]]}},
+            resources: {{cpu: {{}}}}, credits: spread, bidding: {{strategy: {{central: {{at: \
+             A}}}}}}, network: {{latency: 100ms}},
+            workload: {{jobs: {{a: {{demand: {{cpu: 1}}, at_most_once: true}}}}, arrivals: \
+             {{interval: 1s}}, until: {{jobs: 1}}, when_full: wait}},
             events: [{{at: {at}ms, leave: B}}, {{at: {}ms, restart: B, memory: true}}]}}",
             at + 10
         );
@@ -476,9 +504,11 @@ const HOSTS_ON_B: &str = "{at: 1s, drain: A, lasts: 50s}";
 /// The summary of a framework at B whose jobs arrive every five seconds.
 fn framework_with(events: &str) -> Json {
     let text = format!(
-        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 3}}, B: {{cpu: 4}}}}, edges: [[A, B]]}}, resources: {{cpu: {{}}}},
+        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 3}}, B: {{cpu: 4}}}}, edges: \
+         [[A, B]]}}, resources: {{cpu: {{}}}},
         frameworks: {{batch: {{entry: B, host: {{cpu: 1}}, idle: 0s, control: {{fixed: 2}},
-        workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 10s}}}}, arrivals: {{interval: 5s}}, until: {{jobs: 5}}}}}}}},
+        workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 10s}}}}, arrivals: {{interval: \
+         5s}}, until: {{jobs: 5}}}}}}}},
         bidding: {{strategy: contract_net}}, network: {{latency: 0ms}}, events: [{events}]}}"
     );
     summary(&text, "")
@@ -543,9 +573,11 @@ fn a_node_that_crashes_twice_in_one_moment_is_named_once() {
 
 #[test]
 fn a_change_of_a_node_that_is_down_is_listed_when_it_happens() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {type: h, cpu: 9}, B: {type: h, cpu: 1}}, edges: [[A, B]]},
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: h, cpu: 9}, B: {type: h, \
+                cpu: 1}}, edges: [[A, B]]},
         request: {nodes: {x: {type: t}}}, mapping: {t: h}, credits: cpu,
-        events: [{at: 1s, crash: A, lasts: 5s}, {at: 2s, attributes: {node: A, values: {cpu: 100}}}]}";
+        events: [{at: 1s, crash: A, lasts: 5s}, {at: 2s, attributes: {node: A, values: {cpu: \
+                100}}}]}";
     let found = crate::place::summary(text, "");
     let change = found["disturbances"]
         .as_array()
@@ -557,9 +589,12 @@ fn a_change_of_a_node_that_is_down_is_listed_when_it_happens() {
 
 #[test]
 fn a_coordinator_does_not_bring_back_a_job_that_finished_hours_ago() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 4, cpu: 2}}, generate: {topology: complete}}, resources: {cpu: {}},
-        workload: {order: listed, jobs: {ledger: {demand: {cpu: 1}, replicas: 2, lifetime: 60s, at_most_once: true, where: [diff: {}], running: [n-0, n-2]}}},
-        bidding: {strategy: contract_net}, events: [{at: 30s, leave: n-2, lasts: 20s}, {at: 2h, crash: n-3, lasts: 1s}]}";
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 4, cpu: 2}}, generate: \
+                {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {ledger: {demand: {cpu: 1}, replicas: 2, lifetime: 60s, \
+                at_most_once: true, where: [diff: {}], running: [n-0, n-2]}}},
+        bidding: {strategy: contract_net}, events: [{at: 30s, leave: n-2, lasts: 20s}, {at: 2h, \
+                crash: n-3, lasts: 1s}]}";
     assert_eq!(
         crate::place::summary(text, "")["disturbed"]["repeated"]
             .as_u64()
@@ -570,8 +605,10 @@ fn a_coordinator_does_not_bring_back_a_job_that_finished_hours_ago() {
 
 #[test]
 fn a_crash_that_takes_no_time_explains_a_lost_job() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}}, bidding: {strategy: contract_net},
-        workload: {order: listed, jobs: {a: {demand: {cpu: 1}, lifetime: 60s}}}, events: [{at: 10s, crash: A}, {at: 10s, restart: A}]}";
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}}, \
+                bidding: {strategy: contract_net},
+        workload: {order: listed, jobs: {a: {demand: {cpu: 1}, lifetime: 60s}}}, events: [{at: \
+                10s, crash: A}, {at: 10s, restart: A}]}";
     let ended = crate::place::Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert_eq!(ended.code, Some(0), "{ended:?}");
 }

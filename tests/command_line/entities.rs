@@ -53,7 +53,8 @@ fn a_limit_on_the_time_that_cuts_a_way_exhausts_the_run_even_before_anybody_sets
 /// Two linked masts, and a car that is in range of the first one after 20 s.
 const MASTS: &str = "version: 1
 name: masts
-container: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: 500, y: 0, cpu: 2}}, edges: [[west, east]]}
+container: {nodes: {west: {x: 0, y: 0, cpu: 2}, east: {x: 500, y: 0, cpu: 2}}, edges: [[west, \
+                     east]]}
 resources: {cpu: {}}
 entities: {car: {way: [[0s, -500, 0], [100s, 500, 0]]}}
 clusters: {leaders: all, range: 300 m}
@@ -104,9 +105,11 @@ fn jobs_that_follow_entities_cannot_promise_to_run_once() {
 
 #[test]
 fn a_copy_that_takes_over_from_another_is_no_outage() {
-    let text = "version: 1\nname: cut\ncontainer: {pools: {a: {count: 4, zone: a, cpu: 4}, b: {count: 4, zone: b, cpu: 4}}, generate: {topology: complete}}\n\
-        resources: {cpu: {}}\ncredits: spread\nworkload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 14}}}\n\
-        events: [{at: 20s, crash: a-2}, {at: 100s, partition: {zone: b}, lasts: 60s}]\n";
+    let text = "version: 1\nname: cut\ncontainer: {pools: {a: {count: 4, zone: a, cpu: 4}, b: \
+                {count: 4, zone: b, cpu: 4}}, generate: {topology: complete}}\nresources: {cpu: \
+                {}}\ncredits: spread\nworkload: {order: listed, jobs: {web: {demand: {cpu: 1}, \
+                replicas: 14}}}\nevents: [{at: 20s, crash: a-2}, {at: 100s, partition: {zone: b}, \
+                lasts: 60s}]\n";
     let found = &summary(text, "--strategy contract_net")["disturbed"];
     assert!(
         found["doubled"].as_u64() > Some(2) && found["median_outage_ms"].as_f64() > Some(10e3),
@@ -134,9 +137,10 @@ clusters: {leaders: all, range: 300 m, relay: 200 m}
 
 #[test]
 fn a_change_of_leader_at_the_end_of_a_way_is_no_hand_off() {
-    let text =
-        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, edges: [[a, b]]},
-        entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, time_to_trigger: 5s},
+    let text = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, \
+                edges: [[a, b]]},
+        entities: {car: {way: [[0s, 0, 0], [40s, 100, 0]]}}, clusters: {leaders: all, \
+                time_to_trigger: 5s},
         events: [{at: 30s, crash: a, lasts: 5s}]}";
     let ended = Place::with(&[("it.yaml", text)]).run("run --no-charts it.yaml");
     assert!(
@@ -172,8 +176,8 @@ fn a_map_that_names_an_unknown_node_is_refused() {
 
 #[test]
 fn a_trace_may_have_semicolons_and_times_that_differ_only_by_rounding() {
-    let text =
-        "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
+    let text = "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: \
+                all},
         entities: {t: {trace: {file: it.csv}}}, run: {until: {time: 10s}}}";
     let trace = "time;entity;x;y\n0.3;a;0;0\n5;a;1;1\n0.30000000000000004;b;0;0\n";
     let ended = Place::with(&[("it.yaml", text), ("it.csv", trace)])
@@ -183,8 +187,8 @@ fn a_trace_may_have_semicolons_and_times_that_differ_only_by_rounding() {
 
 /// The summary of a run with two traces.
 fn with_traces(one: &str, other: &str) -> serde_json::Value {
-    let text =
-        "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: all},
+    let text = "{version: 1, name: it, container: {nodes: {A: {x: 0, y: 0}}}, clusters: {leaders: \
+                all},
         entities: {one: {trace: {file: one.csv}}, other: {trace: {file: other.csv}}}}";
     let place = Place::with(&[("it.yaml", text), ("one.csv", one), ("other.csv", other)]);
     place
@@ -233,10 +237,13 @@ fn beats_do_not_pile_up_on_a_slow_link() {
         edges += &format!("[hub, m{arm}], [m{arm}, l{arm}], ");
     }
     let text = format!(
-        "{{version: 1, name: it, events: [{{at: 100s, crash: l0}}], clusters: {{hops: 3, prefer: w, range: 200 m}},
-        container: {{nodes: {{{nodes}hub: {{x: 0, y: 0, w: 0}}, far: {{x: 1000, y: 0, w: 0}}}}, edges: [{edges}[hub, far]]}},
+        "{{version: 1, name: it, events: [{{at: 100s, crash: l0}}], clusters: {{hops: 3, prefer: \
+         w, range: 200 m}},
+        container: {{nodes: {{{nodes}hub: {{x: 0, y: 0, w: 0}}, far: {{x: 1000, y: 0, w: 0}}}}, \
+         edges: [{edges}[hub, far]]}},
         entities: {{car: {{type: car, way: [[0s, 1000, 1], [200s, 1000, 2]]}}}},
-        network: {{latency: 1ms, duplication: 1e-9, links: [{{from: hub, to: far, bandwidth: 1kB/s}}]}}}}"
+        network: {{latency: 1ms, duplication: 1e-9, links: [{{from: hub, to: far, bandwidth: \
+         1kB/s}}]}}}}"
     );
     let without = summary(&text, "")["no_leader_ms"].as_f64().unwrap();
     assert!(without < 5_000.0, "{without}");
@@ -247,12 +254,14 @@ fn the_load_has_a_row_for_the_end_of_a_job_that_also_runs_beyond_a_cut() {
     let text = "version: 1
 name: it
 container:
-  nodes: {a: {x: 0, y: 0, cpu: 2}, b: {x: 300, y: 0, cpu: 2}, c: {x: 600, y: 0, cpu: 2}, d: {x: 900, y: 0, cpu: 2}, e: {x: 1200, y: 0, cpu: 2}}
+  nodes: {a: {x: 0, y: 0, cpu: 2}, b: {x: 300, y: 0, cpu: 2}, c: {x: 600, y: 0, cpu: 2}, d: {x: \
+                900, y: 0, cpu: 2}, e: {x: 1200, y: 0, cpu: 2}}
   edges: [[a, b], [b, c], [c, d], [d, e]]
 resources: {cpu: {}}
 entities: {car: {type: car, way: [[0s, 0, 50], [60s, 1200, 50]]}}
 clusters: {hops: 1, range: 400 m, hysteresis: 20 m, jobs: follow}
-workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 30s}}, arrivals: {interval: 10s}, until: {time: 60s}}
+workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 30s}}, arrivals: {interval: 10s}, until: \
+                {time: 60s}}
 bidding: {strategy: {contract_net: {reach: 1}}}
 events: [{at: 25s, crash: c, lasts: 20s}]
 ";
@@ -289,7 +298,8 @@ events: [{at: 25s, crash: c, lasts: 20s}]
 /// The summary of a run in which entities follow a trace between two nodes.
 fn traced(rows: impl Iterator<Item = String>, gap: &str) -> serde_json::Value {
     let text = format!(
-        "{{version: 1, name: it, container: {{nodes: {{west: {{x: 0, y: 0}}, east: {{x: 1000, y: 0}}}}}},
+        "{{version: 1, name: it, container: {{nodes: {{west: {{x: 0, y: 0}}, east: {{x: 1000, y: \
+         0}}}}}},
         entities: {{car: {{trace: {{file: it.csv{gap}}}}}}}, clusters: {{leaders: all}}}}"
     );
     let place = Place::with(&[
@@ -336,7 +346,8 @@ fn ways_of_centuries_in_all_are_summed_up_and_rows_without_a_date_are_named() {
 fn a_map_that_is_too_large_to_be_flat_gets_a_notice() {
     let notices = |north: f64| {
         let text = format!(
-            "{{version: 1, name: it, container: {{nodes: {{a: {{latitude: 52, longitude: 13}}, b: {{latitude: {north}, longitude: 13}}}}}},
+            "{{version: 1, name: it, container: {{nodes: {{a: {{latitude: 52, longitude: 13}}, b: \
+             {{latitude: {north}, longitude: 13}}}}}},
             entities: {{car: {{way: [[0s, 0, 0], [1s, 1, 0]]}}}}, clusters: {{leaders: all}}}}"
         );
         summary(&text, "")["notices"].to_string()
@@ -346,8 +357,8 @@ fn a_map_that_is_too_large_to_be_flat_gets_a_notice() {
 
 #[test]
 fn nobody_obeys_a_given_leader_before_it_has_joined() {
-    let scenario =
-        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: 0}}, edges: [[a, b]]},
+    let scenario = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}, b: {x: 500, y: \
+                    0}}, edges: [[a, b]]},
         entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}, clusters: {leaders: all},
         network: {detector: {interval: 1s, lost_after: 30s}}, events: [{at: 20s, join: a}]}";
     let ended = Place::with(&[("it.yaml", scenario)]).run("run it.yaml --no-charts --format json");
@@ -359,8 +370,8 @@ fn no_leg_is_longer_than_the_gap_by_rounding_alone() {
     let rows: String = (0..=100)
         .map(|step| format!("{:.1},{step},0\n", 2e7 + f64::from(step) / 10.0))
         .collect();
-    let scenario =
-        "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: all},
+    let scenario = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: \
+                    {leaders: all},
         entities: {car: {trace: {file: ways.csv, gap: 100ms}}}}";
     let place = Place::with(&[
         ("it.yaml", scenario),

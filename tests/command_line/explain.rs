@@ -68,12 +68,14 @@ fn the_error_on_a_damaged_recording_names_the_file() {
     assert!(cut.error.contains("summary.json"), "{}", cut.error);
 }
 
-/// Two copies that should be in two zones; `cbba`, which knows no compositions, puts both on one node.
+/// Two copies that should be in two zones; `cbba`, which knows no compositions, puts both on one
+/// node.
 const COPIES: &str = "\
 version: 1
 name: copies
 container:
-  nodes: {A: {type: host, zone: east, rank: 0}, B: {type: host, zone: west, rank: 5}, C: {type: host, zone: east, rank: 6}}
+  nodes: {A: {type: host, zone: east, rank: 0}, B: {type: host, zone: west, rank: 5}, C: {type: \
+                      host, zone: east, rank: 6}}
   edges: [[A, B], [B, C], [C, A]]
 request: {nodes: {copy1: {type: service}, copy2: {type: service}}}
 mapping: {service: host}
@@ -120,7 +122,8 @@ fn omitted_rivals_are_counted_by_credits() {
     let ties = "\
 version: 1
 name: ties
-container: {generate: {topology: complete, nodes: 9}, attributes: {type: {constant: h}, rank: {cycle: [1, 0, 1]}}}
+container: {generate: {topology: complete, nodes: 9}, attributes: {type: {constant: h}, rank: \
+                {cycle: [1, 0, 1]}}}
 request: {nodes: {x: {type: s}}}
 mapping: {s: h}
 ";
@@ -143,7 +146,8 @@ mapping: {s: h}
 
 #[test]
 fn jobs_are_not_explained_if_their_run_does_not_repeat() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 2}}}, resources: {cpu: {}},
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 2}}}, resources: {cpu: \
+                    {}},
         workload: {file: jobs.csv, columns: {demand: {cpu: cores}, arrival: at}}}";
     let place = Place::with(&[("it.yaml", scenario), ("jobs.csv", "at,cores\n0,1\n2,1\n")]);
     for (level, row) in [("metrics", "7,1"), ("summary", "7,0.5")] {
@@ -160,8 +164,10 @@ fn jobs_are_not_explained_if_their_run_does_not_repeat() {
 
 #[test]
 fn a_job_of_several_tasks_is_explained_task_by_task() {
-    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: {cpu: 2}}},
-        workload: {order: listed, jobs: {pair: {request: {nodes: {x: {demand: {cpu: 3}}, y: {demand: {cpu: 2}}}}},
+    let text = "{version: 1, name: it, resources: {cpu: {}}, container: {nodes: {a: {cpu: 4}, b: \
+                {cpu: 2}}},
+        workload: {order: listed, jobs: {pair: {request: {nodes: {x: {demand: {cpu: 3}}, y: \
+                {demand: {cpu: 2}}}}},
             late: {demand: {cpu: 1}, replicas: 2, together: true}}}}";
     let place = Place::with(&[("it.yaml", text)]);
     let [pair, late] = &place
@@ -181,8 +187,10 @@ fn a_job_of_several_tasks_is_explained_task_by_task() {
 
 #[test]
 fn no_node_is_said_to_bid_on_a_job_whose_room_others_took_first() {
-    let scenario = "{version: 1, name: full, container: {pools: {n: {count: 2, cpu: 1}}, generate: {topology: complete}}, resources: {cpu: {}},
-        workload: {order: listed, jobs: {j: {replicas: 3, demand: {cpu: 1}}}}, bidding: {strategy: contract_net}}";
+    let scenario = "{version: 1, name: full, container: {pools: {n: {count: 2, cpu: 1}}, \
+                    generate: {topology: complete}}, resources: {cpu: {}},
+        workload: {order: listed, jobs: {j: {replicas: 3, demand: {cpu: 1}}}}, bidding: {strategy: \
+                    contract_net}}";
     let jobs = Place::with(&[("full.yaml", scenario)])
         .run("explain --format json full.yaml j")
         .json_lines();
@@ -200,7 +208,8 @@ container: {nodes: {west: {x: 0, y: 0, cpu: 0}, east: {x: 500, y: 0, cpu: 1}}}
 resources: {cpu: {}}
 entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
 clusters: {leaders: all, jobs: follow}
-workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 80s}}, arrivals: {interval: 1s}, until: {jobs: 1}}
+workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 80s}}, arrivals: {interval: 1s}, until: {jobs: \
+                            1}}
 bidding: {strategy: contract_net}
 ";
 
@@ -274,13 +283,15 @@ fn explain_knows_what_jobs_count_as_whom_they_preempt_and_which_never_needed_a_b
             .run(&format!("explain it.yaml {job}"))
             .output
     };
-    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, third: {demand: {cpu: 1}}";
+    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, \
+                third: {demand: {cpu: 1}}";
     let told = explain(jobs, "credits: least_allocated", "third");
     assert!(
         told.contains("2 nodes bid") && !told.contains("other room"),
         "{told}"
     );
-    let jobs = "low: {demand: {cpu: 4}, replicas: 2, running: [a, b]}, high: {demand: {cpu: 4}, priority: 1}";
+    let jobs = "low: {demand: {cpu: 4}, replicas: 2, running: [a, b]}, high: {demand: {cpu: 4}, \
+                priority: 1}";
     let told = explain(jobs, "", "0 1 2");
     assert!(
         told.contains("It preempted job") && told.contains("ran there from the start"),
@@ -303,7 +314,8 @@ fn the_screen_has_only_the_first_tasks_of_a_wide_job() {
 
 #[test]
 fn jobs_that_still_wait_come_first_among_those_of_their_kind_and_say_why() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 11}}}, resources: {cpu: {}}, bidding: {strategy: contract_net},
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 11}}}, resources: {cpu: {}}, \
+                bidding: {strategy: contract_net},
         workload: {order: listed, when_full: wait, jobs: {web: {replicas: 12, demand: {cpu: 1}}}}}";
     let ended = Place::with(&[("it.yaml", text)]).run("explain it.yaml web");
     let first = ended.output.lines().take(3).collect::<String>();
@@ -319,9 +331,11 @@ fn jobs_that_still_wait_come_first_among_those_of_their_kind_and_say_why() {
 fn a_spread_also_counts_the_places_of_other_request_nodes_that_are_left_out() {
     let text = "version: 1
 name: it
-container: {nodes: {A: {type: t, zone: east, cpu: 8, ssd: true}, B: {type: t, zone: west, cpu: 1}}, edges: [[A, B]]}
+container: {nodes: {A: {type: t, zone: east, cpu: 8, ssd: true}, B: {type: t, zone: west, cpu: \
+                1}}, edges: [[A, B]]}
 resources: {cpu: {}}
-request: {nodes: {db1: {type: t, demand: {cpu: 2}}, db2: {type: t, demand: {cpu: 2}}, web: {type: t, demand: {cpu: 2}}}}
+request: {nodes: {db1: {type: t, demand: {cpu: 2}}, db2: {type: t, demand: {cpu: 2}}, web: {type: \
+                t, demand: {cpu: 2}}}}
 mapping: {t: t}
 conditions:
   - exists: {node: db1, attribute: ssd}
@@ -382,11 +396,14 @@ fn a_refused_job_is_not_said_to_have_had_room_that_another_job_held() {
     let text = |rest: &str| format!("version: 1\nname: it\nresources: {{cpu: {{}}}}\n{rest}");
     let preempted = text(
         "container: {nodes: {a: {cpu: 4}}}
-workload: {order: listed, jobs: {batch: {demand: {cpu: 4}}, report: {demand: {cpu: 2}}, urgent: {demand: {cpu: 2}, priority: 5}}}",
+workload: {order: listed, jobs: {batch: {demand: {cpu: 4}}, report: {demand: {cpu: 2}}, urgent: \
+         {demand: {cpu: 2}, priority: 5}}}",
     );
     let broken = text(
-        "container: {nodes: {a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 4}}, edges: [[a, b], [b, c], [a, c]]}
-workload: {order: listed, arrivals: {interval: 15s}, jobs: {train: {replicas: 3, together: true, demand: {cpu: 4}}, web: {demand: {cpu: 2}}}}
+        "container: {nodes: {a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 4}}, edges: [[a, b], [b, c], [a, \
+         c]]}
+workload: {order: listed, arrivals: {interval: 15s}, jobs: {train: {replicas: 3, together: true, \
+         demand: {cpu: 4}}, web: {demand: {cpu: 2}}}}
 bidding: {strategy: contract_net}
 events: [{at: 10s, crash: c}]",
     );
@@ -408,7 +425,8 @@ events: [{at: 10s, crash: c}]",
 
 #[test]
 fn a_job_from_a_list_is_explained_with_its_id() {
-    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}},
+    let scenario = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: \
+                    {}},
         workload: {file: jobs.csv, columns: {demand: {cpu: cores}, arrival: at}}}";
     let place = Place::with(&[
         ("it.yaml", scenario),

@@ -116,7 +116,10 @@ fn numbers_on_an_axis_can_be_renamed() {
 #[test]
 fn a_narrow_figure_has_a_scale_and_says_which_runs_stopped_at_a_limit() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
-    place.run("sweep two.yaml --vary network.bandwidth=11kB/s,19kB/s,15kB/s --set run.until.messages=5 --seeds 1 --no-charts --name it");
+    place.run(
+        "sweep two.yaml --vary network.bandwidth=11kB/s,19kB/s,15kB/s --set run.until.messages=5 \
+         --seeds 1 --no-charts --name it",
+    );
     let ended =
         place.run("figure --metric messages --width 45mm --format svg output/it/sweep/study.json");
     assert!(

@@ -12,7 +12,8 @@ container: {pools: {node: {count: 4, cpu: 1}}, generate: {topology: ring}}
 resources: {cpu: {}}
 frameworks:
   queue:
-    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 10min}}, arrivals: {interval: 2min}, until: {jobs: 12}}
+    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 10min}}, arrivals: {interval: 2min}, \
+                     until: {jobs: 12}}
     host: {cpu: 1}
     control: {pid: {interval: 10s, windup: always}}
 ";
@@ -89,8 +90,10 @@ name: queues
 container: {nodes: {q: {cpu: 0}, w: {cpu: 1}}, edges: [[q, w]]}
 resources: {cpu: {}}
 frameworks:
-  a: {entry: q, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 3d}}, arrivals: {interval: 1s}, until: {jobs: 1}}}
-  b: {entry: q, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1min}}, arrivals: {interval: 1s}, until: {jobs: 1}}}
+  a: {entry: q, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 3d}}, arrivals: \
+                      {interval: 1s}, until: {jobs: 1}}}
+  b: {entry: q, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1min}}, \
+                      arrivals: {interval: 1s}, until: {jobs: 1}}}
 bidding: {strategy: central}
 ";
 
@@ -110,7 +113,8 @@ fn a_framework_waits_for_a_job_that_runs_again_and_for_a_host_that_starts() {
 
 #[test]
 fn the_best_random_bid_for_a_host_is_that_of_the_node_that_got_it() {
-    let nodes = "container: {pools: {node: {count: 6, cpu: 1}}, generate: {topology: complete}}\ncredits: random";
+    let nodes = "container: {pools: {node: {count: 6, cpu: 1}}, generate: {topology: \
+                 complete}}\ncredits: random";
     let text = QUEUES.replace(
         "container: {nodes: {q: {cpu: 0}, w: {cpu: 1}}, edges: [[q, w]]}",
         nodes,
@@ -242,11 +246,13 @@ fn a_framework_says_why_it_refuses_a_large_job() {
 fn tables_with_dates_share_one_clock_unless_they_are_weeks_apart() {
     let framework = |name: &str| {
         format!(
-            "{name}: {{host: {{cpu: 1}}, workload: {{file: {name}.csv, columns: {{demand: {{cpu: cpus}}, arrival: at, lifetime: runs}}}}}}"
+            "{name}: {{host: {{cpu: 1}}, workload: {{file: {name}.csv, columns: {{demand: {{cpu: \
+             cpus}}, arrival: at, lifetime: runs}}}}}}"
         )
     };
     let text = format!(
-        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: {{}}}}, frameworks: {{{}, {}}}}}",
+        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: \
+         {{}}}}, frameworks: {{{}, {}}}}}",
         framework("day"),
         framework("night")
     );
@@ -272,7 +278,8 @@ name: whole
 container: {nodes: {a: {cpu: 1}, b: {cpu: 1}, c: {cpu: 1}}, edges: [[a, b], [b, c]]}
 resources: {cpu: {}}
 frameworks:
-  q: {workload: {jobs: {big: {demand: {cpu: 3}, lifetime: 60s}}, arrivals: {interval: 10s}, until: {jobs: 3}}, host: {cpu: 1}}
+  q: {workload: {jobs: {big: {demand: {cpu: 3}, lifetime: 60s}}, arrivals: {interval: 10s}, until: \
+                {jobs: 3}}, host: {cpu: 1}}
 events: [{at: 30s, crash: c}]
 ";
     let place = Place::with(&[
@@ -317,7 +324,8 @@ container: {pools: {n: {count: 7, cpu: 1}}, generate: {topology: ring}}
 resources: {cpu: {}}
 frameworks:
   q:
-    workload: {order: listed, jobs: {first: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}, last: {demand: {cpu: 4}}}, lifetime: 30s, arrivals: {interval: 60s}}
+    workload: {order: listed, jobs: {first: {demand: {cpu: 1}}, large: {demand: {cpu: 6}}, last: \
+                {demand: {cpu: 4}}}, lifetime: 30s, arrivals: {interval: 60s}}
     host: {cpu: 1}
     control: greedy
 bidding: {strategy: {contract_net: {reach: 3}}}

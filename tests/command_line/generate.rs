@@ -7,8 +7,9 @@ use crate::place::Place;
 #[test]
 fn the_generated_scenario_is_reproducible_and_contains_its_command() {
     let place = Place::with(&[]);
-    let arguments = "generate --nodes 100 --requests 5 --topology barabasi-albert --conditions 4 --compositions share,diff \
-                     --kinds gte=3,eq --soft 0.25 --capacity 3 --feasible --seed 7";
+    let arguments = "generate --nodes 100 --requests 5 --topology barabasi-albert --conditions 4 \
+                     --compositions share,diff --kinds gte=3,eq --soft 0.25 --capacity 3 \
+                     --feasible --seed 7";
     let [first, second] = [place.run(arguments), place.run(arguments)];
     assert_eq!((first.code, first.error.as_str()), (Some(0), ""));
     assert_eq!(first.output, second.output);
@@ -33,7 +34,8 @@ fn feasible_scenarios_pass_their_own_test() {
     let place = Place::with(&[]);
     for seed in 0..4 {
         let made = place.run(&format!(
-            "generate --feasible --compositions share,diff,same,nshare --topology watts_strogatz --seed {seed} -o made/{seed}.yaml"
+            "generate --feasible --compositions share,diff,same,nshare --topology watts_strogatz \
+             --seed {seed} -o made/{seed}.yaml"
         ));
         assert_eq!(made.code, Some(0), "{made:?}");
     }

@@ -10,8 +10,8 @@ fn a_container_can_come_from_any_regular_file() {
     fs::create_dir_all(place.path("deep/er")).unwrap();
     let scenario = |file: &str| {
         format!(
-            "version: 1\nname: elsewhere\ncontainer: {{file: {file}, attributes: {{type: {{constant: h}}}}}}\n\
-             request: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: h}}\n"
+            "version: 1\nname: elsewhere\ncontainer: {{file: {file}, attributes: {{type: \
+             {{constant: h}}}}}}\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: h}}\n"
         )
     };
     fs::write(place.path("deep/er/one.yaml"), scenario("../../graph.csv")).unwrap();
@@ -60,8 +60,8 @@ fn a_container_can_come_from_any_regular_file() {
 /// What `huddle validate` says of a request on this graph file, with more keys.
 fn validated(file: &str, graph: &str, more: &str) -> String {
     let scenario = format!(
-        "version: 1\nname: it\ncontainer: {{file: {file}, attributes: {{type: {{constant: h}}}}}}\n\
-         request: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: h}}\n{more}"
+        "version: 1\nname: it\ncontainer: {{file: {file}, attributes: {{type: {{constant: \
+         h}}}}}}\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: h}}\n{more}"
     );
     let ended = Place::with(&[(file, graph), ("it.yaml", &scenario)]).run("validate it.yaml");
     ended.output + &ended.error
@@ -105,7 +105,8 @@ fn text_is_not_taken_for_a_missing_rank_or_position() {
         said.contains("is the string `9`, expected a number"),
         "{said}"
     );
-    let geographic = "network: {latency: {geographic: {latitude: latitude, longitude: longitude, per_km: 5us, default: 1ms}}}";
+    let geographic = "network: {latency: {geographic: {latitude: latitude, longitude: longitude, \
+                      per_km: 5us, default: 1ms}}}";
     let said = validated("it.json", graph, geographic);
     assert!(said.contains("node `a` has the longitude 13,4"), "{said}");
 }

@@ -4,7 +4,8 @@ use std::fs;
 
 use crate::place::{Ended, Place, files_below};
 
-/// A colour that is not among those of the program, a bell, an end of line and a change of direction.
+/// A colour that is not among those of the program, a bell, an end of line and a change of
+/// direction.
 const HOSTILE: &str = r#""\e[35mevil\a\nFORGED\u202e\x9b2J""#;
 
 /// The same in JSON.
@@ -12,7 +13,8 @@ const HOSTILE_JSON: &str = r#""\u001b[35mevil\u0007\nFORGED\u202e\u009b2J""#;
 
 const CHARACTERS: [char; 5] = ['\u{7}', '\u{9b}', '\u{202e}', '\r', '\u{8}'];
 
-/// Container and request nodes, types, attributes, values and texts of hostile names. `z` finds nobody.
+/// Container and request nodes, types, attributes, values and texts of hostile names. `z` finds
+/// nobody.
 fn scenario() -> String {
     "version: 1
 name: hostile
@@ -69,7 +71,8 @@ fn assert_harmless(ended: &Ended, command: &str) {
     assert!(matches!(ended.code, Some(0..=2)), "{command}: {ended:?}");
 }
 
-/// Runs a command as on a terminal with colours, where nothing takes escapes out of what is printed.
+/// Runs a command as on a terminal with colours, where nothing takes escapes out of what is
+/// printed.
 fn run(place: &Place, command: &str) -> Ended {
     let output = place
         .huddle(command)
@@ -88,8 +91,8 @@ fn names_cannot_control_a_terminal_or_forge_lines_in_any_command() {
         ("mistaken.yaml", &mistaken()),
     ]);
     let study = format!(
-        "version: 1\nname: study\ndescription: {HOSTILE}\nscenario: hostile.yaml\nseeds: 2\n\
-         vary:\n  conditions[2].eq.value: [{HOSTILE}, w]\n"
+        "version: 1\nname: study\ndescription: {HOSTILE}\nscenario: hostile.yaml\nseeds: \
+         2\nvary:\n  conditions[2].eq.value: [{HOSTILE}, w]\n"
     );
     fs::write(place.path("study.yaml"), study).unwrap();
     for command in [
@@ -151,7 +154,8 @@ fn names_in_imported_files_cannot_control_a_terminal() {
         ),
         (
             "graph.gml",
-            "graph [ node [ id \"\u{1b}[35mevil\u{7}\" ] edge [ source \"\u{1b}[35mevil\u{9b}\" target 2 ] ]",
+            "graph [ node [ id \"\u{1b}[35mevil\u{7}\" ] edge [ source \"\u{1b}[35mevil\u{9b}\" \
+             target 2 ] ]",
         ),
         (
             "graph.csv",
@@ -160,7 +164,8 @@ fn names_in_imported_files_cannot_control_a_terminal() {
     ]);
     for file in ["graph.gml", "graph.csv"] {
         let text = format!(
-            "version: 1\nname: n\ncontainer: {{file: {file}}}\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: h}}\n"
+            "version: 1\nname: n\ncontainer: {{file: {file}}}\nrequest: {{nodes: {{x: {{type: \
+             t}}}}}}\nmapping: {{t: h}}\n"
         );
         fs::write(place.path(&format!("{file}.yaml")), text).unwrap();
     }

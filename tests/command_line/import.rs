@@ -124,7 +124,8 @@ fn graphs_in_other_formats_can_be_imported() {
     let place = Place::with(&[
         (
             "c.gml",
-            "graph [ node [ id 1 type \"a\" ] node [ id 2 type \"b\" ] edge [ source 1 target 2 ] ]",
+            "graph [ node [ id 1 type \"a\" ] node [ id 2 type \"b\" ] edge [ source 1 target 2 ] \
+             ]",
         ),
         ("r.dot", "graph { x [type=t]; y [type=u]; x -- y }"),
         ("m.json", MAPPING),

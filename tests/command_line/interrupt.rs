@@ -69,8 +69,9 @@ fn an_interrupted_run_leaves_a_result_marked_as_partial() {
 
 /// A folder with `hard.yaml`, whose run is short and whose optimum takes long to find.
 fn hard() -> Place {
-    let scenario = "version: 1\nname: hard\ncontainer:\n  generate: {topology: random_regular, degree: 4, nodes: 300}\n  attributes: {type: \
-        {constant: a}, load: {uniform: [0.0, 100.0]}}\nmapping: {t: a}\nexpect: {optimal: true}\n";
+    let scenario = "version: 1\nname: hard\ncontainer:\n  generate: {topology: random_regular, \
+                    degree: 4, nodes: 300}\n  attributes: {type: {constant: a}, load: {uniform: \
+                    [0.0, 100.0]}}\nmapping: {t: a}\nexpect: {optimal: true}\n";
     let parts = Vec::from_iter((0..12).map(|part| format!("p{part}")));
     let nodes = parts
         .iter()
@@ -130,11 +131,13 @@ fn a_comparison_that_is_interrupted_in_the_search_for_an_optimum_keeps_the_finis
 #[test]
 fn an_interrupt_ends_a_heuristic_and_its_result_does_not_count() {
     // Three parts that must be apart never fit on two nodes, so evolution goes on.
-    let scenario = "version: 1\nname: tight\ncontainer: {generate: {topology: path, nodes: 2}, attributes: {type: {constant: a}}}\n\
-        mapping: {t: a}\nrequest: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}\n\
-        conditions: [{diff: {nodes: [x, y, z]}}]\n";
+    let scenario = "version: 1\nname: tight\ncontainer: {generate: {topology: path, nodes: 2}, \
+                    attributes: {type: {constant: a}}}\nmapping: {t: a}\nrequest: {nodes: {x: \
+                    {type: t}, y: {type: t}, z: {type: t}}}\nconditions: [{diff: {nodes: [x, y, \
+                    z]}}]\n";
     let place = Place::with(&[("tight.yaml", scenario)]);
-    let arguments = "compare -v -j 1 --no-charts --format json --seeds 1 --with coalition,evolutionary:max_steps=1000000 tight.yaml";
+    let arguments = "compare -v -j 1 --no-charts --format json --seeds 1 --with \
+                     coalition,evolutionary:max_steps=1000000 tight.yaml";
     keeps_one_of_two_runs(run_until(&place, arguments, "solver begins"));
 }
 

@@ -119,7 +119,8 @@ fn results_of_jobs_can_be_blessed_and_every_figure_of_the_summary_expected() {
 
     let expect = "expect:
   verdict: completed
-  jobs: {arrived: {at_least: 50}, running: {at_least: 1}, waiting: 0, finished: 0, refused: 0, lost: 0}
+  jobs: {arrived: {at_least: 50}, running: {at_least: 1}, waiting: 0, finished: 0, refused: 0, \
+                  lost: 0}
   refused: {no_room: {at_least: 1}, too_large: 0, entry_down: 0}
   requested: {cpu: {at_least: 1.2, at_most: 1.3}}
   allocated: {cpu: {at_least: 0.9, at_most: 1}}
@@ -201,7 +202,8 @@ fn run_points_at_the_line_that_a_strategy_cannot_follow() {
 
 #[test]
 fn a_log_whose_last_line_was_cut_off_is_refused() {
-    let scenario = "{version: 1, name: log, container: {nodes: {a: {cpu: 64}}}, resources: {cpu: {}}, workload: {file: it.swf}}";
+    let scenario = "{version: 1, name: log, container: {nodes: {a: {cpu: 64}}}, resources: {cpu: \
+                    {}}, workload: {file: it.swf}}";
     let log = "1 0 0 60 16 -1 -1 16 60 -1 1 1 1 1 1 1 -1 -1\n2 5 0 60 1";
     let refused = Place::with(&[("log.yaml", scenario), ("it.swf", log)]).run("run log.yaml");
     assert!(
@@ -233,8 +235,10 @@ fn times_of_strategies_may_have_a_unit() {
 
 #[test]
 fn the_limit_of_messages_holds_for_the_first_election() {
-    let scenario = "{version: 1, name: it, container: {generate: {topology: random_geometric, nodes: 30, radius: 0.4, connected: true}},
-        entities: {car: {type: car, count: 2, walk: {speed: [5, 15], time: 10s}}}, clusters: {hops: 2, scale: 3000}}";
+    let scenario = "{version: 1, name: it, container: {generate: {topology: random_geometric, \
+                    nodes: 30, radius: 0.4, connected: true}},
+        entities: {car: {type: car, count: 2, walk: {speed: [5, 15], time: 10s}}}, clusters: \
+                    {hops: 2, scale: 3000}}";
     let place = Place::with(&[("it.yaml", scenario)]);
     assert_eq!(place.run("run it.yaml --no-charts").code, Some(0));
     let refused = place.run("run it.yaml --no-charts --set run.until.messages=50");
@@ -256,7 +260,8 @@ fn nothing_is_added_to_a_time_limit_that_jobs_do_not_have() {
 #[test]
 fn a_limit_on_the_time_counts_the_copies_of_jobs_and_a_list_ends_by_itself() {
     let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 4}}}, resources: {cpu: {}},
-        workload: {jobs: {web: {demand: {cpu: 1}, replicas: 1000}}, arrivals: {interval: 1s}, until: {time: 10d}}}";
+        workload: {jobs: {web: {demand: {cpu: 1}, replicas: 1000}}, arrivals: {interval: 1s}, \
+                until: {time: 10d}}}";
     let validate = |text: &str| Place::with(&[("it.yaml", text)]).run("validate it.yaml");
     assert!(validate(text).output.contains("about 864000000 jobs"));
     assert_eq!(
@@ -268,15 +273,18 @@ fn a_limit_on_the_time_counts_the_copies_of_jobs_and_a_list_ends_by_itself() {
 /// Two nodes, of which only the second has a fast disk.
 fn one_kind(kind: &str) -> String {
     format!(
-        "{{version: 1, name: it, resources: {{cpu: {{}}}}, workload: {{order: listed, jobs: {{j: {kind}}}}},
-        container: {{nodes: {{A: {{type: a, cpu: 4}}, B: {{type: a, cpu: 4, ssd: true}}}}, edges: [[A, B]]}}}}"
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, workload: {{order: listed, jobs: {{j: \
+         {kind}}}}},
+        container: {{nodes: {{A: {{type: a, cpu: 4}}, B: {{type: a, cpu: 4, ssd: true}}}}, edges: \
+         [[A, B]]}}}}"
     )
 }
 
 #[test]
 fn a_wish_of_the_highest_weight_rules_no_node_out() {
     let text = one_kind(
-        "{demand: {cpu: 1}, where: [{exists: {attribute: ssd, enforce: soft, weight: 1000000000}}]}",
+        "{demand: {cpu: 1}, where: [{exists: {attribute: ssd, enforce: soft, weight: \
+         1000000000}}]}",
     );
     let ended = Place::with(&[("it.yaml", &text)])
         .run("explain --format json it.yaml 0 --set credits=spread");
@@ -338,9 +346,11 @@ fn a_job_that_moves_at_once_is_interrupted_before_it_starts_again() {
 /// Jobs that wait, on two nodes under a scheduler at `at`.
 fn under_servers(at: &str, cpu: u32, jobs: &str, rest: &str) -> String {
     format!(
-        "{{version: 1, name: it, resources: {{cpu: {{}}}}, bidding: {{strategy: {{central: {{at: {at}}}}}}},
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, bidding: {{strategy: {{central: {{at: \
+         {at}}}}}}},
         container: {{nodes: {{A: {{cpu: {cpu}}}, B: {{cpu: 0}}}}, edges: [[A, B]]}},
-        workload: {{order: listed, when_full: wait, arrivals: {{interval: 0s}}, jobs: {jobs}}}, {rest}}}"
+        workload: {{order: listed, when_full: wait, arrivals: {{interval: 0s}}, jobs: {jobs}}}, \
+         {rest}}}"
     )
 }
 
@@ -392,7 +402,8 @@ fn the_jobs_of_a_node_that_crashes_before_its_first_report_are_started_elsewhere
 fn a_job_may_start_beside_one_that_ends_in_the_moment_of_its_own_start() {
     let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 8}}}, resources: {cpu: {}},
         workload: {order: listed, when_full: wait, arrivals: {interval: 1s},
-            jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [db]}}]}, db: {demand: {cpu: 1}, lifetime: 0s}}}}";
+            jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [db]}}]}, db: {demand: {cpu: \
+                1}, lifetime: 0s}}}}";
     assert_eq!(summary(text, "")["jobs"]["running"], 1);
 }
 
@@ -417,8 +428,10 @@ fn each_of_many_kinds_is_told_why_it_was_refused_at_that_time() {
         .map(|kind| format!(", k{kind}: {{demand: {{cpu: 1}}}}"))
         .collect();
     let text = format!(
-        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: {{}}}}, bidding: {{strategy: contract_net}},
-        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{first: {{demand: {{cpu: 1}}, lifetime: 100s}}{kinds}}}}}}}"
+        "{{version: 1, name: it, container: {{nodes: {{A: {{cpu: 1}}}}}}, resources: {{cpu: \
+         {{}}}}, bidding: {{strategy: contract_net}},
+        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{first: {{demand: {{cpu: \
+         1}}, lifetime: 100s}}{kinds}}}}}}}"
     );
     let place = Place::with(&[("it.yaml", &text)]);
     assert_eq!(place.run("run --no-charts it.yaml").code, Some(0));
@@ -429,20 +442,27 @@ fn each_of_many_kinds_is_told_why_it_was_refused_at_that_time() {
 
 #[test]
 fn tasks_that_choose_one_by_one_do_not_begin_on_a_node_that_lacks_an_attribute() {
-    let text = "{version: 1, name: it, resources: {cpu: {}}, network: {latency: 1ms}, bidding: {strategy: central},
-        container: {generate: {topology: star}, pools: {bare: {count: 30, cpu: 16, zone: a}, one: {count: 15, cpu: 16, zone: a, rack: 1},
+    let text = "{version: 1, name: it, resources: {cpu: {}}, network: {latency: 1ms}, bidding: \
+                {strategy: central},
+        container: {generate: {topology: star}, pools: {bare: {count: 30, cpu: 16, zone: a}, one: \
+                {count: 15, cpu: 16, zone: a, rack: 1},
             other: {count: 15, cpu: 16, zone: b, rack: 2}}},
         workload: {order: listed, jobs: {shop: {
-            request: {nodes: {web: {demand: {cpu: 1}, replicas: 30}, db: {demand: {cpu: 8}}, log: {demand: {cpu: 0.5}}},
+            request: {nodes: {web: {demand: {cpu: 1}, replicas: 30}, db: {demand: {cpu: 8}}, log: \
+                {demand: {cpu: 0.5}}},
                 edges: [{from: db, to: web, latency: {at_most: 30ms}}]},
-            conditions: [{nshare: {nodes: [db, log], attribute: rack}}, {spread: {nodes: [web, db], attribute: zone, skew: 1}}]}}}}";
+            conditions: [{nshare: {nodes: [db, log], attribute: rack}}, {spread: {nodes: [web, \
+                db], attribute: zone, skew: 1}}]}}}}";
     assert_eq!(summary(text, "")["jobs"]["running"], 1);
 }
 
 /// Each cache needs a node with a web server, and the caches arrive first.
-const CACHES: &str = "{version: 1, name: it, container: {pools: {n: {count: 5, cpu: 16}}, generate: {topology: star}}, resources: {cpu: {}},
-    workload: {order: listed, jobs: {cache: {replicas: 3, demand: {cpu: 1}, where: [{same: {jobs: [web]}}, {diff: {}}]},
-        web: {replicas: 3, demand: {cpu: 1}, where: [{diff: {}}]}, batch: {replicas: 10, demand: {cpu: 1}}}}}";
+const CACHES: &str = "{version: 1, name: it, container: {pools: {n: {count: 5, cpu: 16}}, \
+                      generate: {topology: star}}, resources: {cpu: {}},
+    workload: {order: listed, jobs: {cache: {replicas: 3, demand: {cpu: 1}, where: [{same: {jobs: \
+                      [web]}}, {diff: {}}]},
+        web: {replicas: 3, demand: {cpu: 1}, where: [{diff: {}}]}, batch: {replicas: 10, demand: \
+                      {cpu: 1}}}}}";
 
 #[test]
 fn a_job_does_not_hold_up_those_that_it_must_be_near() {
@@ -470,17 +490,22 @@ fn a_job_that_is_refused_before_its_neighbours_start_is_told_that_they_were_miss
 
 #[test]
 fn a_job_that_another_condition_keeps_waiting_lets_no_neighbours_take_its_room() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: {cpu: {}}, bidding: {strategy: central},
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: \
+                {cpu: {}}, bidding: {strategy: central},
         workload: {order: listed, when_full: wait, arrivals: {interval: 1s}, jobs: {
-            old: {replicas: 2, demand: {cpu: 1}, lifetime: 10s, where: [{diff: {}}]}, first: {demand: {cpu: 1}},
-            cache: {demand: {cpu: 3}, where: [{same: {jobs: [first, web]}}, {diff: {jobs: [old]}}]}, web: {replicas: 2, demand: {cpu: 2}}}}}";
+            old: {replicas: 2, demand: {cpu: 1}, lifetime: 10s, where: [{diff: {}}]}, first: \
+                {demand: {cpu: 1}},
+            cache: {demand: {cpu: 3}, where: [{same: {jobs: [first, web]}}, {diff: {jobs: \
+                [old]}}]}, web: {replicas: 2, demand: {cpu: 2}}}}}";
     assert_eq!(summary(text, "")["jobs"]["waiting"], 0);
 }
 
 #[test]
 fn validate_finds_an_upgrade_with_more_steps_than_a_run_can_have() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 1100, cpu: 1, zone: a}}, generate: {topology: ring}}, resources: {cpu: {}},
-        workload: {jobs: {x: {demand: {cpu: 1}}}, order: listed}, events: [{at: 1s, upgrade: {nodes: {zone: a}, takes: 1s}}]}";
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 1100, cpu: 1, zone: a}}, \
+                generate: {topology: ring}}, resources: {cpu: {}},
+        workload: {jobs: {x: {demand: {cpu: 1}}}, order: listed}, events: [{at: 1s, upgrade: \
+                {nodes: {zone: a}, takes: 1s}}]}";
     let ended = Place::with(&[("it.yaml", text)]).run("validate it.yaml");
     assert!(
         ended.code == Some(2) && ended.output.contains("raise `at_once`"),
@@ -488,10 +513,12 @@ fn validate_finds_an_upgrade_with_more_steps_than_a_run_can_have() {
     );
 }
 
-/// What a run prints in which jobs of a core come to the node `a` with one core, beside the node `s` with none.
+/// What a run prints in which jobs of a core come to the node `a` with one core, beside the node
+/// `s` with none.
 fn beside_a_server(kind: &str, workload: &str, rest: &str, options: &str) -> String {
     let scenario = format!(
-        "version: 1\nname: s\ncontainer: {{nodes: {{a: {{cpu: 1}}, s: {{cpu: 0}}}}, edges: [[a, s]]}}\nresources: {{cpu: {{}}}}
+        "version: 1\nname: s\ncontainer: {{nodes: {{a: {{cpu: 1}}, s: {{cpu: 0}}}}, edges: [[a, \
+         s]]}}\nresources: {{cpu: {{}}}}
 workload: {{jobs: {{k: {{demand: {{cpu: 1}}, {kind}}}}}, when_full: wait, {workload}}}\n{rest}"
     );
     Place::with(&[("s.yaml", &scenario)])
@@ -535,12 +562,15 @@ fn a_run_of_jobs_says_once_that_it_uses_one_thread() {
     }
 }
 
-/// The scheduler is drained and crashes much later. The job that runs is lost, and the four that wait are forgotten.
+/// The scheduler is drained and crashes much later. The job that runs is lost, and the four that
+/// wait are forgotten.
 const FORGOTTEN: &str = "{version: 1, name: it, resources: {cpu: {}},
     container: {nodes: {s: {cpu: 1}, w: {cpu: 2}, x: {cpu: 0.5}}, edges: [[s, w], [s, x]]},
-    workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, when_full: wait},
+    workload: {jobs: {web: {demand: {cpu: 2}}}, arrivals: {interval: 1s}, until: {jobs: 5}, \
+                         when_full: wait},
     bidding: {strategy: {central: {at: s}}},
-    events: [{at: 10s, drain: [s]}, {at: 20s, crash: [x], lasts: 5s}, {at: 600s, crash: [s], lasts: 30s}]}";
+    events: [{at: 10s, drain: [s]}, {at: 20s, crash: [x], lasts: 5s}, {at: 600s, crash: [s], \
+                         lasts: 30s}]}";
 
 #[test]
 fn the_loss_of_a_job_is_put_down_to_a_drained_node_that_crashes_and_is_an_outage() {

@@ -8,9 +8,10 @@ fn the_json_of_a_run_has_all_documented_keys() {
     let ended = place.run("run --format json --no-charts shortfall.yaml");
     let lines = ended.json_lines();
     assert_eq!(lines.len(), 1);
-    let keys = "scenario seed runtime strategy nodes edges shortcuts components verdict complete valid stitching unstitched \
-                welfare conditions violations validators expectations messages bytes messages_per_edge hops reassignments agreement \
-                converged_at_ms quiescent_at_ms retained_max retention_capped parts measured output";
+    let keys = "scenario seed runtime strategy nodes edges shortcuts components verdict complete \
+                valid stitching unstitched welfare conditions violations validators expectations \
+                messages bytes messages_per_edge hops reassignments agreement converged_at_ms \
+                quiescent_at_ms retained_max retention_capped parts measured output";
     for key in keys.split_whitespace() {
         assert!(lines[0].get(key).is_some(), "{key} is missing");
     }
@@ -116,7 +117,10 @@ fn the_last_line_summarises_repeated_runs_and_equals_its_file() {
 fn options_override_the_scenario() {
     let place = Place::with(&[("two.yaml", TWO_GROUPS)]);
     let line = &place
-        .run("run --format json --no-charts --seed 7 --set name=renamed --set container.nodes.A.rank=9 two.yaml")
+        .run(
+            "run --format json --no-charts --seed 7 --set name=renamed --set \
+             container.nodes.A.rank=9 two.yaml",
+        )
         .json_lines()[0];
     assert_eq!(
         (&line["scenario"], &line["seed"]),

@@ -1,5 +1,6 @@
-//! `huddle import` of Kubernetes objects. Small clusters are compared with what the scheduler of Kubernetes made of them;
-//! `tests/kubernetes` has their manifests, its answers, and how they were asked for.
+//! `huddle import` of Kubernetes objects. Small clusters are compared with what the scheduler of
+//! Kubernetes made of them; `tests/kubernetes` has their manifests, its answers, and how they were
+//! asked for.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -46,7 +47,8 @@ fn outcome(folder: &Path) -> BTreeMap<String, String> {
     nodes.into_iter().map(sorted).collect()
 }
 
-/// A Python that can read manifests. `python3` is often a script that looks for it, which takes longer than a check.
+/// A Python that can read manifests. `python3` is often a script that looks for it, which takes
+/// longer than a check.
 static PYTHON: LazyLock<Option<String>> = LazyLock::new(|| {
     let ended = Command::new("python3")
         .args(["-c", "import sys, yaml; print(sys.executable, end='')"])
@@ -112,7 +114,8 @@ fn pods_run_where_the_scheduler_of_kubernetes_puts_them() {
     assert!(different.is_empty(), "{}", different.join("\n"));
 }
 
-/// Each line of `random_clusters.jsonl` is a cluster with the pods that always wait there, see `random_clusters.py`.
+/// Each line of `random_clusters.jsonl` is a cluster with the pods that always wait there, see
+/// `random_clusters.py`.
 #[test]
 fn the_same_pods_wait_in_random_clusters_as_under_the_scheduler_of_kubernetes() {
     let stored = fs::read_to_string(tests().join("random_clusters.jsonl")).expect("its answers");
@@ -167,9 +170,10 @@ fn a_running_cluster_becomes_a_scenario_to_read_and_edit() {
 fn mistakes_in_objects_are_located() {
     let place = Place::with(&[(
         "bad.yaml",
-        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: many\n---\napiVersion: v1\nkind: Pod\n\
-         metadata: {labels: {a: b}}\n---\napiVersion: v1\nkind: Node\nmetadata: {name: n1}\nstatus:\n  allocatable:\n    cpu: 2 cores\n\
-         ---\n- kind\n",
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: \
+         many\n---\napiVersion: v1\nkind: Pod\nmetadata: {labels: {a: b}}\n---\napiVersion: \
+         v1\nkind: Node\nmetadata: {name: n1}\nstatus:\n  allocatable:\n    cpu: 2 cores\n---\n- \
+         kind\n",
     )]);
     let ended = place.run("import bad.yaml");
     assert_eq!((ended.code, ended.output.as_str()), (Some(2), ""));
@@ -216,8 +220,9 @@ fn zones() -> String {
     let node = |number: usize| {
         let zone = ["a", "b", "c"][number % 3];
         format!(
-            "---\napiVersion: v1\nkind: Node\nmetadata: {{name: {zone}-{number}, labels: {{topology.kubernetes.io/zone: {zone}}}}}\n\
-             status: {{allocatable: {{cpu: 4, memory: 16Gi, pods: 110}}}}\n"
+            "---\napiVersion: v1\nkind: Node\nmetadata: {{name: {zone}-{number}, labels: \
+             {{topology.kubernetes.io/zone: {zone}}}}}\nstatus: {{allocatable: {{cpu: 4, memory: \
+             16Gi, pods: 110}}}}\n"
         )
     };
     (1..=200).map(node).collect()

@@ -55,7 +55,8 @@ fn nodes_that_bid_by_the_table_beside_the_scenario_earn_more_than_those_that_tak
 fn a_table_keeps_room_only_where_jobs_have_a_worth_and_the_run_says_that_it_does() {
     let place = Place::with(&[("slot.yaml", ONE_SLOT)]);
     place.run("learn slot.yaml --episodes 400");
-    let run = "run --no-charts slot.yaml --set credits.learned=learned.json --set workload.arrivals.interval=4s";
+    let run = "run --no-charts slot.yaml --set credits.learned=learned.json --set \
+               workload.arrivals.interval=4s";
     let output = place.run(run).output;
     assert!(
         output.contains("1 with room that is kept for better jobs"),
@@ -88,8 +89,8 @@ fn a_table_gets_a_price_when_it_goes_on_learning_with_jobs_that_have_a_worth() {
 
 #[test]
 fn jobs_of_a_list_are_not_called_new() {
-    let scenario =
-        "version: 1\nname: list\ncontainer: {nodes: {A: {slots: 3}}}\nresources: {slots: {}}
+    let scenario = "version: 1\nname: list\ncontainer: {nodes: {A: {slots: 3}}}\nresources: \
+                    {slots: {}}
 workload: {file: list.csv, columns: {demand: {slots: slots}}, arrivals: {rate: 1}, lifetime: 3s}";
     let place = Place::with(&[
         ("list.yaml", scenario),
@@ -182,10 +183,12 @@ fn reward(output: &str, rule: &str) -> f64 {
 #[test]
 fn a_rule_gains_nothing_from_refusing_long_jobs() {
     // Nodes that spread the short jobs have no room for a long one.
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 20, cpu: 8, gpu: 0}}}, resources: {cpu: {}, gpu: {}},
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 20, cpu: 8, gpu: 0}}}, \
+                resources: {cpu: {}, gpu: {}},
         workload: {arrivals: {rate: 8}, until: {jobs: 1000}, jobs: {
             short: {weight: 200, demand: {cpu: 1}, lifetime: {exponential: {mean: 10s}}},
-            long: {weight: 1, demand: {cpu: 8}, lifetime: 1000s}, nowhere: {demand: {gpu: 1}, lifetime: 1s}}}}";
+            long: {weight: 1, demand: {cpu: 8}, lifetime: 1000s}, nowhere: {demand: {gpu: 1}, \
+                lifetime: 1s}}}}";
     let output = Place::with(&[("it.yaml", text)])
         .run("learn it.yaml --episodes 4")
         .output;
@@ -198,9 +201,11 @@ fn a_rule_gains_nothing_from_refusing_long_jobs() {
 
 #[test]
 fn an_idle_cluster_learns_to_refuse_nothing() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 40, cpu: 8, mem: 16}}}, resources: {cpu: {}, mem: {}},
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 40, cpu: 8, mem: 16}}}, \
+                resources: {cpu: {}, mem: {}},
         workload: {arrivals: {rate: 1}, lifetime: 5s, until: {jobs: 100}, jobs: {
-            a: {weight: 3, worth: 1, demand: {cpu: 1, mem: 2}}, b: {worth: 100, demand: {cpu: 8, mem: 4}}}}}";
+            a: {weight: 3, worth: 1, demand: {cpu: 1, mem: 2}}, b: {worth: 100, demand: {cpu: 8, \
+                mem: 4}}}}}";
     let output = Place::with(&[("it.yaml", text)])
         .run("learn it.yaml --episodes 4")
         .output;
@@ -224,8 +229,9 @@ fn the_map_of_an_earlier_table_does_not_stay_beside_one_without_a_map() {
 fn the_reward_is_the_resource_that_jobs_hold_longest() {
     let jobs = "short: {demand: {gpu: 2}, lifetime: 1ms}, long: {demand: {cpu: 4}, lifetime: 100s}";
     let text = format!(
-        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 8, gpu: 2}}}}}}\nresources: {{cpu: {{}}, gpu: {{}}}}\n\
-        workload: {{jobs: {{{jobs}}}, arrivals: {{rate: 1}}, until: {{jobs: 50}}}}\n"
+        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 8, gpu: 2}}}}}}\nresources: {{cpu: \
+         {{}}, gpu: {{}}}}\nworkload: {{jobs: {{{jobs}}}, arrivals: {{rate: 1}}, until: {{jobs: \
+         50}}}}\n"
     );
     let told = Place::with(&[("it.yaml", &text)]).run("learn it.yaml --episodes 4 -o table.json");
     assert!(told.output.contains("cpu allocated"), "{told:?}");
@@ -271,7 +277,8 @@ fn a_time_limit_that_cuts_episodes_short_is_named() {
     let told = |limit| {
         place
             .run(&format!(
-                "learn it.yaml --episodes 4 --set workload.until.jobs=20 --set run.until.time={limit}"
+                "learn it.yaml --episodes 4 --set workload.until.jobs=20 --set \
+                 run.until.time={limit}"
             ))
             .output
     };

@@ -1,4 +1,5 @@
-//! The command line as a user meets it: exit codes, the screen, JSON, the output folder, interrupts.
+//! The command line as a user meets it: exit codes, the screen, JSON, the output folder,
+//! interrupts.
 
 mod ask;
 mod bless;

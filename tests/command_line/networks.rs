@@ -10,7 +10,8 @@ fn row(between: u32, rest: &str) -> String {
         "version: 1
 name: it
 container:
-  pools: {{a: {{count: 1, cpu: 1, end: a}}, way: {{count: {between}, cpu: 0}}, b: {{count: 1, cpu: 1, end: b}}}}
+  pools: {{a: {{count: 1, cpu: 1, end: a}}, way: {{count: {between}, cpu: 0}}, b: {{count: 1, cpu: \
+         1, end: b}}}}
   generate: {{topology: path}}
 resources: {{cpu: {{}}}}
 bidding: {{strategy: {{contract_net: {{reach: all}}}}}}
@@ -57,7 +58,8 @@ fn duplicates_do_not_multiply_with_every_hop() {
 
 #[test]
 fn a_loss_that_never_happens_lets_no_job_wait_longer() {
-    let rest = "workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, arrivals: {interval: 1s}, until: {jobs: 8}, when_full: wait}
+    let rest = "workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, arrivals: {interval: \
+                1s}, until: {jobs: 8}, when_full: wait}
 network: {latency: 1s}";
     let [without, with] =
         ["0", "0.000001"].map(|loss| summary(&row(1, rest), &format!("--set network.loss={loss}")));
@@ -91,13 +93,15 @@ fn a_copy_of_an_award_that_waits_for_many_leases_does_not_start_a_job_twice() {
 name: it
 container: {pools: {a: {count: 3, cpu: 4}}, generate: {topology: star}}
 resources: {cpu: {}}
-workload: {jobs: {x: {demand: {cpu: 1}}}, arrivals: {rate: 100000}, until: {jobs: 200}, lifetime: {exponential: {mean: 30s}}}
+workload: {jobs: {x: {demand: {cpu: 1}}}, arrivals: {rate: 100000}, until: {jobs: 200}, lifetime: \
+                {exponential: {mean: 30s}}}
 bidding: {strategy: {contract_net: {reach: 1}}}
 network: {latency: 1ms, loss: 0.3, processing: 10ms}";
     assert_eq!(broken(text, 8), "");
 }
 
-/// What Huddle prints if a run with one of so many seeds breaks a property or misses an expectation.
+/// What Huddle prints if a run with one of so many seeds breaks a property or misses an
+/// expectation.
 fn broken(text: &str, seeds: u32) -> String {
     let ended = Place::with(&[("it.yaml", text)]).run(&format!(
         "run --no-charts --record summary it.yaml --repeat {seeds}"
@@ -117,7 +121,8 @@ container: {pools: {a: {count: 24, cpu: 4}}, generate: {topology: ring}}
 resources: {cpu: {}}
 workload:
   jobs:
-    low: {demand: {cpu: 2}, where: [{spread: {attribute: cpu, skew: 1, enforce: soft}}], lifetime: 60s}
+    low: {demand: {cpu: 2}, where: [{spread: {attribute: cpu, skew: 1, enforce: soft}}], lifetime: \
+                60s}
     high: {demand: {cpu: 3}, priority: 5, lifetime: 5s, weight: 4}
   arrivals: {rate: 5}
   until: {jobs: 100}
@@ -144,7 +149,8 @@ workload:
   when_full: wait
   lifetime: 100ms
 bidding: {strategy: contract_net}
-network: {latency: {uniform: [0.1ms, 5ms]}, loss: 0.1, duplication: 0.8, reordering: {share: 0.3, delay: {exponential: {mean: 5ms}}}}
+network: {latency: {uniform: [0.1ms, 5ms]}, loss: 0.1, duplication: 0.8, reordering: {share: 0.3, \
+                delay: {exponential: {mean: 5ms}}}}
 run: {seed: 45}";
     assert_eq!(broken(text, 1), "");
 }
@@ -155,7 +161,8 @@ fn a_late_copy_of_a_question_does_not_hide_that_a_task_has_stopped() {
 name: it
 container: {pools: {a: {count: 2, cpu: 1}}, generate: {topology: path}}
 resources: {cpu: {}}
-workload: {order: listed, jobs: {pair: {demand: {cpu: 1}, replicas: 2, together: true, lifetime: 2s}}, when_full: wait}
+workload: {order: listed, jobs: {pair: {demand: {cpu: 1}, replicas: 2, together: true, lifetime: \
+                2s}}, when_full: wait}
 bidding: {strategy: contract_net}
 network: {latency: 5ms, duplication: 0.5, reordering: {share: 0.3, delay: {uniform: [0.5s, 1.5s]}}}
 events: [{at: 0.4s, crash: a-1, lasts: 0.1s, memory: true}]
@@ -165,7 +172,8 @@ expect: {jobs: {finished: 1}}";
 
 #[test]
 fn a_job_that_has_just_ended_does_not_run_again_after_a_short_stop_of_its_holder() {
-    let rest = "workload: {order: listed, jobs: {pair: {demand: {cpu: 1}, replicas: 2, together: true, lifetime: 2s}}}
+    let rest = "workload: {order: listed, jobs: {pair: {demand: {cpu: 1}, replicas: 2, together: \
+                true, lifetime: 2s}}}
 network: {latency: 15ms}
 events: [{at: 1h, crash: b-0}]";
     let text = row(1, rest);
@@ -202,7 +210,8 @@ fn an_answer_that_takes_long_to_send_is_waited_for() {
 name: it
 container: {pools: {a: {count: 3, cpu: 2}}, generate: {topology: path}}
 resources: {cpu: {}}
-workload: {order: listed, jobs: {four: {demand: {cpu: 1}, replicas: 4, together: true, lifetime: 1s}}, when_full: wait}
+workload: {order: listed, jobs: {four: {demand: {cpu: 1}, replicas: 4, together: true, lifetime: \
+                1s}}, when_full: wait}
 bidding: {strategy: contract_net}
 network: {latency: 5ms, duplication: 0.01, bandwidth: 1kB/s}
 expect: {jobs: {finished: 1}}";
@@ -211,20 +220,26 @@ expect: {jobs: {finished: 1}}";
 
 #[test]
 fn a_node_remembers_the_end_of_a_task_even_if_it_has_lost_an_earlier_copy_long_before() {
-    let job = "{request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {cpu: 1}}}}, conditions: [{diff: {nodes: [x, y]}}], lifetime: 14s}";
+    let job = "{request: {nodes: {x: {demand: {cpu: 1}}, y: {demand: {cpu: 1}}}}, conditions: \
+               [{diff: {nodes: [x, y]}}], lifetime: 14s}";
     let text = format!(
-        "{{version: 1, name: it, resources: {{cpu: {{}}}}, bidding: {{strategy: contract_net}}, network: {{latency: 15ms}},
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, bidding: {{strategy: contract_net}}, \
+         network: {{latency: 15ms}},
         container: {{nodes: {{a: {{cpu: 2}}, b: {{cpu: 2}}}}, edges: [[a, b]]}},
-        workload: {{order: listed, when_full: wait, arrivals: {{interval: 1ms}}, jobs: {{one: {job}, two: {job}}}}},
-        events: [{{at: 1s, drain: b, lasts: 1s}}, {{at: 20.11s, crash: a, lasts: 2s, memory: true}}]}}"
+        workload: {{order: listed, when_full: wait, arrivals: {{interval: 1ms}}, jobs: {{one: \
+         {job}, two: {job}}}}},
+        events: [{{at: 1s, drain: b, lasts: 1s}}, {{at: 20.11s, crash: a, lasts: 2s, memory: \
+         true}}]}}"
     );
     assert_eq!(summary(&text, "")["disturbed"]["repeated"], 0);
 }
 
 #[test]
 fn a_cut_that_is_shorter_than_the_patience_of_the_detector_restarts_no_auction() {
-    let text = "{version: 1, name: it, container: {nodes: {a: {type: h}, b: {type: h}, c: {type: h}}, edges: [[a, b], [b, c]]},
-        request: {nodes: {x: {type: t}}}, mapping: {t: h}, network: {latency: 3ms, detector: {interval: 100ms, lost_after: 10s}},
+    let text = "{version: 1, name: it, container: {nodes: {a: {type: h}, b: {type: h}, c: {type: \
+                h}}, edges: [[a, b], [b, c]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: h}, network: {latency: 3ms, detector: \
+                {interval: 100ms, lost_after: 10s}},
         events: [{at: 1ms, partition: c, lasts: 4s}]}";
     let bids = |text: &str| {
         let place = Place::with(&[("it.yaml", text)]);
@@ -251,8 +266,10 @@ fn a_cut_that_is_shorter_than_the_patience_of_the_detector_restarts_no_auction()
 
 #[test]
 fn a_patient_detector_sends_a_dead_neighbour_little_more_than_probes() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, B]]}, request: {nodes: {x: {type: t}}},
-        mapping: {t: h}, network: {latency: 100us, detector: {interval: 10s, lost_after: 5min}}, events: [{at: 0s, crash: B}],
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: h}, B: {type: h}}, edges: \
+                [[A, B]]}, request: {nodes: {x: {type: t}}},
+        mapping: {t: h}, network: {latency: 100us, detector: {interval: 10s, lost_after: 5min}}, \
+                events: [{at: 0s, crash: B}],
         run: {until: {time: 1h}}}";
     let messages = crate::place::summary(text, "")["messages"]
         .as_u64()

@@ -1,6 +1,8 @@
-//! No option is ignored: for every kind of run, each option of each command has an effect, or is refused with a reason.
+//! No option is ignored: for every kind of run, each option of each command has an effect, or is
+//! refused with a reason.
 //!
-//! The options come from `--help`, so a new one fails these tests until it has a row in the table of its command.
+//! The options come from `--help`, so a new one fails these tests until it has a row in the table
+//! of its command.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -34,7 +36,8 @@ workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 100}, until: {jobs:
 const FEW: &str = "\
 version: 1
 name: few
-container: {nodes: {a: {cpu: 1, zone: a}, b: {cpu: 1, zone: b}, c: {cpu: 1, zone: c}}, edges: [[a, b], [b, c]]}
+container: {nodes: {a: {cpu: 1, zone: a}, b: {cpu: 1, zone: b}, c: {cpu: 1, zone: c}}, edges: [[a, \
+                   b], [b, c]]}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 100}, until: {jobs: 2}}
 ";
@@ -45,7 +48,8 @@ container: {nodes: {a: {cpu: 2, zone: a}, b: {cpu: 1, zone: b}}, edges: [[a, b]]
 resources: {cpu: {}}
 frameworks:
   web:
-    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: {uniform: [20s, 40s]}}}, arrivals: {interval: 10s}, until: {jobs: 3}}
+    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: {uniform: [20s, 40s]}}}, arrivals: \
+                          {interval: 10s}, until: {jobs: 3}}
     host: {cpu: 1}
     control: greedy
 run: {until: {time: 5min}}
@@ -60,9 +64,11 @@ clusters: {leaders: [a, b]}
 
 /// A cluster with a deployment and a pod that do not fit, as `kubectl` prints it.
 const OBJECTS: &str = "\
-{apiVersion: v1, kind: Node, metadata: {name: a, labels: {zone: a}}, status: {allocatable: {cpu: 2, memory: 8Gi, pods: 9}}}
+{apiVersion: v1, kind: Node, metadata: {name: a, labels: {zone: a}}, status: {allocatable: {cpu: \
+                       2, memory: 8Gi, pods: 9}}}
 ---
-{apiVersion: v1, kind: Node, metadata: {name: b, labels: {zone: b}}, status: {allocatable: {cpu: 1, memory: 8Gi, pods: 9}}}
+{apiVersion: v1, kind: Node, metadata: {name: b, labels: {zone: b}}, status: {allocatable: {cpu: \
+                       1, memory: 8Gi, pods: 9}}}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -74,7 +80,8 @@ spec:
     metadata: {labels: {app: web}}
     spec: {containers: [{name: web, image: web, resources: {requests: {cpu: 1}}}]}
 ---
-{apiVersion: v1, kind: Pod, metadata: {name: large}, spec: {containers: [{name: large, resources: {requests: {cpu: 9}}}]}}
+{apiVersion: v1, kind: Pod, metadata: {name: large}, spec: {containers: [{name: large, resources: \
+                       {requests: {cpu: 9}}}]}}
 ";
 
 /// What `perf script` prints, with two kinds of events.
@@ -82,7 +89,8 @@ const TRACE: &str =
     "fn 1 [000] 1.5: cycles:\n\t1 main (/fn)\n\nfn 1 [000] 1.6: faults:\n\t1 other (/fn)\n";
 
 /// What `--processes` says where it cannot help.
-const UNDIVIDED: &str = "notice: s.yaml: `central` sends no messages, so every process simulates the whole run, and it has no checkpoints\n";
+const UNDIVIDED: &str = "notice: s.yaml: `central` sends no messages, so every process simulates \
+                         the whole run, and it has no checkpoints\n";
 
 /// The files of a folder, by their paths in it.
 type Files = BTreeMap<PathBuf, Vec<u8>>;
@@ -92,7 +100,8 @@ struct Kind {
     name: &'static str,
     /// One of its container nodes.
     node: String,
-    /// Its scenario `s.yaml`, its run in `runs/s`, the journal of a sweep in `swept`, and other files that options name.
+    /// Its scenario `s.yaml`, its run in `runs/s`, the journal of a sweep in `swept`, and other
+    /// files that options name.
     files: Files,
 }
 
@@ -178,7 +187,8 @@ impl Kind {
         place
     }
 
-    /// Runs command lines that are separated by `;` in a new folder, and returns what the last one did.
+    /// Runs command lines that are separated by `;` in a new folder, and returns what the last one
+    /// did.
     fn did(&self, lines: &str) -> Done {
         let place = self.place();
         let lines = lines.replace("NODE", &self.node);
@@ -290,13 +300,16 @@ impl Done {
 /// What an option does.
 #[derive(Clone, Copy, PartialEq)]
 enum Effect {
-    /// It changes what is printed or written for each kind that does not refuse it, and some kind does not.
+    /// It changes what is printed or written for each kind that does not refuse it, and some kind
+    /// does not.
     Changes,
-    /// The same for some kind. The scenarios of the others are too small, or have nothing that it applies to.
+    /// The same for some kind. The scenarios of the others are too small, or have nothing that it
+    /// applies to.
     ChangesSome,
     /// It only says how the work is done, and results stay the same.
     Keeps,
-    /// No kind gets charts. They take long to paint, so only the first kind is also tried without the option.
+    /// No kind gets charts. They take long to paint, so only the first kind is also tried without
+    /// the option.
     OmitsCharts,
     /// It is always refused.
     Refused,
@@ -329,8 +342,9 @@ fn options(command: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// Tries each row of a table on each kind. A row has the arguments that follow the `command`, and after `+` the option that is
-/// tried; the command runs without it and with it. What stands before a `;` prepares the folder.
+/// Tries each row of a table on each kind. A row has the arguments that follow the `command`, and
+/// after `+` the option that is tried; the command runs without it and with it. What stands before
+/// a `;` prepares the folder.
 fn try_all(command: &str, kinds: &[Kind], table: &[(&str, Effect)]) {
     let split = |row: &'_ str| {
         row.split_once('+')
@@ -622,7 +636,8 @@ fn options_of_check() {
 
 #[test]
 fn options_of_learn() {
-    // Learning ends with its table, because a folder is in the way of the first picture, which takes long to paint.
+    // Learning ends with its table, because a folder is in the way of the first picture, which
+    // takes long to paint.
     let table = [
         ("s.yaml +--episodes 4", Changes),
         ("s.yaml --episodes 4 +--seed 77", Changes),

@@ -66,11 +66,12 @@ fn different_seeds_give_different_events_in_separate_folders() {
 
 #[test]
 fn one_of_several_runs_can_be_repeated_by_its_seed_on_the_same_random_container() {
-    let container = "container: {generate: {topology: erdos_renyi, nodes: 20, probability: 0.3, connected: true}, \
-                     attributes: {type: {choice: [a, b]}, rank: {uniform_int: [0, 9]}}}";
+    let container = "container: {generate: {topology: erdos_renyi, nodes: 20, probability: 0.3, \
+                     connected: true}, attributes: {type: {choice: [a, b]}, rank: {uniform_int: \
+                     [0, 9]}}}";
     let drawn = format!(
-        "version: 1\nname: drawn\n{container}\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: [a, b]}}\n\
-         network: {{latency: {{uniform: [1ms, 9ms]}}}}\nrun: {{seed: 42}}\n"
+        "version: 1\nname: drawn\n{container}\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: \
+         {{t: [a, b]}}\nnetwork: {{latency: {{uniform: [1ms, 9ms]}}}}\nrun: {{seed: 42}}\n"
     );
     let place = Place::with(&[("drawn.yaml", &drawn)]);
     assert_eq!(
@@ -227,7 +228,8 @@ fn options_choose_the_recording_level_and_the_charts() {
 #[test]
 fn events_of_a_large_container_are_not_recorded_by_default() {
     let large = TWO_GROUPS.replace("seed: 42", "seed: 42, until: {messages: 100}");
-    let nodes = "container:\n  generate: {topology: ring, nodes: 20001}\n  attributes: {type: {cycle: [a, b]}, group: {constant: g}, rank: {constant: 3}}\n";
+    let nodes = "container:\n  generate: {topology: ring, nodes: 20001}\n  attributes: {type: \
+                 {cycle: [a, b]}, group: {constant: g}, rank: {constant: 3}}\n";
     let start = large.find("container:").unwrap();
     let end = large.find("request:").unwrap();
     let large = format!(

@@ -31,10 +31,12 @@ conditions:
   - gt: {node: r2, attribute: rank, value: 2, enforce: soft}
 network: {latency: {uniform: [1ms, 10ms]}}
 run: {seed: 42}
-expect: {verdict: converged, complete: true, valid: true, stitching: {r1: Y, r2: X}, welfare: {at_least: 5}}
+expect: {verdict: converged, complete: true, valid: true, stitching: {r1: Y, r2: X}, welfare: \
+                              {at_least: 5}}
 ";
 
-/// Request nodes that stay unstitched for different reasons, a failing validator, and unmet expectations.
+/// Request nodes that stay unstitched for different reasons, a failing validator, and unmet
+/// expectations.
 pub const SHORTFALL: &str = "\
 version: 1
 name: shortfall

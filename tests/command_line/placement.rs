@@ -51,7 +51,8 @@ workload:
 
 pub const BURST: &str = "version: 1
 name: burst
-container: {pools: {n: {count: 20, cpu: 4, x: 0, y: 0}}, generate: {topology: random_regular, degree: 4}}
+container: {pools: {n: {count: 20, cpu: 4, x: 0, y: 0}}, generate: {topology: random_regular, \
+                         degree: 4}}
 resources: {cpu: {}}
 bidding: {strategy: {contract_net: {reach: all}}}
 workload:
@@ -69,20 +70,22 @@ fn a_burst_of_jobs_does_not_ask_for_permits_where_the_room_is_gone() {
     assert!(messages("") < 3 * messages("--set workload.jobs.k.at_most_once=false"));
 }
 
-/// The summary of jobs that arrive one in each second at a single node with these GPUs, network cards and cores.
+/// The summary of jobs that arrive one in each second at a single node with these GPUs, network
+/// cards and cores.
 fn on_one_node(jobs: &str, rest: &str, options: &str) -> serde_json::Value {
     let text = format!(
-        "version: 1\nname: one\ncontainer: {{nodes: {{a: {{gpu: 2, nic: 1, cpu: 8}}}}}}\n\
-        resources: {{gpu: {{units: true}}, nic: {{units: true}}, cpu: {{}}}}\n\
-        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}\n{rest}"
+        "version: 1\nname: one\ncontainer: {{nodes: {{a: {{gpu: 2, nic: 1, cpu: \
+         8}}}}}}\nresources: {{gpu: {{units: true}}, nic: {{units: true}}, cpu: {{}}}}\nworkload: \
+         {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}\n{rest}"
     );
     summary(&text, options)
 }
 
 #[test]
 fn a_job_that_was_preempted_comes_before_lower_priorities_that_wait() {
-    let jobs = "middle: {demand: {cpu: 8}, priority: 1, lifetime: 100s}, \
-        low: {demand: {cpu: 1}, replicas: 4, together: true, lifetime: 1000s}, high: {demand: {cpu: 1}, priority: 2, lifetime: 10s}";
+    let jobs = "middle: {demand: {cpu: 8}, priority: 1, lifetime: 100s}, low: {demand: {cpu: 1}, \
+                replicas: 4, together: true, lifetime: 1000s}, high: {demand: {cpu: 1}, priority: \
+                2, lifetime: 10s}";
     for when_full in ["wait", "backfill"] {
         let found = on_one_node(
             jobs,
@@ -119,7 +122,8 @@ fn least_fragmentation_chooses_a_unit_of_one_resource_only() {
 
 #[test]
 fn a_node_that_shrinks_stops_its_least_important_job() {
-    let jobs = "low: {demand: {cpu: 4}}, high: {demand: {cpu: 2}, priority: 9}, top: {demand: {cpu: 2}, priority: 9}";
+    let jobs = "low: {demand: {cpu: 4}}, high: {demand: {cpu: 2}, priority: 9}, top: {demand: \
+                {cpu: 2}, priority: 9}";
     for strategy in [
         "central",
         "contract_net",
@@ -143,8 +147,9 @@ fn on_two_nodes(jobs: &str, rest: &str, options: &str) -> serde_json::Value {
 
 pub fn two_nodes(jobs: &str, rest: &str) -> String {
     format!(
-        "version: 1\nname: two\ncontainer: {{nodes: {{a: {{cpu: 4}}, b: {{cpu: 4}}}}, edges: [[a, b]]}}\nresources: {{cpu: {{}}}}\n\
-        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}\n{rest}"
+        "version: 1\nname: two\ncontainer: {{nodes: {{a: {{cpu: 4}}, b: {{cpu: 4}}}}, edges: [[a, \
+         b]]}}\nresources: {{cpu: {{}}}}\nworkload: {{order: listed, arrivals: {{interval: 1s}}, \
+         jobs: {{{jobs}}}}}\n{rest}"
     )
 }
 
@@ -189,8 +194,9 @@ fn a_node_refuses_an_award_for_which_it_would_no_longer_bid() {
 fn conditions_that_rule_out_no_node_do_not_change_who_is_preempted() {
     for condition in ["diff: {}", "at_most: {jobs: [high, low], count: 9}"] {
         let jobs = format!(
-            "high: {{demand: {{cpu: 4}}, priority: 100, running: [a]}}, low: {{demand: {{cpu: 4}}, running: [b]}}, \
-            urgent: {{demand: {{cpu: 4}}, priority: 200, where: [{{{condition}}}]}}"
+            "high: {{demand: {{cpu: 4}}, priority: 100, running: [a]}}, low: {{demand: {{cpu: \
+             4}}, running: [b]}}, urgent: {{demand: {{cpu: 4}}, priority: 200, where: \
+             [{{{condition}}}]}}"
         );
         let found = on_two_nodes(&jobs, "credits: spread", "--strategy contract_net");
         assert_eq!(
@@ -219,9 +225,11 @@ fn the_search_for_victims_goes_on_until_a_kind_can_spare_them() {
         Vec::from_iter((0..count).map(|number| format!("{pool}-{number}"))).join(", ")
     };
     let text = format!(
-        "version: 1\nname: many\ncontainer: {{pools: {{a: {{count: 100, cpu: 1}}, b: {{count: 1, cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\n\
-        workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{db: {{demand: {{cpu: 1}}, replicas: 100, available: 100, running: [{}]}}, \
-        batch: {{demand: {{cpu: 1}}, running: [b-0]}}, urgent: {{demand: {{cpu: 1}}, priority: 9}}}}}}\n",
+        "version: 1\nname: many\ncontainer: {{pools: {{a: {{count: 100, cpu: 1}}, b: {{count: 1, \
+         cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\nworkload: {{order: listed, arrivals: {{interval: \
+         1s}}, jobs: {{db: {{demand: {{cpu: 1}}, replicas: 100, available: 100, running: [{}]}}, \
+         batch: {{demand: {{cpu: 1}}, running: [b-0]}}, urgent: {{demand: {{cpu: 1}}, priority: \
+         9}}}}}}\n",
         nodes("a", 100)
     );
     assert_eq!(
@@ -232,9 +240,11 @@ fn the_search_for_victims_goes_on_until_a_kind_can_spare_them() {
 
 #[test]
 fn a_job_that_comes_back_to_its_node_gets_the_unit_that_the_scheduler_chose() {
-    let scenario = "version: 1\nname: units\ncontainer: {nodes: {s: {gpu: 0}, w: {gpu: 2}}, edges: [[s, w]]}\nresources: {gpu: {units: true}}\n\
-        bidding: {strategy: {central: {at: s}}}\nworkload: {file: jobs.csv, columns: {demand: {gpu: gpu}, arrival: at, lifetime: runs}}\n\
-        events: [{at: 20s, partition: w, lasts: 400s}]\nrun: {until: {time: 600s}}\n";
+    let scenario = "version: 1\nname: units\ncontainer: {nodes: {s: {gpu: 0}, w: {gpu: 2}}, \
+                    edges: [[s, w]]}\nresources: {gpu: {units: true}}\nbidding: {strategy: \
+                    {central: {at: s}}}\nworkload: {file: jobs.csv, columns: {demand: {gpu: gpu}, \
+                    arrival: at, lifetime: runs}}\nevents: [{at: 20s, partition: w, lasts: \
+                    400s}]\nrun: {until: {time: 600s}}\n";
     let place = Place::with(&[
         ("it.yaml", scenario),
         ("jobs.csv", "at,gpu,runs\n0,1,10\n1,1,9999\n500,1,10\n"),
@@ -250,10 +260,12 @@ fn a_job_that_comes_back_to_its_node_gets_the_unit_that_the_scheduler_chose() {
 fn a_new_leader_waits_for_reports_and_prefers_nodes_that_it_has_heard_from() {
     let run = |events: &str| {
         let text = format!(
-            "version: 1\nname: it\ncontainer: {{nodes: {{r: {{}}, s: {{}}, t: {{}}, late: {{cpu: 1}}, w: {{cpu: 20}}}}, \
-            edges: [[r, s], [s, t], [r, t], [t, w], [w, late]]}}\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: [r, s, t]}}}}}}\n\
-            workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1000s}}}}, arrivals: {{interval: 2s}}, until: {{jobs: JOBS}}}}\n\
-            events: [{{at: 21s, crash: r, lasts: 1000s}}, {events}]\n"
+            "version: 1\nname: it\ncontainer: {{nodes: {{r: {{}}, s: {{}}, t: {{}}, late: {{cpu: \
+             1}}, w: {{cpu: 20}}}}, edges: [[r, s], [s, t], [r, t], [t, w], [w, \
+             late]]}}\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: [r, s, \
+             t]}}}}}}\nworkload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1000s}}}}, \
+             arrivals: {{interval: 2s}}, until: {{jobs: JOBS}}}}\nevents: [{{at: 21s, crash: r, \
+             lasts: 1000s}}, {events}]\n"
         );
         summary(
             &text.replace("JOBS", if events.contains("join") { "20" } else { "40" }),
@@ -268,13 +280,15 @@ fn a_new_leader_waits_for_reports_and_prefers_nodes_that_it_has_heard_from() {
     assert!(run("{at: 2000s, join: late}")["time_to_place_ms"]["p99"].as_f64() < Some(30e3));
 }
 
-/// The nodes of each job, as `jobs.csv` has them, on three nodes of which `c` is the smallest. It changes after the first job.
+/// The nodes of each job, as `jobs.csv` has them, on three nodes of which `c` is the smallest. It
+/// changes after the first job.
 fn places_after_a_change(job: &str, values: &str, strategy: &str) -> Vec<String> {
     let text = format!(
-        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 20, zone: x, disk: ssd}}, b: {{cpu: 20, zone: y, disk: ssd}}, \
-        c: {{cpu: 8, zone: y, disk: hdd}}}}, edges: [[a, b], [b, c], [a, c]]}}\nresources: {{cpu: {{}}}}\n\
-        workload: {{jobs: {{web: {job}}}, arrivals: {{interval: 10s}}, until: {{jobs: 7}}}}\n\
-        events: [{{at: 5s, attributes: {{node: c, values: {{{values}}}}}}}]\n"
+        "version: 1\nname: it\ncontainer: {{nodes: {{a: {{cpu: 20, zone: x, disk: ssd}}, b: \
+         {{cpu: 20, zone: y, disk: ssd}}, c: {{cpu: 8, zone: y, disk: hdd}}}}, edges: [[a, b], \
+         [b, c], [a, c]]}}\nresources: {{cpu: {{}}}}\nworkload: {{jobs: {{web: {job}}}, arrivals: \
+         {{interval: 10s}}, until: {{jobs: 7}}}}\nevents: [{{at: 5s, attributes: {{node: c, \
+         values: {{{values}}}}}}}]\n"
     );
     let place = Place::with(&[("it.yaml", &text)]);
     assert_eq!(
@@ -297,14 +311,16 @@ fn places_after_a_change(job: &str, values: &str, strategy: &str) -> Vec<String>
 #[test]
 fn a_spread_counts_the_nodes_and_zones_that_events_have_made() {
     for strategy in ["central", "contract_net"] {
-        let job = "{demand: {cpu: 1}, where: [{eq: {attribute: disk, value: ssd}}, {spread: {attribute: zone, skew: 1}}]}";
+        let job = "{demand: {cpu: 1}, where: [{eq: {attribute: disk, value: ssd}}, {spread: \
+                   {attribute: zone, skew: 1}}]}";
         let places = places_after_a_change(job, "disk: ssd", strategy);
         assert!(
             (3..=4).contains(&places.iter().filter(|node| *node == "a").count()),
             "{places:?}"
         );
-        let job = "{request: {nodes: {p: {demand: {cpu: 1}}, q: {demand: {cpu: 1}}, r: {demand: {cpu: 1}}}}, \
-            conditions: [{spread: {nodes: [p, q, r], attribute: zone, skew: 1}}]}";
+        let job = "{request: {nodes: {p: {demand: {cpu: 1}}, q: {demand: {cpu: 1}}, r: {demand: \
+                   {cpu: 1}}}}, conditions: [{spread: {nodes: [p, q, r], attribute: zone, skew: \
+                   1}}]}";
         let places = places_after_a_change(job, "zone: z", strategy);
         assert!(
             ['a', 'b', 'c'].iter().all(|node| places[1].contains(*node)),
@@ -315,7 +331,8 @@ fn a_spread_counts_the_nodes_and_zones_that_events_have_made() {
 
 #[test]
 fn nodes_that_bid_go_by_what_jobs_count_as() {
-    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, third: {demand: {cpu: 1}}";
+    let jobs = "first: {demand: {cpu: 0.1}, counts_as: {cpu: 3}}, second: {demand: {cpu: 1}}, \
+                third: {demand: {cpu: 1}}";
     let text = two_nodes(
         jobs,
         "credits: least_allocated\nbidding: {strategy: contract_net}",
@@ -328,7 +345,8 @@ fn nodes_that_bid_go_by_what_jobs_count_as() {
 
 #[test]
 fn under_backfilling_a_job_keeps_its_room_while_it_waits_for_another_to_run_beside() {
-    let jobs = "cache: {demand: {cpu: 6}, lifetime: 5s, where: [{same: {jobs: [web]}}]}, late: {demand: {cpu: 6}}, web: {demand: {cpu: 1}}";
+    let jobs = "cache: {demand: {cpu: 6}, lifetime: 5s, where: [{same: {jobs: [web]}}]}, late: \
+                {demand: {cpu: 6}}, web: {demand: {cpu: 1}}";
     assert_eq!(
         on_one_node(
             jobs,
@@ -341,10 +359,12 @@ fn under_backfilling_a_job_keeps_its_room_while_it_waits_for_another_to_run_besi
 
 #[test]
 fn a_new_leader_does_not_spread_jobs_over_a_zone_that_it_has_not_heard_from() {
-    let text = "version: 1\nname: it\nresources: {cpu: {}}\nbidding: {strategy: {central: {at: [r, s, t]}}}\n\
-        container: {nodes: {r: {}, s: {}, t: {}, x: {cpu: 20, zone: a}, z: {cpu: 20, zone: b}}, edges: [[r, s], [s, t], [r, t], [t, x], [t, z]]}\n\
-        workload: {jobs: {web: {demand: {cpu: 1}, where: [{spread: {attribute: zone, skew: 1}}]}}, arrivals: {interval: 5s}, until: {jobs: 12}}\n\
-        events: [{at: 11s, leave: r, lasts: 1000s}, {at: 2000s, join: z}]\n";
+    let text = "version: 1\nname: it\nresources: {cpu: {}}\nbidding: {strategy: {central: {at: \
+                [r, s, t]}}}\ncontainer: {nodes: {r: {}, s: {}, t: {}, x: {cpu: 20, zone: a}, z: \
+                {cpu: 20, zone: b}}, edges: [[r, s], [s, t], [r, t], [t, x], [t, z]]}\nworkload: \
+                {jobs: {web: {demand: {cpu: 1}, where: [{spread: {attribute: zone, skew: 1}}]}}, \
+                arrivals: {interval: 5s}, until: {jobs: 12}}\nevents: [{at: 11s, leave: r, lasts: \
+                1000s}, {at: 2000s, join: z}]\n";
     assert!(
         summary(text, "")["time_to_place_ms"]["p99"]
             .as_f64()
@@ -357,31 +377,37 @@ fn a_new_leader_does_not_spread_jobs_over_a_zone_that_it_has_not_heard_from() {
 fn a_scheduler_on_a_node_is_obeyed_after_a_long_time_over_a_long_way_and_with_a_quick_takeover() {
     let finished = |nodes: u32, parameters: &str, rest: &str| {
         let text = format!(
-            "version: 1\nname: it\ncontainer: {{pools: {{n: {{count: {nodes}, cpu: 1}}}}, generate: {{topology: path}}}}\nresources: {{cpu: {{}}}}\n\
-            bidding: {{strategy: {{central: {{{parameters}}}}}}}\n{rest}"
+            "version: 1\nname: it\ncontainer: {{pools: {{n: {{count: {nodes}, cpu: 1}}}}, \
+             generate: {{topology: path}}}}\nresources: {{cpu: {{}}}}\nbidding: {{strategy: \
+             {{central: {{{parameters}}}}}}}\n{rest}"
         );
         let jobs = &summary(&text, "--record metrics")["jobs"];
         assert_eq!(jobs["finished"], jobs["arrived"], "{parameters}");
     };
     let jobs = |each: &str, count: u32| {
         format!(
-            "workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{interval: {each}}}, until: {{jobs: {count}}}}}\n"
+            "workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{interval: \
+             {each}}}, until: {{jobs: {count}}}}}\n"
         )
     };
     let restarts =
         "events: [{at: 19h, crash: n-0, lasts: 1min}, {at: 19.5h, crash: n-2, lasts: 1min}]";
     finished(3, "at: n-0, heartbeat: 1", &(jobs("4h", 12) + restarts));
     finished(300, "at: n-0", &jobs("1s", 100));
-    let crash = "workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 200s, running: [n-4]}}, until: {jobs: 1}}\n\
-        events: [{at: 100s, crash: n-4}]\nnetwork: {latency: {uniform: [1ms, 10ms]}}";
+    let crash = "workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 200s, running: [n-4]}}, until: \
+                 {jobs: 1}}\nevents: [{at: 100s, crash: n-4}]\nnetwork: {latency: {uniform: [1ms, \
+                 10ms]}}";
     finished(5, "at: [n-0, n-1, n-2], takeover_after: 1", crash);
 }
 
-/// When the last of two jobs of a framework ends, in seconds. They run for 100 s on the two cores of `w`.
+/// When the last of two jobs of a framework ends, in seconds. They run for 100 s on the two cores
+/// of `w`.
 fn end_of_framework(strategy: &str, events: &str) -> f64 {
     let text = format!(
-        "version: 1\nname: it\ncontainer: {{nodes: {{e: {{cpu: 0}}, w: {{cpu: 2, disk: 2}}}}, edges: [[e, w]]}}\nresources: {{cpu: {{}}, disk: {{}}}}\nevents: [{events}]\n\
-        frameworks: {{a: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100s}}}}, arrivals: {{interval: 0s}}, until: {{jobs: 2}}}}}}}}"
+        "version: 1\nname: it\ncontainer: {{nodes: {{e: {{cpu: 0}}, w: {{cpu: 2, disk: 2}}}}, \
+         edges: [[e, w]]}}\nresources: {{cpu: {{}}, disk: {{}}}}\nevents: [{events}]\nframeworks: \
+         {{a: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: \
+         100s}}}}, arrivals: {{interval: 0s}}, until: {{jobs: 2}}}}}}}}"
     );
     let found = summary(&text, &format!("--strategy {strategy}"));
     assert_eq!(found["frameworks"]["a"]["jobs"]["finished"], 2, "{found}");
@@ -425,10 +451,11 @@ fn a_job_of_a_framework_ends_before_its_entry_crashes_in_the_same_moment() {
 
 #[test]
 fn room_that_tasks_gave_back_before_they_started_is_no_second_copy() {
-    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: ring}}\nresources: {cpu: {}}\n\
-        workload: {jobs: {gang: {demand: {cpu: 3}, replicas: 3, together: true}, one: {demand: {cpu: 2}, priority: -1}}, \
-        until: {jobs: 8}, arrivals: {rate: 200}}\nbidding: {strategy: {contract_net: {reach: all}}}\ncredits: random\n\
-        network: {latency: {uniform: [1ms, 30ms]}}";
+    let text = "version: 1\nname: it\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: \
+                {topology: ring}}\nresources: {cpu: {}}\nworkload: {jobs: {gang: {demand: {cpu: \
+                3}, replicas: 3, together: true}, one: {demand: {cpu: 2}, priority: -1}}, until: \
+                {jobs: 8}, arrivals: {rate: 200}}\nbidding: {strategy: {contract_net: {reach: \
+                all}}}\ncredits: random\nnetwork: {latency: {uniform: [1ms, 30ms]}}";
     for seed in 0..5 {
         let found = summary(text, &format!("--record metrics --seed {seed}"));
         assert_eq!(
@@ -448,8 +475,9 @@ fn a_job_can_wait_for_weeks_and_all_jobs_can_ask_for_any_amount() {
         "--strategy contract_net --record metrics --set workload.when_full=wait",
     );
     assert_eq!(found["jobs"]["finished"], 3);
-    let text = "version: 1\nname: it\ncontainer: {nodes: {a: {bytes: 1e9}}}\nresources: {bytes: {}}\n\
-        workload: {jobs: {j: {demand: {bytes: 1e9}}}, arrivals: {interval: 1s}, until: {jobs: 20000}}";
+    let text = "version: 1\nname: it\ncontainer: {nodes: {a: {bytes: 1e9}}}\nresources: {bytes: \
+                {}}\nworkload: {jobs: {j: {demand: {bytes: 1e9}}}, arrivals: {interval: 1s}, \
+                until: {jobs: 20000}}";
     assert_eq!(
         summary(text, "--strategy central --record metrics")["requested"]["bytes"],
         20_000.0
@@ -466,8 +494,9 @@ fn too_many_resources_or_neighbours_are_refused() {
                 .concat()
         };
         let text = format!(
-            "version: 1\nname: it\ncontainer: {{pools: {{n: {{{}count: {nodes}}}}}, generate: {{topology: star}}}}\nresources: {{{}}}\n\
-            workload: {{order: listed, jobs: {{j: {{demand: {{r0: 1}}}}}}}}\nbidding: {{strategy: contract_net}}",
+            "version: 1\nname: it\ncontainer: {{pools: {{n: {{{}count: {nodes}}}}}, generate: \
+             {{topology: star}}}}\nresources: {{{}}}\nworkload: {{order: listed, jobs: {{j: \
+             {{demand: {{r0: 1}}}}}}}}\nbidding: {{strategy: contract_net}}",
             each("1"),
             each("{}")
         );
@@ -489,7 +518,10 @@ fn a_run_that_would_take_centuries_is_cut_short() {
     let jobs = "long: {demand: {cpu: 4}, replicas: 16, lifetime: 36000d}";
     let place = Place::with(&[("it.yaml", &two_nodes(jobs, ""))]);
     let found = place
-        .run("run --no-charts --format json it.yaml --strategy central --set workload.when_full=wait")
+        .run(
+            "run --no-charts --format json it.yaml --strategy central --set \
+             workload.when_full=wait",
+        )
         .json_lines()
         .remove(0);
     assert_eq!(
@@ -500,8 +532,9 @@ fn a_run_that_would_take_centuries_is_cut_short() {
 
 #[test]
 fn a_missing_label_allows_all_nodes_unless_a_node_has_it() {
-    let text = "version: 1\nname: it\ncontainer: {nodes: {a: {cpu: 1, region: NA}, b: {cpu: 9, region: EU}}, edges: [[a, b]]}\nresources: {cpu: {}}\n\
-        workload: {file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: cpu}, where: {region: region}}}";
+    let text = "version: 1\nname: it\ncontainer: {nodes: {a: {cpu: 1, region: NA}, b: {cpu: 9, \
+                region: EU}}, edges: [[a, b]]}\nresources: {cpu: {}}\nworkload: {file: jobs.csv, \
+                arrivals: {interval: 1s}, columns: {demand: {cpu: cpu}, where: {region: region}}}";
     let place = Place::with(&[
         ("it.yaml", text),
         ("jobs.csv", "cpu,region\n1,NA\n1,NA\n1,NULL\n1,NULL\n"),

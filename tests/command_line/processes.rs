@@ -31,7 +31,8 @@ fn place(processes: usize) -> (Place, Vec<String>) {
     (place, addresses)
 }
 
-/// A port below those that systems give out by themselves, so that nobody takes it before huddle does.
+/// A port below those that systems give out by themselves, so that nobody takes it before huddle
+/// does.
 fn free_port() -> u16 {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     let first = 10_000 + std::process::id() as u16 % 20_000;
@@ -230,7 +231,8 @@ fn a_run_that_is_killed_again_and_again_leaves_the_same_files() {
     let (place, _) = place(0);
     let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/ten-thousand.yaml");
     let run = format!(
-        "run {scenario} --set container.generate.nodes=3000 --set expect={{\"verdict\":\"converged\"}} --record events --events csv --no-charts"
+        "run {scenario} --set container.generate.nodes=3000 --set \
+         expect={{\"verdict\":\"converged\"}} --record events --events csv --no-charts"
     );
     assert_eq!(place.run(&format!("{run} -o alone")).error, "");
     let command = format!("{run} -v --processes 3 --checkpoint 10ms");
@@ -286,7 +288,8 @@ fn every_process_refuses_a_list_of_hosts_with_a_wrong_line() {
 fn a_run_with_elected_leaders_resumes_among_its_jobs() {
     let scenario = "version: 1
 name: led
-container: {nodes: {west: {x: 0, y: 0, cpu: 64}, east: {x: 500, y: 0, cpu: 64}}, edges: [[west, east]]}
+container: {nodes: {west: {x: 0, y: 0, cpu: 64}, east: {x: 500, y: 0, cpu: 64}}, edges: [[west, \
+                    east]]}
 resources: {cpu: {}}
 entities: {car: {way: [[0s, 0, 0], [100s, 500, 0]]}}
 clusters: {hops: 1}
@@ -322,7 +325,8 @@ fn a_process_without_its_checkpoints_does_not_cost_the_others_theirs() {
     let (place, _) = place(2);
     let command = |process, output| {
         format!(
-            "run --no-charts --hosts hosts --process {process} --checkpoint 1ms -o {output} long.yaml"
+            "run --no-charts --hosts hosts --process {process} --checkpoint 1ms -o {output} \
+             long.yaml"
         )
     };
     let running = [
@@ -351,8 +355,10 @@ fn a_process_without_its_checkpoints_does_not_cost_the_others_theirs() {
 #[test]
 fn each_process_may_have_the_scenario_and_its_files_in_another_folder() {
     let (place, _) = place(2);
-    let scenario = "version: 1\nname: listed\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: [[A, B]]}\n\
-        resources: {cpu: {}}\nworkload: {file: jobs.csv, columns: {demand: {cpu: cpu}}, arrivals: {rate: 1}}\nbidding: {strategy: contract_net}\n";
+    let scenario = "version: 1\nname: listed\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, \
+                    edges: [[A, B]]}\nresources: {cpu: {}}\nworkload: {file: jobs.csv, columns: \
+                    {demand: {cpu: cpu}}, arrivals: {rate: 1}}\nbidding: {strategy: \
+                    contract_net}\n";
     for folder in ["here", "there"].map(|name| place.path(name)) {
         fs::create_dir(&folder).unwrap();
         fs::write(folder.join("listed.yaml"), scenario).unwrap();
@@ -633,7 +639,8 @@ fn ip(arguments: &str) -> bool {
 fn two_machines_find_what_one_finds_and_end_within_seconds_when_their_cable_is_cut() {
     let Some(hosts) = Hosts::new() else {
         eprintln!(
-            "notice: there are no network namespaces here, so runs on several machines are not tested"
+            "notice: there are no network namespaces here, so runs on several machines are not \
+             tested"
         );
         return;
     };

@@ -24,7 +24,8 @@ fn a_run_ends_with_its_last_message_if_duplicates_reach_the_limit() {
 name: doubled
 container: {nodes: {a: {cpu: 4}, b: {cpu: 4}}, edges: [[a, b]]}
 resources: {cpu: {}}
-workload: {jobs: {j: {demand: {cpu: 4}}}, arrivals: {interval: 1ms}, until: {jobs: 3}, when_full: wait}
+workload: {jobs: {j: {demand: {cpu: 4}}}, arrivals: {interval: 1ms}, until: {jobs: 3}, when_full: \
+                    wait}
 bidding: {strategy: contract_net}
 network: {duplication: 0.9}
 run: {until: {messages: 10}}
@@ -184,8 +185,10 @@ request: {{nodes: {{x: {{type: a}}}}}}\nmapping: {{a: a}}\ncredits: 1 + 10 * ssd
 
 #[test]
 fn the_timeline_of_a_live_run_has_the_last_change_when_it_happened() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {type: s}, B: {type: s}, C: {type: s}}, edges: [[A, B], [B, C]]},
-        request: {nodes: {x: {type: t}}}, mapping: {t: s}, network: {latency: 5ms}, events: [{at: 200ms, crash: A}]}";
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: s}, B: {type: s}, C: {type: \
+                s}}, edges: [[A, B], [B, C]]},
+        request: {nodes: {x: {type: t}}}, mapping: {t: s}, network: {latency: 5ms}, events: [{at: \
+                200ms, crash: A}]}";
     let place = Place::with(&[("it.yaml", text)]);
     let ended = place.run("run --no-charts --runtime live --format json it.yaml");
     let converged = ended.json_lines()[0]["converged_at_ms"]
@@ -207,8 +210,8 @@ fn the_timeline_of_a_live_run_has_the_last_change_when_it_happened() {
 
 #[test]
 fn busy_nodes_are_not_taken_for_dead_after_a_crash() {
-    let text =
-        "{version: 1, name: it, request: {nodes: {x: {type: t, replicas: 3}}}, mapping: {t: a}, capacity: 1,
+    let text = "{version: 1, name: it, request: {nodes: {x: {type: t, replicas: 3}}}, mapping: \
+                {t: a}, capacity: 1,
         container: {generate: {topology: barabasi_albert, nodes: 300, m: 2}, seed: 1,
             attributes: {type: {constant: a}, rank: {uniform_int: [0, 10000]}}},
         conditions: [{gte: {node: x, attribute: rank, value: 0}}],
@@ -225,7 +228,8 @@ fn one_anchor_may_serve_thousands_of_nodes() {
         .map(|node| format!("    n{node}: {{<<: *host}}\n"))
         .collect();
     let text = format!(
-        "version: 1\nname: it\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: a}}\ncontainer:\n  nodes:\n    n0: &host {{type: a, cpu: 4}}\n{nodes}"
+        "version: 1\nname: it\nrequest: {{nodes: {{x: {{type: t}}}}}}\nmapping: {{t: \
+         a}}\ncontainer:\n  nodes:\n    n0: &host {{type: a, cpu: 4}}\n{nodes}"
     );
     let ended = Place::with(&[("it.yaml", &text)]).run("validate it.yaml");
     assert_eq!(ended.code, Some(0), "{}", ended.output);
@@ -235,19 +239,25 @@ fn one_anchor_may_serve_thousands_of_nodes() {
 fn request_nodes_that_stand_or_fall_together_may_be_listed_far_apart() {
     let text = "{version: 1, name: it, mapping: {t: n, d: disk},
         container: {edges: [[A, B], [B, C], [C, D]],
-            nodes: {A: {type: n, zone: a}, B: {type: n, zone: b}, C: {type: n, zone: c}, D: {type: disk, zone: c}}},
-        request: {nodes: {app: {type: t}, web: {type: t, replicas: 12}, worker: {type: t, replicas: 12},
+            nodes: {A: {type: n, zone: a}, B: {type: n, zone: b}, C: {type: n, zone: c}, D: {type: \
+                disk, zone: c}}},
+        request: {nodes: {app: {type: t}, web: {type: t, replicas: 12}, worker: {type: t, \
+                replicas: 12},
             cache: {type: t, replicas: 12}, db: {type: d}}},
-        conditions: [{share: {nodes: [app, db], attribute: zone}}, {spread: {nodes: [web], attribute: zone, skew: 1}}]}";
+        conditions: [{share: {nodes: [app, db], attribute: zone}}, {spread: {nodes: [web], \
+                attribute: zone, skew: 1}}]}";
     assert_eq!(summary(text, "")["complete"], true);
 }
 
 /// A star whose nodes keep all bids, so that a message takes seconds on its one slow link.
 fn star_with_a_slow_link(nodes: u32, event: &str) -> String {
     format!(
-        "{{version: 1, name: it, mapping: {{t: a}}, events: [{{at: 1s, {event}}}], run: {{until: {{time: 1h, messages: 100000}}}},
-        container: {{generate: {{topology: star, nodes: {nodes}}}, attributes: {{type: {{constant: a}}}}}},
-        request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, latency: {{at_most: 10ms}}}}]}},
+        "{{version: 1, name: it, mapping: {{t: a}}, events: [{{at: 1s, {event}}}], run: {{until: \
+         {{time: 1h, messages: 100000}}}},
+        container: {{generate: {{topology: star, nodes: {nodes}}}, attributes: {{type: {{constant: \
+         a}}}}}},
+        request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, latency: \
+         {{at_most: 10ms}}}}]}},
         network: {{latency: 1ms, links: [{{from: n0, to: n1, bandwidth: 1kB/s}}]}}}}"
     )
 }
@@ -301,12 +311,14 @@ fn a_mobile_core_finds_its_nodes_although_the_parts_that_must_be_near_each_other
             })
         });
     let core = format!(
-        "request: {{nodes: {{{}}}, edges: [{}]}}, mapping: {{part: host}}, conditions: [{{nshare: {{nodes: [upf0, upf1, upf2], attribute: zone}}}}]",
+        "request: {{nodes: {{{}}}, edges: [{}]}}, mapping: {{part: host}}, conditions: [{{nshare: \
+         {{nodes: [upf0, upf1, upf2], attribute: zone}}}}]",
         parts.format(", "),
         near.format(", ")
     );
     let cluster = format!(
-        "version: 1, name: it, resources: {{cpu: {{}}}}, network: {{latency: {{attribute: delay}}}}, container: {{nodes: {{{}}}, edges: [{}]}}",
+        "version: 1, name: it, resources: {{cpu: {{}}}}, network: {{latency: {{attribute: \
+         delay}}}}, container: {{nodes: {{{}}}, edges: [{}]}}",
         nodes.format(", "),
         within.chain(between).format(", ")
     );

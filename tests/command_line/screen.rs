@@ -40,9 +40,9 @@ fn quiet_prints_unmet_expectations_only() {
     let ended = place.run("run --quiet --no-charts two.yaml shortfall.yaml");
     assert_eq!(
         ended.output,
-        "shortfall, seed 0: complete: expected true, found false\n\
-         shortfall, seed 0: stitching: expected v → B, found v → none\n\
-         shortfall, seed 0: welfare: expected at least 3, found 2\n"
+        "shortfall, seed 0: complete: expected true, found false\nshortfall, seed 0: stitching: \
+         expected v → B, found v → none\nshortfall, seed 0: welfare: expected at least 3, found \
+         2\n"
     );
     assert_eq!((ended.code, ended.error.as_str()), (Some(1), ""));
 }

@@ -142,7 +142,10 @@ fn selected_runs_are_compared_as_by_huddle_report() {
     let [one, other] = [1, 2].map(|seed| format!("run=two-groups/seed{seed}-coalition-virtual"));
     let answer = serving.get(&format!("/compare?{one}&{other}"));
     let page = |body: &str| body.replace("two-groups/seed", "seed");
-    place.run("report output/two-groups/seed1-coalition-virtual output/two-groups/seed2-coalition-virtual");
+    place.run(
+        "report output/two-groups/seed1-coalition-virtual \
+         output/two-groups/seed2-coalition-virtual",
+    );
     let written = fs::read_to_string(place.path("output/two-groups/comparison.html")).unwrap();
     assert_eq!((answer.status, page(&answer.body)), (200, page(&written)));
     assert_eq!(serving.get(&format!("/compare?{one}")).status, 400);

@@ -181,7 +181,8 @@ impl Serving {
     }
 }
 
-/// Whether a signal interrupted the call: another test's process has ended. The call can be repeated.
+/// Whether a signal interrupted the call: another test's process has ended. The call can be
+/// repeated.
 fn is_interruption(error: &tungstenite::Error) -> bool {
     matches!(error, tungstenite::Error::Io(error) if error.kind() == ErrorKind::Interrupted)
 }

@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use crate::place::{APART, BAD, Place, TWO_GROUPS};
 
-const VARY: &str = "--vary bidding.strategy=coalition,classic --vary bidding.gossip_interval=0ms..8ms/2ms --name it";
+const VARY: &str = "--vary bidding.strategy=coalition,classic --vary \
+                    bidding.gossip_interval=0ms..8ms/2ms --name it";
 
 fn tables(place: &Place, output: &str) -> Vec<Vec<u8>> {
     [
@@ -193,7 +194,8 @@ fn mistakes_are_refused_before_anything_is_written() {
             "would replace it",
         ),
         (
-            "sweep two.yaml --vary bidding.bid_boost=1,2 --vary bidding.strategy.classic.bid_boost=3,4",
+            "sweep two.yaml --vary bidding.bid_boost=1,2 --vary \
+             bidding.strategy.classic.bid_boost=3,4",
             "twice",
         ),
         ("merge nowhere", "nowhere"),
@@ -355,8 +357,8 @@ fn notices_of_runs_are_not_lost_when_a_sweep_is_merged_or_repeated() {
 
 #[test]
 fn a_sweep_does_not_resume_after_a_file_has_changed_that_only_one_variant_reads() {
-    let scenario =
-        "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: {cycle: [host]}}},
+    let scenario = "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: \
+                    {cycle: [host]}}},
         request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
     let place = Place::with(&[
         ("it.yaml", scenario),
@@ -376,10 +378,11 @@ fn a_sweep_does_not_resume_after_a_file_has_changed_that_only_one_variant_reads(
 #[test]
 fn parts_of_a_sweep_are_not_merged_if_a_file_has_changed_that_only_one_variant_of_a_later_scenario_reads()
  {
-    let scenario =
-        "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: {cycle: [host]}}},
+    let scenario = "{version: 1, name: it, container: {file: one.edgelist, attributes: {type: \
+                    {cycle: [host]}}},
         request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
-    let study = "{version: 1, scenario: [a/it.yaml, b/it.yaml], vary: {container.file: [one.edgelist, two.edgelist]}}";
+    let study = "{version: 1, scenario: [a/it.yaml, b/it.yaml], vary: {container.file: \
+                 [one.edgelist, two.edgelist]}}";
     let place = Place::with(&[("study.yaml", study)]);
     for folder in ["a", "b"].map(|folder| place.path(folder)) {
         fs::create_dir(&folder).unwrap();
@@ -420,8 +423,8 @@ fn a_difference_in_welfare_is_told_if_no_share_of_the_optimum_stands_for_it() {
 
 #[test]
 fn differences_that_cancel_are_not_called_no_difference() {
-    let text =
-        "{version: 1, name: it, container: {nodes: {A: {type: a, k: 1}}}, request: {nodes: {x: {type: t}}},
+    let text = "{version: 1, name: it, container: {nodes: {A: {type: a, k: 1}}}, request: {nodes: \
+                {x: {type: t}}},
         mapping: {t: a}, conditions: [{eq: {node: x, attribute: k, value: 1}}]}";
     let text = swept(
         text,

@@ -86,7 +86,8 @@ fn the_screen_of_repeated_runs_with_a_required_share() {
 #[test]
 fn exit_codes_distinguish_passed_failed_and_untested() {
     let place = mixed();
-    // Whether the command as a whole went wrong, told on standard error, or a scenario did, told among the results.
+    // Whether the command as a whole went wrong, told on standard error, or a scenario did, told
+    // among the results.
     let whole = true;
     let scenario = false;
     for (arguments, code, wrong) in [

@@ -14,7 +14,8 @@ workload: {jobs: {web: {demand: {cores: 1}}, db: {demand: {cores: 1}}}, order: l
 fn a_field_without_effect_is_named() {
     let notices = |options: &str| summary(JOBS, options)["notices"].to_string();
     assert_eq!(notices(""), "[]");
-    let fast = "--set workload.jobs.web.where=[{\"gte\":{\"attribute\":\"speed\",\"value\":5,\"enforce\":\"soft\"}}]";
+    let fast = "--set workload.jobs.web.where=[{\"gte\":{\"attribute\":\"speed\",\"value\":5,\"\
+                enforce\":\"soft\"}}]";
     assert_eq!(notices(&format!("{fast} --set credits=base")), "[]");
     let event = |what: &str| format!("--set events=[{{\"at\":\"1s\",{what}}}]");
     for (options, expected) in [
@@ -165,8 +166,10 @@ fn a_setting_that_the_strategy_does_not_read_is_named() {
     assert_eq!(notices(REQUEST, "--set bidding.gossip_interval=1s"), "[]");
 }
 
-const REQUEST: &str = "{version: 1, name: it, container: {nodes: {A: {type: a, zone: east, cpu: 8}, B: {type: a, cpu: 9}}, edges: [[A, B]]},
-    request: {nodes: {web: {type: t}}}, mapping: {t: a}, conditions: [eq: {node: web, attribute: zone, value: east, enforce: soft, weight: 50}]}";
+const REQUEST: &str = "{version: 1, name: it, container: {nodes: {A: {type: a, zone: east, cpu: \
+                       8}, B: {type: a, cpu: 9}}, edges: [[A, B]]},
+    request: {nodes: {web: {type: t}}}, mapping: {t: a}, conditions: [eq: {node: web, attribute: \
+                       zone, value: east, enforce: soft, weight: 50}]}";
 
 #[test]
 fn a_wish_that_a_formula_leaves_out_is_named_and_adds_nothing() {
@@ -199,8 +202,10 @@ fn a_priority_that_cannot_preempt_is_named() {
 
 #[test]
 fn weights_that_the_order_of_a_framework_overrides_are_named() {
-    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}}, frameworks: {f: {host: {cpu: 1},
-        workload: {jobs: {small: {weight: 9, demand: {cpu: 1}}, big: {demand: {cpu: 4}}}, order: listed, lifetime: 2s}}}}";
+    let text = "{version: 1, name: it, container: {nodes: {A: {cpu: 4}}}, resources: {cpu: {}}, \
+                frameworks: {f: {host: {cpu: 1},
+        workload: {jobs: {small: {weight: 9, demand: {cpu: 1}}, big: {demand: {cpu: 4}}}, order: \
+                listed, lifetime: 2s}}}}";
     assert!(
         summary(text, "")["notices"]
             .to_string()

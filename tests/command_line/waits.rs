@@ -55,7 +55,8 @@ fn jobs_that_never_start_meet_no_limit_of_the_wait() {
 
 #[test]
 fn jobs_that_run_from_the_start_have_no_time_to_place() {
-    let kinds = "old: {demand: {cpu: 1}, lifetime: 60s, replicas: 2, running: [A, B], weight: 0}, new: {demand: {cpu: 1}}";
+    let kinds = "old: {demand: {cpu: 1}, lifetime: 60s, replicas: 2, running: [A, B], weight: 0}, \
+                 new: {demand: {cpu: 1}}";
     let text = cluster(&format!(
         "{{jobs: {{{kinds}}}, until: {{jobs: 3}}, when_full: wait}}"
     ));
@@ -137,8 +138,10 @@ fn a_node_without_resources_is_not_drained_after_a_restart() {
 
 #[test]
 fn hosts_that_crash_together_with_their_framework_are_lost() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 4, cpu: 1}}}, resources: {cpu: {}},
-        frameworks: {batch: {host: {cpu: 1}, control: greedy, workload: {jobs: {j: {demand: {cpu: 1}}}, lifetime: 100s, until: {jobs: 4}}}},
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 4, cpu: 1}}}, resources: \
+                {cpu: {}},
+        frameworks: {batch: {host: {cpu: 1}, control: greedy, workload: {jobs: {j: {demand: {cpu: \
+                1}}}, lifetime: 100s, until: {jobs: 4}}}},
         events: [{at: 50s, crash: [n-0, n-1]}]}";
     let found = summary(text, "");
     assert_eq!(
@@ -151,19 +154,22 @@ fn hosts_that_crash_together_with_their_framework_are_lost() {
 fn frameworks(jobs: &[&str], rest: &str) -> String {
     let one = |(number, jobs)| {
         format!(
-            "f{number}: {{host: {{cpu: 1}}, workload: {{order: listed, arrivals: {{interval: 1s}}, jobs: {{{jobs}}}}}}}"
+            "f{number}: {{host: {{cpu: 1}}, workload: {{order: listed, arrivals: {{interval: \
+             1s}}, jobs: {{{jobs}}}}}}}"
         )
     };
     let all = Vec::from_iter(jobs.iter().enumerate().map(one)).join(", ");
     format!(
-        "{{version: 1, name: it, container: {{pools: {{n: {{count: 64, cpu: 1}}}}, generate: {{topology: random_regular, degree: 4}}}},
+        "{{version: 1, name: it, container: {{pools: {{n: {{count: 64, cpu: 1}}}}, generate: \
+         {{topology: random_regular, degree: 4}}}},
         resources: {{cpu: {{}}}}, frameworks: {{{all}}}, {rest}}}"
     )
 }
 
 #[test]
 fn a_job_that_no_longer_fits_after_a_crash_does_not_stop_the_queue_of_its_framework() {
-    let jobs = "wide: {demand: {cpu: 64}, lifetime: 1min}, small: {replicas: 5, demand: {cpu: 1}, lifetime: 1min}";
+    let jobs = "wide: {demand: {cpu: 64}, lifetime: 1min}, small: {replicas: 5, demand: {cpu: 1}, \
+                lifetime: 1min}";
     for (at, fate) in [("0s", "refused"), ("30s", "lost")] {
         let found = summary(
             &frameworks(&[jobs], &format!("events: [{{at: {at}, crash: n-9}}]")),
@@ -193,11 +199,14 @@ fn two_frameworks_that_each_need_most_nodes_soon_take_turns() {
     }
 }
 
-/// When the last job of a list starts under backfilling, in seconds, and the one before it. They arrive a second apart.
+/// When the last job of a list starts under backfilling, in seconds, and the one before it. They
+/// arrive a second apart.
 fn last_starts(nodes: &str, jobs: &str, events: &str) -> [f64; 2] {
     let text = format!(
-        "{{version: 1, name: it, resources: {{cpu: {{}}}}, container: {{nodes: {{{nodes}}}}}, events: [{events}],
-        workload: {{jobs: {{{jobs}}}, order: listed, arrivals: {{interval: 1s}}, when_full: backfill}}}}"
+        "{{version: 1, name: it, resources: {{cpu: {{}}}}, container: {{nodes: {{{nodes}}}}}, \
+         events: [{events}],
+        workload: {{jobs: {{{jobs}}}, order: listed, arrivals: {{interval: 1s}}, when_full: \
+         backfill}}}}"
     );
     let place = Place::with(&[("it.yaml", &text)]);
     let ended = place.run("run --no-charts --strategy central it.yaml");
@@ -235,14 +244,16 @@ fn backfilling_does_not_delay_a_job_that_waits_for_a_node_to_return() {
 #[test]
 fn backfilling_does_not_start_a_long_job_that_the_first_one_must_avoid() {
     let jobs = "noisy: {demand: {cpu: 1}, lifetime: 10s},
-        db: {demand: {cpu: 1}, lifetime: 10s, where: [{diff: {jobs: [noisy, more]}}]}, more: {demand: {cpu: 1}, lifetime: 1h}";
+        db: {demand: {cpu: 1}, lifetime: 10s, where: [{diff: {jobs: [noisy, more]}}]}, more: \
+                {demand: {cpu: 1}, lifetime: 1h}";
     assert_eq!(last_starts("a: {cpu: 8}", jobs, "")[0], 10.0);
 }
 
 #[test]
 fn backfilling_uses_what_the_first_job_leaves_of_its_own_nodes() {
     let jobs = "run: {demand: {cpu: 1}, lifetime: 1h},
-        wide: {request: {nodes: {x: {demand: {cpu: 4}}, y: {demand: {cpu: 4}}}}, conditions: [{diff: {nodes: [x, y]}}], lifetime: 1h},
+        wide: {request: {nodes: {x: {demand: {cpu: 4}}, y: {demand: {cpu: 4}}}}, conditions: \
+                [{diff: {nodes: [x, y]}}], lifetime: 1h},
         small: {demand: {cpu: 1}, lifetime: 2h}";
     assert_eq!(
         last_starts("a: {cpu: 4}, b: {cpu: 8}", jobs, ""),
@@ -252,7 +263,8 @@ fn backfilling_uses_what_the_first_job_leaves_of_its_own_nodes() {
 
 #[test]
 fn backfilling_starts_a_job_that_the_first_one_needs_in_its_zone_but_not_on_its_node() {
-    let jobs = "replica: {demand: {cpu: 1}, where: [{share: {jobs: [db], attribute: zone}}, {diff: {jobs: [db]}}]}, db: {demand: {cpu: 1}}";
+    let jobs = "replica: {demand: {cpu: 1}, where: [{share: {jobs: [db], attribute: zone}}, \
+                {diff: {jobs: [db]}}]}, db: {demand: {cpu: 1}}";
     assert_eq!(
         last_starts("a: {cpu: 4, zone: z}, b: {cpu: 4, zone: z}", jobs, ""),
         [1.0, 1.0]
@@ -261,8 +273,10 @@ fn backfilling_starts_a_job_that_the_first_one_needs_in_its_zone_but_not_on_its_
 
 #[test]
 fn backfilling_goes_on_during_faults_that_do_not_matter_to_the_first_job() {
-    let jobs = "wide: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 60s}, short: {demand: {cpu: 2}, lifetime: 900s}";
-    let events = "{at: 0s, crash: b, lasts: 1000s}, {at: 200s, crash: c, lasts: 5s}, {at: 300s, attributes: {node: a, values: {rack: 2}}}";
+    let jobs = "wide: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 60s}, short: \
+                {demand: {cpu: 2}, lifetime: 900s}";
+    let events = "{at: 0s, crash: b, lasts: 1000s}, {at: 200s, crash: c, lasts: 5s}, {at: 300s, \
+                  attributes: {node: a, values: {rack: 2}}}";
     assert_eq!(
         last_starts("a: {cpu: 4}, b: {cpu: 4}, c: {cpu: 1}", jobs, events),
         [1000.0, 1.0]
@@ -276,9 +290,11 @@ fn a_job_of_a_framework_keeps_its_wait_when_it_is_lost() {
         "{at: 140s, crash: w, lasts: 60s}, {at: 150s, crash: head}",
     ] {
         let text = format!(
-            "{{version: 1, name: it, container: {{nodes: {{head: {{}}, w: {{cpu: 1}}}}, edges: [[head, w]]}}, resources: {{cpu: {{}}}},
+            "{{version: 1, name: it, container: {{nodes: {{head: {{}}, w: {{cpu: 1}}}}, edges: \
+             [[head, w]]}}, resources: {{cpu: {{}}}},
             events: [{events}], frameworks: {{f: {{entry: head, host: {{cpu: 1}}, workload: {{
-            jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100s}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 2}}}}}}}}}}"
+            jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100s}}}}, arrivals: {{interval: 1s}}, \
+             until: {{jobs: 2}}}}}}}}}}"
         );
         let found = &summary(&text, "--strategy central")["frameworks"]["f"];
         assert!(
@@ -290,8 +306,10 @@ fn a_job_of_a_framework_keeps_its_wait_when_it_is_lost() {
 
 #[test]
 fn a_run_lasts_until_a_time_limit_that_falls_between_two_ways() {
-    let text = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: all},
-        entities: {early: {way: [[0s, 0, 0], [100s, 9, 0]]}, late: {way: [[200s, 0, 0], [300s, 9, 0]]}}}";
+    let text = "{version: 1, name: it, container: {nodes: {a: {x: 0, y: 0}}}, clusters: {leaders: \
+                all},
+        entities: {early: {way: [[0s, 0, 0], [100s, 9, 0]]}, late: {way: [[200s, 0, 0], [300s, 9, \
+                0]]}}}";
     let found = summary(text, "--set run.until.time=150s");
     assert!(
         found["ended_at_ms"] == 150e3 && found["notices"].to_string().contains("limit"),
@@ -301,19 +319,24 @@ fn a_run_lasts_until_a_time_limit_that_falls_between_two_ways() {
 
 #[test]
 fn a_host_that_goes_down_with_its_framework_has_not_looked_for_another_node() {
-    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}, resources: {cpu: {}},
-        frameworks: {f: {entry: a, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 100s}}, until: {jobs: 1}}}},
+    let text = "{version: 1, name: it, container: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, \
+                b]]}, resources: {cpu: {}},
+        frameworks: {f: {entry: a, host: {cpu: 1}, workload: {jobs: {j: {demand: {cpu: 1}, \
+                lifetime: 100s}}, until: {jobs: 1}}}},
         events: [{at: 50s, crash: a}]}";
     let found = summary(text, "--strategy central")["disturbed"]["events"][0]["unplaced"][0]["why"]
         .to_string();
     assert!(found.contains("its framework"), "{found}");
 }
 
-/// When each job of a table (`at,cpu,nodes,runs`, in seconds) starts on nodes with four cores, in whole seconds.
+/// When each job of a table (`at,cpu,nodes,runs`, in seconds) starts on nodes with four cores, in
+/// whole seconds.
 fn starts(nodes: &str, rows: &str, workload: &str, events: &str) -> Vec<u64> {
     let text = format!(
-        "{{version: 1, name: it, container: {{pools: {{n: {{count: {nodes}, cpu: 4}}}}}}, resources: {{cpu: {{}}}}, events: [{events}], workload: {{
-        file: jobs.csv, columns: {{arrival: at, demand: {{cpu: cpu}}, parts: nodes, lifetime: runs}}, {workload}}}}}"
+        "{{version: 1, name: it, container: {{pools: {{n: {{count: {nodes}, cpu: 4}}}}}}, \
+         resources: {{cpu: {{}}}}, events: [{events}], workload: {{
+        file: jobs.csv, columns: {{arrival: at, demand: {{cpu: cpu}}, parts: nodes, lifetime: \
+         runs}}, {workload}}}}}"
     );
     let place = Place::with(&[
         ("it.yaml", &text),
@@ -330,7 +353,8 @@ fn starts(nodes: &str, rows: &str, workload: &str, events: &str) -> Vec<u64> {
 
 #[test]
 fn backfilling_does_not_delay_a_first_job_that_waits_for_a_node() {
-    // The first job needs three nodes. The one that runs leaves it just enough when the others are back.
+    // The first job needs three nodes. The one that runs leaves it just enough when the others are
+    // back.
     let rows = "0,4,1,5000\n10,4,3,50\n20,4,1,1000\n20,4,1,30\n";
     for outage in ["crash", "drain"] {
         let events = format!("{{at: 0s, {outage}: [n-2, n-3], lasts: 100s}}");
@@ -392,9 +416,11 @@ fn overtaking_changes_nothing_among_equal_jobs() {
 
 #[test]
 fn backfilling_counts_on_a_node_that_returns_and_is_drained_much_later() {
-    let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: {cpu: {}},
+    let text = "{version: 1, name: it, container: {pools: {n: {count: 2, cpu: 4}}}, resources: \
+                {cpu: {}},
         events: [{at: 2s, crash: n-1, lasts: 100s}, {at: 1000s, drain: n-1, lasts: 8000s}],
-        workload: {file: it.csv, columns: {arrival: at, demand: {cpu: cpu}, parts: nodes, lifetime: runs}, when_full: backfill}}";
+        workload: {file: it.csv, columns: {arrival: at, demand: {cpu: cpu}, parts: nodes, \
+                lifetime: runs}, when_full: backfill}}";
     let place = Place::with(&[
         ("it.yaml", text),
         (

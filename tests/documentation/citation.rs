@@ -1,4 +1,5 @@
-//! How to cite: CITATION.cff has what version 1.2.0 of the format demands, and the version of the program.
+//! How to cite: CITATION.cff has what version 1.2.0 of the format demands, and the version of the
+//! program.
 
 use std::fs;
 

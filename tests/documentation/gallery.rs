@@ -7,8 +7,8 @@
 //!                     docs/gallery/, and what the pictures show: compared; with HUDDLE_GALLERY=write written (`just gallery`)
 //! ```
 //!
-//! Pictures are charts, or photographs of the page of a run. Since browsers write with the fonts that they find, only the numbers on a
-//! page are compared.
+//! Pictures are charts, or photographs of the page of a run. Since browsers write with the fonts
+//! that they find, only the numbers on a page are compared.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -52,7 +52,8 @@ struct Drawn {
     bytes: Vec<u8>,
 }
 
-/// The pictures of the page: after each, its commands in a code block and, between backticks, where it comes from.
+/// The pictures of the page: after each, its commands in a code block and, between backticks, where
+/// it comes from.
 fn pictures(text: &str) -> Vec<Picture> {
     let mut pictures: Vec<Picture> = Vec::new();
     for line in text.lines() {
@@ -144,7 +145,8 @@ fn every_picture_is_there_with_its_commands_and_no_other_lies_beside_them() {
     assert!(bytes < MAX_BYTES, "the pictures have {bytes} bytes");
 }
 
-/// What the page of a run shows: everything down to the band, and its numbers in words. `None` without a browser.
+/// What the page of a run shows: everything down to the band, and its numbers in words. `None`
+/// without a browser.
 fn photographed(page: &str, output: &Path) -> Option<Drawn> {
     let (file, moment) = page.split_once('#').unwrap_or((page, ""));
     let mut tab = Browser::start()?.open(&output.join(file));
@@ -153,7 +155,8 @@ fn photographed(page: &str, output: &Path) -> Option<Drawn> {
     tab.value(&format!("location.hash = {}; 1", json!(moment)));
     tab.settle();
     let told = "document.getElementById('title').textContent + ': ' + \
-        [...document.querySelectorAll('#numbers div')].map(pair => pair.lastChild.textContent + ' ' + pair.firstChild.textContent).join('; ')";
+                [...document.querySelectorAll('#numbers div')].map(pair => \
+                pair.lastChild.textContent + ' ' + pair.firstChild.textContent).join('; ')";
     let told = tab.value(told).as_str().expect("a text").to_owned();
     let (_, top, _, high) = tab.place("#timeline");
     let scrolled = tab.value("scrollY").as_f64().expect("a number");

@@ -1,4 +1,5 @@
-//! The pages: that links lead somewhere, that generated ones are fresh, that the book lists all of them.
+//! The pages: that links lead somewhere, that generated ones are fresh, that the book lists all of
+//! them.
 
 #[allow(dead_code, reason = "the tests of pages use the rest of it")]
 #[path = "../browser/browser.rs"]

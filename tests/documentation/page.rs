@@ -49,7 +49,8 @@ impl Page {
         links
     }
 
-    /// The anchors of its headings: in small letters, without punctuation, spaces as hyphens, numbered where they recur.
+    /// The anchors of its headings: in small letters, without punctuation, spaces as hyphens,
+    /// numbered where they recur.
     pub fn anchors(&self) -> Vec<String> {
         let mut seen: BTreeMap<String, usize> = BTreeMap::new();
         let headings = self.lines.iter().filter_map(|line| {

@@ -23,7 +23,8 @@ fn the_reference_pages_are_what_the_program_writes() {
             .find(|(written, kept)| written != kept);
         assert!(
             written == kept,
-            "{page} is stale; write it anew with\n  huddle {command} > {page}\nfirst difference: {first:?}"
+            "{page} is stale; write it anew with\n  huddle {command} > {page}\nfirst difference: \
+             {first:?}"
         );
         assert!(written.lines().count() > 30);
     }

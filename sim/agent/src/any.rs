@@ -1,8 +1,9 @@
 //! Strategies behind a pointer: one type for all of them.
 //!
-//! A runtime is compiled again for every strategy type that it is used with, which takes much longer than compiling the strategy.
-//! With [`AnyStrategy`] it is compiled once. Each message then costs an allocation and each step a dynamic call, a few per cent of
-//! a run; where that matters, use the strategy's own type.
+//! A runtime is compiled again for every strategy type that it is used with, which takes much
+//! longer than compiling the strategy. With [`AnyStrategy`] it is compiled once. Each message then
+//! costs an allocation and each step a dynamic call, a few per cent of a run; where that matters,
+//! use the strategy's own type.
 
 use std::any::Any;
 use std::cell::OnceCell;
@@ -112,8 +113,8 @@ impl<T: Serializable> Value for T {
     }
 }
 
-/// Writes a value in the format of postcard, with each set of bids [only once](sets_once). All callers share it, so that each serializer is
-/// compiled only once.
+/// Writes a value in the format of postcard, with each set of bids [only once](sets_once). All
+/// callers share it, so that each serializer is compiled only once.
 ///
 /// # Errors
 /// If the value refuses to be serialized.
@@ -121,7 +122,8 @@ pub fn to_bytes<T: Serialize>(value: &T) -> postcard::Result<Vec<u8>> {
     sets_once(|| postcard::to_extend(value, Vec::new()))
 }
 
-/// A value that was written down. It is read when its strategy needs it, since nobody else knows its type.
+/// A value that was written down. It is read when its strategy needs it, since nobody else knows
+/// its type.
 struct Serialized {
     bytes: Vec<u8>,
     value: OnceCell<Box<dyn Value>>,

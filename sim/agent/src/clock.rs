@@ -1,4 +1,5 @@
-//! The clock of a Dutch auction: the price falls, and a node announces its bid when the price reaches its credits.
+//! The clock of a Dutch auction: the price falls, and a node announces its bid when the price
+//! reaches its credits.
 
 use huddle_problem::model::Credits;
 use huddle_problem::plan::{Auction, Bidding, Nanos, Start};
@@ -17,7 +18,8 @@ pub struct DutchClock {
 }
 
 impl DutchClock {
-    /// The clock of an auction in which bids of these credits are possible; `None` for an English auction.
+    /// The clock of an auction in which bids of these credits are possible; `None` for an English
+    /// auction.
     pub fn new(bidding: &Bidding, possible: impl Iterator<Item = Credits>) -> Option<Self> {
         let Auction::Dutch { duration, start } = bidding.auction else {
             return None;
@@ -44,7 +46,8 @@ impl DutchClock {
         })
     }
 
-    /// When the price reaches these credits: at the start if they are above the range, at the end if they are below it.
+    /// When the price reaches these credits: at the start if they are above the range, at the end
+    /// if they are below it.
     pub fn reaches(&self, credits: Credits) -> Nanos {
         let span = (self.highest - self.lowest).micros().max(1) as u128;
         let fallen = (self.highest - credits).micros().max(0) as u128;

@@ -1,19 +1,24 @@
-//! Jobs find their nodes without a scheduler: one auction for each job, among the nodes around the one that looks after it.
+//! Jobs find their nodes without a scheduler: one auction for each job, among the nodes around the
+//! one that looks after it.
 //!
-//! After R. G. Smith, "The contract net protocol", IEEE Transactions on Computers 29(12), 1980, with gossip in place of a manager who knows
-//! all contractors:
+//! After R. G. Smith, "The contract net protocol", IEEE Transactions on Computers 29(12), 1980,
+//! with gossip in place of a manager who knows all contractors:
 //!
-//! 1. **Announce.** The node where a job arrives is its first *holder*. It announces the job to its neighbours. They pass it on until `reach` hops
-//!    are used up.
-//! 2. **Bid.** Nodes with room answer with bids. Answers go back the way the question came, and are merged on the way.
-//! 3. **Award.** When all have answered, the holder hands the job over to the best node. If that one has no room any more, it tries the next best
-//!    one. When no bid is left, it announces the job again.
-//! 4. **Run.** The new holder starts the job, and looks after it until its end. One with several tasks first reserves room for the others.
+//! 1. **Announce.** The node where a job arrives is its first *holder*. It announces the job to its
+//!    neighbours. They pass it on until `reach` hops are used up.
+//! 2. **Bid.** Nodes with room answer with bids. Answers go back the way the question came, and are
+//!    merged on the way.
+//! 3. **Award.** When all have answered, the holder hands the job over to the best node. If that
+//!    one has no room any more, it tries the next best one. When no bid is left, it announces the
+//!    job again.
+//! 4. **Run.** The new holder starts the job, and looks after it until its end. One with several
+//!    tasks first reserves room for the others.
 //!
 //! Many auctions run at the same time. They meet only in what a node has free.
 //!
-//! If nodes or links can fail, neighbours watch each other, and *claim* the jobs of one that falls silent. A claim is a question to the whole
-//! network: whoever still runs the job objects, and keeps it. `docs/design/jobs.md` explains the protocol, and why no job is lost.
+//! If nodes or links can fail, neighbours watch each other, and *claim* the jobs of one that falls
+//! silent. A claim is a question to the whole network: whoever still runs the job objects, and
+//! keeps it. `docs/design/jobs.md` explains the protocol, and why no job is lost.
 //!
 //! | module | what it has |
 //! |---|---|
@@ -78,26 +83,30 @@ use shared::Shared;
 use table::{Ring, Table};
 use worker::{Return, Tenancy};
 
-/// An auction. Every announcement of a job is one of its own, so that late answers to an earlier one change nothing.
+/// An auction. Every announcement of a job is one of its own, so that late answers to an earlier
+/// one change nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct AuctionId {
     /// The position of the job.
     pub job: u32,
     /// The node that holds it.
     pub by: ContainerId,
-    /// Tells the auctions of that node apart. Its highest bits are [`Self::BY_LOT`] and [`Self::TIES_BY_LOT`].
+    /// Tells the auctions of that node apart. Its highest bits are [`Self::BY_LOT`] and
+    /// [`Self::TIES_BY_LOT`].
     pub number: u32,
 }
 
 impl AuctionId {
-    /// Says that a few bids are drawn by lot, and the best of them wins. As a field of its own, it would make all messages larger.
+    /// Says that a few bids are drawn by lot, and the best of them wins. As a field of its own, it
+    /// would make all messages larger.
     pub const BY_LOT: u32 = 1 << 31;
     /// Says that a lot decides which of equal bids are kept.
     pub const TIES_BY_LOT: u32 = 1 << 30;
     const LOTS: u32 = Self::BY_LOT | Self::TIES_BY_LOT;
 }
 
-/// What nodes send each other. Nearly all messages are announcements and answers, so the rest is boxed to keep these small.
+/// What nodes send each other. Nearly all messages are announcements and answers, so the rest is
+/// boxed to keep these small.
 #[derive(Clone, Hash, Debug, Serialize, Deserialize)]
 pub enum Message {
     /// Asks for bids. `hops` is how much further the job may be announced.
@@ -208,7 +217,8 @@ pub enum JobEvent {
     Interrupted,
     /// No node in reach had room, and it does not wait.
     Refused,
-    /// It is about to be refused, since the nodes that bid in its last attempt have no room any more.
+    /// It is about to be refused, since the nodes that bid in its last attempt have no room any
+    /// more.
     Outbid,
     /// It waits for room, and this node looks after it.
     Waits,
@@ -237,7 +247,8 @@ pub trait JobWorld<M = Message> {
         0
     }
 
-    /// The share of the messages to a neighbour that get lost. Nodes know it of their own links, as those of a radio mesh do.
+    /// The share of the messages to a neighbour that get lost. Nodes know it of their own links, as
+    /// those of a radio mesh do.
     fn loss(&self, _neighbour: u16) -> f64 {
         0.0
     }
@@ -268,14 +279,17 @@ pub struct Reliability {
     pub restarts_at_once: bool,
     /// For how long a neighbour may be silent before it counts as lost.
     pub lease: Nanos,
-    /// Until when neighbours watch each other. Some time after the last fault nothing changes any more, and the run can end.
+    /// Until when neighbours watch each other. Some time after the last fault nothing changes any
+    /// more, and the run can end.
     pub until: Nanos,
-    /// Until when a silent neighbour counts as lost. It may only seem so, and there must be time left for hellos that put this right.
+    /// Until when a silent neighbour counts as lost. It may only seem so, and there must be time
+    /// left for hellos that put this right.
     pub suspects_until: Nanos,
 }
 
 impl Reliability {
-    /// From when on arriving jobs are those of a node that returns now. If it has stopped in this same moment, it may have taken one already.
+    /// From when on arriving jobs are those of a node that returns now. If it has stopped in this
+    /// same moment, it may have taken one already.
     pub(crate) fn takes_jobs_from(this: Option<Self>, now: Nanos) -> Nanos {
         now + u64::from(this.is_none_or(|it| it.restarts_at_once))
     }
@@ -285,12 +299,14 @@ impl Reliability {
         self.has_outages && at < self.until
     }
 
-    /// Whether messages get lost even between neighbours that are up. Otherwise two questions are enough.
+    /// Whether messages get lost even between neighbours that are up. Otherwise two questions are
+    /// enough.
     fn has_losses(&self) -> bool {
         self.attempts > 2
     }
 
-    /// Within this time a packet reaches a node on a way, and its answer returns. Searches take long, as they are costly.
+    /// Within this time a packet reaches a node on a way, and its answer returns. Searches take
+    /// long, as they are costly.
     fn within(&self, way: Option<&Route>) -> Nanos {
         way.map_or(self.lease / 16, |way| {
             self.round_trip.saturating_mul(way.len() as u64 + 1)
@@ -310,11 +326,13 @@ pub struct ContractNet {
     groups: Vec<Option<u32>>,
     /// Jobs that run when the run starts, and where.
     settled: BTreeMap<u32, Place>,
-    /// By node, those of them that it knows of: it runs them, or is a neighbour of their node, or a voter.
+    /// By node, those of them that it knows of: it runs them, or is a neighbour of their node, or a
+    /// voter.
     known_at_start: FxHashMap<ContainerId, Vec<u32>>,
     /// For each node, the number of its zone. Losing a zone must lose no job.
     zones: Vec<u32>,
-    /// The limit of the depths of nodes in their zones; 0 if nothing fails, since depths are not used then.
+    /// The limit of the depths of nodes in their zones; 0 if nothing fails, since depths are not
+    /// used then.
     deepest: u8,
     seed: u64,
     reach: u8,
@@ -352,7 +370,8 @@ enum Rule {
     ConfirmLater,
     /// A job without permits stops.
     Fence,
-    /// The leases of a job with permits count from a time that the worker has told, and not from the arrival of a message.
+    /// The leases of a job with permits count from a time that the worker has told, and not from
+    /// the arrival of a message.
     Time,
     /// Jobs that nobody has mentioned for long are asked for.
     Ask,
@@ -366,7 +385,8 @@ struct Problem {
     scorer: Scorer,
 }
 
-/// The last version with which a node took room back or denied it, whether the job had it until then, and when that was.
+/// The last version with which a node took room back or denied it, whether the job had it until
+/// then, and when that was.
 type GivenBack = ((u32, bool), Nanos);
 
 /// The state of a node.
@@ -397,7 +417,8 @@ pub struct Node {
     /// Room on other nodes that it gives back.
     returns: Vec<Return>,
     returns_at: Nanos,
-    /// The room that it has taken back or denied, by job and holder. A late request for that room is void.
+    /// The room that it has taken back or denied, by job and holder. A late request for that room
+    /// is void.
     given_back: Shared<Ring<(u32, ContainerId), GivenBack>>,
     /// Awards that it has answered, by job and version, and whether it took the job.
     answered: Shared<Ring<(u32, u32), bool>>,
@@ -484,12 +505,14 @@ impl From<Timer> for Alarm {
 }
 
 const REACH: &str = "reach";
-/// The greatest `reach`. The nodes of a job can be twice as far apart, and must still answer each other within a quarter of a lease.
+/// The greatest `reach`. The nodes of a job can be twice as far apart, and must still answer each
+/// other within a quarter of a lease.
 pub const MAX_HOPS: u8 = 32;
 const ATTEMPTS: &str = "attempts";
 const LEASE: &str = "lease";
 
-/// A number of hops within which all connected nodes lie: twice as many as from one node to the furthest.
+/// A number of hops within which all connected nodes lie: twice as many as from one node to the
+/// furthest.
 fn hops_max(container: &Container) -> usize {
     let reached = container
         .components()
@@ -507,29 +530,36 @@ impl ContractNet {
             |name, summary, kind, default: i64| ParameterSpec::new(name, kind, summary).or(default);
         StrategySpec {
             name: "contract_net".to_owned(),
-            summary:
-                "one auction for each job, among the nodes around the one where it arrives, or for a request, among all nodes; no scheduler"
-                    .to_owned(),
+            summary: "one auction for each job, among the nodes around the one where it arrives, \
+                      or for a request, among all nodes; no scheduler"
+                .to_owned(),
             parameters: [
                 parameter(
                     REACH,
-                    "how many hops a job is announced; `all` for 32. One request is always announced to all nodes",
+                    "how many hops a job is announced; `all` for 32. One request is always \
+                     announced to all nodes",
                     ParameterKind::IntegerOr(1, MAX_HOPS.into(), "all"),
                     3,
                 ),
                 parameter(
                     ATTEMPTS,
-                    "how often a job is announced before it is refused, if others take the room that was offered; in the later attempts, bids are drawn by lot; for a job that may wait, only equal ones",
+                    "how often a job is announced before it is refused, if others take the room \
+                     that was offered; in the later attempts, bids are drawn by lot; for a job \
+                     that may wait, only equal ones",
                     ParameterKind::Integer(1, 1_000),
                     8,
                 ),
                 parameter(
                     LEASE,
-                    "for how many seconds a node may be silent before its neighbours claim its jobs, if nodes or links fail",
+                    "for how many seconds a node may be silent before its neighbours claim its \
+                     jobs, if nodes or links fail",
                     ParameterKind::Seconds,
                     10,
                 ),
-            ].into_iter().chain(AskAll::limits()).collect(),
+            ]
+            .into_iter()
+            .chain(AskAll::limits())
+            .collect(),
             one_outcome: true,
             takes: Takes::Both,
         }
@@ -548,8 +578,9 @@ impl ContractNet {
         whole(parameters, LEASE, 10) * SECOND
     }
 
-    /// The protocol for the jobs of a run, with the problem at its start and after each change. It needs `reliability` if messages can get lost, or
-    /// nodes fail. Jobs with higher numbers are those of the list again: frameworks take many hosts, but need few descriptions.
+    /// The protocol for the jobs of a run, with the problem at its start and after each change. It
+    /// needs `reliability` if messages can get lost, or nodes fail. Jobs with higher numbers are
+    /// those of the list again: frameworks take many hosts, but need few descriptions.
     pub fn new(
         workload: &Arc<Workload>,
         problems: &[Arc<Instance>],
@@ -599,7 +630,8 @@ impl ContractNet {
             crossing: 0,
             attempts: whole(parameters, ATTEMPTS, 8) as u16,
             lease,
-            // A lease that slow links have stretched is no reason to let jobs wait longer, unless more auctions would do harm.
+            // A lease that slow links have stretched is no reason to let jobs wait longer, unless
+            // more auctions would do harm.
             pause: reliability
                 .filter(|it| it.has_outages || it.has_queues)
                 .map_or(Self::lease(parameters), |it| it.lease)
@@ -624,8 +656,9 @@ impl ContractNet {
         net
     }
 
-    /// The same for a network on which a message takes up to `usual` without queues, rarely longer than `slow`, and never longer than `longest`.
-    /// Nodes remember an auction for as long as its announcements may be on their way. If they forget it right then, runs with many jobs are
+    /// The same for a network on which a message takes up to `usual` without queues, rarely longer
+    /// than `slow`, and never longer than `longest`. Nodes remember an auction for as long as its
+    /// announcements may be on their way. If they forget it right then, runs with many jobs are
     /// faster by about a tenth.
     #[must_use]
     pub fn with_delays(self, usual: Nanos, slow: Nanos, longest: Option<Nanos>) -> Self {
@@ -644,8 +677,9 @@ impl ContractNet {
         }
     }
 
-    /// For how long nodes remember a message, so that they know its copies. In a queue, a copy can wait for any number of leases. With
-    /// outages, nodes must still forget: after a cut or a restart, another message can have the same version.
+    /// For how long nodes remember a message, so that they know its copies. In a queue, a copy can
+    /// wait for any number of leases. With outages, nodes must still forget: after a cut or a
+    /// restart, another message can have the same version.
     fn recalls_for(&self, leases: u64) -> Nanos {
         let is_for_ever = self
             .reliability
@@ -819,8 +853,9 @@ impl ContractNet {
             .is_some_and(|reliability| reliability.has_outages)
     }
 
-    /// Sends a message to a neighbour, unless the link has a long queue. Where nodes can fail, what gets lost is repeated anyway. If all
-    /// copies were queued, they would hold up the answer, and the queue would grow for ever.
+    /// Sends a message to a neighbour, unless the link has a long queue. Where nodes can fail, what
+    /// gets lost is repeated anyway. If all copies were queued, they would hold up the answer, and
+    /// the queue would grow for ever.
     #[inline]
     fn send_or_drop(&self, world: &mut dyn JobWorld, now: Nanos, neighbour: u16, message: Message) {
         let longest_wait = match &message {
@@ -835,7 +870,8 @@ impl ContractNet {
         }
     }
 
-    /// Whether a job may have to wait for room: a new one, or one that has lost its node or was evicted.
+    /// Whether a job may have to wait for room: a new one, or one that has lost its node or was
+    /// evicted.
     fn has_waiting_jobs(&self) -> bool {
         self.has_outages() || self.workload.when_full == WhenFull::Wait || self.last_eviction > 0
     }
@@ -845,8 +881,8 @@ impl ContractNet {
         self.workload.when_full == WhenFull::Refuse && !self.is_host(job)
     }
 
-    /// Whether a job is the host of a framework. Its entry holds it until the framework gives it back. If the entry is lost, so is the framework, and
-    /// nobody claims its hosts.
+    /// Whether a job is the host of a framework. Its entry holds it until the framework gives it
+    /// back. If the entry is lost, so is the framework, and nobody claims its hosts.
     fn is_host(&self, job: u32) -> bool {
         self.job(job).arrives == Job::ON_DEMAND
     }
@@ -913,7 +949,8 @@ impl ContractNet {
     }
 }
 
-/// For each node, the number of its zone: what it has of the attribute that guards must differ in. Nodes without it are zones of their own.
+/// For each node, the number of its zone: what it has of the attribute that guards must differ in.
+/// Nodes without it are zones of their own.
 fn zones(workload: &Workload, container: &Container) -> Vec<u32> {
     let attribute = workload.guarded_over();
     let mut known: FxHashMap<String, u32> = FxHashMap::default();

@@ -1,19 +1,23 @@
-//! A scheduler that runs on a node, as in Kubernetes: it hears of nodes late, and can be cut off together with its site.
+//! A scheduler that runs on a node, as in Kubernetes: it hears of nodes late, and can be cut off
+//! together with its site.
 //!
 //! ```text
 //! job ──▶ node where it arrives ──report──▶ server that leads ──orders──▶ node that runs the job
 //!                                           (chooses the node)  ◀─report──
 //! ```
 //!
-//! - The nodes in `at` are *servers*. They keep the list of all jobs, and one of them leads: see `server`.
-//! - Every node reports to the leader: jobs that arrived there, jobs that ended, and that it is alive. It runs what it is told, also while it is
-//!   cut off, until it hears otherwise.
-//! - Messages find their way along *beacons*, which servers send through the whole network. The neighbour from which a node first hears the latest one
-//!   is next on the way to that server. So a way around a broken link is found with the next beacon.
+//! - The nodes in `at` are *servers*. They keep the list of all jobs, and one of them leads: see
+//!   `server`.
+//! - Every node reports to the leader: jobs that arrived there, jobs that ended, and that it is
+//!   alive. It runs what it is told, also while it is cut off, until it hears otherwise.
+//! - Messages find their way along *beacons*, which servers send through the whole network. The
+//!   neighbour from which a node first hears the latest one is next on the way to that server. So a
+//!   way around a broken link is found with the next beacon.
 //!
-//! Whatever is not confirmed is sent again. Times and their names are those of Kubernetes 1.34: nodes report every 10 s
-//! (`nodeStatusUpdateFrequency`), one that is silent for 50 s is not ready (`node-monitor-grace-period`), and after another 300 s its jobs are started
-//! elsewhere (`tolerationSeconds` of `node.kubernetes.io/unreachable`).
+//! Whatever is not confirmed is sent again. Times and their names are those of Kubernetes 1.34:
+//! nodes report every 10 s (`nodeStatusUpdateFrequency`), one that is silent for 50 s is not ready
+//! (`node-monitor-grace-period`), and after another 300 s its jobs are started elsewhere
+//! (`tolerationSeconds` of `node.kubernetes.io/unreachable`).
 
 mod server;
 mod tracked;
@@ -157,7 +161,8 @@ enum What {
 /// What a node must run.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Orders {
-    /// The incarnation of the node that they are for. They build on what that one has carried out and told.
+    /// The incarnation of the node that they are for. They build on what that one has carried out
+    /// and told.
     incarnation: u16,
     /// The number of the last report that the leader had from the node.
     reported: u32,
@@ -286,16 +291,19 @@ const TAKEOVER_AFTER: &str = "takeover_after";
 /// The first pause before news are told again. It doubles up to the time between two heartbeats.
 const REPEAT: Nanos = SECOND;
 
-/// Some time after the last fault, what nobody confirms after so many times is given up, so that the run can end.
+/// Some time after the last fault, what nobody confirms after so many times is given up, so that
+/// the run can end.
 const MAX_REPEATS: u32 = 30;
 
-/// Each report has all updates that are not confirmed. With more than these, a node reports less often while it gets no answer.
+/// Each report has all updates that are not confirmed. With more than these, a node reports less
+/// often while it gets no answer.
 const FEW_UPDATES: usize = 64;
 
 /// Each incarnation of a server has so many numbers for its beacons.
 const BEACONS: u64 = 1 << 32;
 
-/// A way has at most so many hops more than there are nodes. Beacons that change could otherwise send a message round in circles.
+/// A way has at most so many hops more than there are nodes. Beacons that change could otherwise
+/// send a message round in circles.
 const SPARE_HOPS: usize = 255;
 
 impl Times {
@@ -316,7 +324,8 @@ impl ControlPlane {
         let seconds = |name, summary, default: i64| {
             ParameterSpec::new(name, ParameterKind::Seconds, summary).or(default)
         };
-        let at = "the node on which the scheduler runs, or up to seven, of which one leads; by default it sees everything at once";
+        let at = "the node on which the scheduler runs, or up to seven, of which one leads; by \
+                  default it sees everything at once";
         vec![
             ParameterSpec::new(AT, ParameterKind::ContainerNodes(7), at),
             seconds(
@@ -348,7 +357,8 @@ impl ControlPlane {
         times.heartbeat < times.not_ready
     }
 
-    /// The name of a time among these parameters that only a scheduler on a node has, such as `heartbeat`.
+    /// The name of a time among these parameters that only a scheduler on a node has, such as
+    /// `heartbeat`.
     pub fn given_time(parameters: &Parameters) -> Option<&'static str> {
         [HEARTBEAT, NOT_READY_AFTER, EVICT_AFTER, TAKEOVER_AFTER]
             .into_iter()
@@ -373,8 +383,8 @@ impl ControlPlane {
         times.heartbeat + times.not_ready + times.evict + times.takeover + 2 * server::MONITOR
     }
 
-    /// A scheduler for the jobs of a run, with the problem at its start and after each change. It needs `reliability` if messages can get lost, or
-    /// nodes fail.
+    /// A scheduler for the jobs of a run, with the problem at its start and after each change. It
+    /// needs `reliability` if messages can get lost, or nodes fail.
     pub fn new(
         workload: &Arc<Workload>,
         problems: &[Arc<Instance>],
@@ -402,8 +412,9 @@ impl ControlPlane {
         }
     }
 
-    /// The same for a network that loses messages. Heartbeats go on for a while after the last look at nodes: one that was given up by mistake
-    /// must still be heard, and told to stop the jobs that run elsewhere now.
+    /// The same for a network that loses messages. Heartbeats go on for a while after the last look
+    /// at nodes: one that was given up by mistake must still be heard, and told to stop the jobs
+    /// that run elsewhere now.
     #[must_use]
     pub fn with_losses(mut self) -> Self {
         if let Some(Reliability {
@@ -681,7 +692,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    /// Goes on after a pause. What ran here has stopped, and may run elsewhere. Like a kubelet, the node starts only what the leader then tells it.
+    /// Goes on after a pause. What ran here has stopped, and may run elsewhere. Like a kubelet, the
+    /// node starts only what the leader then tells it.
     fn resume(&mut self) {
         self.skip_arrivals();
         self.expect_arrival();
@@ -732,7 +744,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.expect_arrival();
     }
 
-    /// A job is not lost as long as some node looks after it: its entry until a leader confirms it, and every server that knows it.
+    /// A job is not lost as long as some node looks after it: its entry until a leader confirms it,
+    /// and every server that knows it.
     fn tell_whether_held(&mut self, job: u32) {
         let is_listed = self
             .node
@@ -792,7 +805,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             && self.now >= self.node.unanswered_since.saturating_add(time)
     }
 
-    /// Whether it puts off its reports until the next beacon of the leader. Otherwise traffic would grow with the square of an outage.
+    /// Whether it puts off its reports until the next beacon of the leader. Otherwise traffic would
+    /// grow with the square of an outage.
     fn is_cut_off(&self) -> bool {
         self.is_watchful() && self.has_backlog(self.net.times.not_ready)
     }
@@ -937,7 +951,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             heard,
         } = orders;
         let is_outdated = (term, version) < self.node.orders || term < self.node.term;
-        // When the leader hears that a node leaves, it places the jobs of its earlier orders elsewhere.
+        // When the leader hears that a node leaves, it places the jobs of its earlier orders
+        // elsewhere.
         let is_from_before_leaving = reported < self.node.farewell;
         if is_outdated || is_from_before_leaving || incarnation != self.node.incarnation {
             return;
@@ -962,7 +977,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             .keys()
             .copied()
             .filter(|job| is_complete && !is_meant(job));
-        // The leader may have evicted a job while it did not hear this node, and then have given it other units here.
+        // The leader may have evicted a job while it did not hear this node, and then have given it
+        // other units here.
         let has_moved = |(job, held): &&(u32, Held)| {
             is_new
                 && self
@@ -991,7 +1007,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         }
     }
 
-    /// Whether the present attributes of this node allow a job. A new leader knows them only from the first report on.
+    /// Whether the present attributes of this node allow a job. A new leader knows them only from
+    /// the first report on.
     fn admits(&self, job: u32) -> bool {
         let Node { id, problem, .. } = *self.node;
         self.net.problems[problem as usize]
@@ -1083,7 +1100,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.stop(*job);
         }
         self.node.room = room;
-        // If the leader is on this node, its orders come at once. So the leader must hear of all these jobs together.
+        // If the leader is on this node, its orders come at once. So the leader must hear of all
+        // these jobs together.
         for (job, what) in leaving {
             self.note(job, what);
         }

@@ -1,14 +1,15 @@
 //! Descriptions of states, by which `huddle check` recognises states that it has seen before.
 //!
-//! Some numbers only ever rise, such as versions of bids and message numbers. Compared by value, they would make every state of
-//! an endless run a new one. They are therefore written as *readings of a counter*, of which only the order matters:
+//! Some numbers only ever rise, such as versions of bids and message numbers. Compared by value,
+//! they would make every state of an endless run a new one. They are therefore written as *readings
+//! of a counter*, of which only the order matters:
 //!
 //! ```text
 //! readings 5, 9, 5 ──▶ ranks 0, 1, 0 ◀── readings 50, 51, 50
 //! ```
 //!
-//! States with equal descriptions must behave alike, whatever happens next. Where a strategy leaves something out, the check can
-//! miss counterexamples.
+//! States with equal descriptions must behave alike, whatever happens next. Where a strategy leaves
+//! something out, the check can miss counterexamples.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -76,7 +77,8 @@ impl Description {
         }
     }
 
-    /// Writes a reading of a counter. Only its order among all readings of this counter in the state is compared.
+    /// Writes a reading of a counter. Only its order among all readings of this counter in the
+    /// state is compared.
     pub fn reading(&mut self, counter: u64, value: u64) {
         self.word(counter);
         self.readings.push(Reading {
@@ -86,8 +88,9 @@ impl Description {
         });
     }
 
-    /// Marks all readings of a counter that have this value; without such a reading it has no effect. So of a set, such as the
-    /// numbers of received messages, only those values count that another part of the state refers to.
+    /// Marks all readings of a counter that have this value; without such a reading it has no
+    /// effect. So of a set, such as the numbers of received messages, only those values count that
+    /// another part of the state refers to.
     pub fn mark(&mut self, counter: u64, value: u64) {
         self.readings.push(Reading {
             counter,
@@ -96,8 +99,9 @@ impl Description {
         });
     }
 
-    /// Writes something that does not influence behaviour but distinguishes local states, such as how far one of the node's own
-    /// counters has come. [`Self::plain`] ignores it, [`Self::exact`] includes it.
+    /// Writes something that does not influence behaviour but distinguishes local states, such as
+    /// how far one of the node's own counters has come. [`Self::plain`] ignores it, [`Self::exact`]
+    /// includes it.
     pub fn aside(&mut self, word: u64) {
         self.aside = mix(self.aside ^ mix(word)).wrapping_add(0x9e37_79b9_7f4a_7c15);
     }
@@ -111,8 +115,9 @@ impl Description {
         self.readings.extend_from_slice(&part.readings);
     }
 
-    /// A 128-bit hash of everything except the values of readings and what was written aside. Each word goes through two
-    /// different chains of bijections, so among a billion different states the chance of a collision is about 10⁻²¹.
+    /// A 128-bit hash of everything except the values of readings and what was written aside. Each
+    /// word goes through two different chains of bijections, so among a billion different states
+    /// the chance of a collision is about 10⁻²¹.
     pub fn plain(&self) -> u128 {
         u128::from(self.lanes[0]) << 64 | u128::from(self.lanes[1])
     }

@@ -1,14 +1,19 @@
-//! Nodes elect leaders by gossip. In the end each node has a leader at most so many hops away, and no two leaders are that near.
+//! Nodes elect leaders by gossip. In the end each node has a leader at most so many hops away, and
+//! no two leaders are that near.
 //!
-//! After S. Basagni, "Distributed clustering for ad hoc networks", I-SPAN 1999: a node leads unless it hears of a leader with more weight.
-//! He has leaders and their neighbours; over several hops this is G. Chen et al., "Connectivity based k-hop clustering in wireless
-//! networks", HICSS-35, 2002. A node obeys the nearest leader; of equally near ones, that with more weight. So every cluster is connected.
+//! After S. Basagni, "Distributed clustering for ad hoc networks", I-SPAN 1999: a node leads unless
+//! it hears of a leader with more weight. He has leaders and their neighbours; over several hops
+//! this is G. Chen et al., "Connectivity based k-hop clustering in wireless networks",
+//! HICSS-35, 2002. A node obeys the nearest leader; of equally near ones, that with more weight. So
+//! every cluster is connected.
 //!
-//! Nodes tell their neighbours which leaders they know, and how far away these are, whenever that changes. There is one outcome: the node
-//! with the most weight leads, then the next one that is too far from it, and so on. What nodes say of a leader that has gone dies out,
-//! since distances are limited.
+//! Nodes tell their neighbours which leaders they know, and how far away these are, whenever that
+//! changes. There is one outcome: the node with the most weight leads, then the next one that is
+//! too far from it, and so on. What nodes say of a leader that has gone dies out, since distances
+//! are limited.
 //!
-//! If nodes or links fail, nodes also repeat at every [`Beat`] what they know. A neighbour that falls silent takes along what it said.
+//! If nodes or links fail, nodes also repeat at every [`Beat`] what they know. A neighbour that
+//! falls silent takes along what it said.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,8 +35,8 @@ pub struct Beat {
     pub interval: Nanos,
     /// A neighbour that was silent for so long is gone.
     pub lost_after: Nanos,
-    /// The spans of time in which something can fail or has just failed, in ascending order. In between all is quiet, and repeating
-    /// things would change nothing.
+    /// The spans of time in which something can fail or has just failed, in ascending order. In
+    /// between all is quiet, and repeating things would change nothing.
     pub spans: Vec<(Nanos, Nanos)>,
 }
 
@@ -52,18 +57,21 @@ pub struct Election {
     ranks: Vec<u32>,
     hops: u8,
     beat: Option<Beat>,
-    /// What each node knows from an earlier election, and which links worked in it. Both are empty in the first one.
+    /// What each node knows from an earlier election, and which links worked in it. Both are empty
+    /// in the first one.
     earlier: (Vec<KnownLeaders>, Vec<bool>),
 }
 
-/// Leaders, and how far they are, in the order of nodes. All are nearer than `hops`, so they are in reach of the neighbours too.
+/// Leaders, and how far they are, in the order of nodes. All are nearer than `hops`, so they are in
+/// reach of the neighbours too.
 type KnownLeaders = Arc<[(ContainerId, u8)]>;
 
 /// What a node tells its neighbours.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Announcement {
     known: KnownLeaders,
-    /// How often the sender has restarted, and how often it said something since. Older news never replaces newer news.
+    /// How often the sender has restarted, and how often it said something since. Older news never
+    /// replaces newer news.
     number: (u16, u32),
     leaves: bool,
 }
@@ -73,7 +81,8 @@ pub struct Announcement {
 pub struct Elector {
     node: ContainerId,
     has_started: bool,
-    /// A node that starts late says nothing until it has heard one beat. Otherwise it would lead for a moment, because it knows nobody.
+    /// A node that starts late says nothing until it has heard one beat. Otherwise it would lead
+    /// for a moment, because it knows nobody.
     listens_until: Option<Nanos>,
     number: (u16, u32),
     /// The latest news of each neighbour, and when it came.
@@ -83,8 +92,9 @@ pub struct Elector {
     leader: Option<ContainerId>,
 }
 
-/// What all neighbours say together. Most messages only repeat what some neighbour has said, and then the leaders need no update.
-/// That saves more than half of the time of a first election on 1,000 nodes.
+/// What all neighbours say together. Most messages only repeat what some neighbour has said, and
+/// then the leaders need no update. That saves more than half of the time of a first election on
+/// 1,000 nodes.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Mentions {
     /// For a leader and a distance, how many neighbours name them; never 0.
@@ -127,7 +137,8 @@ const LISTEN: Timer = Timer(1);
 const NEWS: u64 = 30;
 
 impl Election {
-    /// The role that nodes elect each other for: see [`Mobility::role`](huddle_problem::mobility::Mobility::role).
+    /// The role that nodes elect each other for: see
+    /// [`Mobility::role`](huddle_problem::mobility::Mobility::role).
     pub const ROLE: RequestId = RequestId(0);
 
     /// The first election among these nodes, in which nothing fails.
@@ -157,8 +168,8 @@ impl Election {
         }
     }
 
-    /// Goes on after the first election, while nodes and links can fail. It has ended with these `leaders`, in ascending order. `is_open` says
-    /// for each link whether it worked then.
+    /// Goes on after the first election, while nodes and links can fail. It has ended with these
+    /// `leaders`, in ascending order. `is_open` says for each link whether it worked then.
     pub fn after(
         self,
         leaders: impl Iterator<Item = ContainerId>,
@@ -181,8 +192,8 @@ impl Election {
         }
     }
 
-    /// Concludes from what neighbours have said which leaders are in reach, and which one to obey. Tells the neighbours if they
-    /// must know.
+    /// Concludes from what neighbours have said which leaders are in reach, and which one to obey.
+    /// Tells the neighbours if they must know.
     fn update(&self, elector: &mut Elector, world: &mut impl World<Announcement>) {
         if std::mem::replace(&mut elector.mentions.is_seen, true) {
             return;
@@ -227,8 +238,8 @@ impl Election {
     fn expect(&self, now: Nanos, timer: Timer, world: &mut impl World<Announcement>) {
         let Some(beat) = &self.beat else { return };
         let interval = beat.interval;
-        // They listen in the middle between two beats. So they have elected a new leader when its followers, who wait for the whole time
-        // of the detector, give up the old one.
+        // They listen in the middle between two beats. So they have elected a new leader when its
+        // followers, who wait for the whole time of the detector, give up the old one.
         let shift = if timer == LISTEN { interval / 2 } else { 0 };
         let after = |at: Nanos| (at + interval - shift) / interval * interval + shift;
         let next = beat
@@ -253,7 +264,8 @@ impl Election {
 }
 
 impl Elector {
-    /// Tells its neighbours what it knows. A mere `beat` at this time skips links that are busy, since their queues would grow for ever.
+    /// Tells its neighbours what it knows. A mere `beat` at this time skips links that are busy,
+    /// since their queues would grow for ever.
     fn tell(&mut self, leaves: bool, beat: Option<Nanos>, world: &mut impl World<Announcement>) {
         self.number.1 += 1;
         for neighbour in 0..self.heard.len() {

@@ -1,8 +1,9 @@
 //! Agents: one pure state machine per container node.
 //!
-//! A [`strategy`] gives agents their rules, and [`resilient`] wraps any strategy for runs in which messages are lost or nodes
-//! fail. Runtimes drive the agents; agents know nothing of runtimes. [`election`] is a strategy for nodes that choose leaders, and
-//! [`obey`] the rule by which entities that move choose among these.
+//! A [`strategy`] gives agents their rules, and [`resilient`] wraps any strategy for runs in which
+//! messages are lost or nodes fail. Runtimes drive the agents; agents know nothing of runtimes.
+//! [`election`] is a strategy for nodes that choose leaders, and [`obey`] the rule by which
+//! entities that move choose among these.
 #![forbid(unsafe_code)]
 
 mod any;

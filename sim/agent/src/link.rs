@@ -1,8 +1,9 @@
 //! When gossip on a link can stop: what a node knows of its neighbour's state.
 //!
-//! A link is at rest when both ends hold the same shared state. Every message carries the fingerprint of its sender's state, and
-//! a receiver in a different state answers. That a state was sent once does not prove that the neighbour still holds it; only the
-//! neighbour's own fingerprint does.
+//! A link is at rest when both ends hold the same shared state. Every message carries the
+//! fingerprint of its sender's state, and a receiver in a different state answers. That a state was
+//! sent once does not prove that the neighbour still holds it; only the neighbour's own fingerprint
+//! does.
 
 use huddle_problem::model::ContainerId;
 use serde::{Deserialize, Serialize};
@@ -30,8 +31,9 @@ pub struct Stamp {
 }
 
 impl Link {
-    /// A link to a neighbour that has not sent anything yet. `silence_means` is the fingerprint of the state that a silent
-    /// neighbour is assumed to hold; with `None` nothing is assumed, and this node must send its state.
+    /// A link to a neighbour that has not sent anything yet. `silence_means` is the fingerprint of
+    /// the state that a silent neighbour is assumed to hold; with `None` nothing is assumed, and
+    /// this node must send its state.
     pub fn new(silence_means: Option<u64>, present: u64) -> Self {
         let known = silence_means.unwrap_or(!present);
         Self {
@@ -53,7 +55,8 @@ impl Link {
             self.heard = stamp.fingerprint;
             self.heard_number = stamp.number;
         }
-        // The neighbour has processed everything that was sent and still holds a different state: send again.
+        // The neighbour has processed everything that was sent and still holds a different state:
+        // send again.
         let processed_all = stamp.heard == self.told_number;
         if stamp.fingerprint != fingerprint && self.told == fingerprint && processed_all {
             self.told = !fingerprint;
@@ -87,8 +90,8 @@ impl Link {
         state.reading(numbers_on(node, neighbour), u64::from(self.told_number));
     }
 
-    /// Writes aside everything that the link remembers. A stored state stands for all with the same description, so its numbers
-    /// must be those that its neighbours know.
+    /// Writes aside everything that the link remembers. A stored state stands for all with the same
+    /// description, so its numbers must be those that its neighbours know.
     pub fn set_aside(&self, state: &mut Description) {
         for fingerprint in [self.heard, self.told] {
             state.aside(fingerprint);
@@ -96,8 +99,9 @@ impl Link {
         state.aside(u64::from(self.heard_number) << 32 | u64::from(self.told_number));
     }
 
-    /// Writes down what the stamp of a message in flight from `neighbour` to `node` can still change, except its fingerprint. A
-    /// number below the highest one received makes no difference, nor does an acknowledgement of anything but the latest message.
+    /// Writes down what the stamp of a message in flight from `neighbour` to `node` can still
+    /// change, except its fingerprint. A number below the highest one received makes no difference,
+    /// nor does an acknowledgement of anything but the latest message.
     pub fn describe_stamp(
         &self,
         node: ContainerId,

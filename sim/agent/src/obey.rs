@@ -5,9 +5,10 @@
 //!                               leg: exact times at which one node is better than another
 //! ```
 //!
-//! An entity hears the nodes within its range. Its affinity to a cluster is that to the best node of it. It changes to another cluster
-//! that is better by a hysteresis for a time to trigger (event A3 in 3GPP TS 38.331, section 5.5.4.4), and at once when nothing of its own
-//! cluster is left to hear. Time goes from event to event, not in steps.
+//! An entity hears the nodes within its range. Its affinity to a cluster is that to the best node
+//! of it. It changes to another cluster that is better by a hysteresis for a time to trigger (event
+//! A3 in 3GPP TS 38.331, section 5.5.4.4), and at once when nothing of its own cluster is left to
+//! hear. Time goes from event to event, not in steps.
 
 mod leg;
 mod relay;
@@ -25,7 +26,8 @@ pub use relay::relay;
 
 use leg::{Curve, Lead, Leg, SHORTEST, Span, Spans, nanos, seconds};
 
-/// At one moment, an entity can lose its leader and find others, one better than the other. More steps than this are none of these.
+/// At one moment, an entity can lose its leader and find others, one better than the other. More
+/// steps than this are none of these.
 const MAX_STEPS_AT_ONCE: u32 = 8;
 
 /// A node that can be heard.
@@ -121,7 +123,8 @@ impl Listener {
         traveller.terms
     }
 
-    /// The nodes of clusters within a distance of the middle of a leg, each with its squared distance on the leg.
+    /// The nodes of clusters within a distance of the middle of a leg, each with its squared
+    /// distance on the leg.
     fn near(
         &self,
         leg: &Leg,
@@ -145,7 +148,8 @@ impl Listener {
             .filter_map(|mast| Member::of(mast, leader_of))
     }
 
-    /// Within the first seconds of a leg, when a node is heard and better than each of the own cluster that is heard.
+    /// Within the first seconds of a leg, when a node is heard and better than each of the own
+    /// cluster that is heard.
     fn ahead(&self, node: Curve, own: &[Curve], seconds: f64) -> Spans {
         let range = Some(self.rule.range).filter(|range| range.is_finite());
         let mut ahead = range.map_or(smallvec![(0.0, seconds)], |range| {
@@ -226,7 +230,8 @@ impl Traveller<'_> {
         }
     }
 
-    /// Without a leader: obeys that of the first node in range. Returns the seconds that have passed.
+    /// Without a leader: obeys that of the first node in range. Returns the seconds that have
+    /// passed.
     fn look_around(&mut self, leg: &Leg, now: Nanos, leader_of: &[Option<ContainerId>]) -> f64 {
         let range = self.all.rule.range;
         let found = if range.is_finite() {
@@ -256,7 +261,8 @@ impl Traveller<'_> {
         at
     }
 
-    /// Compares its own cluster with the others. Returns the seconds until it changes, or all of the leg.
+    /// Compares its own cluster with the others. Returns the seconds until it changes, or all of
+    /// the leg.
     fn listen(
         &mut self,
         leg: &Leg,
@@ -329,8 +335,9 @@ impl Traveller<'_> {
         leg.seconds
     }
 
-    /// From the spans of a leg in which other clusters are better, when on the leg each has been so for long enough. Notes those
-    /// that are still better at its end. `start` and `length` are in seconds.
+    /// From the spans of a leg in which other clusters are better, when on the leg each has been so
+    /// for long enough. Notes those that are still better at its end. `start` and `length` are in
+    /// seconds.
     fn triggers(
         &mut self,
         ahead: SmallVec<[(ContainerId, Span); 8]>,

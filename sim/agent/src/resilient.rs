@@ -1,25 +1,28 @@
-//! Resilient gossip: runs any strategy on networks that lose and duplicate messages, and among nodes that come and go.
+//! Resilient gossip: runs any strategy on networks that lose and duplicate messages, and among
+//! nodes that come and go.
 //!
 //! ```text
 //! runtime ◀── packets, timers ──▶ ResilientAgent ◀── messages, timers ──▶ agent of the strategy
 //! ```
 //!
-//! Strategies assume that each message arrives exactly once and that neighbours stay. [`Resilient`] makes both true. Runs without
-//! faults do without it and send neither acknowledgements nor probes.
+//! Strategies assume that each message arrives exactly once and that neighbours stay. [`Resilient`]
+//! makes both true. Runs without faults do without it and send neither acknowledgements nor probes.
 //!
-//! - **Lost and duplicated messages.** Messages are numbered per directed link, acknowledged, and sent again after a time-out
-//!   that backs off. Each one reaches the strategy once. An agent is silent once everything is acknowledged.
-//! - **Lost neighbours.** While faults can still happen, neighbours probe each other. A neighbour counts as lost if for some time
-//!   none of its packets has said that it hears this node, as found when one does again, and as restarted when its incarnation
-//!   rises.
-//! - **Epochs.** A node that loses or finds a neighbour, or sees it restart, raises its [`Tag`]. Tags merge by maximum: a node
-//!   that sees a later tag replaces its inner agent by a new one for the problem of that tag, and starts it. Messages with
-//!   earlier tags do not reach the strategy.
+//! - **Lost and duplicated messages.** Messages are numbered per directed link, acknowledged, and
+//!   sent again after a time-out that backs off. Each one reaches the strategy once. An agent is
+//!   silent once everything is acknowledged.
+//! - **Lost neighbours.** While faults can still happen, neighbours probe each other. A neighbour
+//!   counts as lost if for some time none of its packets has said that it hears this node, as found
+//!   when one does again, and as restarted when its incarnation rises.
+//! - **Epochs.** A node that loses or finds a neighbour, or sees it restart, raises its [`Tag`].
+//!   Tags merge by maximum: a node that sees a later tag replaces its inner agent by a new one for
+//!   the problem of that tag, and starts it. Messages with earlier tags do not reach the strategy.
 //!
-//! Why only reachable, living bidders count at the end: suppose a bid of a node that is now dead or cut off survived under the
-//! last tag. It reached the remaining nodes over a link whose far end had not failed yet. When the near end noticed the failure,
-//! it raised its tag above the one under which it had received the bid, so that tag was not the last. If two nodes raise their
-//! tags to the same value, the inner protocol runs among both, as both intended.
+//! Why only reachable, living bidders count at the end: suppose a bid of a node that is now dead or
+//! cut off survived under the last tag. It reached the remaining nodes over a link whose far end
+//! had not failed yet. When the near end noticed the failure, it raised its tag above the one under
+//! which it had received the bid, so that tag was not the last. If two nodes raise their tags to
+//! the same value, the inner protocol runs among both, as both intended.
 
 mod explored;
 mod line;
@@ -44,8 +47,9 @@ pub struct Timing {
     pub retry: Nanos,
     /// Longest time between two attempts. The time doubles up to this.
     pub retry_most: Nanos,
-    /// A neighbour that answers none of so many attempts is lost, even if it sent something after its time: a message may have been
-    /// on its way for long. The number doubles for a neighbour each time.
+    /// A neighbour that answers none of so many attempts is lost, even if it sent something after
+    /// its time: a message may have been on its way for long. The number doubles for a neighbour
+    /// each time.
     pub attempts_most: u32,
     /// The most messages that are sent again at once on one link.
     pub resent_most: usize,
@@ -182,7 +186,10 @@ impl<S: Inspect> Inspect for Resilient<S> {
             "Messages that are not acknowledged are sent again after {retry} ms or more."
         ));
         notices.extend((probe_until > 0).then(|| {
-            format!("Neighbours probe each other every {every} ms until {until} ms; one silent for {silence} ms counts as lost.")
+            format!(
+                "Neighbours probe each other every {every} ms until {until} ms; one silent for \
+                 {silence} ms counts as lost."
+            )
         }));
         notices
     }

@@ -5,11 +5,13 @@
 //! runtime ───────────────▶ Strategy::step ───────────────────────▶ World
 //! ```
 //!
-//! A strategy is chosen once per run. Its agents, one per container node, are pure state machines: they hold no clock, no random
-//! source, no channel and no log. So every runtime drives the same agents, and a run can be replayed from its deliveries.
+//! A strategy is chosen once per run. Its agents, one per container node, are pure state machines:
+//! they hold no clock, no random source, no channel and no log. So every runtime drives the same
+//! agents, and a run can be replayed from its deliveries.
 //!
 //! - [`Strategy`]: the seven methods that every strategy needs.
-//! - [`Inspect`]: optional. It lets `huddle check` compare states and the virtual runtime detect endless cycles.
+//! - [`Inspect`]: optional. It lets `huddle check` compare states and the virtual runtime detect
+//!   endless cycles.
 //! - [`Hints`]: optional. It makes large runs faster.
 //!
 //! `sim/examples/own_strategy.rs` is a complete strategy in 80 lines.
@@ -51,7 +53,8 @@ fn ignored(
     let names = names.join(", ");
     (!names.is_empty()).then(|| {
         format!(
-            "{strategy} ignores {names}, so the stitching may break what they say; `coalition` knows them."
+            "{strategy} ignores {names}, so the stitching may break what they say; `coalition` \
+             knows them."
         )
     })
 }
@@ -70,7 +73,8 @@ pub enum Input<M> {
     },
     /// A timer that the agent set expires.
     Timer(Timer),
-    /// A disturbance. Only [`Resilient`](crate::Resilient) agents receive these; other strategies can ignore them.
+    /// A disturbance. Only [`Resilient`](crate::Resilient) agents receive these; other strategies
+    /// can ignore them.
     Disturbed(Disturbance),
 }
 
@@ -97,7 +101,8 @@ pub struct Timer(pub u32);
 /// What can disturb a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Disturbance {
-    /// The node continues after a pause, with its memory. Messages sent to it during the pause are lost.
+    /// The node continues after a pause, with its memory. Messages sent to it during the pause are
+    /// lost.
     Resumed,
     /// From now on the problem at this position of the run's list of problems applies.
     ProblemChanged(u32),
@@ -113,7 +118,8 @@ pub trait World<M> {
     /// Sets a timer.
     fn wake_after(&mut self, delay: Nanos, timer: Timer);
 
-    /// When everything sent to a neighbour so far has left, if bandwidth is limited. A link that is free gives a time in the past.
+    /// When everything sent to a neighbour so far has left, if bandwidth is limited. A link that is
+    /// free gives a time in the past.
     fn busy_until(&self, neighbour: usize) -> Nanos {
         let _ = neighbour;
         0
@@ -180,14 +186,15 @@ pub struct Footprint {
     pub bids: usize,
     /// Whether a cap removed bids that would otherwise be kept.
     pub capped: bool,
-    /// Whether pruning stopped early because it took too long, so that more bids are kept than can matter.
+    /// Whether pruning stopped early because it took too long, so that more bids are kept than can
+    /// matter.
     pub pruning_incomplete: bool,
     /// Bytes of the agent, its links, and its share of what it holds together with other agents.
     pub bytes: usize,
 }
 
-/// What can be written down, so that several processes can simulate a run together, and continue it later. Derive `Clone` and serde's
-/// `Serialize` and `Deserialize` for it.
+/// What can be written down, so that several processes can simulate a run together, and continue it
+/// later. Derive `Clone` and serde's `Serialize` and `Deserialize` for it.
 pub trait Serializable: Clone + Send + Serialize + DeserializeOwned + 'static {}
 
 impl<T: Clone + Send + Serialize + DeserializeOwned + 'static> Serializable for T {}
@@ -203,7 +210,8 @@ pub trait Strategy: Send + Sync + 'static {
     /// What a view is decided from. It must be cheap to take.
     type Snapshot: Serializable;
 
-    /// The agent of a node before it starts. `incarnation` counts its restarts without memory; few strategies need it.
+    /// The agent of a node before it starts. `incarnation` counts its restarts without memory; few
+    /// strategies need it.
     fn agent(&self, node: ContainerId, incarnation: u16) -> Self::Agent;
 
     /// One step. This is the only way in which an agent changes.
@@ -232,13 +240,16 @@ pub trait Strategy: Send + Sync + 'static {
     fn footprint(&self, agent: &Self::Agent) -> Footprint;
 }
 
-/// Lets others look inside a strategy. Every method has a default, so `impl Inspect for MyStrategy {}` is enough to start with:
-/// `huddle check` then tries single schedules only, and endless cycles are not detected.
+/// Lets others look inside a strategy. Every method has a default, so
+/// `impl Inspect for MyStrategy {}` is enough to start with: `huddle check` then tries single
+/// schedules only, and endless cycles are not detected.
 pub trait Inspect: Strategy {
-    /// A hash of the state of all agents and of the messages in flight. Versions and times are normalised, so that a run that
-    /// repeats itself shows the same hash again. `None` if the strategy cannot run in cycles.
+    /// A hash of the state of all agents and of the messages in flight. Versions and times are
+    /// normalised, so that a run that repeats itself shows the same hash again. `None` if the
+    /// strategy cannot run in cycles.
     ///
-    /// `messages` are (receiver, position of the sender among the receiver's neighbours, message) in delivery order.
+    /// `messages` are (receiver, position of the sender among the receiver's neighbours, message)
+    /// in delivery order.
     fn recurrence(
         &self,
         agents: &[&Self::Agent],
@@ -248,15 +259,17 @@ pub trait Inspect: Strategy {
         None
     }
 
-    /// Writes down everything in a node's state that can influence what it ever does or decides. Numbers that only rise are
-    /// written as readings of counters. Returns `false` if the strategy cannot do this, or if its steps depend on the time.
+    /// Writes down everything in a node's state that can influence what it ever does or decides.
+    /// Numbers that only rise are written as readings of counters. Returns `false` if the strategy
+    /// cannot do this, or if its steps depend on the time.
     fn describe(&self, node: ContainerId, agent: &Self::Agent, state: &mut Description) -> bool {
         let _ = (node, agent, state);
         false
     }
 
-    /// Writes down the effect that a message in flight can still have on its receiver. `neighbour` is the position of the sender
-    /// among the receiver's neighbours. By default, messages count as equal only if they are serialized alike.
+    /// Writes down the effect that a message in flight can still have on its receiver. `neighbour`
+    /// is the position of the sender among the receiver's neighbours. By default, messages count as
+    /// equal only if they are serialized alike.
     fn describe_message(
         &self,
         (node, receiver): (ContainerId, &Self::Agent),
@@ -268,8 +281,8 @@ pub trait Inspect: Strategy {
         state.serialized(message);
     }
 
-    /// Writes down the whole content of a message, whatever its receiver knows. `way` is its sender and its receiver. The default is
-    /// that of [`describe_message`](Self::describe_message).
+    /// Writes down the whole content of a message, whatever its receiver knows. `way` is its sender
+    /// and its receiver. The default is that of [`describe_message`](Self::describe_message).
     fn describe_content(
         &self,
         way: (ContainerId, ContainerId),
@@ -286,12 +299,14 @@ pub trait Inspect: Strategy {
         false
     }
 
-    /// Enters a [spent](Self::is_spent) message in the agent's own bookkeeping, before the exploration drops it.
+    /// Enters a [spent](Self::is_spent) message in the agent's own bookkeeping, before the
+    /// exploration drops it.
     fn absorb(&self, receiver: &mut Self::Agent, neighbour: usize, message: &Self::Message) {
         let _ = (receiver, neighbour, message);
     }
 
-    /// Whether agents note [`EventKind::Assigned`] whenever they name another holder, so that views can be read off a recording.
+    /// Whether agents note [`EventKind::Assigned`] whenever they name another holder, so that views
+    /// can be read off a recording.
     fn notes_assignments(&self) -> bool {
         false
     }
@@ -313,7 +328,8 @@ pub trait Inspect: Strategy {
         String::new()
     }
 
-    /// What agents have told the strategy itself since the last call, if it tracks the jobs of a run. Other processes get it.
+    /// What agents have told the strategy itself since the last call, if it tracks the jobs of a
+    /// run. Other processes get it.
     fn take_reports(&self) -> Vec<u8> {
         Vec::new()
     }
@@ -323,7 +339,8 @@ pub trait Inspect: Strategy {
         let _ = reports;
     }
 
-    /// Notes in the reports that a node has stopped. The node cannot do that itself, since it takes no step when it crashes.
+    /// Notes in the reports that a node has stopped. The node cannot do that itself, since it takes
+    /// no step when it crashes.
     fn report_stop(&self, node: ContainerId, now: Nanos) {
         let _ = (node, now);
     }
@@ -333,13 +350,14 @@ pub trait Inspect: Strategy {
         Vec::new()
     }
 
-    /// Whether agents can fail, as those of a strategy in another language do. The virtual runtime then handles events one by one,
-    /// and remembers them for a schedule.
+    /// Whether agents can fail, as those of a strategy in another language do. The virtual runtime
+    /// then handles events one by one, and remembers them for a schedule.
     fn can_fail(&self) -> bool {
         false
     }
 
-    /// Why an agent cannot go on. This ends its run with an error, and is a counterexample for a check.
+    /// Why an agent cannot go on. This ends its run with an error, and is a counterexample for a
+    /// check.
     fn failure(&self, agent: &Self::Agent) -> Option<String> {
         let _ = agent;
         None
@@ -348,18 +366,21 @@ pub trait Inspect: Strategy {
 
 /// Makes large runs faster. Outcomes do not depend on it.
 pub trait Hints: Inspect {
-    /// Asks for the memory that a step will need, with [`prefetch`](huddle_problem::prefetch). A runtime that knows the next steps calls
-    /// this a few steps before. The agent itself is loaded by then, but not what it points to.
+    /// Asks for the memory that a step will need, with [`prefetch`](huddle_problem::prefetch). A
+    /// runtime that knows the next steps calls this a few steps before. The agent itself is loaded
+    /// by then, but not what it points to.
     fn prefetch(&self, agent: &Self::Agent, coming: NextInput<'_, Self::Message>) {
         let _ = (agent, coming);
     }
 
-    /// The same for what the strategy itself knows about a node. This is called earlier, so that `prefetch` can read it.
+    /// The same for what the strategy itself knows about a node. This is called earlier, so that
+    /// `prefetch` can read it.
     fn prefetch_early(&self, node: ContainerId) {
         let _ = node;
     }
 
-    /// Whether [`Input::Start`] does nothing at a node, so that a runtime may leave it out. That saves one event for each node.
+    /// Whether [`Input::Start`] does nothing at a node, so that a runtime may leave it out. That
+    /// saves one event for each node.
     fn ignores_start(&self, node: ContainerId) -> bool {
         let _ = node;
         false

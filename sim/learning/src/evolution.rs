@@ -1,7 +1,9 @@
-//! The cross-entropy method: tries settings around a centre, and moves the centre to the best of them.
+//! The cross-entropy method: tries settings around a centre, and moves the centre to the best of
+//! them.
 //!
-//! After Rubinstein and Kroese, "The Cross-Entropy Method" (Springer 2004), with smoothed updates of the mean and of the deviations.
-//! Tries come in pairs, one on each side of the centre, which makes their mean exact.
+//! After Rubinstein and Kroese, "The Cross-Entropy Method" (Springer 2004), with smoothed updates
+//! of the mean and of the deviations. Tries come in pairs, one on each side of the centre, which
+//! makes their mean exact.
 
 use huddle_problem::order::Order;
 use huddle_problem::random::{Purpose, draw, standard_normal};

@@ -10,15 +10,17 @@ use huddle_runtime::{Control, central};
 
 /// Episodes of a plan's workload, and the tables that are tried in them.
 ///
-/// A table has a row for each popular kind of job, and a draw of jobs says too little about each single one. So learners do not set rows
-/// one by one. They set how the worth of a row follows from what its jobs need, and what they are worth.
+/// A table has a row for each popular kind of job, and a draw of jobs says too little about each
+/// single one. So learners do not set rows one by one. They set how the worth of a row follows from
+/// what its jobs need, and what they are worth.
 pub struct Training {
     plan: Plan,
     base: Learned,
     seed: u64,
     /// The position of the resource that the reward counts.
     scarcest: usize,
-    /// For each row, what the worth of a row can depend on: what a job needs of each resource, and what it is worth. Multiples of the mean.
+    /// For each row, what the worth of a row can depend on: what a job needs of each resource, and
+    /// what it is worth. Multiples of the mean.
     traits: Vec<Vec<f64>>,
 }
 
@@ -35,8 +37,8 @@ const TRAIT_LEAST: f64 = 0.1;
 const PRICES: usize = 4;
 
 impl Training {
-    /// Learns on from a table. The plan must have a workload; its network does not matter, since one scheduler places the jobs of all
-    /// episodes.
+    /// Learns on from a table. The plan must have a workload; its network does not matter, since
+    /// one scheduler places the jobs of all episodes.
     ///
     /// # Panics
     /// When the plan has no workload.
@@ -77,8 +79,9 @@ impl Training {
             + usize::from(self.base.price.is_some())
     }
 
-    /// Settings to start from: first those of 0, then the same with ever lower prices. Where the price is far too high, all tries
-    /// near it refuse the same jobs, and a learner sees no way out.
+    /// Settings to start from: first those of 0, then the same with ever lower prices. Where the
+    /// price is far too high, all tries near it refuse the same jobs, and a learner sees no way
+    /// out.
     pub fn starts(&self) -> Vec<Vec<f64>> {
         let mut starts =
             vec![vec![0.0; self.settings()]; if self.base.price.is_some() { PRICES } else { 1 }];
@@ -107,7 +110,8 @@ impl Training {
         table
     }
 
-    /// The reward of an episode in which nodes bid by this rule. All episodes of a round have the same jobs, and no other run has them.
+    /// The reward of an episode in which nodes bid by this rule. All episodes of a round have the
+    /// same jobs, and no other run has them.
     ///
     /// # Errors
     /// If the plan's faults are impossible.
@@ -137,8 +141,9 @@ impl Training {
         Ok(self.reward(&outcome))
     }
 
-    /// What a learner tries to raise: the share of all worth that ran, or else the share of the scarcest resource that jobs hold: at the end
-    /// if none has a run time, otherwise the mean over time.
+    /// What a learner tries to raise: the share of all worth that ran, or else the share of the
+    /// scarcest resource that jobs hold: at the end if none has a run time, otherwise the mean over
+    /// time.
     fn reward(&self, outcome: &JobsOutcome) -> f64 {
         let workload = self.plan.workload().expect("the plan has a workload");
         if workload.has_worth() {
@@ -171,8 +176,9 @@ pub fn reward_in_words(plan: &Plan) -> String {
     }
 }
 
-/// The position of the resource that jobs need most of, compared with what all nodes have. If they have run times, each counts for as long as
-/// it runs, but no longer than jobs keep arriving. All episodes go by the same draw of jobs.
+/// The position of the resource that jobs need most of, compared with what all nodes have. If they
+/// have run times, each counts for as long as it runs, but no longer than jobs keep arriving. All
+/// episodes go by the same draw of jobs.
 fn scarcest(plan: &Plan) -> usize {
     let workload = plan.workload().expect("the plan has a workload");
     let jobs = Workload {

@@ -1,8 +1,10 @@
-//! The font of all charts: DejaVu Sans, which is part of the program. So pictures look the same on machines without fonts.
+//! The font of all charts: DejaVu Sans, which is part of the program. So pictures look the same on
+//! machines without fonts.
 //!
-//! Its metrics are used to compose charts (does a text fit?), and to draw letters in PNG files. SVG files have real text, for which
-//! viewers may use a similar font. DejaVu covers Latin, Greek, Cyrillic, Hebrew, Arabic and many symbols. A missing letter is an
-//! empty box in PNG, and taken from the viewer's fonts in SVG.
+//! Its metrics are used to compose charts (does a text fit?), and to draw letters in PNG files. SVG
+//! files have real text, for which viewers may use a similar font. DejaVu covers Latin, Greek,
+//! Cyrillic, Hebrew, Arabic and many symbols. A missing letter is an empty box in PNG, and taken
+//! from the viewer's fonts in SVG.
 
 use std::sync::LazyLock;
 
@@ -131,13 +133,14 @@ impl Face {
         )
     }
 
-    /// A name, shortened in the middle if it is wider than `width` points. Empty if not even a letter fits; `""` with its quotes if
-    /// nothing of the name is visible.
+    /// A name, shortened in the middle if it is wider than `width` points. Empty if not even a
+    /// letter fits; `""` with its quotes if nothing of the name is visible.
     pub fn shorten(self, name: &str, width: f64) -> String {
         self.shorten_among(name, &[name], width)
     }
 
-    /// A sentence, cut at its end if it is wider than `width` points; empty if not even a letter fits.
+    /// A sentence, cut at its end if it is wider than `width` points; empty if not even a letter
+    /// fits.
     pub fn cut(self, text: &str, width: f64) -> String {
         let text = visible(text);
         if self.width(&text) <= width {
@@ -159,7 +162,8 @@ impl Face {
         }
     }
 
-    /// Breaks a text into lines of at most this width. If there would be more than `most`, the last one is cut.
+    /// Breaks a text into lines of at most this width. If there would be more than `most`, the last
+    /// one is cut.
     pub fn wrap(self, text: &str, width: f64, most: usize) -> Vec<String> {
         let mut lines: Vec<String> = Vec::new();
         for word in text.split_whitespace() {
@@ -185,7 +189,8 @@ fn visible(text: &str) -> String {
         .unwrap_or_else(|| "\"\"".to_owned())
 }
 
-/// Replaces control characters and bidirectional control characters by �, and white space by single spaces.
+/// Replaces control characters and bidirectional control characters by �, and white space by single
+/// spaces.
 pub fn clean(text: &str) -> String {
     let is_hidden = |letter: char| {
         (letter.is_control() && !letter.is_whitespace())

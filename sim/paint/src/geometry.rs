@@ -147,7 +147,8 @@ impl Area {
         )
     }
 
-    /// Whether a straight line touches it. It does unless they are apart across, downwards, or at a right angle to the line.
+    /// Whether a straight line touches it. It does unless they are apart across, downwards, or at a
+    /// right angle to the line.
     pub fn meets_line(&self, from: Point, to: Point) -> bool {
         let is_apart_across = from.x.max(to.x) < self.left || from.x.min(to.x) > self.right;
         if is_apart_across || from.y.max(to.y) < self.top || from.y.min(to.y) > self.bottom {

@@ -1,6 +1,8 @@
-//! Pictures as lists of marks, and their SVG and PNG files. This crate knows nothing of runs: `huddle-report` composes the charts.
+//! Pictures as lists of marks, and their SVG and PNG files. This crate knows nothing of runs:
+//! `huddle-report` composes the charts.
 //!
-//! It is a crate of its own so that the development build can optimise it without the much larger code of charts and pages.
+//! It is a crate of its own so that the development build can optimise it without the much larger
+//! code of charts and pages.
 //!
 //! ```
 //! use huddle_paint::{paint, scene::Scene, style};

@@ -1,8 +1,9 @@
 //! Paints a scene as SVG text or as a PNG file, with the backends of plotters.
 //!
-//! plotters only knows whole units. A point of the picture is `SCALE` units, so marks are placed to half a point. plotters draws
-//! slanted lines and circles with hard edges into a bitmap. So a PNG is painted twice as large and then averaged.
-//! Horizontal and vertical edges are on whole pixels, and stay sharp.
+//! plotters only knows whole units. A point of the picture is `SCALE` units, so marks are placed to
+//! half a point. plotters draws slanted lines and circles with hard edges into a bitmap. So a PNG
+//! is painted twice as large and then averaged. Horizontal and vertical edges are on whole pixels,
+//! and stay sharp.
 
 use std::convert::Infallible;
 use std::fs::File;
@@ -142,7 +143,8 @@ fn paint<Backend: DrawingBackend>(
     for mark in &scene.marks {
         match mark {
             Mark::Filled(area, color) => fill(&mut backend, area, color)?,
-            // Horizontal and vertical lines are filled as rectangles, which are sharp in both formats.
+            // Horizontal and vertical lines are filled as rectangles, which are sharp in both
+            // formats.
             Mark::Line {
                 points,
                 width,
@@ -195,7 +197,8 @@ fn is_upright(piece: &[Point]) -> bool {
     piece[0].x == piece[1].x || piece[0].y == piece[1].y
 }
 
-/// Cuts a line where it turns back, since plotters draws the corner of a sharp turn into a bitmap as a long spike.
+/// Cuts a line where it turns back, since plotters draws the corner of a sharp turn into a bitmap
+/// as a long spike.
 fn without_sharp_turns(places: &[BackendCoord]) -> Vec<&[BackendCoord]> {
     let mut pieces = Vec::new();
     let mut first = 0;
@@ -259,7 +262,8 @@ impl BackendTextStyle for Face {
         let font = self.font();
         let color = self.color.to_backend_color();
         let mut drawn = Ok(());
-        // The scale of a glyph is the distance from the lowest descender to the highest ascender, not an em.
+        // The scale of a glyph is the distance from the lowest descender to the highest ascender,
+        // not an em.
         let scale = (self.size / UNITS_PER_EM) as f32 * font.height_unscaled();
         for (glyph, pen, _) in self.glyphs(text) {
             let glyph =

@@ -1,5 +1,5 @@
-//! A scene: a picture as a list of marks, with coordinates in points and y downwards. Charts compose it from the top down, and
-//! `paint` paints it.
+//! A scene: a picture as a list of marks, with coordinates in points and y downwards. Charts
+//! compose it from the top down, and `paint` paints it.
 
 use crate::font::{self, Face};
 use crate::geometry::{Area, Point};

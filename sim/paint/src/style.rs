@@ -1,4 +1,5 @@
-//! Colours, faces and sizes shared by all charts. Lengths are in points of the finished picture (CSS pixels in SVG).
+//! Colours, faces and sizes shared by all charts. Lengths are in points of the finished picture
+//! (CSS pixels in SVG).
 
 use plotters::style::{Color as _, HSLColor};
 
@@ -48,8 +49,8 @@ pub const DARK_GREEN: Color = rgb(0x007858);
 /// Sky blue of the same palette.
 pub const SKY: Color = rgb(0x56b4e9);
 
-/// Colours for unordered kinds: the palette of Okabe and Ito ("Color Universal Design", 2008) without black, the colour
-/// of text.
+/// Colours for unordered kinds: the palette of Okabe and Ito ("Color Universal Design", 2008)
+/// without black, the colour of text.
 pub const KINDS: [Color; 7] = [
     BLUE,
     rgb(0xe69f00),
@@ -63,8 +64,8 @@ pub const KINDS: [Color; 7] = [
 /// Maximum number of distinguishable lines: the last of [`KINDS`] is too pale for one.
 pub const MAX_SERIES: usize = KINDS.len() - 1;
 
-/// Anchors of the sequential scale viridis (van der Walt and Smith, 2015), dark to bright: even in lightness, and
-/// readable with every common colour-vision deficiency.
+/// Anchors of the sequential scale viridis (van der Walt and Smith, 2015), dark to bright: even in
+/// lightness, and readable with every common colour-vision deficiency.
 const VIRIDIS: [u32; 9] = [
     0x440154, 0x472d7b, 0x3b528b, 0x2c728e, 0x21918c, 0x28ae80, 0x5ec962, 0xaddc30, 0xfde725,
 ];
@@ -80,12 +81,14 @@ pub fn css(color: Color) -> String {
     format!("#{:02x}{:02x}{:02x}", color.0, color.1, color.2)
 }
 
-/// The colour of an unordered kind: those of [`KINDS`] first, then others that all differ, though less clearly.
+/// The colour of an unordered kind: those of [`KINDS`] first, then others that all differ, though
+/// less clearly.
 pub fn kind(position: usize) -> Color {
     let Some(further) = position.checked_sub(KINDS.len()) else {
         return KINDS[position];
     };
-    // Hues at the golden angle are spread evenly however many there are (V. Vogel, Mathematical Biosciences 44, 1979).
+    // Hues at the golden angle are spread evenly however many there are (V. Vogel, Mathematical
+    // Biosciences 44, 1979).
     let hue = (further as f64 * 137.508 + 20.0) % 360.0 / 360.0;
     HSLColor(hue, 0.6, [0.42, 0.68, 0.3, 0.56][further % 4]).to_rgba()
 }
@@ -114,7 +117,8 @@ pub fn sequential_steps(steps: usize) -> impl Iterator<Item = Color> {
     (0..steps).map(move |step| sequential(step as f64, (0.0, (steps - 1) as f64)))
 }
 
-/// Black or white, whichever is easier to read on a colour (relative luminance as in WCAG 2, linearised by squares).
+/// Black or white, whichever is easier to read on a colour (relative luminance as in WCAG 2,
+/// linearised by squares).
 pub fn readable_on(color: Color) -> Color {
     let [red, green, blue] =
         [color.0, color.1, color.2].map(|channel| (f64::from(channel) / 255.0).powi(2));
@@ -129,8 +133,8 @@ pub fn readable_on(color: Color) -> Color {
 mod tests {
     use super::*;
 
-    /// From colours in linear light to those that somebody sees who lacks one kind of cones (Machado, Oliveira and Fernandes,
-    /// IEEE TVCG 15(6), 2009, severity 1), and as they are.
+    /// From colours in linear light to those that somebody sees who lacks one kind of cones
+    /// (Machado, Oliveira and Fernandes, IEEE TVCG 15(6), 2009, severity 1), and as they are.
     const SEEN: [(&str, [[f64; 3]; 3]); 4] = [
         (
             "protanopia",

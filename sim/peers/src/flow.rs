@@ -1,7 +1,8 @@
 //! The dataflow that carries bytes between processes, on a thread of its own.
 //!
-//! What a call gives is stamped with the number of the call, and goes to its receiver. The call is over when the frontier of the dataflow
-//! has passed this number: nothing more can come then, from any process.
+//! What a call gives is stamped with the number of the call, and goes to its receiver. The call is
+//! over when the frontier of the dataflow has passed this number: nothing more can come then, from
+//! any process.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -19,7 +20,8 @@ use timely::worker::Worker;
 
 use crate::link::LinkStatus;
 
-/// The most bytes that travel in one piece. Timely reuses buffers of a megabyte, and larger pieces leave much of them empty.
+/// The most bytes that travel in one piece. Timely reuses buffers of a megabyte, and larger pieces
+/// leave much of them empty.
 const PIECE: usize = 1 << 15;
 
 /// How often a waiting call looks whether a process is lost.
@@ -87,7 +89,8 @@ pub fn carry(
         input.advance_to(call + 1);
         while frontier.get() <= call {
             if status.lost().is_some() {
-                // The end of the worker closes the sockets. Others would then take this process for the lost one, so it waits to be closed.
+                // The end of the worker closes the sockets. Others would then take this process for
+                // the lost one, so it waits to be closed.
                 while calls.recv().is_ok() {}
                 return;
             }

@@ -1,10 +1,12 @@
-//! The connection between the processes that simulate one run together, over TCP with timely dataflow.
+//! The connection between the processes that simulate one run together, over TCP with timely
+//! dataflow.
 //!
 //! ```text
 //! Meeting::connect (all find each other, and agree on what they run) ──▶ Connection (they exchange bytes) ──▶ Connection::part
 //! ```
 //!
-//! A process that is gone is noticed within seconds, and every later exchange fails. Nothing here knows what is simulated.
+//! A process that is gone is noticed within seconds, and every later exchange fails. Nothing here
+//! knows what is simulated.
 #![forbid(unsafe_code)]
 
 mod flow;
@@ -36,7 +38,8 @@ pub use meeting::{Fact, Meeting};
 /// How long a cancelled process waits for the others.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// How long a process goes on after it has lost another one, so that all others notice that loss too. Otherwise they might take this process for the lost one.
+/// How long a process goes on after it has lost another one, so that all others notice that loss
+/// too. Otherwise they might take this process for the lost one.
 const NOTICE: Duration = Duration::from_millis(500);
 
 /// The longest time that a process waits for an answer without sleeping.
@@ -46,7 +49,8 @@ const MAX_POLLING: Duration = Duration::from_millis(20);
 const BUSY: Duration = Duration::from_millis(2);
 const POLLING_PAUSE: Duration = Duration::from_millis(200);
 
-/// So many empty buffers of a megabyte are kept for each link. Without a limit, timely keeps as many as the largest exchange took.
+/// So many empty buffers of a megabyte are kept for each link. Without a limit, timely keeps as
+/// many as the largest exchange took.
 const SPARE_BUFFERS: usize = 2;
 
 /// The processes of a run, as one of them sees them.
@@ -69,9 +73,10 @@ struct Carrier {
 }
 
 impl Carrier {
-    /// Waits for an answer. It passes through several threads, and waking an idle core for each of them is slow. So this keeps the core
-    /// awake at first, for as long as the process has worked since the last answer. Other threads can use the core meanwhile. That saves
-    /// about a sixth of a run of 10,000 to 50,000 nodes in two processes. Much larger runs gain nothing.
+    /// Waits for an answer. It passes through several threads, and waking an idle core for each of
+    /// them is slow. So this keeps the core awake at first, for as long as the process has worked
+    /// since the last answer. Other threads can use the core meanwhile. That saves about a sixth of
+    /// a run of 10,000 to 50,000 nodes in two processes. Much larger runs gain nothing.
     fn receive(&mut self) -> Result<Option<Exchanged>, RecvTimeoutError> {
         let began = Instant::now();
         let worked = self.answered.elapsed().min(MAX_POLLING);
@@ -92,7 +97,8 @@ impl Carrier {
 }
 
 impl Connection {
-    /// A connection over sockets that are connected already: one for each process, and `None` for this one, whose number is `own`.
+    /// A connection over sockets that are connected already: one for each process, and `None` for
+    /// this one, whose number is `own`.
     fn new(own: usize, sockets: Sockets, cancelled: Arc<AtomicBool>) -> io::Result<Self> {
         let count = sockets.len();
         let (calls, taken) = mpsc::channel();
@@ -127,7 +133,8 @@ impl Connection {
         })
     }
 
-    /// The number of the first lost process, and what happened to it. `None` if there is none, or if this process was cancelled before.
+    /// The number of the first lost process, and what happened to it. `None` if there is none, or
+    /// if this process was cancelled before.
     pub fn lost(&self) -> Option<(usize, &str)> {
         self.status.lost_process()
     }
@@ -140,7 +147,8 @@ impl Connection {
         self.carrier.lock().calls = None;
     }
 
-    /// Waits until all processes have come to their end, and says `last` to them. Returns what process 0 said.
+    /// Waits until all processes have come to their end, and says `last` to them. Returns what
+    /// process 0 said.
     ///
     /// # Errors
     /// If a process is lost before. Every later exchange fails.

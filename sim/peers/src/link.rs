@@ -1,7 +1,7 @@
 //! The socket to one other process, as timely's network layer uses it.
 //!
-//! Timely panics if a socket fails. So a failure is noted here, the waiting exchange is woken, and the thread that reads or writes
-//! goes to sleep for good.
+//! Timely panics if a socket fails. So a failure is noted here, the waiting exchange is woken, and
+//! the thread that reads or writes goes to sleep for good.
 
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -34,9 +34,11 @@ pub struct LinkStatus {
     waiting: Mutex<Sender<Option<Exchanged>>>,
     /// Whether the others may close their sockets.
     parting: AtomicBool,
-    /// The first process that closed its socket after this one came to its end, what it did, and when.
+    /// The first process that closed its socket after this one came to its end, what it did, and
+    /// when.
     gone: Mutex<Option<(usize, String, Instant)>>,
-    /// How many directions of links are closed: both ends have sent everything, and this one has read it.
+    /// How many directions of links are closed: both ends have sent everything, and this one has
+    /// read it.
     closed: Mutex<usize>,
     has_closed: Condvar,
 }
@@ -64,7 +66,8 @@ impl LinkStatus {
         ))
     }
 
-    /// The first lost process, and what happened to it; `None` if this process was cancelled before.
+    /// The first lost process, and what happened to it; `None` if this process was cancelled
+    /// before.
     pub fn lost_process(&self) -> Option<(usize, &str)> {
         let (number, why) = self.lost.get()?;
         (*number != self.own).then_some((*number, why))
@@ -84,15 +87,17 @@ impl LinkStatus {
         self.parting.store(true, Ordering::SeqCst);
     }
 
-    /// Once all have come to their end, waits until `links` links are closed in both directions, unless that takes too long. A process that ended with something unread
-    /// would reset its sockets, and others could lose its last words.
+    /// Once all have come to their end, waits until `links` links are closed in both directions,
+    /// unless that takes too long. A process that ended with something unread would reset its
+    /// sockets, and others could lose its last words.
     pub fn wait_until_closed(&self, links: usize) {
         let mut closed = self.closed.lock();
         self.has_closed
             .wait_while_for(&mut closed, |closed| *closed < 2 * links, PARTING);
     }
 
-    /// Whether a process has closed its socket at the end, but something is still missing a while later. Then it is lost.
+    /// Whether a process has closed its socket at the end, but something is still missing a while
+    /// later. Then it is lost.
     pub fn is_overdue(&self) -> bool {
         match &*self.gone.lock() {
             Some((process, why, since)) if since.elapsed() >= PARTING => {

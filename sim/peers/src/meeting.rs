@@ -37,14 +37,15 @@ pub type Fact = (String, String);
 pub struct Meeting<'a> {
     /// The number of this process, from 0.
     pub own: usize,
-    /// The addresses of all processes, `HOST:PORT`, in their order. Port 0 lets any process but the first choose a free one.
+    /// The addresses of all processes, `HOST:PORT`, in their order. Port 0 lets any process but the
+    /// first choose a free one.
     pub addresses: Vec<String>,
     /// What must be the same for all.
     pub facts: Vec<Fact>,
     /// How long to wait for the others; `None` to wait until `look` fails.
     pub wait: Option<Duration>,
-    /// Ends the meeting, and later an exchange that waits for others. Is also set when a process is lost, so that the others stop what
-    /// they do between two exchanges.
+    /// Ends the meeting, and later an exchange that waits for others. Is also set when a process is
+    /// lost, so that the others stop what they do between two exchanges.
     pub cancelled: Arc<AtomicBool>,
     /// Is called several times per second while this process waits; an error ends the meeting.
     pub look: &'a dyn Fn() -> io::Result<()>,
@@ -108,7 +109,8 @@ impl Meeting<'_> {
     /// Waits for the other processes, and connects to them.
     ///
     /// # Errors
-    /// `InvalidInput` if an address is none. Otherwise the port is in use, a process does not come or ends, or one runs something else.
+    /// `InvalidInput` if an address is none. Otherwise the port is in use, a process does not come
+    /// or ends, or one runs something else.
     pub fn connect(self) -> io::Result<Connection> {
         let listener = listen(&self.addresses[self.own])?;
         self.connect_from(&listener)
@@ -205,7 +207,8 @@ impl Meeting<'_> {
         Ok(ports)
     }
 
-    /// The next process that connects, and what it says first; `None` if none does in time. Fails if one that is `here` already is gone.
+    /// The next process that connects, and what it says first; `None` if none does in time. Fails
+    /// if one that is `here` already is gone.
     fn next_caller<T: DeserializeOwned>(
         &self,
         listener: &TcpListener,
@@ -365,8 +368,8 @@ fn ended_early(name: &str) -> io::Error {
     )
 }
 
-/// Listens on an address: on this address alone if it is a number, otherwise on all, since the own name of a machine often stands for
-/// an address that others cannot reach.
+/// Listens on an address: on this address alone if it is a number, otherwise on all, since the own
+/// name of a machine often stands for an address that others cannot reach.
 fn listen(address: &str) -> io::Result<TcpListener> {
     let port = Meeting::port(address)?;
     let own = match address.parse::<SocketAddr>() {

@@ -43,7 +43,8 @@ fn together<T: Send>(count: usize, act: impl Fn(Connection) -> T + Sync) -> Vec<
     })
 }
 
-/// What a process gives to another one in a call: between no byte and a few hundred thousand, all different.
+/// What a process gives to another one in a call: between no byte and a few hundred thousand, all
+/// different.
 fn bytes(call: usize, from: usize, to: usize) -> Vec<u8> {
     let length = [0, 1, 7, 700, 300_000][(call + from + 2 * to) % 5];
     // The period is a prime, so bytes that are moved by the size of a buffer differ.

@@ -14,8 +14,8 @@
 //! assert_eq!(found.to_string(), "city.yaml:3:7: run.seed: expected a whole number, found `x`");
 //! ```
 //!
-//! [`Diagnostics::render`] also shows the line in the file. Texts from files may contain control characters; they are escaped
-//! wherever they are shown.
+//! [`Diagnostics::render`] also shows the line in the file. Texts from files may contain control
+//! characters; they are escaped wherever they are shown.
 
 mod render;
 
@@ -114,7 +114,8 @@ pub struct Diagnostics {
 }
 
 impl Diagnostics {
-    /// Orders findings by file and place, and removes duplicates: a YAML alias repeats the mistakes of its anchor.
+    /// Orders findings by file and place, and removes duplicates: a YAML alias repeats the mistakes
+    /// of its anchor.
     pub fn new(mut findings: Vec<Finding>) -> Self {
         fn key(finding: &Finding) -> impl Ord {
             (&finding.file, finding.place, &finding.message)
@@ -127,7 +128,8 @@ impl Diagnostics {
         }
     }
 
-    /// Adds the text of a file, so that [`render`](Self::render) can show the lines of its findings.
+    /// Adds the text of a file, so that [`render`](Self::render) can show the lines of its
+    /// findings.
     pub fn with_source(mut self, file: &Path, text: &str) -> Self {
         let printed = self
             .findings
@@ -158,7 +160,8 @@ impl Diagnostics {
         &self.findings
     }
 
-    /// Every finding with its line in the file and a mark below the place, coloured for a terminal or plain.
+    /// Every finding with its line in the file and a mark below the place, coloured for a terminal
+    /// or plain.
     pub fn render(&self, coloured: bool) -> String {
         let renderer = if coloured {
             Renderer::styled()
@@ -231,15 +234,16 @@ fn replaced(text: &str, is_unsafe: fn(char) -> bool, escape: fn(char) -> String)
         })
 }
 
-/// Whether a character is not safe to print on a terminal: control characters, bidirectional control characters, and line and
-/// paragraph separators, which some programs treat as the end of a line.
+/// Whether a character is not safe to print on a terminal: control characters, bidirectional
+/// control characters, and line and paragraph separators, which some programs treat as the end of a
+/// line.
 pub fn drives_terminals(character: char) -> bool {
     character.is_control()
         || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-/// The same JSON, but safe to print on a terminal and valid in YAML: escapes characters that JSON allows in strings, but
-/// terminals or YAML do not.
+/// The same JSON, but safe to print on a terminal and valid in YAML: escapes characters that JSON
+/// allows in strings, but terminals or YAML do not.
 pub fn escaped_json(json: &str) -> Cow<'_, str> {
     let is_unsafe = |character: char| {
         (drives_terminals(character) && !matches!(character, '\n' | '\t' | '\u{1b}'))

@@ -1,4 +1,5 @@
-//! The events of a run. Every runtime reports the same ones, and recordings are made from them alone.
+//! The events of a run. Every runtime reports the same ones, and recordings are made from them
+//! alone.
 //!
 //! An [`Observer`] receives events while the run is going on:
 //!
@@ -54,7 +55,8 @@ pub enum EventKind {
         /// The version of the withdrawal.
         version: u32,
     },
-    /// The node now names another holder of a request node. Only strategies with explicit claims report this.
+    /// The node now names another holder of a request node. Only strategies with explicit claims
+    /// report this.
     Assigned {
         /// The request node.
         request: RequestId,
@@ -138,7 +140,8 @@ named! {
 pub struct Topic {
     /// Its kind.
     pub kind: MessageKind,
-    /// The position of the request node or of the job that it is about; `None` if it is about several, or none.
+    /// The position of the request node or of the job that it is about; `None` if it is about
+    /// several, or none.
     pub about: Option<u32>,
 }
 
@@ -211,15 +214,18 @@ impl EventKind {
     }
 }
 
-/// Receives the events of a run, in the order of time. A live run with more than a million waiting events may report some late.
+/// Receives the events of a run, in the order of time. A live run with more than a million waiting
+/// events may report some late.
 pub trait Observer: Send {
     /// Receives one event.
     ///
     /// # Errors
-    /// When the observer cannot continue, for example because its disk is full. This ends the run with the same error.
+    /// When the observer cannot continue, for example because its disk is full. This ends the run
+    /// with the same error.
     fn observe(&mut self, event: &Event) -> std::io::Result<()>;
 
-    /// Whether the observer needs the events at a node, and messages to it. A run may skip events that no observer needs.
+    /// Whether the observer needs the events at a node, and messages to it. A run may skip events
+    /// that no observer needs.
     fn wants(&self, _node: ContainerId) -> bool {
         true
     }

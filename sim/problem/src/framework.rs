@@ -1,4 +1,5 @@
-//! Frameworks: each has a queue of jobs, takes hosts from what nodes offer, runs its jobs on them, and gives them back.
+//! Frameworks: each has a queue of jobs, takes hosts from what nodes offer, runs its jobs on them,
+//! and gives them back.
 //!
 //! ```text
 //! workload ──▶ queue ──▶ Controller::hosts ──▶ hosts are taken, or given back
@@ -6,8 +7,9 @@
 //!                ╰──── jobs run on idle hosts ◀─────────╯
 //! ```
 //!
-//! A *host* is a part of a container node. To the cluster it is a job that runs until the framework gives it back, so it finds its node as
-//! every other job does. How many hosts to hold is up to a [`Controller`].
+//! A *host* is a part of a container node. To the cluster it is a job that runs until the framework
+//! gives it back, so it finds its node as every other job does. How many hosts to hold is up to a
+//! [`Controller`].
 
 mod controller;
 mod outcome;
@@ -27,7 +29,8 @@ pub use outcome::{FrameworkOutcome, Moment, QueuedJob, RatioSeries, Stint};
 pub struct Framework {
     /// Its name.
     pub name: Arc<str>,
-    /// Its jobs. They come first, and are served first. Each needs as many hosts as its demand fills.
+    /// Its jobs. They come first, and are served first. Each needs as many hosts as its demand
+    /// fills.
     pub workload: Arc<Workload>,
     /// The node at which its queue is.
     pub entry: ContainerId,
@@ -56,7 +59,8 @@ impl Framework {
         hosts.max().unwrap_or(0).clamp(1, u32::MAX.into()) as u32
     }
 
-    /// Its jobs in a run with this seed, by time of arrival. `number` is its position among all frameworks, which get different jobs.
+    /// Its jobs in a run with this seed, by time of arrival. `number` is its position among all
+    /// frameworks, which get different jobs.
     pub fn jobs(&self, number: usize, container: &Container, seed: u64) -> Vec<Job> {
         self.workload
             .jobs(container, draw(seed, Purpose::Framework, number as u64, 0))

@@ -1,4 +1,5 @@
-//! The problem, the plan of a run, and the results of a run. Everything else in Huddle builds on this crate.
+//! The problem, the plan of a run, and the results of a run. Everything else in Huddle builds on
+//! this crate.
 //!
 //! ```text
 //! model ──▶ plan ──▶ (a run) ──▶ event, outcome

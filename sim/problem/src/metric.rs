@@ -1,7 +1,8 @@
 //! Metrics: the numbers that a run ends with, declared once.
 //!
-//! `expect`, comparisons, sweeps, repeated runs, tables, charts, the reference pages and `/metrics` of `huddle serve` all read
-//! [`METRICS`]. The key of a metric is its path in `summary.json`, so a new metric is a field of the summary and a line here:
+//! `expect`, comparisons, sweeps, repeated runs, tables, charts, the reference pages and `/metrics`
+//! of `huddle serve` all read [`METRICS`]. The key of a metric is its path in `summary.json`, so a
+//! new metric is a field of the summary and a line here:
 //!
 //! ```
 //! use huddle_problem::metric::{self, Unit};
@@ -26,7 +27,8 @@ use crate::wording;
 /// A number that a run ends with.
 #[derive(Clone, Copy, Debug)]
 pub struct Metric {
-    /// Its path in `summary.json` and under `expect`. A `*` stands for the name of a resource or a framework.
+    /// Its path in `summary.json` and under `expect`. A `*` stands for the name of a resource or a
+    /// framework.
     pub key: &'static str,
     /// Its name for people.
     pub name: &'static str,
@@ -42,7 +44,8 @@ pub struct Metric {
     pub is_main: bool,
     /// Why some runs have no such number, though others of their kind have.
     pub absent: Option<&'static str>,
-    /// The name of what is missing to 100%, which charts show of some shares: small gaps are then easy to see.
+    /// The name of what is missing to 100%, which charts show of some shares: small gaps are then
+    /// easy to see.
     pub gap: Option<&'static str>,
     /// Whether it says nothing of an invalid stitching, which may be worth more than any valid one.
     pub is_of_valid: bool,
@@ -133,7 +136,8 @@ pub enum Section {
     Clusters,
 }
 
-/// The metrics of a run by key, in the order of [`METRICS`]; `None` for a number that this run does not have.
+/// The metrics of a run by key, in the order of [`METRICS`]; `None` for a number that this run does
+/// not have.
 pub type Metrics = IndexMap<String, Option<f64>>;
 
 use Better::{Less, More, Neither};
@@ -141,11 +145,12 @@ use Unit::{Bytes, Count, Credits, Milliseconds, Number, Seconds, Share, Truth};
 
 type Text = &'static str;
 
-/// Metrics whose keys have the same beginning: that beginning, which is empty at the top of `summary.json`, the runs that have them, what
-/// they have in common, and the metrics.
+/// Metrics whose keys have the same beginning: that beginning, which is empty at the top of
+/// `summary.json`, the runs that have them, what they have in common, and the metrics.
 struct Group(Text, Section, Text, &'static [Metric]);
 
-/// All metrics, in the order in which they are expected, shown and written: key, name, unit, which way is better, meaning.
+/// All metrics, in the order in which they are expected, shown and written: key, name, unit, which
+/// way is better, meaning.
 #[rustfmt::skip]
 static GROUPS: &[Group] = &[
     Group("", Section::Request, "", &[
@@ -401,7 +406,8 @@ impl Metric {
         self.bounds.0 < 0.0
     }
 
-    /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach below 0, or above 100%.
+    /// Cuts the interval of a mean to the values that are possible. A symmetric interval can reach
+    /// below 0, or above 100%.
     pub fn within_bounds(&self, mean: f64, (low, high): (f64, f64)) -> (f64, f64) {
         let (least, most) = self.bounds;
         (
@@ -410,8 +416,8 @@ impl Metric {
         )
     }
 
-    /// The keys on the way to a metric: `frameworks`, `batch`, `wait_s`, `mean`. Names may have dots. `None` if the key is that of
-    /// another metric.
+    /// The keys on the way to a metric: `frameworks`, `batch`, `wait_s`, `mean`. Names may have
+    /// dots. `None` if the key is that of another metric.
     pub fn path(&self, key: &str) -> Option<Vec<String>> {
         let Some((before, after)) = self.key.split_once('*') else {
             return (self.key == key).then(|| key.split('.').map(str::to_owned).collect());
@@ -443,8 +449,9 @@ impl Metric {
     }
 }
 
-/// Adds the numbers at the end of a path below `value`, whose own key is `key`: one for each name that `*` stands for. A list counts as the
-/// number of its entries. Whatever is below `null` is `null`.
+/// Adds the numbers at the end of a path below `value`, whose own key is `key`: one for each name
+/// that `*` stands for. A list counts as the number of its entries. Whatever is below `null` is
+/// `null`.
 fn follow(value: &Value, key: String, path: &[&str], metrics: &mut Metrics) {
     let below = |step: &str| {
         if key.is_empty() {

@@ -1,7 +1,8 @@
 //! Entities that move among container nodes, and the clusters whose leaders they obey.
 //!
-//! An [`Entity`] follows a way from point to point; all ways are known before a run. Container nodes that stand somewhere can be heard.
-//! Each node belongs to the cluster of one leader, and an entity obeys the leader of one cluster.
+//! An [`Entity`] follows a way from point to point; all ways are known before a run. Container
+//! nodes that stand somewhere can be heard. Each node belongs to the cluster of one leader, and an
+//! entity obeys the leader of one cluster.
 
 use std::sync::Arc;
 
@@ -120,7 +121,8 @@ impl Entity {
 pub enum Signal {
     /// By distance. The hysteresis is in metres.
     Distance,
-    /// By the loss on the way, which grows with the distance to the power of this exponent. The hysteresis is in dB.
+    /// By the loss on the way, which grows with the distance to the power of this exponent. The
+    /// hysteresis is in dB.
     PathLoss(f64),
 }
 
@@ -138,7 +140,8 @@ pub enum Leaders {
 pub struct Preference {
     /// How many hops from its leader a node can be.
     pub hops: u8,
-    /// An attribute; nodes with more of it are preferred. Equal ones are preferred in the order of the container.
+    /// An attribute; nodes with more of it are preferred. Equal ones are preferred in the order of
+    /// the container.
     pub attribute: Option<String>,
 }
 
@@ -149,7 +152,8 @@ pub struct Obedience {
     pub signal: Signal,
     /// How far they hear nodes, in metres.
     pub range: f64,
-    /// How far entities hear each other, in metres. One that hears no cluster obeys the leader of an entity in that range.
+    /// How far entities hear each other, in metres. One that hears no cluster obeys the leader of
+    /// an entity in that range.
     pub relay: Option<f64>,
     /// By how much another cluster must be better, in metres or dB.
     pub hysteresis: f64,
@@ -177,7 +181,8 @@ pub struct Mobility {
 }
 
 impl Mobility {
-    /// What nodes elect each other for, as a request with one node. The plan's instance has this request.
+    /// What nodes elect each other for, as a request with one node. The plan's instance has this
+    /// request.
     pub fn role() -> Request {
         let name = "leader".into();
         let kind = Value::text("leader");
@@ -247,7 +252,8 @@ pub struct MobilityOutcome {
     pub clusters: Vec<Clusters>,
     /// For how long entities obeyed a leader that was down.
     pub under_dead_leader: Nanos,
-    /// For how long entities obeyed one of two leaders that should have been one: linked, and too near to each other.
+    /// For how long entities obeyed one of two leaders that should have been one: linked, and too
+    /// near to each other.
     pub under_two_leaders: Nanos,
     /// Jobs of entities that had no leader until the end.
     pub jobs_kept: usize,

@@ -1,10 +1,12 @@
-//! The problem: stitch each node of a request graph to a node of a container graph, under conditions.
+//! The problem: stitch each node of a request graph to a node of a container graph, under
+//! conditions.
 //!
 //! - A [`Container`] is the infrastructure. Its nodes bid, and gossip along its edges.
 //! - A [`Request`] is what to place. Each of its nodes fits certain types of container nodes.
 //! - A [`Condition`] restricts the container node of one request node, or relates those of several.
 //! - [`Credits`] are what a container node bids for a request node.
-//! - A [`Stitching`] says which container node holds each request node. Its *welfare* is the sum of the bids.
+//! - A [`Stitching`] says which container node holds each request node. Its *welfare* is the sum of
+//!   the bids.
 //!
 //! An [`Instance`] has all of this except the stitching, and judges stitchings:
 //!

@@ -1,8 +1,9 @@
 //! Stable sorting that compiles quickly.
 //!
-//! The standard library's sorts are compiled anew for every type and every closure, and they are large: they made up a third of
-//! `huddle-agent`. These are for the optimised crates. Long lists are compared through a pointer, which is slower. Where
-//! sorting takes much of a run, as in the event queue, use the standard library.
+//! The standard library's sorts are compiled anew for every type and every closure, and they are
+//! large: they made up a third of `huddle-agent`. These are for the optimised crates. Long lists
+//! are compared through a pointer, which is slower. Where sorting takes much of a run, as in the
+//! event queue, use the standard library.
 //!
 //! ```
 //! use huddle_problem::order::{Order, Ordered};
@@ -64,7 +65,8 @@ impl<T> Order<T> for [T] {
     }
 }
 
-/// For each position of a list in turn, the one to swap it with, so that the list is sorted in the end.
+/// For each position of a list in turn, the one to swap it with, so that the list is sorted in the
+/// end.
 fn swaps(length: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec<usize> {
     let mut sources: Vec<usize> = (0..length).collect();
     sources.sort_by(|one, other| compare(*one, *other));
@@ -96,7 +98,8 @@ pub trait Ordered: Iterator + Sized {
         items.into_iter()
     }
 
-    /// Like [`collect`](Iterator::collect). For a `BTreeMap` or a `BTreeSet`, that would compile a sort of its own.
+    /// Like [`collect`](Iterator::collect). For a `BTreeMap` or a `BTreeSet`, that would compile a
+    /// sort of its own.
     fn collect_one_by_one<C: Default + Extend<Self::Item>>(self) -> C {
         let mut collection = C::default();
         collection.extend(self);
@@ -106,8 +109,9 @@ pub trait Ordered: Iterator + Sized {
 
 impl<I: Iterator> Ordered for I {}
 
-/// Sorts values into `count` groups, by counting. Each value comes with the number of its group, and keeps its order within it. Returns where
-/// each group starts and the last one ends, and the values. Used for links, this saves a fifth of the time to read a million nodes.
+/// Sorts values into `count` groups, by counting. Each value comes with the number of its group,
+/// and keeps its order within it. Returns where each group starts and the last one ends, and the
+/// values. Used for links, this saves a fifth of the time to read a million nodes.
 pub fn in_groups<T: Copy>(
     count: usize,
     values: impl Iterator<Item = (u32, T)> + Clone,
@@ -124,7 +128,8 @@ pub fn in_groups<T: Copy>(
     };
     let mut sorted = vec![first; starts[count] as usize];
     let mut next = starts.clone();
-    // Where a value is written depends on what is read just before. The module `prefetch` says why that is slow.
+    // Where a value is written depends on what is read just before. The module `prefetch` says why
+    // that is slow.
     let mut ahead = values.clone().skip(AHEAD);
     for (group, value) in values {
         if let Some((group, _)) = ahead.next() {

@@ -1,7 +1,8 @@
 //! The result of a run: its verdict, its cost, and what became of the request or of the jobs.
 //!
-//! A run is *quiescent* when no message is in flight and no timer is set. Nodes of different connected components cannot gossip, so
-//! each component has its own stitching. The best of them is the *headline* stitching.
+//! A run is *quiescent* when no message is in flight and no timer is set. Nodes of different
+//! connected components cannot gossip, so each component has its own stitching. The best of them is
+//! the *headline* stitching.
 
 use std::fmt;
 use std::sync::Arc;
@@ -22,7 +23,8 @@ named! {
         Oscillating = "oscillating",
         /// The run was interrupted or reached a limit first.
         Exhausted = "exhausted",
-        /// All jobs have arrived, and nothing more will happen. Nodes never fall silent while jobs come, so this is no verdict on agreement.
+        /// All jobs have arrived, and nothing more will happen. Nodes never fall silent while jobs
+        /// come, so this is no verdict on agreement.
         Completed = "completed",
     }
 }
@@ -54,7 +56,8 @@ pub struct Outcome {
     pub bytes: u64,
     /// What became of the request or of the jobs.
     pub placed: Placed,
-    /// Mean memory per node at the end in bytes, as counted by the strategy; 0 if it does not count.
+    /// Mean memory per node at the end in bytes, as counted by the strategy; 0 if it does not
+    /// count.
     pub bytes_per_node: f64,
     /// Notices for the user, one sentence each.
     pub notices: Vec<String>,
@@ -123,8 +126,9 @@ impl Outcome {
 pub struct RequestOutcome {
     /// The problem at the end of the run. Events may have changed that of the plan.
     pub problem: Arc<Instance>,
-    /// One entry per connected component, in the order of [`Container::components`](crate::model::Container::components). If nodes or links
-    /// were lost for good, one per component of the rest of the container, ordered by lowest node.
+    /// One entry per connected component, in the order of
+    /// [`Container::components`](crate::model::Container::components). If nodes or links were lost
+    /// for good, one per component of the rest of the container, ordered by lowest node.
     pub components: Vec<ComponentOutcome>,
     /// Position in `components` of the component with the best stitching; of equal ones, the first.
     pub headline: usize,
@@ -142,9 +146,11 @@ pub struct RequestOutcome {
     pub retained_max: usize,
     /// Whether the cap on retained bids removed any bid at the end.
     pub retention_capped: bool,
-    /// Whether the search for an upper bound reached its limit, so that some nodes kept more bids than necessary.
+    /// Whether the search for an upper bound reached its limit, so that some nodes kept more bids
+    /// than necessary.
     pub ceiling_budget_exhausted: bool,
-    /// Whether the search for a stitching reached its limit, so that the stitching may not be the best.
+    /// Whether the search for a stitching reached its limit, so that the stitching may not be the
+    /// best.
     pub decision_budget_exhausted: bool,
     /// One period of an oscillation, if a whole one was observed.
     pub cycle: Option<Cycle>,
@@ -166,7 +172,8 @@ pub struct Cycle {
     pub period: Nanos,
     /// Number of changes of any node's view.
     pub view_changes: u64,
-    /// The reassignments in the order of time. Each request node ends with the holder that it started with.
+    /// The reassignments in the order of time. Each request node ends with the holder that it
+    /// started with.
     pub changes: Vec<HolderChange>,
 }
 
@@ -203,7 +210,8 @@ pub struct ComponentOutcome {
 pub struct TimeSeries {
     /// The shortest time between two samples; 0 means one sample whenever a view changes.
     pub interval: Nanos,
-    /// Number of sampled nodes, if the container is too large to sample all. They depend only on the seed.
+    /// Number of sampled nodes, if the container is too large to sample all. They depend only on
+    /// the seed.
     pub watched: Option<usize>,
     /// The samples in the order of time, from the start to the end of the run.
     pub samples: Vec<Sample>,
@@ -222,7 +230,8 @@ impl TimeSeries {
 pub struct Sample {
     /// The time.
     pub at: Nanos,
-    /// Share of live nodes with the view that most nodes of their component hold when nodes next crash or return, or at the end.
+    /// Share of live nodes with the view that most nodes of their component hold when nodes next
+    /// crash or return, or at the end.
     pub agreement: f64,
     /// Number of different views in the whole container.
     pub views: usize,
@@ -234,8 +243,8 @@ pub struct Sample {
     pub messages: u64,
     /// Bytes sent so far.
     pub bytes: u64,
-    /// The most messages in flight at any moment since the previous sample. In containers of more than
-    /// [`TimeSeries::EXACT_NODES`] nodes, those in flight now.
+    /// The most messages in flight at any moment since the previous sample. In containers of more
+    /// than [`TimeSeries::EXACT_NODES`] nodes, those in flight now.
     pub in_flight: u64,
     /// For each request node, the holder that most nodes name.
     pub holders: Vec<Option<ContainerId>>,

@@ -1,7 +1,7 @@
 //! Parameters of strategies and solvers.
 //!
-//! A strategy or solver declares its [`ParameterSpec`]s. Scenarios are checked against them, and the strategy or solver
-//! receives the values as [`Parameters`].
+//! A strategy or solver declares its [`ParameterSpec`]s. Scenarios are checked against them, and
+//! the strategy or solver receives the values as [`Parameters`].
 
 use std::collections::BTreeMap;
 
@@ -52,7 +52,8 @@ pub enum ParameterKind {
     Integer(i64, i64),
     /// Such a number, or a word.
     IntegerOr(i64, i64, &'static str),
-    /// A whole number of seconds, from 1 to [`MAX_SECONDS`]. A scenario may also give a duration, such as `5min`.
+    /// A whole number of seconds, from 1 to [`MAX_SECONDS`]. A scenario may also give a duration,
+    /// such as `5min`.
     Seconds,
     /// A number between two bounds, both included.
     Number(f64, f64),
@@ -76,7 +77,8 @@ pub struct StrategySpec {
     pub summary: String,
     /// Its parameters.
     pub parameters: Vec<ParameterSpec>,
-    /// Whether it promises that all nodes of a part agree, and have equal shared states, when a run is quiescent.
+    /// Whether it promises that all nodes of a part agree, and have equal shared states, when a run
+    /// is quiescent.
     pub one_outcome: bool,
     /// What it can place.
     pub takes: Takes,

@@ -38,7 +38,8 @@ pub const MILLISECOND: Nanos = 1_000_000;
 /// Nanoseconds in a second.
 pub const SECOND: Nanos = 1_000_000_000;
 
-/// The time limit of jobs if their scenario has none: almost 300 years. After that, sums of times could overflow.
+/// The time limit of jobs if their scenario has none: almost 300 years. After that, sums of times
+/// could overflow.
 pub const LONGEST_RUN: Nanos = Nanos::MAX / 2;
 
 /// A checked scenario.
@@ -48,11 +49,13 @@ pub struct Plan {
     pub name: String,
     /// One line for readers.
     pub description: String,
-    /// The settings that options have changed, such as `network.loss=0.3`, for the name of the run's folder; empty if there are none.
+    /// The settings that options have changed, such as `network.loss=0.3`, for the name of the
+    /// run's folder; empty if there are none.
     pub variant: String,
     /// The text of the scenario, with `--set` and other overrides applied.
     pub source: Arc<str>,
-    /// The other files that the scenario was read from: a graph, lists of jobs, traces, a learned table.
+    /// The other files that the scenario was read from: a graph, lists of jobs, traces, a learned
+    /// table.
     pub files: Vec<PathBuf>,
     /// The problem.
     pub instance: Arc<Instance>,
@@ -118,8 +121,8 @@ impl Plan {
         self.jobs()?.mobility.as_ref()
     }
 
-    /// What a log or a table calls each job of a run; empty if that is not known. Entities hold jobs back and cut them, so that they lose the
-    /// order of the list.
+    /// What a log or a table calls each job of a run; empty if that is not known. Entities hold
+    /// jobs back and cut them, so that they lose the order of the list.
     pub fn job_ids(&self) -> &[Box<str>] {
         self.workload()
             .filter(|_| self.mobility().is_none())
@@ -131,7 +134,8 @@ impl Plan {
         self.network.impairment.is_absent() && self.faults.is_empty()
     }
 
-    /// Whether runs with different seeds may differ. This includes all live runs, which depend on real time.
+    /// Whether runs with different seeds may differ. This includes all live runs, which depend on
+    /// real time.
     pub fn draws_from_seed(&self) -> bool {
         let is_fixed = !matches!(self.bidding.start, Start::All(time) if !time.is_constant())
             && self.network.latency.is_constant()
@@ -153,7 +157,8 @@ impl Plan {
         !is_fixed || has_jobs || self.run.runtime == RuntimeKind::Live
     }
 
-    /// Whether messages can be lost or duplicated, or neighbours disappear, so that gossip needs acknowledgements.
+    /// Whether messages can be lost or duplicated, or neighbours disappear, so that gossip needs
+    /// acknowledgements.
     pub fn needs_resilience(&self) -> bool {
         self.network.impairment.is_unreliable() || !self.faults.is_empty()
     }
@@ -165,7 +170,8 @@ pub enum Work {
     /// The request of the problem.
     #[default]
     Request,
-    /// The [role](Mobility::role) of a leader. Only the runtime makes such a plan, from one with entities.
+    /// The [role](Mobility::role) of a leader. Only the runtime makes such a plan, from one with
+    /// entities.
     Election,
     /// Jobs that come and go.
     Jobs(Jobs),
@@ -176,8 +182,8 @@ pub enum Work {
 pub struct Jobs {
     /// What they need, what they are worth, and when they arrive.
     pub workload: Arc<Workload>,
-    /// Frameworks that share the container. The kinds of the workload are then their hosts, in the same order, and it provides no job by
-    /// itself.
+    /// Frameworks that share the container. The kinds of the workload are then their hosts, in the
+    /// same order, and it provides no job by itself.
     pub frameworks: Arc<[Framework]>,
     /// Entities that move, and the clusters that they obey. The workload may then be empty.
     pub mobility: Option<Arc<Mobility>>,
@@ -257,7 +263,8 @@ impl Auction {
     }
 }
 
-/// Which nodes start on their own, and when. Other nodes start with the first message that they receive.
+/// Which nodes start on their own, and when. Other nodes start with the first message that they
+/// receive.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Start {
     /// Every node, at a random time.
@@ -361,8 +368,8 @@ pub struct Network {
     pub latency: Latency,
     /// The time that a node needs to process a message.
     pub processing: Distribution,
-    /// Whether the live runtime adds `latency` to the real delays. True if the scenario has `network.latency`: the default
-    /// latency only gives simulated time a scale.
+    /// Whether the live runtime adds `latency` to the real delays. True if the scenario has
+    /// `network.latency`: the default latency only gives simulated time a scale.
     pub injected: bool,
     /// Loss, duplication, reordering and bandwidth.
     pub impairment: Impairment,
@@ -390,11 +397,13 @@ impl Network {
 pub enum Latency {
     /// Drawn for each message.
     Drawn(Distribution),
-    /// Fixed for each directed link, by [`LinkId`]: from an edge attribute, or from the distance on a map.
+    /// Fixed for each directed link, by [`LinkId`]: from an edge attribute, or from the distance on
+    /// a map.
     PerLink(Arc<[Nanos]>),
     /// Different on edges and shortcuts.
     Overlaid {
-        /// The latency of edges. If it is per link, its values for shortcuts are possible values of `shortcuts`.
+        /// The latency of edges. If it is per link, its values for shortcuts are possible values of
+        /// `shortcuts`.
         edges: Box<Latency>,
         /// The latency of shortcuts, drawn for each message.
         shortcuts: Distribution,

@@ -1,11 +1,13 @@
 //! Asks the processor to load memory that will soon be needed, and does not wait for it.
 //!
-//! Large runs and checks mostly wait for memory. They know their next steps, so the waits for several steps can overlap. Results never
-//! depend on it.
+//! Large runs and checks mostly wait for memory. They know their next steps, so the waits for
+//! several steps can overlap. Results never depend on it.
 //!
-//! A processor often overlaps such waits by itself. But some virtual machines guard against *speculative store bypass*, and then no read may
-//! begin before the addresses of all earlier writes are known. A loop that does `b[a[i]] = x` for random `i` then waits for each `a[i]`. This is probably
-//! why, on one machine, each turn took 120 ns with tables of 16 MB, whereas reading `a[i]` alone took 10 ns.
+//! A processor often overlaps such waits by itself. But some virtual machines guard against
+//! *speculative store bypass*, and then no read may begin before the addresses of all earlier
+//! writes are known. A loop that does `b[a[i]] = x` for random `i` then waits for each `a[i]`. This
+//! is probably why, on one machine, each turn took 120 ns with tables of 16 MB, whereas reading
+//! `a[i]` alone took 10 ns.
 //!
 //! ```
 //! let table = vec![0_u64; 1 << 20];

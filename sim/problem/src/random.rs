@@ -1,7 +1,8 @@
-//! Random numbers. Each purpose has its own streams, all split from one seed, so that a change in one place does not change the
-//! numbers elsewhere.
+//! Random numbers. Each purpose has its own streams, all split from one seed, so that a change in
+//! one place does not change the numbers elsewhere.
 //!
-//! - [`draw`] is a hash of its arguments, for numbers that must not depend on the order of calls, such as latencies.
+//! - [`draw`] is a hash of its arguments, for numbers that must not depend on the order of calls,
+//!   such as latencies.
 //! - [`stream`] is a generator, for long sequences, such as random graphs.
 //!
 //! ```
@@ -95,13 +96,14 @@ pub fn draw(seed: u64, purpose: Purpose, first: u64, second: u64) -> u64 {
     state
 }
 
-/// A hash of a hash and a word. Unlike `mix(state ^ mix(word))`, it does not cancel out when both are hashes of the same number.
+/// A hash of a hash and a word. Unlike `mix(state ^ mix(word))`, it does not cancel out when both
+/// are hashes of the same number.
 pub fn combine(state: u64, word: u64) -> u64 {
     mix(state.wrapping_add(0x9e37_79b9_7f4a_7c15) ^ word.wrapping_mul(0xd6e8_feb8_6659_fd93))
 }
 
-/// The finaliser of SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number generators", OOPSLA 2014): a bijection
-/// in which every input bit affects every output bit.
+/// The finaliser of SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number
+/// generators", OOPSLA 2014): a bijection in which every input bit affects every output bit.
 #[inline]
 pub fn mix(word: u64) -> u64 {
     let word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -118,7 +120,8 @@ pub fn unit(bits: u64) -> f64 {
 pub fn stream(seed: u64, purpose: Purpose, index: u64) -> ChaCha8Rng {
     ChaCha8Rng::seed_from_u64(draw(seed, purpose, index, 0))
 }
-/// A number that tells values apart by what they contain: 64-bit FNV-1a of how they are shown. The text is never whole in memory.
+/// A number that tells values apart by what they contain: 64-bit FNV-1a of how they are shown. The
+/// text is never whole in memory.
 pub fn fingerprint(value: &impl fmt::Debug) -> u64 {
     struct Hashed(u64);
     impl Write for Hashed {

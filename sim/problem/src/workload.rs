@@ -1,8 +1,9 @@
 //! Jobs that come and go: what they need, when they arrive, and how long they run.
 //!
-//! A [`Job`] is a request that arrives at a container node, its *entry*, runs for a while or for ever, and leaves. What it needs is
-//! said by its [`Kind`]: one task or several, each with a demand on the [`Resource`]s of a node. A [`Workload`] provides jobs. It
-//! draws all of them before anything is placed, so that every strategy gets the same jobs in the same order:
+//! A [`Job`] is a request that arrives at a container node, its *entry*, runs for a while or for
+//! ever, and leaves. What it needs is said by its [`Kind`]: one task or several, each with a demand
+//! on the [`Resource`]s of a node. A [`Workload`] provides jobs. It draws all of them before
+//! anything is placed, so that every strategy gets the same jobs in the same order:
 //!
 //! ```
 //! use huddle_problem::model::ContainerBuilder;
@@ -53,7 +54,8 @@ pub use rule::{FREE, Learned, Loss, Row, Rule, Scorer};
 pub struct Kind {
     /// Its name.
     pub name: Arc<str>,
-    /// How often it is drawn, relative to other kinds. One of weight 0 comes once, when the run starts.
+    /// How often it is drawn, relative to other kinds. One of weight 0 comes once, when the run
+    /// starts.
     pub weight: f64,
     /// What it is worth that one of its jobs runs.
     pub worth: f64,
@@ -81,7 +83,8 @@ pub struct Kind {
     pub available: u32,
     /// What a job counts as in scores, if that is not what it needs.
     pub counts_as: Option<Demand>,
-    /// Whether none of its jobs may ever run twice at the same time, not even while the network is cut. It may then stand still.
+    /// Whether none of its jobs may ever run twice at the same time, not even while the network is
+    /// cut. It may then stand still.
     pub at_most_once: bool,
 }
 
@@ -147,13 +150,14 @@ impl Kind {
             .fold(0, u64::saturating_add)
     }
 
-    /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type or its attributes do not fit. Looks
-    /// at no resource.
+    /// The base credits of a node for a task (1 and the terms of conditions), or `None` if its type
+    /// or its attributes do not fit. Looks at no resource.
     pub fn base(&self, container: &Container, node: ContainerId, task: RequestId) -> Option<f64> {
         self.bases(container, task)(node)
     }
 
-    /// [`base`](Self::base) as a function of the node. It looks for the conditions of the task only once.
+    /// [`base`](Self::base) as a function of the node. It looks for the conditions of the task only
+    /// once.
     pub fn bases<'a>(
         &'a self,
         container: &'a Container,
@@ -196,8 +200,8 @@ pub struct Listed {
 /// When the last job has arrived; the first limit that is reached counts.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Until {
-    /// The position of a resource, and a share of what all nodes have of it, in millionths. The job with which the demands of all jobs
-    /// would exceed this does not arrive.
+    /// The position of a resource, and a share of what all nodes have of it, in millionths. The job
+    /// with which the demands of all jobs would exceed this does not arrive.
     pub requested: Option<(usize, u64)>,
     /// A number of jobs.
     pub jobs: Option<u64>,
@@ -212,8 +216,9 @@ named! {
         /// It is refused.
         #[default]
         Refuse = "refuse",
-        /// It waits. One scheduler serves them first come, first served: the first job that does not fit holds up the rest. Without a scheduler, each
-        /// job waits where it arrived, and is tried again and again.
+        /// It waits. One scheduler serves them first come, first served: the first job that does
+        /// not fit holds up the rest. Without a scheduler, each job waits where it arrived, and is
+        /// tried again and again.
         Wait = "wait",
         /// It waits, and jobs behind it may start before it as long as it starts no later (EASY).
         Backfill = "backfill",
@@ -229,7 +234,8 @@ pub struct Workload {
     pub kinds: Vec<Kind>,
     /// Where jobs come from.
     pub source: Source,
-    /// What a log or a table calls the jobs of a [`Source::Listed`], in their order; empty if they have no names.
+    /// What a log or a table calls the jobs of a [`Source::Listed`], in their order; empty if they
+    /// have no names.
     pub ids: Arc<[Box<str>]>,
     /// When the first job of a table arrived, in seconds since 1970, if the table has dates.
     pub date: Option<f64>,
@@ -241,9 +247,11 @@ pub struct Workload {
     pub until: Until,
     /// What happens to a job for which there is no room.
     pub when_full: WhenFull,
-    /// Whether jobs that fit start before earlier ones that wait. Without a scheduler they always do.
+    /// Whether jobs that fit start before earlier ones that wait. Without a scheduler they always
+    /// do.
     pub overtaking: bool,
-    /// The attribute in which the nodes that know a job must differ, so that it survives the loss of a whole zone. See [`Workload::guarded_over`].
+    /// The attribute in which the nodes that know a job must differ, so that it survives the loss
+    /// of a whole zone. See [`Workload::guarded_over`].
     pub guarded_over: Option<Arc<str>>,
     /// What jobs are drawn from, in place of the seed of the run.
     pub seed: Option<u64>,
@@ -251,9 +259,11 @@ pub struct Workload {
     pub rule: Rule,
     /// The jobs, if they have been drawn before, by time of arrival.
     pub drawn: Option<Arc<[Job]>>,
-    /// Whether `central` draws one of equally good nodes for a job of one task, as the scheduler of Kubernetes does. If not, it takes the first.
+    /// Whether `central` draws one of equally good nodes for a job of one task, as the scheduler of
+    /// Kubernetes does. If not, it takes the first.
     pub draws_ties: bool,
-    /// Under `central`, only jobs that arrive before this time take the room of others; `None` for all.
+    /// Under `central`, only jobs that arrive before this time take the room of others; `None` for
+    /// all.
     pub preempts_before: Option<Nanos>,
 }
 
@@ -281,15 +291,16 @@ impl Workload {
     /// The most jobs of a run.
     pub const MAX_JOBS: u64 = 50_000_000;
 
-    /// The resources that the scores of Kubernetes look at, each with the name of what jobs count as there.
+    /// The resources that the scores of Kubernetes look at, each with the name of what jobs count
+    /// as there.
     pub const SCORED: [[&str; 2]; 2] =
         [["cpu", "cpu, as counted"], ["memory", "memory, as counted"]];
 
     /// What nodes have of the latter, which limits nothing.
     pub(crate) const UNLIMITED: u64 = u64::MAX / 2;
 
-    /// Whether a condition compares the nodes of several jobs or tasks by this attribute, or a `spread` counts only nodes that have a certain
-    /// value of it.
+    /// Whether a condition compares the nodes of several jobs or tasks by this attribute, or a
+    /// `spread` counts only nodes that have a certain value of it.
     pub fn relates_by(&self, attribute: &str) -> bool {
         self.kinds.iter().any(|kind| {
             let asks =
@@ -303,7 +314,8 @@ impl Workload {
         })
     }
 
-    /// The same workload, in which each `spread` between tasks counts the places that this container has.
+    /// The same workload, in which each `spread` between tasks counts the places that this
+    /// container has.
     #[must_use]
     pub(crate) fn spread_over(self: &Arc<Self>, container: &Container) -> Arc<Self> {
         let spreads = |kind: &Kind| {
@@ -334,8 +346,8 @@ impl Workload {
             .any(|kind| kind.priority != self.kinds[0].priority)
     }
 
-    /// The same workload, with resources of their own for what jobs count as in scores. They come last and limit nothing; [`Workload::room`] has
-    /// them.
+    /// The same workload, with resources of their own for what jobs count as in scores. They come
+    /// last and limit nothing; [`Workload::room`] has them.
     #[must_use]
     pub fn with_counts(self: &Arc<Self>) -> Arc<Self> {
         let is_scored = self.rule.is_of_kubernetes();
@@ -402,13 +414,14 @@ impl Workload {
         }
     }
 
-    /// For each kind, the first one of its group: kinds that conditions relate to each other. `None` for kinds that none relates. All jobs of a
-    /// group have the same entry.
+    /// For each kind, the first one of its group: kinds that conditions relate to each other.
+    /// `None` for kinds that none relates. All jobs of a group have the same entry.
     pub fn groups(&self) -> Vec<Option<u32>> {
         relation::groups(&self.kinds)
     }
 
-    /// The attribute that tells zones apart: the one that was set, or the first over which jobs spread, or else `zone`.
+    /// The attribute that tells zones apart: the one that was set, or the first over which jobs
+    /// spread, or else `zone`.
     pub fn guarded_over(&self) -> &str {
         let relations = self.kinds.iter().flat_map(|kind| &kind.relations);
         let spread = relations.filter(|it| matches!(it.composition, Composition::Spread { .. }));
@@ -439,7 +452,8 @@ impl Workload {
             .collect()
     }
 
-    /// The share of each kind in the worth of all jobs; its share of all jobs where all are worth the same.
+    /// The share of each kind in the worth of all jobs; its share of all jobs where all are worth
+    /// the same.
     pub fn importance(&self) -> Vec<f64> {
         self.shares()
             .into_iter()

@@ -35,13 +35,15 @@ pub const MAX_SAMPLES: usize = 20_000_000;
 /// Time in one cell of a heat map.
 pub const CELL: Nanos = 20 * MILLISECOND;
 
-/// Samples over time, each with a stack. Stacks share their beginnings, so a long profile needs little memory.
+/// Samples over time, each with a stack. Stacks share their beginnings, so a long profile needs
+/// little memory.
 ///
 /// Hash tables are those of the standard library, which no choice of names can slow down.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
-    /// Names of all frames. Each has the positions of the stacks that end in it, by their callers. The messages about one job come close
-    /// together, so its small table stays in the cache. Tables of all stacks took about a fifth of the time for the page of a long run.
+    /// Names of all frames. Each has the positions of the stacks that end in it, by their callers.
+    /// The messages about one job come close together, so its small table stays in the cache.
+    /// Tables of all stacks took about a fifth of the time for the page of a long run.
     names: IndexMap<Box<str>, HashMap<Option<u32>, u32>>,
     stacks: Vec<Stack>,
     samples: Vec<Sample>,
@@ -94,7 +96,8 @@ impl Profile {
         self.samples.push(sample);
     }
 
-    /// The position of the stack with these frames, which begin at its bottom. See also [`Profile::name`].
+    /// The position of the stack with these frames, which begin at its bottom. See also
+    /// [`Profile::name`].
     ///
     /// # Panics
     /// When there are no frames, or more than 2³² different ones.
@@ -122,8 +125,8 @@ impl Profile {
             })
     }
 
-    /// The position of a frame's name, which is added if it is new. Characters that control terminals are escaped, and `;`, which
-    /// separates frames in folded stacks, becomes `:`.
+    /// The position of a frame's name, which is added if it is new. Characters that control
+    /// terminals are escaped, and `;`, which separates frames in folded stacks, becomes `:`.
     pub fn name(&mut self, frame: &str) -> u32 {
         if let Some(known) = self.names.get_index_of(frame) {
             return position(known);
@@ -164,7 +167,8 @@ impl Profile {
         &self.samples
     }
 
-    /// Folded stacks, which speedscope, inferno and others read: `frame;frame;frame weight`, one line per stack, sorted.
+    /// Folded stacks, which speedscope, inferno and others read: `frame;frame;frame weight`, one
+    /// line per stack, sorted.
     pub fn folded(&self) -> String {
         let mut weights = vec![0_u128; self.stacks.len()];
         for sample in &self.samples {

@@ -6,14 +6,18 @@
 //!         ffffffff8103ce3b native_safe_halt ([kernel.kallsyms])
 //! ```
 //!
-//! CPU, thread, period, and either time or event may be missing, as `perf script --fields` leaves them out. Without `perf record -g`, the only
-//! frame stands at the end of the first line. Records of processes and memory between events, and indented lines that are no frames, such as
-//! line numbers of sources, are skipped. Anything else is an error. Traces may be compressed by gzip.
+//! CPU, thread, period, and either time or event may be missing, as `perf script --fields` leaves
+//! them out. Without `perf record -g`, the only frame stands at the end of the first line. Records
+//! of processes and memory between events, and indented lines that are no frames, such as line
+//! numbers of sources, are skipped. Anything else is an error. Traces may be compressed by gzip.
 //!
-//! Frames get the names that `stackcollapse-perf.pl --kernel` of [FlameGraph](https://github.com/brendangregg/FlameGraph) gives them, so that
-//! folded stacks can be compared with those of other tools. Only names of files and functions that hold parentheses are read better.
+//! Frames get the names that `stackcollapse-perf.pl --kernel` of
+//! [FlameGraph](https://github.com/brendangregg/FlameGraph) gives them, so that folded stacks can
+//! be compared with those of other tools. Only names of files and functions that hold parentheses
+//! are read better.
 //!
-//! The trace is read line by line: only different stacks, and a few bytes per event, stay in memory.
+//! The trace is read line by line: only different stacks, and a few bytes per event, stay in
+//! memory.
 
 use std::io::{self, BufRead, BufReader, Read as _};
 use std::path::Path;
@@ -48,18 +52,25 @@ const ADDRESS_WIDTH: usize = 16;
 /// The first bytes of what gzip has compressed.
 pub const GZIP: [u8; 2] = [0x1f, 0x8b];
 
-/// The process that runs when a CPU has nothing to do. It also lends its name to interrupts that come meanwhile.
+/// The process that runs when a CPU has nothing to do. It also lends its name to interrupts that
+/// come meanwhile.
 const IDLE_PROCESS: &str = "swapper";
 
-/// Functions in which a CPU has nothing to do: those that Linux marks as `__cpuidle`, those that `perf top` hides (`symbol__is_idle`), and the
-/// loop around them.
+/// Functions in which a CPU has nothing to do: those that Linux marks as `__cpuidle`, those that
+/// `perf top` hides (`symbol__is_idle`), and the loop around them.
 const IDLE_FUNCTIONS: &str = "
-    acpi_idle_do_entry acpi_idle_enter acpi_idle_enter_bm acpi_idle_enter_simple acpi_processor_ffh_cstate_enter
-    acpi_safe_halt amd_e400_idle arch_cpu_idle call_cpuidle cpu_do_idle cpu_idle cpu_idle_loop cpu_idle_poll
-    cpu_startup_entry cpuidle_enter cpuidle_enter_state cpuidle_idle_call default_idle default_idle_call do_idle
-    enabled_wait intel_idle intel_idle_ibrs intel_idle_irq intel_idle_s2idle intel_idle_xstate mwait_idle
-    mwait_idle_with_hints native_halt native_safe_halt poll_idle power7_idle power9_idle_type pseries_dedicated_idle_sleep
-    psci_cpu_suspend_enter psci_enter_idle_state psw_idle psw_idle_exit pv_native_safe_halt shared_cede_loop snooze_loop
+    acpi_idle_do_entry acpi_idle_enter acpi_idle_enter_bm acpi_idle_enter_simple \
+                              acpi_processor_ffh_cstate_enter
+    acpi_safe_halt amd_e400_idle arch_cpu_idle call_cpuidle cpu_do_idle cpu_idle cpu_idle_loop \
+                              cpu_idle_poll
+    cpu_startup_entry cpuidle_enter cpuidle_enter_state cpuidle_idle_call default_idle \
+                              default_idle_call do_idle
+    enabled_wait intel_idle intel_idle_ibrs intel_idle_irq intel_idle_s2idle intel_idle_xstate \
+                              mwait_idle
+    mwait_idle_with_hints native_halt native_safe_halt poll_idle power7_idle power9_idle_type \
+                              pseries_dedicated_idle_sleep
+    psci_cpu_suspend_enter psci_enter_idle_state psw_idle psw_idle_exit pv_native_safe_halt \
+                              shared_cede_loop snooze_loop
     tdx_safe_halt wait_for_interrupt xen_hypercall_sched_op xen_hypercall_vcpu_op xen_safe_halt";
 
 /// How `perf` writes what it does not know.
@@ -78,7 +89,8 @@ const USER_AREAS: [&str; 6] = ["[unknown", "[heap", "[stack", "[anon", "[JIT", "
 const MAX_KINDS_LISTED: usize = 10;
 
 /// What would fit.
-const EXPECTED: &str = "expected what `perf script` prints: `program 8192 [000] 5076.100000: cpu-clock:`, then its frames";
+const EXPECTED: &str = "expected what `perf script` prints: `program 8192 [000] 5076.100000: \
+                        cpu-clock:`, then its frames";
 
 /// What to do if a trace is too large.
 const SHORTER: &str = "choose a shorter time: `perf script --time FROM,TO`";
@@ -87,8 +99,8 @@ const SHORTER: &str = "choose a shorter time: `perf script --time FROM,TO`";
 const KEEP_LINES: &str =
     "send it as it is: `curl --data-binary @trace.txt`, as `curl -d` drops the ends of lines";
 
-/// The first line of an event, with its time, or else with its thread and kind. A process can have any name, so the shortest one that fits is
-/// taken.
+/// The first line of an event, with its time, or else with its thread and kind. A process can have
+/// any name, so the shortest one that fits is taken.
 static HEADERS: LazyLock<[Regex; 2]> = LazyLock::new(|| {
     let process = r"^\s*(?<process>\S.*?)";
     let thread = r"\s+(?:-?\d+/)?(?<thread>-?\d+)";
@@ -118,17 +130,21 @@ pub struct Trace {
     pub event: String,
     /// Number of events while a CPU had nothing to do.
     pub idle: u64,
-    /// Number of events that `perf` could not record. Only `perf script --show-lost-events` tells of them.
+    /// Number of events that `perf` could not record. Only `perf script --show-lost-events` tells
+    /// of them.
     pub lost: u64,
-    /// Kinds of events that are left out, since periods of different kinds cannot be added, with their numbers.
+    /// Kinds of events that are left out, since periods of different kinds cannot be added, with
+    /// their numbers.
     pub others: IndexMap<String, u64>,
 }
 
-/// Reads a trace, which gzip may have compressed. `file` is its name in errors. `event` is the kind of events to show, if not the first one.
+/// Reads a trace, which gzip may have compressed. `file` is its name in errors. `event` is the kind
+/// of events to show, if not the first one.
 ///
 /// # Errors
-/// When a line is neither part of an event nor a comment, or the time of an event is impossible, or the last frame is cut off; when there are no events (of this kind), or
-/// too many, or one has too many frames; and when the system refuses to read on.
+/// When a line is neither part of an event nor a comment, or the time of an event is impossible, or
+/// the last frame is cut off; when there are no events (of this kind), or too many, or one has too
+/// many frames; and when the system refuses to read on.
 pub fn read(file: &Path, source: impl BufRead, event: Option<&str>) -> Result<Trace, Diagnostics> {
     let mut reader = Reader {
         kind: event.map(str::to_owned),
@@ -220,7 +236,8 @@ struct OpenEvent {
     period: u64,
     /// Names of functions, the innermost first.
     frames: Vec<String>,
-    /// Those in its first line. If more lines follow, they are something else, such as the address of data.
+    /// Those in its first line. If more lines follow, they are something else, such as the address
+    /// of data.
     inline: Vec<String>,
 }
 
@@ -468,8 +485,9 @@ fn not_an_event(line: &str) -> Mistake {
     )
 }
 
-/// Whether a CPU has nothing to do in these frames of the idle process, the innermost first. Interrupts that come meanwhile run on top of its
-/// frames, so the innermost function with a name tells.
+/// Whether a CPU has nothing to do in these frames of the idle process, the innermost first.
+/// Interrupts that come meanwhile run on top of its frames, so the innermost function with a name
+/// tells.
 fn is_idle(frames: &[String]) -> bool {
     let function = frames.iter().find(|frame| !frame.starts_with('['));
     function.is_none_or(|function| {
@@ -531,7 +549,8 @@ impl<'a> Header<'a> {
             process = &line[name.start()..end("thread")];
             thread = std::mem::take(&mut period);
         }
-        // Without an event between them, the same goes for a period and an address that has no letters.
+        // Without an event between them, the same goes for a period and an address that has no
+        // letters.
         let event = part("event");
         let mut rest = part("rest");
         if at.is_some() && event.is_empty() && end("period") > end("time") + ADDRESS_WIDTH {
@@ -549,7 +568,8 @@ impl<'a> Header<'a> {
     }
 }
 
-/// Seconds with decimals as whole nanoseconds. Floating point would put some events into the next cell of the heat map.
+/// Seconds with decimals as whole nanoseconds. Floating point would put some events into the next
+/// cell of the heat map.
 fn nanos(time: &str) -> Option<Nanos> {
     let (seconds, decimals) = time.split_once('.')?;
     let scale = 10_u64.pow(9_u32.checked_sub(u32::try_from(decimals.len()).ok()?)?);
@@ -604,7 +624,8 @@ impl<'a> Frame<'a> {
     /// The name of the function; with others if a compiler put them into it, the innermost first.
     fn names(self) -> Vec<String> {
         let Self { function, file } = self;
-        // Files of this kind are written for `perf` by compilers at run time, such as that of Java. In C++, `->` is part of a name.
+        // Files of this kind are written for `perf` by compilers at run time, such as that of Java.
+        // In C++, `->` is part of a name.
         let is_map = file.ends_with(".map");
         let inlined = if is_map { "->" } else { "\n" };
         let mark = if is_kernel(file) { KERNEL } else { "" };
@@ -623,7 +644,8 @@ impl<'a> Frame<'a> {
     }
 }
 
-/// Parts `main (/usr/bin/app (deleted))` before its last group in parentheses, which may hold others.
+/// Parts `main (/usr/bin/app (deleted))` before its last group in parentheses, which may hold
+/// others.
 fn without_file(named: &str) -> (&str, &str) {
     let mut depth = 0;
     let start = named.bytes().rposition(|byte| {
@@ -648,7 +670,8 @@ fn java_name(function: &str) -> Option<&str> {
         .then(|| &function[1..])
 }
 
-/// A function without its arguments, which only tell apart what is one function to a reader: `f(int)`, `Lorg/Context;.call(Lorg/Scope;)V`.
+/// A function without its arguments, which only tell apart what is one function to a reader:
+/// `f(int)`, `Lorg/Context;.call(Lorg/Scope;)V`.
 fn tidied(function: &str) -> String {
     let mut depth = 0;
     let arguments = function.char_indices().find(|&(at, character)| {
@@ -671,7 +694,8 @@ fn tidied(function: &str) -> String {
         .filter(|_| !function.contains(".("))
         .map_or(function.len(), |(end, _)| end);
     let (name, rest) = function.split_at(end);
-    // A lambda of C++ is like `f(int)::{lambda()#1}::operator()() const`. As `f`, it would look like a recursion.
+    // A lambda of C++ is like `f(int)::{lambda()#1}::operator()() const`. As `f`, it would look
+    // like a recursion.
     let is_outside =
         |start: &usize| rest[..*start].matches('(').count() == rest[..*start].matches(')').count();
     let inner = rest
@@ -685,7 +709,8 @@ fn last_part(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// Whether a file is the kernel or one of its modules. Other areas without a file stand in brackets, too.
+/// Whether a file is the kernel or one of its modules. Other areas without a file stand in
+/// brackets, too.
 fn is_kernel(file: &str) -> bool {
     let is_area = file.starts_with('[') && !USER_AREAS.iter().any(|area| file.starts_with(area));
     is_area
@@ -761,7 +786,8 @@ mod tests {
             folded("worker 1 15096 cpu-clock: \n\t 123d work (/a)\n"),
             "worker_1;work 1\n"
         );
-        let fault = "b 26 36.079898:          5 page-faults:     7f45e1f9de06 data+0xde6 (/a)     7f45e1f857ad start+0x3d (/a)\n";
+        let fault = "b 26 36.079898:          5 page-faults:     7f45e1f9de06 data+0xde6 (/a)     \
+                     7f45e1f857ad start+0x3d (/a)\n";
         assert_eq!(folded(fault), "b;start 5\n");
     }
 
@@ -994,7 +1020,8 @@ mod tests {
 
     #[test]
     fn functions_that_a_compiler_put_into_another_are_frames_of_their_own() {
-        let text = "java 7 1.5: cycles:\n\t1 Lp/a;::run->Lp/b;::add+0x4 (/tmp/perf-7.map)\n\t1 p->q (/bin/x)\n";
+        let text = "java 7 1.5: cycles:\n\t1 Lp/a;::run->Lp/b;::add+0x4 (/tmp/perf-7.map)\n\t1 \
+                    p->q (/bin/x)\n";
         assert_eq!(
             read_text(text).unwrap().profile.folded(),
             "java;p->q;p/a:::run;p/b:::add_[i] 1\n"
@@ -1045,9 +1072,9 @@ mod tests {
 
     #[test]
     fn records_between_events_are_no_events() {
-        let text = "fn 7 [000] 1.1: PERF_RECORD_COMM exec: fn:7/7\n\
-                    fn 7 [000] 1.2: PERF_RECORD_MMAP2 7/7: [0x400000(0x1000) @ 0 08:01 1 1]: r-xp /fn\n\
-                    fn 7 [000] 1.5: 9 cycles: \n\t1 main (/fn)\nfn 7 [000] PERF_RECORD_LOST lost 12\n";
+        let text = "fn 7 [000] 1.1: PERF_RECORD_COMM exec: fn:7/7\nfn 7 [000] 1.2: \
+                    PERF_RECORD_MMAP2 7/7: [0x400000(0x1000) @ 0 08:01 1 1]: r-xp /fn\nfn 7 [000] \
+                    1.5: 9 cycles: \n\t1 main (/fn)\nfn 7 [000] PERF_RECORD_LOST lost 12\n";
         let trace = read_text(text).unwrap();
         assert_eq!(
             (trace.profile.folded().as_str(), trace.event.as_str()),
@@ -1102,10 +1129,12 @@ mod tests {
 
     #[test]
     fn idle_events_and_events_of_other_kinds_are_left_out_and_counted() {
-        let text = "swapper 0 [001] 1.9: cycles:\n\t1 do_idle ([k])\n\nfn 5 [001] 2.1: cycles:\n\t1 main (/fn)\n\n\
-                    fn 5 [001] 2.2: page-faults:\n\t1 alloc (/fn)\n\nswapper 5 [001] 2.3: cycles:\n";
+        let text = "swapper 0 [001] 1.9: cycles:\n\t1 do_idle ([k])\n\nfn 5 [001] 2.1: \
+                    cycles:\n\t1 main (/fn)\n\nfn 5 [001] 2.2: page-faults:\n\t1 alloc \
+                    (/fn)\n\nswapper 5 [001] 2.3: cycles:\n";
         let trace = read_text(text).unwrap();
-        // Any program can call itself swapper, but only the idle one is number 0. Columns also count from an idle event.
+        // Any program can call itself swapper, but only the idle one is number 0. Columns also
+        // count from an idle event.
         assert_eq!(trace.profile.folded(), "fn;main 1\nswapper 1\n");
         assert_eq!(trace.profile.cells()[0].second, 1);
         assert_eq!((trace.idle, trace.others.get("page-faults")), (1, Some(&1)));

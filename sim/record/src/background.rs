@@ -4,7 +4,8 @@
 //! push, push, … ──▶ batches ──▶ take(state, row), on the other thread ──▶ finish returns the state
 //! ```
 //!
-//! Writing an event takes about as long as simulating it. On two cores, a thread of its own saved more than a third of the time of a long run without charts.
+//! Writing an event takes about as long as simulating it. On two cores, a thread of its own saved
+//! more than a third of the time of a long run without charts.
 
 use std::io;
 use std::sync::mpsc::{SyncSender, sync_channel};
@@ -13,7 +14,8 @@ use std::thread::{self, JoinHandle};
 /// Rows that are handed over at a time.
 const BATCH_ROWS: usize = 1 << 12;
 
-/// The most batches that wait. They hold a whole Parquet group of events, so that a run can go on while the last group is compressed.
+/// The most batches that wait. They hold a whole Parquet group of events, so that a run can go on
+/// while the last group is compressed.
 const MAX_BATCHES: usize = 16;
 
 /// A thread that takes rows of type `R`, and has a state of type `S`.
@@ -96,7 +98,8 @@ impl<R: Send + 'static, S: Send + 'static> Background<R, S> {
 }
 
 impl<R, S> Drop for Background<R, S> {
-    /// Waits for the thread, so that its files are closed before the folder of a failed run is removed.
+    /// Waits for the thread, so that its files are closed before the folder of a failed run is
+    /// removed.
     fn drop(&mut self) {
         self.sender = None;
         _ = self.thread.take().map(JoinHandle::join);

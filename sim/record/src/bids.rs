@@ -1,8 +1,9 @@
 //! Reads the bids back from the events of a run, up to as many as charts can show.
 //!
-//! Rows are read once, in file order, with at most about four times [`BidRecord::MAX_BIDS`] in memory. If there are too
-//! many, request nodes take turns: each keeps every bidder's highest bid first, then a random sample of the rest. So the
-//! sample covers the whole run, and no bidder crowds out another. A withdrawal is kept with the bid that it ends.
+//! Rows are read once, in file order, with at most about four times [`BidRecord::MAX_BIDS`] in
+//! memory. If there are too many, request nodes take turns: each keeps every bidder's highest bid
+//! first, then a random sample of the rest. So the sample covers the whole run, and no bidder
+//! crowds out another. A withdrawal is kept with the bid that it ends.
 
 use std::cmp::Reverse;
 
@@ -51,7 +52,8 @@ pub struct BidSelection {
 }
 
 impl BidSelection {
-    /// An empty selection of at most `most` rows, for a run with these numbers of container and request nodes.
+    /// An empty selection of at most `most` rows, for a run with these numbers of container and
+    /// request nodes.
     pub fn new(nodes: usize, requests: usize, most: usize) -> Self {
         Self {
             most,
@@ -64,7 +66,8 @@ impl BidSelection {
     /// Adds the next row; ignores rows of other kinds.
     ///
     /// # Errors
-    /// When a column is empty, or the run has no such node: the file is damaged, or belongs to another run.
+    /// When a column is empty, or the run has no such node: the file is damaged, or belongs to
+    /// another run.
     pub fn take_event(&mut self, row: &EventRow) -> Result<(), Damage> {
         let credits = match row.kind {
             "bid" => Some(row.credits.ok_or("a bid without credits")?),

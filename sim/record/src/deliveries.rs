@@ -1,5 +1,6 @@
-//! Reads the deliveries of a run as a profile: where messages go. The stack of a delivery is the type of the node that processed the message,
-//! the node, the kind of the message, and the request node or job that it is about.
+//! Reads the deliveries of a run as a profile: where messages go. The stack of a delivery is the
+//! type of the node that processed the message, the node, the kind of the message, and the request
+//! node or job that it is about.
 
 use huddle_problem::event::MessageKind;
 use huddle_profile::{MAX_SAMPLES, Profile, Sample, Stack};

@@ -1,6 +1,7 @@
 //! `events.parquet` (or `events.csv`): every event of a run in one table, written during the run.
 //!
-//! Both formats have the same columns, one row per event, in the order in which events were observed:
+//! Both formats have the same columns, one row per event, in the order in which events were
+//! observed:
 //!
 //! | column | type | content |
 //! |---|---|---|
@@ -16,8 +17,8 @@
 //! | `fingerprint` | unsigned 64 bits, nullable | fingerprint of the shared state after `state_changed` |
 //! | `message` | string, nullable | what a `delivered` message says: [`MessageKind::name`](huddle_problem::event::MessageKind::name) |
 //!
-//! Nodes are given by position, not by name: that takes four bytes, and needs no quotes. The same events give the same bytes.
-//! Memory is bounded, as rows are written in groups.
+//! Nodes are given by position, not by name: that takes four bytes, and needs no quotes. The same
+//! events give the same bytes. Memory is bounded, as rows are written in groups.
 
 mod reader;
 #[cfg(test)]
@@ -83,7 +84,8 @@ impl EventFormat {
     }
 }
 
-/// Writes every observed event to a file, on a thread of its own. So an error shows a little later than the event that caused it.
+/// Writes every observed event to a file, on a thread of its own. So an error shows a little later
+/// than the event that caused it.
 pub struct EventLog {
     path: PathBuf,
     writer: Background<Event, Writer>,
@@ -134,8 +136,8 @@ impl Writer {
             writeln!(file, "{HEADER}")?;
             return Ok(Self::Csv(BufWriter::new(file)));
         }
-        // Cheap encodings: dictionaries only for the few kinds, and differences for the rising times. The least and the greatest time of
-        // each group let data tools skip groups.
+        // Cheap encodings: dictionaries only for the few kinds, and differences for the rising
+        // times. The least and the greatest time of each group let data tools skip groups.
         let options = WriterProperties::builder()
             .set_dictionary_enabled(false)
             .set_statistics_enabled(EnabledStatistics::None)

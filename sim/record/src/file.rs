@@ -67,7 +67,8 @@ pub fn write_rows<Row: Serialize + Default>(
 /// Opens a file of at most `most` bytes for reading.
 ///
 /// # Errors
-/// When it cannot be opened, is too large, or is a directory, device, pipe or socket, whose reading might never end.
+/// When it cannot be opened, is too large, or is a directory, device, pipe or socket, whose reading
+/// might never end.
 pub fn open_regular(path: &Path, most: u64) -> io::Result<File> {
     let refuse = |reason: String| Err(io::Error::new(io::ErrorKind::InvalidInput, reason));
     let metadata = std::fs::metadata(path)?;
@@ -84,7 +85,8 @@ pub fn open_regular(path: &Path, most: u64) -> io::Result<File> {
     File::open(path)
 }
 
-/// What is wrong with a file: an error of the system or of a parser, or a sentence that says where the file is damaged.
+/// What is wrong with a file: an error of the system or of a parser, or a sentence that says where
+/// the file is damaged.
 pub(crate) type Damage = Box<dyn Error + Send + Sync>;
 
 /// A file of a run's folder that cannot be read.

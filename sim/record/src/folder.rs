@@ -7,11 +7,12 @@
 //! output/<scenario>/<run>/                     ... and moved here in one step
 //! ```
 //!
-//! On most file systems of Linux and macOS two directories can be exchanged in one step. A process that is killed at any
-//! moment then leaves either the old or the new folder. Elsewhere the old folder is first moved aside to
-//! `.writing-<random>/old`. If the process dies between the two steps, the next run of the scenario restores the old folder.
-//! That run also removes the temporary directories of dead processes, whose locks are free. Files are not forced to disk, so
-//! a power failure may damage them.
+//! On most file systems of Linux and macOS two directories can be exchanged in one step. A process
+//! that is killed at any moment then leaves either the old or the new folder. Elsewhere the old
+//! folder is first moved aside to `.writing-<random>/old`. If the process dies between the two
+//! steps, the next run of the scenario restores the old folder. That run also removes the temporary
+//! directories of dead processes, whose locks are free. Files are not forced to disk, so a power
+//! failure may damage them.
 
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -26,11 +27,13 @@ const TEMPORARY_PREFIX: &str = ".writing-";
 const LOCK: &str = "lock";
 const OLD: &str = "old";
 
-/// A run's folder while it is being written. If it is dropped without [`RunFolder::commit`], nothing remains.
+/// A run's folder while it is being written. If it is dropped without [`RunFolder::commit`],
+/// nothing remains.
 #[derive(Debug)]
 pub struct RunFolder {
     temporary: TempDir,
-    /// Locked while this process lives, which distinguishes its directory from those of dead processes.
+    /// Locked while this process lives, which distinguishes its directory from those of dead
+    /// processes.
     _alive: Option<File>,
     content: PathBuf,
     target: PathBuf,
@@ -38,10 +41,12 @@ pub struct RunFolder {
 }
 
 impl RunFolder {
-    /// Starts a folder that will appear as `<output>/<scenario>/<run>`. Cleans up after dead processes first.
+    /// Starts a folder that will appear as `<output>/<scenario>/<run>`. Cleans up after dead
+    /// processes first.
     ///
     /// # Errors
-    /// When a name is not valid for a folder (`InvalidInput`), or the system reports an error; the error names the path.
+    /// When a name is not valid for a folder (`InvalidInput`), or the system reports an error; the
+    /// error names the path.
     pub fn create(output: &Path, scenario: &str, run: &str) -> io::Result<Self> {
         let scenario = output.join(folder_name(scenario)?);
         let run = folder_name(run)?;
@@ -84,8 +89,8 @@ impl RunFolder {
         &self.target
     }
 
-    /// Says that the results are incomplete. They then replace no earlier ones, but get the name `<run>-interrupted`. A second call
-    /// changes nothing.
+    /// Says that the results are incomplete. They then replace no earlier ones, but get the name
+    /// `<run>-interrupted`. A second call changes nothing.
     pub fn mark_interrupted(&mut self) {
         if self.target.exists() && self.target.file_name() == self.content.file_name() {
             self.target.as_mut_os_string().push("-interrupted");
@@ -103,7 +108,8 @@ impl RunFolder {
             &self.target,
             &self.temporary.path().join(OLD),
         )?;
-        // The new folder is in place. If this fails, the next run removes what is left of the old one.
+        // The new folder is in place. If this fails, the next run removes what is left of the old
+        // one.
         let _ = self.temporary.close();
         Ok(self.target)
     }
@@ -138,7 +144,8 @@ fn lock_file(path: &Path) -> io::Result<Option<File>> {
     }
 }
 
-/// Removes the temporary directories of dead processes, and restores the old folder that one had moved aside.
+/// Removes the temporary directories of dead processes, and restores the old folder that one had
+/// moved aside.
 fn clean_up(scenario: &Path) -> io::Result<()> {
     for name in names_in(scenario)? {
         let path = scenario.join(&name);
@@ -157,8 +164,9 @@ fn names_in(folder: &Path) -> io::Result<Vec<OsString>> {
     names.map_err(|error| located("read", folder, error))
 }
 
-/// Whether the process that created a temporary directory is dead: its lock is free or missing. The lock is created under the
-/// scenario's lock, which the caller holds, so a living process always has one. In case of doubt the process is alive.
+/// Whether the process that created a temporary directory is dead: its lock is free or missing. The
+/// lock is created under the scenario's lock, which the caller holds, so a living process always
+/// has one. In case of doubt the process is alive.
 fn is_dead(temporary: &Path) -> bool {
     match File::open(temporary.join(LOCK)) {
         Ok(file) => file.try_lock().is_ok(),
@@ -166,7 +174,8 @@ fn is_dead(temporary: &Path) -> bool {
     }
 }
 
-/// Restores the old folder if a process died after moving it aside and before moving the new one in.
+/// Restores the old folder if a process died after moving it aside and before moving the new one
+/// in.
 fn put_back(temporary: &Path, scenario: &Path) -> io::Result<()> {
     let old = temporary.join(OLD);
     if !old.is_dir() {

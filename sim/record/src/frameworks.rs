@@ -6,7 +6,8 @@
 //! frameworks.csv   queues and hosts over time
 //! ```
 //!
-//! In such a run the other files are about hosts: each is a job that runs until its framework gives it back.
+//! In such a run the other files are about hosts: each is a job that runs until its framework gives
+//! it back.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +18,8 @@ use crate::jobs::JobCounts;
 pub struct FrameworkSummary {
     /// How many of its jobs ended in each state.
     pub jobs: JobCounts,
-    /// Seconds from arrival to start, or to the end of the run for jobs that still wait; `null` without jobs.
+    /// Seconds from arrival to start, or to the end of the run for jobs that still wait; `null`
+    /// without jobs.
     pub wait_s: Option<Waits>,
     /// Its hosts.
     pub hosts: HostFigures,
@@ -60,11 +62,13 @@ pub struct RatioFigures {
     pub target: Option<f64>,
     /// The mean over time; `null` if nothing was ever pending.
     pub mean: Option<f64>,
-    /// By how much the ratio was above the target at most, as a share of the target; `null` if it never reached it.
+    /// By how much the ratio was above the target at most, as a share of the target; `null` if it
+    /// never reached it.
     pub overshoot: Option<f64>,
     /// Seconds until the ratio stayed within 10% of the target; `null` if it did not.
     pub settling_s: Option<f64>,
-    /// The target minus the mean ratio in the last quarter of the run; `null` if nothing was pending then.
+    /// The target minus the mean ratio in the last quarter of the run; `null` if nothing was
+    /// pending then.
     pub steady_error: Option<f64>,
 }
 

@@ -1,4 +1,5 @@
-//! `graph.json`: the container and request graphs by name, so that charts need only the run's folder.
+//! `graph.json`: the container and request graphs by name, so that charts need only the run's
+//! folder.
 
 use std::collections::BTreeSet;
 use std::io::{self, Write};
@@ -22,7 +23,8 @@ impl GraphRecord {
     /// Maximum number of failures of links; later ones are not recorded.
     pub const MAX_CUTS: usize = 20_000;
 
-    /// The record of an instance; `None` if its container has more than [`GraphRecord::MAX_NODES`] nodes.
+    /// The record of an instance; `None` if its container has more than [`GraphRecord::MAX_NODES`]
+    /// nodes.
     pub fn of(instance: &Instance) -> Option<Self> {
         (instance.container.len() <= Self::MAX_NODES).then(|| Self {
             container: instance
@@ -65,7 +67,8 @@ impl GraphRecord {
             .copied()
     }
 
-    /// The ends of each link that fails, the lower one first, from when it is down, and until when. Parallel edges are one link.
+    /// The ends of each link that fails, the lower one first, from when it is down, and until when.
+    /// Parallel edges are one link.
     pub fn cut_links(&self) -> impl Iterator<Item = ((u32, u32), u64, Option<u64>)> {
         let cuts = self.cuts.iter().filter_map(|&(link, from, until)| {
             let shortcut = || {
@@ -119,13 +122,15 @@ impl GraphRecord {
         })
     }
 
-    /// Why these are not the graphs of a run with so many nodes, or the first edge that names a missing node.
+    /// Why these are not the graphs of a run with so many nodes, or the first edge that names a
+    /// missing node.
     fn damage(&self, nodes: usize, requests: usize) -> Option<String> {
         let container = self.container.len();
         let request = self.request.len();
         if (container, request) != (nodes, requests) {
             return Some(format!(
-                "it has {container} container and {request} request nodes, the run had {nodes} and {requests}"
+                "it has {container} container and {request} request nodes, the run had {nodes} \
+                 and {requests}"
             ));
         }
         let graphs = [

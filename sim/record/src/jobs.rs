@@ -44,12 +44,13 @@ pub struct JobsSummary {
     pub unplaced: Vec<Unplaced>,
     /// What all jobs asked for, as a share of what all nodes have, by resource.
     pub requested: IndexMap<String, f64>,
-    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job that ran has a run time, otherwise the mean
-    /// over time.
+    /// What running jobs hold, as a share of what all nodes have, by resource: at the end if no job
+    /// that ran has a run time, otherwise the mean over time.
     pub allocated: IndexMap<String, f64>,
     /// Whether that is the share at the end.
     pub allocated_is_final: bool,
-    /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth the same.
+    /// The share of the worth of all jobs that those had which ran; left out if all jobs are worth
+    /// the same.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earned: Option<f64>,
     /// How many jobs were `running` when the run started. They have no time to place.
@@ -63,7 +64,8 @@ pub struct JobsSummary {
     pub kbit_per_s: Option<TrafficSummary>,
     /// Reservations that jobs asked nodes for.
     pub awards: ReservationCounts,
-    /// What events and preemptions did to jobs; absent in runs without events, unreliable links or priorities.
+    /// What events and preemptions did to jobs; absent in runs without events, unreliable links or
+    /// priorities.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disturbed: Option<Disturbed>,
     /// Figures of entities, if there are any. Their keys stand beside the others.
@@ -142,7 +144,8 @@ impl JobsSummary {
         self.mobility.is_none() || self.counts.arrived > 0
     }
 
-    /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99% within 97 ms`. Refused ones do not count.
+    /// How long jobs wait, with times in words: `half of the jobs start within 74 ms, 99% within
+    /// 97 ms`. Refused ones do not count.
     pub fn waits(&self, time: impl Fn(f64) -> String) -> Option<String> {
         let noun = if self.frameworks.is_empty() {
             "job"
@@ -161,7 +164,8 @@ impl JobsSummary {
             0 => format!("half of the {which}{noun}s start within {median}, 99% within {p99}"),
             // Nobody knows how long these will have waited in the end.
             count => format!(
-                "so far, half of the {which}{noun}s have waited up to {median}, 99% up to {p99}; {count} still wait{}",
+                "so far, half of the {which}{noun}s have waited up to {median}, 99% up to {p99}; \
+                 {count} still wait{}",
                 if count == 1 { "s" } else { "" }
             ),
         })

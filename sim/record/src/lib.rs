@@ -1,5 +1,5 @@
-//! The files of a recorded run. They are written during the run and at its end, and read back as a [`Recording`], the only
-//! input of charts and pages.
+//! The files of a recorded run. They are written during the run and at its end, and read back as a
+//! [`Recording`], the only input of charts and pages.
 //!
 //! ```text
 //! summary.json   result, figures, judged conditions and expectations
@@ -8,8 +8,8 @@
 //! events.parquet every bid, message and state change
 //! ```
 //!
-//! A run's folder appears whole or not at all ([`RunFolder`]). Reading checks that the files belong together, and reports
-//! the damaged file in a [`ReadError`].
+//! A run's folder appears whole or not at all ([`RunFolder`]). Reading checks that the files belong
+//! together, and reports the damaged file in a [`ReadError`].
 #![forbid(unsafe_code)]
 
 mod background;

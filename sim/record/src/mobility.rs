@@ -19,15 +19,19 @@ pub struct MobilitySummary {
     pub km: f64,
     /// Hand-offs by kilometre; `null` if nothing moved.
     pub hand_offs_per_km: Option<f64>,
-    /// The share of hand-offs after which the entity went back to its former leader within 300 s; `null` without hand-offs.
+    /// The share of hand-offs after which the entity went back to its former leader within 300 s;
+    /// `null` without hand-offs.
     pub undone: Option<f64>,
-    /// For how long entities obeyed a leader that was down, in milliseconds; the sum of all entities.
+    /// For how long entities obeyed a leader that was down, in milliseconds; the sum of all
+    /// entities.
     pub dead_leader_ms: f64,
-    /// For how long entities obeyed one of two leaders that were too near to each other, as after a partition, in milliseconds.
+    /// For how long entities obeyed one of two leaders that were too near to each other, as after a
+    /// partition, in milliseconds.
     pub two_leaders_ms: f64,
     /// For how long entities obeyed nobody, in milliseconds.
     pub no_leader_ms: f64,
-    /// Messages by which leaders were elected. Nodes that only assure each other that they are there are not counted in quiet times.
+    /// Messages by which leaders were elected. Nodes that only assure each other that they are
+    /// there are not counted in quiet times.
     pub election_messages: u64,
     /// Every change of a leader, by entity and time.
     pub hand_offs: Vec<HandOffRecord>,
@@ -74,9 +78,11 @@ pub struct MapRecord {
     pub links: Vec<(usize, usize)>,
     /// Where each entity goes; thinned if there are too many points.
     pub ways: Vec<Way>,
-    /// If this is above 1, there are too many points, and only one in so many entities has its trips.
+    /// If this is above 1, there are too many points, and only one in so many entities has its
+    /// trips.
     pub drawn_every: usize,
-    /// Which nodes have which leader over time: each change with its time in microseconds, and the positions of both nodes.
+    /// Which nodes have which leader over time: each change with its time in microseconds, and the
+    /// positions of both nodes.
     pub leaders: Vec<(u64, u32, Option<u32>)>,
 }
 
@@ -105,7 +111,8 @@ pub struct Way {
     pub name: String,
     /// What it is.
     pub kind: String,
-    /// Its trips, between which it is away: points with the time in microseconds, and metres to the east and to the north.
+    /// Its trips, between which it is away: points with the time in microseconds, and metres to the
+    /// east and to the north.
     pub trips: Vec<Vec<(u64, f64, f64)>>,
 }
 

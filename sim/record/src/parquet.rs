@@ -1,7 +1,9 @@
-//! Writes Parquet files row by row, for events and for all other tables. Memory is bounded, as rows are written in groups.
+//! Writes Parquet files row by row, for events and for all other tables. Memory is bounded, as rows
+//! are written in groups.
 //!
-//! A file can have a *seal* in its footer: the number of rows, and the length and checksum (CRC-32) of all bytes before the footer. The
-//! format's own checksums do not cover page headers, where a single wrong bit changes what is read.
+//! A file can have a *seal* in its footer: the number of rows, and the length and checksum (CRC-32)
+//! of all bytes before the footer. The format's own checksums do not cover page headers, where a
+//! single wrong bit changes what is read.
 
 use std::fs::File;
 use std::io::{self, Read, Seek};
@@ -150,7 +152,8 @@ impl Column {
     }
 }
 
-/// Compares a file with its seal. A file without one was written by another program, and is accepted.
+/// Compares a file with its seal. A file without one was written by another program, and is
+/// accepted.
 pub fn check_seal(mut file: &File, metadata: &ParquetMetaData) -> Result<(), Damage> {
     let mut pairs = metadata
         .file_metadata()

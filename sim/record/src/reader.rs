@@ -12,7 +12,8 @@ use crate::summary::{PlacedSummary, Summary};
 use crate::traffic::TrafficSelection;
 
 impl Recording {
-    /// Reads a run's folder. Only `summary.json` is required. All files must be undamaged and belong to the same run.
+    /// Reads a run's folder. Only `summary.json` is required. All files must be undamaged and
+    /// belong to the same run.
     ///
     /// # Errors
     /// The first file that cannot be read, is damaged, or belongs to another run.
@@ -56,7 +57,8 @@ impl Recording {
         for (request, rivals) in &recording.reasons {
             if let Some(node) = holder(request).filter(|node| rivals.contains_key(*node)) {
                 let reason = format!(
-                    "it says that {node} did not get {request}, but it did; the file belongs to another run"
+                    "it says that {node} did not get {request}, but it did; the file belongs to \
+                     another run"
                 );
                 return Err(ReadError {
                     path,

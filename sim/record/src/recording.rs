@@ -19,9 +19,11 @@ pub struct Recording {
     pub time_series: Option<TimeSeriesRecord>,
     /// The bids from `events.parquet`; absent if events were not recorded.
     pub bids: Option<BidRecord>,
-    /// Messages, state changes, starts and stops from the same file; absent if events were not recorded.
+    /// Messages, state changes, starts and stops from the same file; absent if events were not
+    /// recorded.
     pub traffic: Option<TrafficRecord>,
-    /// Every delivery from the same file; absent if events were not recorded, or there are too many deliveries.
+    /// Every delivery from the same file; absent if events were not recorded, or there are too many
+    /// deliveries.
     pub deliveries: Option<Profile>,
     /// The other files of a run of jobs.
     pub jobs: JobsRecording,
@@ -42,12 +44,14 @@ impl Recording {
 pub struct GraphRecord {
     /// Container nodes in order.
     pub container: Vec<GraphNode>,
-    /// Container edges as positions in `container`, as in the scenario, with parallel edges and self-loops.
+    /// Container edges as positions in `container`, as in the scenario, with parallel edges and
+    /// self-loops.
     pub container_edges: Vec<(u32, u32)>,
     /// Additional links for gossip, as positions in `container`, each pair once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub container_shortcuts: Vec<(u32, u32)>,
-    /// When links were down in a run of a request. Their positions count edges first, and then shortcuts.
+    /// When links were down in a run of a request. Their positions count edges first, and then
+    /// shortcuts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cuts: Vec<Cut>,
     /// Request nodes in order.
@@ -56,7 +60,8 @@ pub struct GraphRecord {
     pub request_edges: Vec<(u32, u32)>,
 }
 
-/// A link is down: its position, from when, and until when (`None` if it stays down), in microseconds.
+/// A link is down: its position, from when, and until when (`None` if it stays down), in
+/// microseconds.
 pub type Cut = (usize, u64, Option<u64>);
 
 /// A node of either graph.
@@ -94,7 +99,8 @@ pub struct TimeSeriesRecord {
 }
 
 impl TimeSeriesRecord {
-    /// The end of a run with these samples: `ended_at_ms`, or the time of the last sample if that is later.
+    /// The end of a run with these samples: `ended_at_ms`, or the time of the last sample if that
+    /// is later.
     pub fn end_ms(&self, ended_at_ms: f64) -> f64 {
         let times = self.time_ms.iter().copied().chain([ended_at_ms]);
         times.filter(|time| time.is_finite()).fold(0.0, f64::max)
@@ -115,7 +121,8 @@ pub struct RequestSeries {
 /// The bids of a run in time order.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct BidRecord {
-    /// At most [`BidRecord::MAX_BIDS`] bids: of each request node every bidder's highest, then a random sample of the rest.
+    /// At most [`BidRecord::MAX_BIDS`] bids: of each request node every bidder's highest, then a
+    /// random sample of the rest.
     pub bids: Vec<RecordedBid>,
     /// The number of bids recorded.
     pub total: u64,
@@ -139,8 +146,8 @@ pub struct RecordedBid {
     pub credits: Option<f64>,
 }
 
-/// Messages, state changes, starts and stops of a run, each in time order. If there are too many, every second, fourth, ... is
-/// kept.
+/// Messages, state changes, starts and stops of a run, each in time order. If there are too many,
+/// every second, fourth, ... is kept.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TrafficRecord {
     /// Messages; at most [`TrafficRecord::MAX_MESSAGES`].

@@ -32,9 +32,11 @@ pub struct Summary {
     pub edges: usize,
     /// Number of shortcuts: additional links that an overlay gives to gossip.
     pub shortcuts: usize,
-    /// Number of connected parts of the container; for a request, of those that faults leave at the end.
+    /// Number of connected parts of the container; for a request, of those that faults leave at the
+    /// end.
     pub components: usize,
-    /// `converged`, `disagreement`, `oscillating` or `exhausted`; for jobs, `completed` or `exhausted`.
+    /// `converged`, `disagreement`, `oscillating` or `exhausted`; for jobs, `completed` or
+    /// `exhausted`.
     pub verdict: String,
     /// Whether the run was interrupted. All other fields then describe its state at that moment.
     pub partial: bool,
@@ -54,13 +56,14 @@ pub struct Summary {
     /// The nodes whose events were recorded; absent if those of all nodes were.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event_nodes: Option<Vec<String>>,
-    /// When nodes stop and start, and when links fail and work again, until the end of the run and in time order. At most
-    /// [`Summary::MAX_DISTURBANCES`]; absent if there are none.
+    /// When nodes stop and start, and when links fail and work again, until the end of the run and
+    /// in time order. At most [`Summary::MAX_DISTURBANCES`]; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub disturbances: Vec<Disturbance>,
     /// The scenario's expectations, and whether they were met.
     pub expectations: Vec<ExpectationSummary>,
-    /// What must hold in every run, and was checked. For requests, runs that record events check it.
+    /// What must hold in every run, and was checked. For requests, runs that record events check
+    /// it.
     pub properties: Vec<PropertySummary>,
     /// Notices to the user, one sentence each.
     pub notices: Vec<String>,
@@ -123,8 +126,8 @@ pub struct RequestSummary {
     pub agreement: f64,
     /// Minimum time between two samples, in milliseconds; 0 if every change was sampled.
     pub sampling_interval_ms: f64,
-    /// How many nodes the samples cover, if the container is too large to look at all of them each time; else `null`.
-    /// Agreement, stitching and times in this summary always cover all nodes.
+    /// How many nodes the samples cover, if the container is too large to look at all of them each
+    /// time; else `null`. Agreement, stitching and times in this summary always cover all nodes.
     pub sampled_nodes: Option<usize>,
     /// When the run converged, in milliseconds.
     pub converged_at_ms: Option<f64>,
@@ -134,7 +137,8 @@ pub struct RequestSummary {
     pub retained_max: usize,
     /// Whether the limit on retained bids was reached.
     pub retention_capped: bool,
-    /// Whether the search for a ceiling used up its budget, so that more bids were kept than necessary.
+    /// Whether the search for a ceiling used up its budget, so that more bids were kept than
+    /// necessary.
     pub ceiling_budget_exhausted: bool,
     /// Whether a decision used up its search budget.
     pub decision_budget_exhausted: bool,
@@ -151,12 +155,15 @@ impl RequestSummary {
     /// Maximum number of conditions listed.
     pub const MAX_CONDITIONS: usize = 1_000;
 
-    /// What the limits of searches have changed in the result, one sentence for each limit that was reached.
+    /// What the limits of searches have changed in the result, one sentence for each limit that was
+    /// reached.
     pub fn limits_reached(&self) -> Vec<String> {
-        let decision = "The search for the best stitching reached its limit (decision_budget): there may be a better one";
+        let decision = "The search for the best stitching reached its limit (decision_budget): \
+                        there may be a better one";
         let retention =
             "Nodes dropped bids that may count (retention_cap): there may be a better stitching";
-        let ceiling = "The search for useless bids reached its limit (ceiling_budget): nodes sent more than necessary";
+        let ceiling = "The search for useless bids reached its limit (ceiling_budget): nodes sent \
+                       more than necessary";
         let reached = [
             self.decision_budget_exhausted,
             self.retention_capped,
@@ -170,7 +177,8 @@ impl RequestSummary {
 }
 
 impl Summary {
-    /// The strategy, with the kind of auction if the strategy follows `bidding.auction`: `coalition, english auction`.
+    /// The strategy, with the kind of auction if the strategy follows `bidding.auction`:
+    /// `coalition, english auction`.
     pub fn strategy_in_words(&self) -> String {
         match (&self.placed, self.strategy.as_str()) {
             (
@@ -240,7 +248,8 @@ impl Summary {
         }
     }
 
-    /// Checks that a file has as many of something as this summary says. Live and interrupted runs may have stopped between the two counts.
+    /// Checks that a file has as many of something as this summary says. Live and interrupted runs
+    /// may have stopped between the two counts.
     pub(crate) fn check_count(
         &self,
         path: &Path,
@@ -252,7 +261,8 @@ impl Summary {
             return Ok(());
         }
         let reason = format!(
-            "it has {found} {what}, but the run had {own}; it is cut off, or belongs to another run"
+            "it has {found} {what}, but the run had {own}; it is cut off, or belongs to another \
+             run"
         );
         Err(ReadError {
             path: path.to_owned(),
@@ -292,7 +302,8 @@ pub struct Disturbance {
     pub node: Option<String>,
     /// Number of links; 0 for a node.
     pub links: usize,
-    /// If links fail, when the last of them works again, in milliseconds; absent if one does not before the run ends.
+    /// If links fail, when the last of them works again, in milliseconds; absent if one does not
+    /// before the run ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<f64>,
 }
@@ -318,7 +329,8 @@ pub enum Change {
 }
 
 impl Change {
-    /// Whether something is taken away: a node, links, or the problem as it was. Other changes are returns.
+    /// Whether something is taken away: a node, links, or the problem as it was. Other changes are
+    /// returns.
     pub fn is_loss(self) -> bool {
         matches!(
             self,

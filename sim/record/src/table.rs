@@ -1,5 +1,5 @@
-//! Writes a table as CSV and, if wanted, as Parquet. Each column is declared once, with its name, its type and how to find its value.
-//! Memory does not grow with the number of rows.
+//! Writes a table as CSV and, if wanted, as Parquet. Each column is declared once, with its name,
+//! its type and how to find its value. Memory does not grow with the number of rows.
 //!
 //! ```
 //! use huddle_record::table::Columns;
@@ -59,7 +59,8 @@ impl Display for Cell {
     }
 }
 
-/// The columns of a table whose rows are made from values of type `R`. A value of `None` gives an empty cell.
+/// The columns of a table whose rows are made from values of type `R`. A value of `None` gives an
+/// empty cell.
 pub struct Columns<'a, R>(Vec<(TypePtr, CellOf<'a, R>)>);
 
 type CellOf<'a, R> = Box<dyn Fn(&R) -> Cell + 'a>;
@@ -85,7 +86,8 @@ impl<'a, R> Columns<'a, R> {
         });
     }
 
-    /// Adds a column of counts. They are signed in Parquet, since differences of unsigned numbers wrap around in pandas.
+    /// Adds a column of counts. They are signed in Parquet, since differences of unsigned numbers
+    /// wrap around in pandas.
     pub fn whole<V: Into<Option<u64>>>(&mut self, name: &str, of: impl Fn(&R) -> V + 'a) {
         self.add(name, (Physical::INT64, None), move |row| {
             of(row).into().map_or(Cell::Empty, Cell::Whole)

@@ -1,8 +1,9 @@
 //! `timeline.csv`: samples of a run over time, one row each.
 //!
-//! Columns: `time_ms`, `agreement`, `views`, `welfare`, `stitched`, `messages`, `bytes`, `in_flight_max`; then, per
-//! request node, `holder[<name>]` (the holder's name, or empty) and `reassignments[<name>]`. Names are quoted by RFC 4180. A
-//! holder whose name is empty reads back as none.
+//! Columns: `time_ms`, `agreement`, `views`, `welfare`, `stitched`, `messages`, `bytes`,
+//! `in_flight_max`; then, per request node, `holder[<name>]` (the holder's name, or empty) and
+//! `reassignments[<name>]`. Names are quoted by RFC 4180. A holder whose name is empty reads back
+//! as none.
 
 use std::io;
 use std::path::Path;
@@ -71,7 +72,8 @@ pub fn write_timeline(
 }
 
 impl TimeSeriesRecord {
-    /// Reads the samples from the folder of the run with this summary; `None` if they were not recorded.
+    /// Reads the samples from the folder of the run with this summary; `None` if they were not
+    /// recorded.
     ///
     /// # Errors
     /// When the file is damaged or belongs to another run; the error says in which line.
@@ -200,7 +202,8 @@ mod tests {
     #[test]
     fn damage_is_reported_with_its_line() {
         let folder = tempfile::tempdir().unwrap();
-        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,holder[x],reassignments[x]\n";
+        let header = "time_ms,agreement,views,welfare,stitched,messages,bytes,in_flight_max,\
+                      holder[x],reassignments[x]\n";
         let cases = [
             ("", "its last line is cut off"),
             ("a,b\n", "its first columns are not time_ms"),

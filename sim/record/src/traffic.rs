@@ -1,10 +1,13 @@
-//! Reads messages, state changes, starts and stops back from the events of a run, up to as many as a replay can show.
+//! Reads messages, state changes, starts and stops back from the events of a run, up to as many as
+//! a replay can show.
 //!
-//! A message has two events without a common identifier: one when it is sent, one when it is processed or lost. They are
-//! matched by link and size, first sent, first received. If messages of equal size overtake each other on a link, their
-//! ends are swapped, which makes no visible difference.
+//! A message has two events without a common identifier: one when it is sent, one when it is
+//! processed or lost. They are matched by link and size, first sent, first received. If messages of
+//! equal size overtake each other on a link, their ends are swapped, which makes no visible
+//! difference.
 //!
-//! If there are too many events, every second, fourth, eighth, ... is kept, evenly over the whole run.
+//! If there are too many events, every second, fourth, eighth, ... is kept, evenly over the whole
+//! run.
 
 use std::collections::VecDeque;
 use std::collections::hash_map::Entry;
@@ -23,14 +26,16 @@ type Route = (u32, u32, Option<u32>);
 pub struct TrafficSelection {
     nodes: usize,
     flights: Thinned<(u64, Flight)>,
-    /// Messages in flight, the earliest sent first: the number of each, or `None` if it is not shown.
+    /// Messages in flight, the earliest sent first: the number of each, or `None` if it is not
+    /// shown.
     outstanding: FxHashMap<Route, VecDeque<Option<u64>>>,
     states: Thinned<StateChange>,
     statuses: Thinned<StatusChange>,
 }
 
 impl TrafficSelection {
-    /// An empty selection of at most so many messages and changes, for a run with this number of container nodes.
+    /// An empty selection of at most so many messages and changes, for a run with this number of
+    /// container nodes.
     pub fn new(nodes: usize, messages: usize, changes: usize) -> Self {
         let flights = Thinned::new(messages);
         let states = Thinned::new(changes);

@@ -31,8 +31,8 @@ impl Adjacency {
         pairs.filter(|(from, to)| from < to).collect()
     }
 
-    /// Breadth-first search over the nodes that are not yet `reached`. Returns them in that order, each with the node from which
-    /// it was found; a start is found from itself.
+    /// Breadth-first search over the nodes that are not yet `reached`. Returns them in that order,
+    /// each with the node from which it was found; a start is found from itself.
     pub fn search(&self, starts: &[usize], reached: &mut [bool]) -> Vec<(usize, usize)> {
         let starts = starts
             .iter()
@@ -51,7 +51,8 @@ impl Adjacency {
     }
 }
 
-/// The edges between the nodes that have a new number: in rising order, each pair once, without self-loops.
+/// The edges between the nodes that have a new number: in rising order, each pair once, without
+/// self-loops.
 pub fn renumbered(edges: &[Edge], number: impl Fn(u32) -> Option<u32>) -> Vec<Edge> {
     let ends = edges
         .iter()

@@ -68,7 +68,8 @@ impl Axis {
         }
     }
 
-    /// The same with ends that are round for about so many ticks. It starts at 0 unless that would waste half of it.
+    /// The same with ends that are round for about so many ticks. It starts at 0 unless that would
+    /// waste half of it.
     pub fn rounded(values: impl IntoIterator<Item = f64>, ticks: usize) -> Self {
         let (low, high) = range(values).unwrap_or((0.0, 1.0));
         let is_near_zero =
@@ -81,7 +82,8 @@ impl Axis {
         ])
     }
 
-    /// An axis between the powers of ten around all positive values; from 1 to 10 if there are none.
+    /// An axis between the powers of ten around all positive values; from 1 to 10 if there are
+    /// none.
     pub fn logarithmic(values: impl IntoIterator<Item = f64>) -> Self {
         let exponents = range(values.into_iter().map(libm::log10)).unwrap_or((0.0, 1.0));
         let [low, high] =
@@ -95,7 +97,8 @@ impl Axis {
         }
     }
 
-    /// An axis for amounts, in a unit: linear from 0, or logarithmic if the lowest would otherwise be invisible beside the highest.
+    /// An axis for amounts, in a unit: linear from 0, or logarithmic if the lowest would otherwise
+    /// be invisible beside the highest.
     pub fn amounts(amounts: impl IntoIterator<Item = f64>, unit: f64) -> Self {
         let positive = amounts
             .into_iter()
@@ -154,7 +157,8 @@ impl Axis {
         }
     }
 
-    /// Names side by side. Each one reaches from half a position before its own to half a position after it.
+    /// Names side by side. Each one reaches from half a position before its own to half a position
+    /// after it.
     pub fn names(names: &[String]) -> Self {
         Self {
             scale: Scale::Names(names.to_vec()),
@@ -182,7 +186,8 @@ impl Axis {
         (value.max(self.low).min(self.high) - self.low) / (self.high - self.low)
     }
 
-    /// A round step (1, 2 or 5 times a power of ten) that gives about `ticks` ticks or fewer, in the unit of the labels.
+    /// A round step (1, 2 or 5 times a power of ten) that gives about `ticks` ticks or fewer, in
+    /// the unit of the labels.
     pub fn step(&self, ticks: usize) -> f64 {
         let raw = (self.high - self.low) / ticks.max(1) as f64;
         let power = power_of_ten(exponent(raw));
@@ -262,7 +267,8 @@ impl Axis {
             .collect()
     }
 
-    /// In how many rows the labels stand below an axis of this length. A reader can guess a number without a label, but not a name.
+    /// In how many rows the labels stand below an axis of this length. A reader can guess a number
+    /// without a label, but not a name.
     pub fn rows(&self, length: f64) -> usize {
         match &self.scale {
             Scale::Names(names)
@@ -296,7 +302,8 @@ fn width(names: &[String]) -> f64 {
     NOTE.widest(names).min(NAME_WIDTH) + 10.0
 }
 
-/// Labels for all names if there is as much room as each needs, else for every second, fourth, sixth, ...
+/// Labels for all names if there is as much room as each needs, else for every second, fourth,
+/// sixth, ...
 fn name_ticks(names: &[String], length: f64, need: f64, widest: f64) -> Vec<(f64, String)> {
     let every = (need * names.len() as f64 / length).ceil().clamp(1.0, 1e6) as usize;
     let every = if every == 1 {

@@ -58,8 +58,8 @@ impl Chart {
             .transpose()
     }
 
-    /// Writes the chart as `<name>.svg` and `<name>.png` into an existing folder. Returns the files written: none if the
-    /// recording lacks its data.
+    /// Writes the chart as `<name>.svg` and `<name>.png` into an existing folder. Returns the files
+    /// written: none if the recording lacks its data.
     ///
     /// # Errors
     /// When a file cannot be written.
@@ -107,8 +107,8 @@ pub(super) fn write(
     Ok(vec![svg, png])
 }
 
-/// Draws `seeds.svg` and `seeds.png`: the first runs of a repetition side by side. `all_series` has the samples of each recorded run
-/// by seed. Returns the files written: none without samples.
+/// Draws `seeds.svg` and `seeds.png`: the first runs of a repetition side by side. `all_series` has
+/// the samples of each recorded run by seed. Returns the files written: none without samples.
 ///
 /// # Errors
 /// When a file cannot be written.
@@ -120,8 +120,8 @@ pub fn draw_seeds(
     write(seeds::compose(results, all_series), folder, "seeds")
 }
 
-/// Draws all charts that the recording has data for into an existing folder, as SVG and PNG. Returns the files written. Runs of jobs are
-/// only on the page.
+/// Draws all charts that the recording has data for into an existing folder, as SVG and PNG.
+/// Returns the files written. Runs of jobs are only on the page.
 ///
 /// The same recording gives the same bytes. Each chart is drawn on its own thread.
 ///

@@ -4,8 +4,9 @@
 //! convergence.svg ──▶ rectangles, lines, polygons, circles, texts ──▶ paths on a page of 180 mm
 //! ```
 //!
-//! Files are read instead of recordings, so that every chart can become a figure long after its runs. `paint` writes only these five
-//! elements. Letters become outlines: the figure needs no font, and looks the same everywhere.
+//! Files are read instead of recordings, so that every chart can become a figure long after its
+//! runs. `paint` writes only these five elements. Letters become outlines: the figure needs no
+//! font, and looks the same everywhere.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -287,8 +288,8 @@ impl Page {
     }
 }
 
-/// The outlines of the letters of a text whose baseline starts at a place, as cubic Bézier curves: two ends, with two control points
-/// between them.
+/// The outlines of the letters of a text whose baseline starts at a place, as cubic Bézier curves:
+/// two ends, with two control points between them.
 fn outlines(text: &str, start: Point, face: Face) -> impl Iterator<Item = [Point; 4]> {
     face.glyphs(text).flat_map(move |(glyph, pen, _)| {
         let at = move |place: ab_glyph::Point| {

@@ -1,4 +1,5 @@
-//! The text around every chart: a title with the result, which run it is, how to read the chart, and notes below it.
+//! The text around every chart: a title with the result, which run it is, how to read the chart,
+//! and notes below it.
 
 use huddle_record::Summary;
 
@@ -12,7 +13,8 @@ pub const SUBTITLE: Face = Face::new(12.5).color(style::MUTED);
 /// The width between the margins.
 const WIDTH: f64 = style::RIGHT - style::MARGIN;
 
-/// Starts a scene. `title` is the result, `which` says which runs these are, and `reading` how to read the chart.
+/// Starts a scene. `title` is the result, `which` says which runs these are, and `reading` how to
+/// read the chart.
 pub fn begin(title: &str, which: &str, reading: &str) -> Scene {
     let mut scene = Scene {
         title: title.to_owned(),

@@ -1,9 +1,11 @@
 //! A deterministic layout for graphs, which is the same on every machine.
 //!
-//! Nodes with coordinates stand where these say ([`map`]); all others are laid out by forces. Each connected component starts from a
-//! pivot embedding ([`pivot`]), which unfolds paths, grids and trees at once, and is then relaxed by forces ([`forces`]), which keep
-//! nodes apart. The components are packed side by side, with all isolated nodes in one block. The only operations are additions,
-//! multiplications, divisions and square roots, which IEEE 754 rounds the same way everywhere, and a cosine of `libm`.
+//! Nodes with coordinates stand where these say ([`map`]); all others are laid out by forces. Each
+//! connected component starts from a pivot embedding ([`pivot`]), which unfolds paths, grids and
+//! trees at once, and is then relaxed by forces ([`forces`]), which keep nodes apart. The
+//! components are packed side by side, with all isolated nodes in one block. The only operations
+//! are additions, multiplications, divisions and square roots, which IEEE 754 rounds the same way
+//! everywhere, and a cosine of `libm`.
 
 mod forces;
 pub mod map;
@@ -49,8 +51,8 @@ pub fn of(nodes: &[&GraphNode], edges: &[Edge], aspect: f64, seed: u64) -> Layou
     map::arrange(nodes).unwrap_or_else(|| arrange(nodes.len(), edges, aspect, seed))
 }
 
-/// Lays out a graph by forces. `edges` may have self-loops and parallel edges. `aspect` is the preferred ratio of width to height; `seed`
-/// breaks symmetries.
+/// Lays out a graph by forces. `edges` may have self-loops and parallel edges. `aspect` is the
+/// preferred ratio of width to height; `seed` breaks symmetries.
 pub fn arrange(nodes: usize, edges: &[Edge], aspect: f64, seed: u64) -> Layout {
     let graph = Adjacency::of(nodes, edges);
     let mut reached = vec![false; nodes];
@@ -117,7 +119,8 @@ fn upright(places: Vec<Point>) -> Vec<Point> {
         .collect()
 }
 
-/// Arranges blocks of nodes in rows, the highest first, as close as possible to the preferred ratio of width to height.
+/// Arranges blocks of nodes in rows, the highest first, as close as possible to the preferred ratio
+/// of width to height.
 fn side_by_side(nodes: usize, mut blocks: Vec<(Vec<usize>, Layout)>, aspect: f64) -> Layout {
     blocks.sort_by(|one, other| {
         other

@@ -62,7 +62,8 @@ pub fn draw_scale(scene: &mut Scene, area: Area, [low, high]: &[String; 2]) {
     let right = area.right - NOTE.width(high) - 6.0;
     for (step, color) in style::sequential_steps(BAR as usize / 2).enumerate() {
         let left = right - BAR + 2.0 * step as f64;
-        // Reaches slightly under the next step, as viewers that smooth edges would otherwise show seams.
+        // Reaches slightly under the next step, as viewers that smooth edges would otherwise show
+        // seams.
         scene.fill(
             Area::new(left, y - 6.0, right.min(left + 2.5), y + 6.0),
             color,

@@ -1,5 +1,5 @@
-//! `report.html`: a self-contained page for each run, whether it placed a request, jobs or frameworks, or let entities move; and a page that
-//! compares several runs ([`comparison`]).
+//! `report.html`: a self-contained page for each run, whether it placed a request, jobs or
+//! frameworks, or let entities move; and a page that compares several runs ([`comparison`]).
 //!
 //! ```text
 //! Recording ──▶ what every page has: summary, colours, deliveries by time and stack (profile)
@@ -7,11 +7,13 @@
 //!          └──▶ of jobs: nodes, where each job ran, ways (jobs) ──▶ jobs.js, tiles.js, plane.js ──┴──▶ frame.js ──▶ one file
 //! ```
 //!
-//! `frame.js` draws what all pages share: the head with its numbers, the map, the details beside it, and the band that is the slider. `VIEWER`,
-//! an object of the scripts for each kind of run, says what stands in them.
+//! `frame.js` draws what all pages share: the head with its numbers, the map, the details beside
+//! it, and the band that is the slider. `VIEWER`, an object of the scripts for each kind of run,
+//! says what stands in them.
 //!
-//! Names come from scenarios and may contain any characters. They are in the page as JSON with `<`, `>` and `&` escaped, so they
-//! cannot end the script element. Scripts only insert them as text. A content security policy forbids all requests.
+//! Names come from scenarios and may contain any characters. They are in the page as JSON with `<`,
+//! `>` and `&` escaped, so they cannot end the script element. Scripts only insert them as text. A
+//! content security policy forbids all requests.
 
 use huddle_problem::metric;
 use huddle_record::{Measured, Recording, Summary};
@@ -94,7 +96,8 @@ struct Data<'r, T> {
     more: T,
 }
 
-/// All metrics of a run, in the order in which they are declared. The scripts write their values in words.
+/// All metrics of a run, in the order in which they are declared. The scripts write their values in
+/// words.
 fn metrics(summary: &Summary) -> Vec<Value> {
     let mut values = serde_json::to_value(summary).unwrap_or_default();
     // The optimum is known where the scenario expects a share of it.
@@ -167,7 +170,8 @@ pub struct Live<'a, T> {
     pub data: T,
 }
 
-/// The page of a run as an HTML document. The same recording gives the same bytes, even if times and memory differ.
+/// The page of a run as an HTML document. The same recording gives the same bytes, even if times
+/// and memory differ.
 pub fn html(recording: &Recording) -> String {
     of_run(
         recording,

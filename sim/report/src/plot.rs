@@ -31,7 +31,8 @@ pub fn below_heading(scene: &mut Scene, cell: Area, heading: &str) -> Area {
     }
 }
 
-/// Adds a panel over the whole width. Returns the area for its plot, which is in line with those above and below.
+/// Adds a panel over the whole width. Returns the area for its plot, which is in line with those
+/// above and below.
 pub fn wide_panel(scene: &mut Scene, heading: &str, height: f64) -> Area {
     let row = scene.row(HEADING_HEIGHT + height);
     Area {
@@ -41,7 +42,8 @@ pub fn wide_panel(scene: &mut Scene, heading: &str, height: f64) -> Area {
     }
 }
 
-/// How much wider than the last line of a plot another one is, so that it remains visible under those drawn later.
+/// How much wider than the last line of a plot another one is, so that it remains visible under
+/// those drawn later.
 pub fn extra_width(position: usize, lines: usize) -> f64 {
     (1.2 * (lines - 1 - position) as f64).min(4.0)
 }
@@ -142,8 +144,8 @@ impl Plot {
         Area::new(self.x(from), self.y(high), self.x(to), self.y(low))
     }
 
-    /// The corners of a line on which each value holds until the next sample, and the last one until `end`. Samples that are not
-    /// finite are left out.
+    /// The corners of a line on which each value holds until the next sample, and the last one
+    /// until `end`. Samples that are not finite are left out.
     pub fn steps(&self, samples: impl Iterator<Item = (f64, f64)>, end: f64) -> Vec<Point> {
         let mut corners: Vec<Point> = Vec::new();
         for (across, upwards) in
@@ -169,8 +171,8 @@ impl Plot {
         }
     }
 
-    /// Writes the names of series right of the plot, connected to the values at which their lines end. Each has its position among
-    /// the series, its name and that value.
+    /// Writes the names of series right of the plot, connected to the values at which their lines
+    /// end. Each has its position among the series, its name and that value.
     pub fn name_series(&self, scene: &mut Scene, mut series: Vec<(usize, String, f64)>) {
         series.sort_by(|one, other| other.2.total_cmp(&one.2));
         let ends: Vec<f64> = series.iter().map(|(_, _, last)| self.y(*last)).collect();
@@ -185,7 +187,8 @@ impl Plot {
     }
 }
 
-/// Heights for labels that are at least `pitch` apart and above `bottom`, and as close as possible to the heights in `named`, which rise.
+/// Heights for labels that are at least `pitch` apart and above `bottom`, and as close as possible
+/// to the heights in `named`, which rise.
 fn spread(named: &[f64], pitch: f64, bottom: f64) -> Vec<f64> {
     let mut heights = named.to_vec();
     for label in 1..heights.len() {

@@ -8,7 +8,8 @@ use crate::geometry::{Point, point};
 use crate::scene::Scene;
 use crate::style::{self, Color};
 
-/// The corners of each shape for a radius of 1: ● ■ ▲ ◆ ▼ ✚ ★ ⬟. All are recognisable at a size of a few points.
+/// The corners of each shape for a radius of 1: ● ■ ▲ ◆ ▼ ✚ ★ ⬟. All are recognisable at a size of
+/// a few points.
 pub const SHAPES: [&[(f64, f64)]; 8] = [
     &[],
     &[(-0.88, -0.88), (0.88, -0.88), (0.88, 0.88), (-0.88, 0.88)],
@@ -69,7 +70,8 @@ pub fn mark_series(scene: &mut Scene, series: usize, centre: Point, radius: f64)
 /// The types of container nodes and their shapes.
 #[derive(Clone)]
 pub struct Types<'a> {
-    /// Types with their own shape, with the number of nodes, in the order of [`SHAPES`]: the most frequent first.
+    /// Types with their own shape, with the number of nodes, in the order of [`SHAPES`]: the most
+    /// frequent first.
     pub own: Vec<(&'a str, usize)>,
     /// The number of the rarest types, which share the last shape if there are too many.
     pub others: usize,

@@ -1,11 +1,13 @@
-//! Charts over many runs: what depends on the fields that vary, and how measurements grow with size.
+//! Charts over many runs: what depends on the fields that vary, and how measurements grow with
+//! size.
 //!
 //! ```text
 //! results of a study ──▶ Lines, HeatMaps ──▶ StudyChart ──▶ SVG, PNG
 //! measurements at several sizes ──▶ PowerLaw ──▶ Scaling
 //! ```
 //!
-//! Shares of runs always have a scale from 0 to 100%, so that charts can be compared and small differences do not look large.
+//! Shares of runs always have a scale from 0 to 100%, so that charts can be compared and small
+//! differences do not look large.
 
 mod heat_maps;
 mod lines;

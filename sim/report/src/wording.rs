@@ -1,6 +1,7 @@
 //! Numbers and times as charts write them.
 //!
-//! The last bit of logarithms and powers differs between machines. So powers of ten are parsed from text.
+//! The last bit of logarithms and powers differs between machines. So powers of ten are parsed from
+//! text.
 
 use huddle_problem::wording::{self, decimal};
 
@@ -36,7 +37,8 @@ pub fn amount(value: f64) -> String {
     }
 }
 
-/// The label of a tick: with as many decimals as the step needs and grouped thousands, or as a power of ten if huge or tiny.
+/// The label of a tick: with as many decimals as the step needs and grouped thousands, or as a
+/// power of ten if huge or tiny.
 pub fn number(value: f64, step: f64) -> String {
     let size = value.abs().max(step.abs());
     if !value.is_finite() || size >= 1e9 || (size > 0.0 && size < 1e-6) {
@@ -48,8 +50,9 @@ pub fn number(value: f64, step: f64) -> String {
     ))
 }
 
-/// A mean with half of its interval, both with as many decimals as two digits of the interval need: `89.4 ± 3.8`. Without an interval, it has
-/// three digits, and up to six if it takes these to show how far it is from the nearest of the `others`.
+/// A mean with half of its interval, both with as many decimals as two digits of the interval need:
+/// `89.4 ± 3.8`. Without an interval, it has three digits, and up to six if it takes these to show
+/// how far it is from the nearest of the `others`.
 pub fn with_half(mean: f64, half: Option<f64>, others: impl IntoIterator<Item = f64>) -> String {
     match half.filter(|half| *half > 0.0) {
         Some(half) => [mean, half]

@@ -11,7 +11,8 @@ use crate::summarise::names;
 /// Whether a condition is met (`None` if it does not apply), and the facts behind that.
 type Verdict = (Option<bool>, String);
 
-/// One verdict per condition, in the order of the scenario; at most [`RequestSummary::MAX_CONDITIONS`].
+/// One verdict per condition, in the order of the scenario; at most
+/// [`RequestSummary::MAX_CONDITIONS`].
 pub fn judge_conditions(instance: &Instance, stitching: &Stitching) -> Vec<ConditionSummary> {
     let verdicts = instance
         .conditions
@@ -78,7 +79,8 @@ fn credits(verb: &str, amount: Credits) -> String {
     )
 }
 
-/// Whether a condition over several request nodes is met, why not, and which container nodes hold them.
+/// Whether a condition over several request nodes is met, why not, and which container nodes hold
+/// them.
 fn composition(
     instance: &Instance,
     condition: &CompositionCondition,

@@ -1,4 +1,5 @@
-//! Checks runs against the `expect` section of their scenario, and rewrites that section when it is wrong.
+//! Checks runs against the `expect` section of their scenario, and rewrites that section when it is
+//! wrong.
 //!
 //! ```text
 //! plan ──▶ Judge ◀── outcome, summary of a run    one run: is each expectation met?

@@ -8,11 +8,13 @@
 //! The plan and the recording are enough; agents are not asked. For each container node:
 //!
 //! - `obstacle`: why it cannot bid at all.
-//! - `swap`: which conditions would break, or be mended, if it took the request node and those that `same` ties to it, and nothing else changed.
+//! - `swap`: which conditions would break, or be mended, if it took the request node and those that
+//!   `same` ties to it, and nothing else changed.
 //! - the exact solver: the best stitching in which it holds the request node.
 //! - `why`: one sentence from the two above.
 //!
-//! `auction` lists bids and changes of the holder; `shortfall` finds the demands that conflict if a request node is unstitched.
+//! `auction` lists bids and changes of the holder; `shortfall` finds the demands that conflict if a
+//! request node is unstitched.
 
 mod auction;
 mod obstacle;
@@ -97,7 +99,8 @@ pub struct Holder {
     pub credits: f64,
     /// Its announced bids; empty if bids were not recorded.
     pub bids: Vec<Bid>,
-    /// The factor between its credits and its last bid, such as `1.5 (assigned_boost)`; `None` if they are equal.
+    /// The factor between its credits and its last bid, such as `1.5 (assigned_boost)`; `None` if
+    /// they are equal.
     pub boost: Option<String>,
 }
 
@@ -130,7 +133,8 @@ pub struct Rival {
     pub bids_recorded: bool,
     /// The factor between its credits and its last bid; `None` if they are equal.
     pub boost: Option<String>,
-    /// Conditions that would break if it took the request node and those that `same` ties to it, and nothing else changed.
+    /// Conditions that would break if it took the request node and those that `same` ties to it,
+    /// and nothing else changed.
     pub breaks: Vec<String>,
     /// Broken conditions that this would mend.
     pub mends: Vec<String>,
@@ -144,8 +148,8 @@ pub struct Rival {
     pub why: String,
 }
 
-/// Splits container nodes into those that could take a request node if nothing else were stitched, and those that cannot,
-/// by reason, the most frequent first.
+/// Splits container nodes into those that could take a request node if nothing else were stitched,
+/// and those that cannot, by reason, the most frequent first.
 pub fn rule_out(
     instance: &Instance,
     nodes: impl Iterator<Item = ContainerId>,
@@ -206,7 +210,8 @@ pub enum ExplainError {
     Events(#[from] io::Error),
 }
 
-/// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it would take long.
+/// Why bids did not win in a run of a request, for its page. Nothing for large problems, where it
+/// would take long.
 pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
     let requests = plan.instance.request.len();
     if plan.instance.container.len() * requests > MAX_PAIRS || requests > MAX_REQUESTS {
@@ -243,10 +248,12 @@ pub(crate) fn reasons(plan: &Plan, summary: &Summary) -> Reasons {
 /// The most rivals of each request node on a page.
 const MAX_RIVALS: usize = 40;
 
-/// The most pairs of a container node and a request node for which a page says why they are not stitched.
+/// The most pairs of a container node and a request node for which a page says why they are not
+/// stitched.
 const MAX_PAIRS: usize = 20_000;
 
-/// The same for request nodes. Each pair judges the whole stitching, so the time grows with their square.
+/// The same for request nodes. Each pair judges the whole stitching, so the time grows with their
+/// square.
 const MAX_REQUESTS: usize = 500;
 
 /// Explains the request nodes of one run.
@@ -292,7 +299,8 @@ impl<'a> Explainer<'a> {
             )
             .1;
         }
-        // Nodes only bid anew once one of them is told of a change. One that returns hears of earlier changes late.
+        // Nodes only bid anew once one of them is told of a change. One that returns hears of
+        // earlier changes late.
         let told = faults.steps().iter().filter_map(|it| match it.step {
             Step::ProblemChanged(problem) => Some((Reverse(problem), it.at)),
             _ => None,
@@ -427,7 +435,8 @@ impl<'a> Explainer<'a> {
                 .collect(),
             rivals_more: more.len(),
             rivals_more_equal: more.iter().take_while(is_equal).count(),
-            // Holders are recorded for the whole container, so those of other components would be among them.
+            // Holders are recorded for the whole container, so those of other components would be
+            // among them.
             hands: if self.recording.summary.components > 1 {
                 Default::default()
             } else {
@@ -438,8 +447,9 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// The nodes that do not hold a request node, but could take it if nothing else were stitched, those with the most credits first.
-    /// Also how many could with the holder, and why the others of the component cannot.
+    /// The nodes that do not hold a request node, but could take it if nothing else were stitched,
+    /// those with the most credits first. Also how many could with the holder, and why the others
+    /// of the component cannot.
     fn rivals(&self, request: RequestId) -> (Vec<ContainerId>, usize, Vec<RuledOut>) {
         let nodes = self
             .instance

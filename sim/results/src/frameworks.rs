@@ -65,7 +65,8 @@ fn waits(found: &FrameworkOutcome, now: Nanos) -> Option<Waits> {
     })
 }
 
-/// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of its framework.
+/// The figures of hosts, as the cluster reports them: each is a job whose kind is the position of
+/// its framework.
 fn hosts(frameworks: usize, outcome: &JobsOutcome) -> Vec<HostFigures> {
     let mut all = vec![HostFigures::default(); frameworks];
     for stay in outcome.stays() {
@@ -149,8 +150,8 @@ pub fn write(folder: &Path, frameworks: &[Framework], outcome: &JobsOutcome) -> 
     write_rows(&folder.join(TIME_SERIES_FILE_NAME), moments)
 }
 
-/// Whether jobs ran only on hosts of their own framework, with as many as they need, and never two at once on a host. `patience` is the time
-/// within which an entry notices that a host is gone.
+/// Whether jobs ran only on hosts of their own framework, with as many as they need, and never two
+/// at once on a host. `patience` is the time within which an entry notices that a host is gone.
 pub fn jobs_on_own_hosts(
     frameworks: &[Framework],
     outcome: &JobsOutcome,

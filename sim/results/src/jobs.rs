@@ -180,12 +180,15 @@ pub fn counts(states: impl Iterator<Item = JobState>) -> JobCounts {
 
 /// What the user should know about a run of jobs.
 pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<String> {
-    let cut_short = Some(outcome.searches_cut_short).filter(|jobs| *jobs > 0).map(|jobs| {
-        format!(
-            "A job had too many placements to try them all ({}), so there may be better nodes for it.",
-            counted(jobs, "time")
-        )
-    });
+    let cut_short = Some(outcome.searches_cut_short)
+        .filter(|jobs| *jobs > 0)
+        .map(|jobs| {
+            format!(
+                "A job had too many placements to try them all ({}), so there may be better nodes \
+                 for it.",
+                counted(jobs, "time")
+            )
+        });
     let kept = outcome
         .mobility
         .as_ref()
@@ -197,14 +200,21 @@ pub fn notices(plan: &Plan, verdict: Verdict, outcome: &JobsOutcome) -> Vec<Stri
             counted(kept as u64, "job")
         )
     });
-    let stuck = plan.frameworks().iter().zip(&outcome.frameworks).filter_map(|(framework, found)| {
-        let name = &framework.name;
-let waiting = counts(found.jobs.iter().map(|job| job.state)).waiting;
-        (waiting > 0 && verdict == Verdict::Completed).then(|| {
-            let waiting = counted(waiting, "job");
-            format!("{name} has given up on {waiting}: for at least a day, it did not have the hosts to start one.")
-        })
-    });
+    let stuck = plan
+        .frameworks()
+        .iter()
+        .zip(&outcome.frameworks)
+        .filter_map(|(framework, found)| {
+            let name = &framework.name;
+            let waiting = counts(found.jobs.iter().map(|job| job.state)).waiting;
+            (waiting > 0 && verdict == Verdict::Completed).then(|| {
+                let waiting = counted(waiting, "job");
+                format!(
+                    "{name} has given up on {waiting}: for at least a day, it did not have the \
+                     hosts to start one."
+                )
+            })
+        });
     let too_large = plan
         .frameworks()
         .iter()
@@ -230,8 +240,9 @@ let waiting = counts(found.jobs.iter().map(|job| job.state)).waiting;
     let late = late.map(|_| outcome.jobs.iter().filter(is_late).count());
     let late = late.filter(|late| *late > 0).map(|late| {
         format!(
-            "{} did not start within a second, or had to start again. Jobs are cut at hand-offs as if each ran from its arrival, so the rest of \
-             one may have run without it, or beside it.",
+            "{} did not start within a second, or had to start again. Jobs are cut at hand-offs \
+             as if each ran from its arrival, so the rest of one may have run without it, or \
+             beside it.",
             counted(late as u64, "job")
         )
     });
@@ -248,32 +259,40 @@ let waiting = counts(found.jobs.iter().map(|job| job.state)).waiting;
     });
     let is_silent = ControlPlane::is_meant(&plan.bidding.parameters) && !plan.needs_resilience();
     let no_heartbeats = is_silent.then(|| {
-        "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would add to the traffic.".to_owned()
+        "Nothing can fail in this run, so nodes send no heartbeats. In a real cluster, these would \
+         add to the traffic."
+            .to_owned()
     });
     let has_long_tail = ControlPlane::is_meant(&plan.bidding.parameters)
         && !is_silent
         && outcome.quiet_at() / 2 > outcome.ended_at;
     let long_tail = has_long_tail.then(|| {
-        let [last, end] = [outcome.quiet_at(), outcome.ended_at].map(|at| wording::milliseconds(milliseconds(at)));
-        format!("Heartbeats went on until {last}, although the last job or event was at {end}. They raise the messages per job, and lower the mean traffic.")
+        let [last, end] = [outcome.quiet_at(), outcome.ended_at]
+            .map(|at| wording::milliseconds(milliseconds(at)));
+        format!(
+            "Heartbeats went on until {last}, although the last job or event was at {end}. They \
+             raise the messages per job, and lower the mean traffic."
+        )
     });
     let container = &plan.instance.container;
     let is_apart =
         container.len() > 1 && container.directed_links() == 0 && !outcome.jobs.is_empty();
     let no_links = (is_apart && !huddle_runtime::central::is_meant(plan)).then(|| {
-        "The container has no edges, so no message can travel. `container.generate` links its nodes."
+        "The container has no edges, so no message can travel. `container.generate` links its \
+         nodes."
             .to_owned()
     });
     let is_in_line = workload(plan).when_full == WhenFull::Wait && !workload(plan).overtaking;
     let has_no_line = !huddle_runtime::central::is_meant(plan) && plan.frameworks().is_empty();
     let overtakes = (has_no_line && is_in_line && workload(plan).kinds.len() > 1).then(|| {
-        "Any job that fits starts, as with `overtaking: true`, even if an earlier one waits. Only `central` without `at` keeps jobs in line."
+        "Any job that fits starts, as with `overtaking: true`, even if an earlier one waits. Only \
+         `central` without `at` keeps jobs in line."
             .to_owned()
     });
     let outbid = (outcome.awards.outbid > 0).then(|| {
         format!(
-            "{} still had bids in the last attempt, but the room was gone before the award. If other nodes have room, \
-             more `attempts` can help.",
+            "{} still had bids in the last attempt, but the room was gone before the award. If \
+             other nodes have room, more `attempts` can help.",
             counted(outcome.awards.outbid, "refused job")
         )
     });
@@ -299,7 +318,8 @@ let waiting = counts(found.jobs.iter().map(|job| job.state)).waiting;
     .collect()
 }
 
-/// Says if jobs count as refused that were waiting at first. Whoever looks only for lost jobs would miss them.
+/// Says if jobs count as refused that were waiting at first. Whoever looks only for lost jobs would
+/// miss them.
 fn forgotten(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let jobs = outcome
         .jobs
@@ -308,7 +328,8 @@ fn forgotten(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
         .count();
     (jobs > 0 && plan.frameworks().is_empty()).then(|| {
         format!(
-            "{} arrived but never started. If the nodes that know of a job go down before it starts, it counts as refused (`entry_down`), not as `lost`.",
+            "{} arrived but never started. If the nodes that know of a job go down before it \
+             starts, it counts as refused (`entry_down`), not as `lost`.",
             counted(jobs as u64, "job")
         )
     })
@@ -319,12 +340,20 @@ fn late_servers(plan: &Plan) -> Option<String> {
     let servers = ControlPlane::servers(&plan.bidding.parameters, &plan.instance.container);
     let absent = plan.faults.absent();
     let are_late = !servers.is_empty() && servers.iter().all(|server| absent.contains(server));
-    (are_late && workload(plan).kinds.iter().any(|kind| !kind.running.is_empty())).then(|| {
-        "All servers join later, with empty disks. So nodes stop the jobs that are `running` from the start.".to_owned()
+    (are_late
+        && workload(plan)
+            .kinds
+            .iter()
+            .any(|kind| !kind.running.is_empty()))
+    .then(|| {
+        "All servers join later, with empty disks. So nodes stop the jobs that are `running` from \
+         the start."
+            .to_owned()
     })
 }
 
-/// Says if the first job without a place was not announced to all nodes, although the scenario asks for the greatest reach.
+/// Says if the first job without a place was not announced to all nodes, although the scenario asks
+/// for the greatest reach.
 fn beyond_reach(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     let reach =
         Some(ContractNet::reach(&plan.bidding.parameters)).filter(|reach| *reach == MAX_HOPS)?;
@@ -364,7 +393,8 @@ fn unseen_by_clusters(plan: &Plan) -> Option<String> {
     ))
 }
 
-/// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and elections, which a real one never does.
+/// Says if jobs may wait only because a scheduler on a node has stopped its heartbeats and
+/// elections, which a real one never does.
 fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
     if !ControlPlane::is_meant(&plan.bidding.parameters)
         || plan.network.impairment.worst_loss() == 0.0
@@ -387,8 +417,9 @@ fn unheard(plan: &Plan, outcome: &JobsOutcome) -> Option<String> {
         .count();
     (jobs > 0).then(|| {
         format!(
-            "Nodes may have room for {} that still waited at the end. Messages get lost, and heartbeats and elections stop some \
-             time after the last arrival or event so that the run can end. A real scheduler would keep trying.",
+            "Nodes may have room for {} that still waited at the end. Messages get lost, and \
+             heartbeats and elections stop some time after the last arrival or event so that the \
+             run can end. A real scheduler would keep trying.",
             counted(jobs as u64, "job")
         )
     })
@@ -442,8 +473,9 @@ fn running_at_start(workload: &Workload, outcome: &JobsOutcome) -> usize {
         .sum()
 }
 
-/// Jobs that still wait count with their wait until a moment, or for ever: without them, a queue that grows without end would look short.
-/// Jobs that are `running` when the run starts do not count, since nobody has placed them.
+/// Jobs that still wait count with their wait until a moment, or for ever: without them, a queue
+/// that grows without end would look short. Jobs that are `running` when the run starts do not
+/// count, since nobody has placed them.
 pub(crate) fn time_to_place(
     outcome: &JobsOutcome,
     running_at_start: usize,

@@ -5,7 +5,8 @@
 //!   what holds for a run's outcome      one run       its files  explanation   why a node holds a request node
 //! ```
 //!
-//! Each module uses only modules to its left. [`summarise`](summarise()) is enough for a single run:
+//! Each module uses only modules to its left. [`summarise`](summarise()) is enough for a single
+//! run:
 //!
 //! ```
 //! use huddle_problem::plan::Plan;
@@ -51,7 +52,8 @@ fn milliseconds(time: Nanos) -> f64 {
     time as f64 / MILLISECOND as f64
 }
 
-/// The smallest of some sorted values that so many percent of them do not exceed; `None` if there are none.
+/// The smallest of some sorted values that so many percent of them do not exceed; `None` if there
+/// are none.
 fn percentile<T: Copy>(sorted: &[T], percent: usize) -> Option<T> {
     sorted
         .get((sorted.len() * percent).div_ceil(100).max(1) - 1)
@@ -89,7 +91,8 @@ fn cuts(
         .collect()
 }
 
-/// The graphs of a run of a request, with the failures of links up to its `end`; `None` if they are too large.
+/// The graphs of a run of a request, with the failures of links up to its `end`; `None` if they are
+/// too large.
 fn graph_with_cuts(plan: &Plan, problem: &Instance, seed: u64, end: Nanos) -> Option<GraphRecord> {
     let graph = GraphRecord::of(problem)?;
     let cuts = cuts(

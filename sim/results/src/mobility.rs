@@ -12,7 +12,8 @@ use itertools::Itertools;
 
 use crate::milliseconds;
 
-/// Points of a way that are nearer to each other than this share of the map's size are hard to tell apart.
+/// Points of a way that are nearer to each other than this share of the map's size are hard to tell
+/// apart.
 const NEAR: f64 = 1.0 / 400.0;
 
 /// The most that this can be in metres, since one wrong point of a trace can make the map huge.
@@ -150,8 +151,9 @@ fn map(container: &Container, mobility: &Mobility, outcome: &MobilityOutcome) ->
     }
 }
 
-/// The ways of entities. If they have too many points, those near the one before are left out. If that is not enough, only every second,
-/// third, ... entity has its trips; that number is returned, too. To leave out more points would put entities where they never were.
+/// The ways of entities. If they have too many points, those near the one before are left out. If
+/// that is not enough, only every second, third, ... entity has its trips; that number is returned,
+/// too. To leave out more points would put entities where they never were.
 fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
     let points = || entities.iter().flat_map(|entity| &entity.way);
     let size = |of: fn(&WayPoint) -> f64| {
@@ -198,7 +200,8 @@ fn ways(entities: &[Entity]) -> (Vec<Way>, usize) {
     (ways, every)
 }
 
-/// A trip without the points that are `near` the last one that is kept, unless the entity then leaves for a farther one.
+/// A trip without the points that are `near` the last one that is kept, unless the entity then
+/// leaves for a farther one.
 fn thinned(trip: &[WayPoint], near: Option<f64>) -> Vec<&WayPoint> {
     let mut kept = vec![&trip[0]];
     for (point, next) in trip[1..].iter().tuple_windows() {

@@ -8,11 +8,11 @@ use parking_lot::Mutex;
 /// How far work may run ahead of the results taken, per thread. Early results wait in memory.
 const AHEAD_PER_THREAD: u64 = 64;
 
-/// Calls `work` with 0, 1, ... below `count` on several threads, and `take` with the results, in order, on this thread. A single
-/// thread is this one.
+/// Calls `work` with 0, 1, ... below `count` on several threads, and `take` with the results, in
+/// order, on this thread. A single thread is this one.
 ///
-/// No more work begins once `stopped` returns true or `take` breaks. Work that has begun is completed; its results are taken
-/// unless `take` broke.
+/// No more work begins once `stopped` returns true or `take` breaks. Work that has begun is
+/// completed; its results are taken unless `take` broke.
 pub fn in_order<T: Send>(
     count: u64,
     threads: usize,
@@ -26,7 +26,8 @@ pub fn in_order<T: Send>(
             .try_for_each(|number| take(work(number)));
         return;
     }
-    // Each piece of work has a channel for its result. These channels wait in a queue of limited length, in the order of the numbers.
+    // Each piece of work has a channel for its result. These channels wait in a queue of limited
+    // length, in the order of the numbers.
     let (queue, pending) = mpsc::sync_channel(AHEAD_PER_THREAD as usize * threads - 1);
     let numbers = Mutex::new(0..count);
     std::thread::scope(|scope| {
@@ -46,7 +47,8 @@ pub fn in_order<T: Send>(
                     .try_for_each(|(number, sender)| sender.send(work(number)).ok())
             });
         }
-        // A result is missing if its work has not begun or has panicked. When the queue is dropped, all threads end.
+        // A result is missing if its work has not begun or has panicked. When the queue is dropped,
+        // all threads end.
         let _ = pending
             .into_iter()
             .map_while(|result| result.recv().ok())

@@ -12,7 +12,8 @@
 //! | `one_outcome` | if the strategy promises it: in a quiescent run, all views of a part are equal |
 //! | `shared_state_is_equal` | if the strategy promises it: in a quiescent run, the shared states of a part are equal |
 //!
-//! The first two imply that only its bidder changes a bid: another node that changed it would claim credits that nobody bid.
+//! The first two imply that only its bidder changes a bid: another node that changed it would claim
+//! credits that nobody bid.
 
 #[cfg(test)]
 mod tests;
@@ -45,8 +46,8 @@ pub struct Properties {
     /// The first version or incarnation that did not rise.
     fallen: Option<String>,
     announced: BTreeSet<Bid>,
-    /// Claims without a bid so far, with the node that first made each. A live run may report a claim before its bid if both happen at
-    /// the same time on two cores.
+    /// Claims without a bid so far, with the node that first made each. A live run may report a
+    /// claim before its bid if both happen at the same time on two cores.
     unfounded: BTreeMap<Bid, ContainerId>,
     /// The number of messages in flight on each directed link.
     in_flight: BTreeMap<(ContainerId, ContainerId), i64>,
@@ -134,7 +135,8 @@ impl Properties {
         let holder = self.node(holder);
         let request = self.request(request);
         Some(format!(
-            "node {node} names {holder} for {request} with {credits} credits, which {holder} never bid"
+            "node {node} names {holder} for {request} with {credits} credits, which {holder} \
+             never bid"
         ))
     }
 
@@ -144,7 +146,8 @@ impl Properties {
             let from = self.node(*from);
             let to = self.node(*to);
             return Some(format!(
-                "from node {from} to {to}, {count} more messages were sent than arrived or were lost"
+                "from node {from} to {to}, {count} more messages were sent than arrived or were \
+                 lost"
             ));
         }
         if self.sent != outcome.messages {
@@ -160,8 +163,9 @@ impl Properties {
         })
     }
 
-    /// Two nodes of one component whose shared states differ. Events only tell a state when it changes. Nodes whose state never changed
-    /// are left out: others may have returned to that same state after a fault. Their views are still compared, in `one_outcome`.
+    /// Two nodes of one component whose shared states differ. Events only tell a state when it
+    /// changes. Nodes whose state never changed are left out: others may have returned to that same
+    /// state after a fault. Their views are still compared, in `one_outcome`.
     fn different_states(&self, judged: &Components) -> Option<String> {
         judged.all().iter().find_map(|nodes| {
             let mut states = nodes

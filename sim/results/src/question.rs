@@ -1,10 +1,12 @@
-//! Answers questions about a cluster: what waits, what else fits, and which nodes it can do without.
+//! Answers questions about a cluster: what waits, what else fits, and which nodes it can do
+//! without.
 //!
 //! ```text
 //! plan ──▶ change (nodes lost, copies added) ──▶ runs of `central`, each in another order ──▶ Answer
 //! ```
 //!
-//! Each question is a function. All of them let one scheduler place the jobs again, with the credits of the plan:
+//! Each question is a function. All of them let one scheduler place the jobs again, with the
+//! credits of the plan:
 //!
 //! ```
 //! use huddle_problem::model::{ContainerBuilder, Instance};
@@ -85,8 +87,8 @@ pub use upgrade::upgrade;
 /// In so many orders pods are placed. Other orders can end differently.
 pub const ORDERS: u64 = 10;
 
-/// When something changes, and the time between two changes. The scheduler looks at a thousand pods a second, so that until then all that can
-/// run do.
+/// When something changes, and the time between two changes. The scheduler looks at a thousand pods
+/// a second, so that until then all that can run do.
 const CHANGE: Nanos = 3_600 * SECOND;
 
 /// A cluster to ask about.
@@ -109,13 +111,15 @@ pub struct Cluster<'a> {
 /// What is different from the cluster as it is, and the order in which its pods are placed.
 #[derive(Clone, Debug, Default)]
 pub struct Variant {
-    /// Nodes that are lost for good all crash at [`CHANGE`], and nothing else changes in such a variant.
+    /// Nodes that are lost for good all crash at [`CHANGE`], and nothing else changes in such a
+    /// variant.
     events: Vec<FaultEvent>,
     /// Whether nodes that are down stay in the cluster. Otherwise they count as deleted.
     keeps_nodes: bool,
     /// More copies of a kind. They take nobody's room.
     more: Option<(usize, u64)>,
-    /// Order 0 is that of the plan; the others also draw one of equally good nodes. In all of them, higher priorities come first.
+    /// Order 0 is that of the plan; the others also draw one of equally good nodes. In all of them,
+    /// higher priorities come first.
     order: u64,
     /// The position in [`Cluster::moments`].
     moment: usize,
@@ -125,7 +129,8 @@ pub struct Variant {
 struct Start {
     /// See [`Cluster::awaited`].
     awaited: Vec<ContainerId>,
-    /// It is made when the start is needed for the second time: many never are, and a snapshot is large.
+    /// It is made when the start is needed for the second time: many never are, and a snapshot is
+    /// large.
     snapshot: Mutex<Option<Arc<Snapshot>>>,
 }
 
@@ -153,8 +158,8 @@ impl Variant {
 }
 
 impl<'a> Cluster<'a> {
-    /// The cluster that a plan describes. What would happen to it in a run is left out. If jobs come and go, questions are about the
-    /// moments at which they need the most of each resource.
+    /// The cluster that a plan describes. What would happen to it in a run is left out. If jobs
+    /// come and go, questions are about the moments at which they need the most of each resource.
     ///
     /// # Errors
     /// [`io::ErrorKind::InvalidInput`] if the plan has no jobs of its own.
@@ -163,7 +168,8 @@ impl<'a> Cluster<'a> {
             .jobs()
             .filter(|jobs| jobs.frameworks.is_empty() && jobs.mobility.is_none());
         let Some(workload) = own.map(|jobs| &jobs.workload) else {
-            let message = "questions are about the jobs of a `workload`, in a scenario without `frameworks` or `entities`";
+            let message = "questions are about the jobs of a `workload`, in a scenario without \
+                           `frameworks` or `entities`";
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         };
         let jobs = workload
@@ -288,7 +294,8 @@ impl<'a> Cluster<'a> {
         self.plan.workload().expect("a cluster has jobs")
     }
 
-    /// The deleted nodes that were not ready, and for which pods were held. These pods are free from the start of a run.
+    /// The deleted nodes that were not ready, and for which pods were held. These pods are free
+    /// from the start of a run.
     fn awaited(&self, variant: &Variant) -> Vec<ContainerId> {
         let is_awaited = |node: &ContainerId| {
             let why = awaits(self.container().name(*node));
@@ -393,8 +400,9 @@ impl<'a> Cluster<'a> {
         whole(central::run(plan, order, self.control)?)
     }
 
-    /// The cluster before the change, if a variant loses nodes. `lose` and `shrink` try thousands of these. If each run
-    /// began anew, losing each of 200 nodes would take about four times as long.
+    /// The cluster before the change, if a variant loses nodes. `lose` and `shrink` try thousands
+    /// of these. If each run began anew, losing each of 200 nodes would take about four times as
+    /// long.
     fn snapshot(&self, variant: &Variant) -> io::Result<Option<Arc<Snapshot>>> {
         if variant.lost().is_empty() {
             return Ok(None);
@@ -429,7 +437,8 @@ impl<'a> Cluster<'a> {
         Ok(snapshot.clone())
     }
 
-    /// In how many orders pods must be placed if no node is lost: if none of those that wait finds a place, their order does not matter.
+    /// In how many orders pods must be placed if no node is lost: if none of those that wait finds
+    /// a place, their order does not matter.
     fn orders(&self, before: &JobsOutcome) -> u64 {
         let running = before
             .jobs
@@ -443,8 +452,8 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Runs a variant in so many orders at once, and returns what was seen in each. Nothing more is tried after an order in which `see`
-    /// gives `None`.
+    /// Runs a variant in so many orders at once, and returns what was seen in each. Nothing more is
+    /// tried after an order in which `see` gives `None`.
     fn in_orders<T: Send>(
         &self,
         orders: u64,
@@ -460,7 +469,8 @@ impl<'a> Cluster<'a> {
         map_while(&Vec::from_iter(0..orders), run)
     }
 
-    /// The answer in words with its cases. `alike` tells for each order whether it ends as the answer says.
+    /// The answer in words with its cases. `alike` tells for each order whether it ends as the
+    /// answer says.
     fn answer(
         &self,
         [question, counted]: [&str; 2],
@@ -474,7 +484,8 @@ impl<'a> Cluster<'a> {
             .map_or(0, |case| case.variant.order);
         answer.extend(self.preempted_first(order)?);
         answer.extend(self.moved_volumes(&cases)?);
-        // Of the kinds of objects that the cluster has none of, disruption budgets only matter to upgrades.
+        // Of the kinds of objects that the cluster has none of, disruption budgets only matter to
+        // upgrades.
         let matters = |kind: &&String| question == "upgrade" || *kind != "PodDisruptionBudget";
         Ok(Answer {
             question: question.to_owned(),
@@ -494,7 +505,8 @@ impl<'a> Cluster<'a> {
         })
     }
 
-    /// Says so if the answer is not about the cluster as it is, since pods that wait first take the room of others.
+    /// Says so if the answer is not about the cluster as it is, since pods that wait first take the
+    /// room of others.
     fn preempted_first(&self, order: u64) -> io::Result<Option<String>> {
         if !self.workload().has_priorities()
             || self.jobs.len() == self.settled()
@@ -542,7 +554,8 @@ impl<'a> Cluster<'a> {
             format!(" In the cluster, {job} then fails: it has too few retries left.")
         });
         Ok(Some(format!(
-            " This assumes that waiting pods of a higher priority first preempt {pods} of {}{more}.{failure}",
+            " This assumes that waiting pods of a higher priority first preempt {pods} of \
+             {}{more}.{failure}",
             first.of
         )))
     }
@@ -568,7 +581,8 @@ impl<'a> Cluster<'a> {
             let mut owners = moved.map(|job| self.owner(outcome.jobs[*job].job.kind as usize));
             if let Some(owner) = owners.find(|owner| owner.has_untied_volume) {
                 return Ok(Some(format!(
-                    " This assumes that the volumes of {owner} can follow its pods, although most disks cannot leave their zone."
+                    " This assumes that the volumes of {owner} can follow its pods, although most \
+                     disks cannot leave their zone."
                 )));
             }
         }
@@ -602,8 +616,9 @@ impl<'a> Cluster<'a> {
         (copies, numbers)
     }
 
-    /// The jobs that lost their place after the change or ended with their Job, and those of them that do not run again. The pods of a
-    /// Deployment can stand in for each other, so one that has waited and now runs makes up for one that is gone.
+    /// The jobs that lost their place after the change or ended with their Job, and those of them
+    /// that do not run again. The pods of a Deployment can stand in for each other, so one that has
+    /// waited and now runs makes up for one that is gone.
     fn displaced(&self, outcome: &JobsOutcome) -> (BTreeSet<usize>, Vec<usize>) {
         let stays = outcome
             .interrupted
@@ -692,7 +707,8 @@ fn map_while<I: Sync, T: Send>(
     work: impl Fn(&I) -> io::Result<Option<T>> + Sync,
 ) -> io::Result<Vec<T>> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    // Otherwise a thread begins its next run before its result is taken, and all wait for that run. This saves a quarter of `shrink`.
+    // Otherwise a thread begins its next run before its result is taken, and all wait for that run.
+    // This saves a quarter of `shrink`.
     let is_over = AtomicBool::new(false);
     let work = |number| {
         let seen = work(&items[number as usize]);

@@ -1,4 +1,5 @@
-//! Which nodes' events to record. The events of every node of a large container take gigabytes; a sample is often enough.
+//! Which nodes' events to record. The events of every node of a large container take gigabytes; a
+//! sample is often enough.
 
 use std::collections::{HashMap, HashSet};
 

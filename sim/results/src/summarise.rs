@@ -1,5 +1,5 @@
-//! Turns the outcome of a run into the [`Summary`] that users read: names instead of positions, and a verdict on every
-//! condition, validator and expectation.
+//! Turns the outcome of a run into the [`Summary`] that users read: names instead of positions, and
+//! a verdict on every condition, validator and expectation.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -20,8 +20,8 @@ use crate::{fault_timeline, jobs, milliseconds, unused};
 
 /// Summarises one run of a plan, with verdicts on the headline stitching and on every expectation.
 ///
-/// Only `measured` depends on the machine. For many runs of one plan, [`summarise_by`] with one [`Judge`] solves for the
-/// optimum only once.
+/// Only `measured` depends on the machine. For many runs of one plan, [`summarise_by`] with one
+/// [`Judge`] solves for the optimum only once.
 pub fn summarise(plan: &Plan, seed: u64, outcome: &Outcome, measured: Measured) -> Summary {
     summarise_by(&Judge::new(plan), plan, seed, outcome, measured)
 }
@@ -48,7 +48,8 @@ pub fn summarise_by(
             let quiet_for = match outcome.verdict {
                 _ if outcome.messages == 0 => Nanos::MAX,
                 Verdict::Completed if plan.frameworks().is_empty() => Nanos::MAX,
-                // Frameworks may give back their last hosts just before the limit, and their run still counts as completed.
+                // Frameworks may give back their last hosts just before the limit, and their run
+                // still counts as completed.
                 Verdict::Completed => plan.run.until.time.saturating_sub(outcome.ended_at),
                 _ => 0,
             };
@@ -92,7 +93,8 @@ pub fn summarise_by(
     summary
 }
 
-/// The recording of a run that has not begun: its page can show this, and grow from there. All that the run will find out is 0 or empty.
+/// The recording of a run that has not begun: its page can show this, and grow from there. All that
+/// the run will find out is 0 or empty.
 pub fn begun(plan: &Plan, seed: u64) -> Recording {
     let mut recording = Recording {
         summary: planned(plan, seed, Nanos::MAX),
@@ -339,7 +341,8 @@ fn parts(instance: &Instance, parts: &[ComponentOutcome]) -> Vec<ComponentSummar
     order.take(RequestSummary::MAX_PARTS).map(summary).collect()
 }
 
-/// The stitches to nodes that are down for good. Only a strategy that names holders without their bids makes any.
+/// The stitches to nodes that are down for good. Only a strategy that names holders without their
+/// bids makes any.
 fn on_lost_nodes(instance: &Instance, stitching: &Stitching) -> Vec<ViolationSummary> {
     let Instance {
         container, request, ..

@@ -1,7 +1,7 @@
 //! Notices about settings that the strategy of a plan does not read.
 //!
-//! These are not errors, since one scenario may serve several strategies. They are about the plan and not its file, since a comparison changes
-//! the strategy after the file was read.
+//! These are not errors, since one scenario may serve several strategies. They are about the plan
+//! and not its file, since a comparison changes the strategy after the file was read.
 
 use huddle_agent::contract_net::ContractNet;
 use huddle_agent::strategy::{Coalition, QRouting};
@@ -49,7 +49,8 @@ pub(crate) fn notice(plan: &Plan) -> Option<String> {
             central::is_meant(plan) && has_network && !needs_network,
         ),
     ];
-    // For a request, `contract_net` takes the limits of `coalition`. All of its other parameters are for jobs.
+    // For a request, `contract_net` takes the limits of `coalition`. All of its other parameters
+    // are for jobs.
     let is_for_request = |name: &str| Coalition::spec().parameter(name).is_some();
     let parameters = parameters
         .keys()

@@ -40,7 +40,8 @@ pub struct RunWriter {
     folder: PathBuf,
     level: RecordLevel,
     events: Option<EventLog>,
-    /// If given, only events at these nodes are recorded, and messages from and to them. The summary names the nodes.
+    /// If given, only events at these nodes are recorded, and messages from and to them. The
+    /// summary names the nodes.
     pub scope: Option<Scope>,
     /// If given, invariants are checked; the verdicts become part of the summary.
     pub properties: Option<Properties>,
@@ -67,8 +68,9 @@ impl RunWriter {
         })
     }
 
-    /// Completes the events, and writes `scenario.yaml`, `graph.json`, `summary.json` and, from [`RecordLevel::Metrics`]
-    /// on, `timeline.csv`. Interrupted runs are written too. Returns the summary with what the recording adds to it.
+    /// Completes the events, and writes `scenario.yaml`, `graph.json`, `summary.json` and, from
+    /// [`RecordLevel::Metrics`] on, `timeline.csv`. Interrupted runs are written too. Returns the
+    /// summary with what the recording adds to it.
     ///
     /// # Errors
     /// When a file cannot be written; the error names it. The folder must not be committed then.
@@ -159,7 +161,8 @@ fn notice_of_scope(names: &[String], nodes: usize) -> String {
         String::new()
     };
     format!(
-        "Events were recorded for {count} of {nodes} container nodes, with messages from and to them{listed}."
+        "Events were recorded for {count} of {nodes} container nodes, with messages from and to \
+         them{listed}."
     )
 }
 

@@ -1,8 +1,10 @@
-//! Jobs placed by messages between nodes: by the nodes themselves ([`ContractNet`]), or by a scheduler that runs on one of them
-//! ([`huddle_agent::control_plane`]). Both run like every other strategy, on the same networks, with the same faults, in simulated time
-//! or as actors. What becomes of the jobs goes to a `JobTracker`.
+//! Jobs placed by messages between nodes: by the nodes themselves ([`ContractNet`]), or by a
+//! scheduler that runs on one of them ([`huddle_agent::control_plane`]). Both run like every other
+//! strategy, on the same networks, with the same faults, in simulated time or as actors. What
+//! becomes of the jobs goes to a `JobTracker`.
 //!
-//! The schedulers of frameworks stand at their entries. They take and give back hosts through the node there.
+//! The schedulers of frameworks stand at their entries. They take and give back hosts through the
+//! node there.
 
 mod journal;
 mod links;
@@ -133,7 +135,8 @@ pub fn run(
         .as_ref()
         .and_then(|it| it.steps().last())
         .map_or(0, |step| step.at);
-    // A framework that waited would have given up after the end of the run. If all is done, no limit was reached.
+    // A framework that waited would have given up after the end of the run. If all is done, no
+    // limit was reached.
     let are_over = || {
         let mut job_tracker = auctions.job_tracker();
         job_tracker.follow(outcome.ended_at);
@@ -142,7 +145,8 @@ pub fn run(
             && auctions.framework_tracker.lock().are_over()
             && job_tracker.load.running == 0
     };
-    // Jobs that no framework takes cause no event, and neither do those for a node that is down. But they still arrive.
+    // Jobs that no framework takes cause no event, and neither do those for a node that is down.
+    // But they still arrive.
     let last_arrival = auctions.frameworks.last_arrival();
     let is_complete = !outcome.partial
         && last_arrival <= plan.run.until.time
@@ -155,7 +159,8 @@ pub fn run(
         auctions
             .job_tracker()
             .forget(plan.run.until.time, |_, _| true);
-        // A framework that waits in vain does nothing to hosts, but the run lasts until it gives up, as under `central`.
+        // A framework that waits in vain does nothing to hosts, but the run lasts until it gives
+        // up, as under `central`.
         let gave_up_at = auctions.framework_tracker.lock().gave_up_at;
         auctions.job_tracker().pass_time(
             last_arrival
@@ -180,7 +185,8 @@ pub fn run(
         };
         let mut job_tracker = auctions.job_tracker();
         job_tracker.forget(end, is_gone);
-        // The idle time after the last job would lower all means, although it does not count in a run that is completed.
+        // The idle time after the last job would lower all means, although it does not count in a
+        // run that is completed.
         let is_idle = is_time_up
             && plan.frameworks().is_empty()
             && last_step <= end
@@ -244,8 +250,9 @@ pub fn run(
     })
 }
 
-const IDLE_AT_LIMIT: &str = "All jobs had ended before the time limit, but nodes were still watching each other. Raise `run.until.time` to \
-                             see that no job runs again.";
+const IDLE_AT_LIMIT: &str = "All jobs had ended before the time limit, but nodes were still \
+                             watching each other. Raise `run.until.time` to see that no job runs \
+                             again.";
 
 struct Auctions {
     net: Protocol,
@@ -261,9 +268,11 @@ struct Auctions {
     links: LinkCounts,
     /// How many hosts frameworks have taken so far.
     taken: AtomicU32,
-    /// Locked while a host gets its number and is entered, so that live frameworks enter hosts in the order of their numbers.
+    /// Locked while a host gets its number and is entered, so that live frameworks enter hosts in
+    /// the order of their numbers.
     numbering: Mutex<()>,
-    /// What nodes have reported lately, if it must be put in order first: in live runs, and in those of several processes.
+    /// What nodes have reported lately, if it must be put in order first: in live runs, and in
+    /// those of several processes.
     journal: Option<Mutex<Vec<Dated>>>,
 }
 
@@ -346,7 +355,8 @@ impl Strategy for Auctions {
                 JobInput::Resumed
             }
             Input::Disturbed(Disturbance::Leaving) => {
-                // Its jobs end before its last messages, which may already look for other places for them.
+                // Its jobs end before its last messages, which may already look for other places
+                // for them.
                 outside.report(Entry::Stopped);
                 JobInput::Leaving
             }

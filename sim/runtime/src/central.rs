@@ -1,4 +1,5 @@
-//! One scheduler that sees all nodes at once and sends no messages: the yardstick for nodes that place jobs by themselves.
+//! One scheduler that sees all nodes at once and sends no messages: the yardstick for nodes that
+//! place jobs by themselves.
 //!
 //! ```
 //! use huddle_problem::model::{ContainerBuilder, Instance};
@@ -70,7 +71,8 @@ use waiting::Line;
 pub fn spec() -> StrategySpec {
     StrategySpec {
         name: "central".to_owned(),
-        summary: "one scheduler: it sees all nodes at once and sends no messages, as a yardstick; or it runs on a node, as in Kubernetes"
+        summary: "one scheduler: it sees all nodes at once and sends no messages, as a yardstick; \
+                  or it runs on a node, as in Kubernetes"
             .to_owned(),
         parameters: ControlPlane::parameters(),
         one_outcome: false,
@@ -78,7 +80,8 @@ pub fn spec() -> StrategySpec {
     }
 }
 
-/// Whether a plan asks for this scheduler, which sends no messages, and not for one that runs on a node.
+/// Whether a plan asks for this scheduler, which sends no messages, and not for one that runs on a
+/// node.
 pub fn is_meant(plan: &Plan) -> bool {
     plan.bidding.strategy == spec().name && !ControlPlane::is_meant(&plan.bidding.parameters)
 }
@@ -86,7 +89,8 @@ pub fn is_meant(plan: &Plan) -> bool {
 /// Places the jobs of a plan with a workload.
 ///
 /// # Errors
-/// If the plan's faults are impossible: see [`FaultTimeline::new`](crate::faults::FaultTimeline::new).
+/// If the plan's faults are impossible: see
+/// [`FaultTimeline::new`](crate::faults::FaultTimeline::new).
 ///
 /// # Panics
 /// When the plan has no workload.
@@ -94,7 +98,8 @@ pub fn run(plan: &Plan, seed: u64, control: &Control) -> io::Result<Outcome> {
     Ok(Central::new(plan, seed)?.finish(plan.run.until.time, control))
 }
 
-/// A run in which nothing more happens by itself. It can go on many times, each time without other nodes.
+/// A run in which nothing more happens by itself. It can go on many times, each time without other
+/// nodes.
 pub struct Snapshot(Central);
 
 impl Snapshot {
@@ -150,7 +155,8 @@ struct Central {
     problems: Vec<Arc<Instance>>,
     problem: u32,
     bids: Bids,
-    /// For each kind, whether it fits on empty nodes, also on those that are down now; `None` until that matters.
+    /// For each kind, whether it fits on empty nodes, also on those that are down now; `None` until
+    /// that matters.
     fit_if_empty: Vec<Option<Fit>>,
     /// Where jobs run, as the conditions of each kind see it.
     tallies: Vec<Tally>,
@@ -164,7 +170,8 @@ struct Central {
     ends: BinaryHeap<Reverse<(Nanos, u32)>>,
     /// With backfilling: when their users expect it. Jobs that never end are not among these.
     expected_ends: BTreeSet<(Nanos, usize)>,
-    /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are refused, they are in the queue.
+    /// Jobs that wait, by priority and then first come first; with `overtaking`, or if new jobs are
+    /// refused, they are in the queue.
     waiting: BTreeMap<Line, VecDeque<u32>>,
     /// The line of each kind.
     lines: Vec<Line>,
@@ -342,7 +349,8 @@ impl Central {
                 return Verdict::Exhausted;
             }
             self.job_tracker.pass_time(now);
-            // Who leaves makes room for who arrives at the same moment. Jobs that run from the start are there before any fault.
+            // Who leaves makes room for who arrives at the same moment. Jobs that run from the
+            // start are there before any fault.
             if end == Some(now) {
                 self.end_jobs(now);
             } else if step == Some(now) && self.settled.is_empty() {
@@ -434,7 +442,8 @@ impl Central {
         self.job_tracker.refused(job, state);
     }
 
-    /// What is wrong with all nodes for a kind now. Only a job that `waits` can be held up by others.
+    /// What is wrong with all nodes for a kind now. Only a job that `waits` can be held up by
+    /// others.
     fn refusal(&self, kind: usize, waits: bool) -> Refusal {
         let nodes = Nodes {
             container: &self.instance.container,
@@ -562,7 +571,8 @@ impl Central {
         self.give_back(host);
     }
 
-    /// The framework of a host is gone. The host is lost if its node goes down with these steps, and otherwise goes back to the cluster.
+    /// The framework of a host is gone. The host is lost if its node goes down with these steps,
+    /// and otherwise goes back to the cluster.
     fn abandon(&mut self, host: usize, steps: &[NodeStep]) {
         let node = self.job_tracker.jobs[host].places[0].node;
         if !steps
@@ -582,7 +592,8 @@ impl Central {
         });
     }
 
-    /// Something happens to nodes, to all of them at once. Their frameworks end or begin, and others may lose hosts.
+    /// Something happens to nodes, to all of them at once. Their frameworks end or begin, and
+    /// others may lose hosts.
     fn change(&mut self, now: Nanos) {
         let steps: Vec<NodeStep> = self
             .steps
@@ -629,7 +640,8 @@ impl Central {
         }
     }
 
-    /// Jobs that lose a node are placed again, by priority and then in the order of their arrival. Returns them.
+    /// Jobs that lose a node are placed again, by priority and then in the order of their arrival.
+    /// Returns them.
     fn change_nodes(&mut self, now: Nanos) -> Vec<usize> {
         let mut leaving = Vec::new();
         while let Some(NodeStep { node, step, .. }) = self.steps.pop_front_if(|step| step.at == now)
@@ -690,7 +702,8 @@ impl Central {
                     true => {}
                     // A framework asks for another host.
                     false if !self.schedulers.is_empty() => self.refuse(job, JobState::Lost),
-                    // Only new jobs are refused. This one was accepted, so it waits, but holds up no others.
+                    // Only new jobs are refused. This one was accepted, so it waits, but holds up
+                    // no others.
                     false => self
                         .queue
                         .push(job as u32, (self.kind_of(job), self.priority(job as u32))),
@@ -702,7 +715,8 @@ impl Central {
         self.place_evicted();
     }
 
-    /// Those that had to leave for others are placed again after them. This ends, since they only ever take the room of lower priorities.
+    /// Those that had to leave for others are placed again after them. This ends, since they only
+    /// ever take the room of lower priorities.
     fn place_evicted(&mut self) {
         if !self.evicted.is_empty() {
             let evicted = std::mem::take(&mut self.evicted);
@@ -800,7 +814,8 @@ impl Central {
         if self.workload.kinds[kind].demands.len() == 1 {
             let most = self.scorer.affinities().most_compared(self.rooms.len());
             let ties = self.ties(job);
-            // With a slice here and `points` inlined, the trained build takes a tenth less time for `huddle ask shrink`.
+            // With a slice here and `points` inlined, the trained build takes a tenth less time for
+            // `huddle ask shrink`.
             let is_up = &self.is_up[..];
             let is_up = move |node: ContainerId| is_up[node.index()];
             let node = self.bids.best(
@@ -881,7 +896,8 @@ impl Central {
 
     /// Whether a kind that has found no room may find some now that a job has left this node.
     fn may_gain(&self, kind: usize, node: ContainerId) -> bool {
-        // A search for several tasks may have been cut short, and can end differently the next time.
+        // A search for several tasks may have been cut short, and can end differently the next
+        // time.
         let [demand] = &self.workload.kinds[kind].demands[..] else {
             return true;
         };

@@ -6,8 +6,9 @@
 //! state-3    the nodes of this process when both had some length
 //! ```
 //!
-//! A run that is resumed first goes through the log again. Nothing is simulated meanwhile, but everything that all processes know of the run
-//! comes about as before, such as its time series and what became of its jobs. Then the nodes go on from their state.
+//! A run that is resumed first goes through the log again. Nothing is simulated meanwhile, but
+//! everything that all processes know of the run comes about as before, such as its time series and
+//! what became of its jobs. Then the nodes go on from their state.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -45,19 +46,21 @@ struct SavedSoFar {
 }
 
 impl Checkpoints {
-    /// Resumes from the last checkpoint in a folder that all processes have, each in a folder of its own. Without one, the run begins
-    /// anew. The folder must belong to this run alone. A state is saved after every `interval`, or less often if that takes long.
+    /// Resumes from the last checkpoint in a folder that all processes have, each in a folder of
+    /// its own. Without one, the run begins anew. The folder must belong to this run alone. A state
+    /// is saved after every `interval`, or less often if that takes long.
     ///
     /// # Errors
-    /// If the folder cannot be used, or the connection to another process is lost. `InvalidInput` in all processes if their checkpoints
-    /// do not belong together.
+    /// If the folder cannot be used, or the connection to another process is lost. `InvalidInput`
+    /// in all processes if their checkpoints do not belong together.
     pub fn open(folder: &Path, interval: Duration, peers: &dyn Peers) -> io::Result<Self> {
         let own = if folder.exists() {
             states_in(folder)?
         } else {
             Vec::new()
         };
-        // Nothing is removed before this. If the folder belongs to a run under way, another process may be about to say so.
+        // Nothing is removed before this. If the folder belongs to a run under way, another process
+        // may be about to say so.
         let told = gather(peers, || own.clone())?;
         let all_have = |number: &u64| told.iter().all(|states| states.contains(number));
         let number = own.iter().copied().filter(all_have).max();
@@ -74,7 +77,8 @@ impl Checkpoints {
             };
             let folder = folder.parent().unwrap_or(folder).display();
             let help = format!(
-                "give each process the --output that it had before, or remove {folder} on all machines to start over"
+                "give each process the --output that it had before, or remove {folder} on all \
+                 machines to start over"
             );
             return Err(io::Error::new(
                 io::ErrorKind::InvalidInput,
@@ -158,7 +162,8 @@ impl Checkpoints {
         Ok(Some(open_state(&self.folder, progress.number)?.1))
     }
 
-    /// Saves a state that consists of these entries. The state before stays until all processes have this one.
+    /// Saves a state that consists of these entries. The state before stays until all processes
+    /// have this one.
     pub(crate) fn save(&self, mut entries: impl Iterator<Item = Vec<u8>>) -> io::Result<()> {
         let progress = &mut *self.progress.lock();
         let started = Instant::now();

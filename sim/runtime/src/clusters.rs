@@ -6,8 +6,8 @@
 //!  of its own)  whom        know of it                     entity    its jobs arrive
 //! ```
 //!
-//! Nodes elect each other without regard to entities, and entities do not touch each other. So every contact is known before the first job
-//! arrives, and jobs are placed as in any other run.
+//! Nodes elect each other without regard to entities, and entities do not touch each other. So
+//! every contact is known before the first job arrives, and jobs are placed as in any other run.
 
 mod entries;
 mod hearing;
@@ -32,7 +32,8 @@ pub use entries::enter;
 /// Lets the entities of a plan go their ways.
 ///
 /// # Errors
-/// Fails if the plan's faults are impossible, or the first election takes more messages than the plan allows.
+/// Fails if the plan's faults are impossible, or the first election takes more messages than the
+/// plan allows.
 pub fn run(
     plan: &Plan,
     mobility: &Mobility,

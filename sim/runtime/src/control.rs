@@ -72,7 +72,8 @@ impl Control {
         }
     }
 
-    /// A handle that records the auction of this job, numbered from 0 by time of arrival, instead of some evenly over all.
+    /// A handle that records the auction of this job, numbered from 0 by time of arrival, instead
+    /// of some evenly over all.
     pub fn tracing(job: u32) -> Self {
         Self {
             traced: Some(job),
@@ -93,7 +94,8 @@ impl Control {
         }
     }
 
-    /// The same handle with other windows than the run would choose, or with none. For tests, since no result depends on them.
+    /// The same handle with other windows than the run would choose, or with none. For tests, since
+    /// no result depends on them.
     #[doc(hidden)]
     pub fn in_windows(self, windows: Option<Windows>) -> Self {
         Self {
@@ -109,7 +111,8 @@ impl Control {
             .filter(|peers| peers.count() > 1 || peers.checkpoints().is_some())
     }
 
-    /// The flag that cancels the run. A cancelled run still returns what it has reached, marked as partial.
+    /// The flag that cancels the run. A cancelled run still returns what it has reached, marked as
+    /// partial.
     pub fn cancel_flag(&self) -> Arc<AtomicBool> {
         Arc::clone(&self.cancelled)
     }

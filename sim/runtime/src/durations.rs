@@ -1,5 +1,5 @@
-//! Travel, processing and start times. Each is a hash of the seed, the link or node, and a number, so it does not
-//! depend on the order in which events are handled.
+//! Travel, processing and start times. Each is a hash of the seed, the link or node, and a number,
+//! so it does not depend on the order in which events are handled.
 
 use huddle_problem::model::{Container, ContainerId, LinkId};
 use huddle_problem::plan::{Distribution, Latency, Nanos, Network, Start};
@@ -61,7 +61,8 @@ impl<'a> Durations<'a> {
         }
     }
 
-    /// The nodes that start on their own, and when: at least one in each component of the container, and in each that faults leave.
+    /// The nodes that start on their own, and when: at least one in each component of the
+    /// container, and in each that faults leave.
     pub fn starts(
         &self,
         container: &Container,
@@ -130,7 +131,8 @@ impl<'a> Durations<'a> {
         self.latencies(1 << 63).next().unwrap_or(0)
     }
 
-    /// The travel times that links have for these random bits, or at least the shortest and the longest. Times increase with the bits.
+    /// The travel times that links have for these random bits, or at least the shortest and the
+    /// longest. Times increase with the bits.
     pub fn latencies(&self, bits: u64) -> impl Iterator<Item = Nanos> {
         let differing = self
             .network

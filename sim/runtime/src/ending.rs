@@ -21,8 +21,8 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// Says which limit has ended the run, and whether a long `backlog` is left. For jobs, the summary tells of the time limit, since they
-    /// may all be done by then.
+    /// Says which limit has ended the run, and whether a long `backlog` is left. For jobs, the
+    /// summary tells of the time limit, since they may all be done by then.
     pub fn notices(
         self,
         traffic: &Traffic,
@@ -39,12 +39,15 @@ impl Ending {
         let limit = limit.filter(|_| is_cut_short);
         let has_events = plan.jobs().is_none() && !plan.faults.is_empty();
         let unreached = (is_cut_short && traffic.delivered >= most && has_events).then(|| {
-            "Its stitching is judged by what is left after all events, even if the run did not get to them.".to_owned()
+            "Its stitching is judged by what is left after all events, even if the run did not get \
+             to them."
+                .to_owned()
         });
         let overload = (is_cut_short && backlog > SECOND && backlog > slow_hop(plan)).then(|| {
             let backlog = milliseconds(backlog as f64 / MILLISECOND as f64);
             format!(
-                "The network is overloaded: at the end, the queue of a link or a node was {backlog} long."
+                "The network is overloaded: at the end, the queue of a link or a node was \
+                 {backlog} long."
             )
         });
         limit.into_iter().chain(unreached).chain(overload)
@@ -75,7 +78,8 @@ pub struct Footprints {
     pub bytes: usize,
     pub capped: bool,
     pub pruning_incomplete: bool,
-    /// How long a link or a node needs for the messages that wait for it, at most. Live runs do not tell.
+    /// How long a link or a node needs for the messages that wait for it, at most. Live runs do not
+    /// tell.
     pub backlog: Nanos,
 }
 

@@ -1,7 +1,8 @@
 //! Exhaustive checking: explores every order in which the events of a small scenario can happen.
 //!
-//! One `search` builds the `graph` of states of a *model*, nearest states first, and tries random schedules if there are too many. The
-//! number of states grows exponentially, so this works for a few nodes only. There are two models:
+//! One `search` builds the `graph` of states of a *model*, nearest states first, and tries random
+//! schedules if there are too many. The number of states grows exponentially, so this works for a
+//! few nodes only. There are two models:
 //!
 //! ```text
 //! convergence      requests and elections: does every run end, and with the same views?
@@ -13,9 +14,11 @@
 //! jobs             does `contract_net` keep its promises?
 //! ```
 //!
-//! For convergence, times play no role: a message may arrive at any time after it was sent (with [`LinkOrder::Fifo`] after earlier ones
-//! on its link), a timer may expire at any time after it was set, and a node may start at any time. Nodes that all start together do so
-//! before anything arrives. So the check covers all latencies, gossip intervals and start times. Jobs need time for their leases.
+//! For convergence, times play no role: a message may arrive at any time after it was sent (with
+//! [`LinkOrder::Fifo`] after earlier ones on its link), a timer may expire at any time after it was
+//! set, and a node may start at any time. Nodes that all start together do so before anything
+//! arrives. So the check covers all latencies, gossip intervals and start times. Jobs need time for
+//! their leases.
 
 mod agents;
 mod bare;
@@ -124,7 +127,8 @@ pub enum Finding {
     Endless,
     /// An agent cannot go on.
     Fails,
-    /// Proven for jobs: no node gives more than it has, no task has room twice, and every job ends whole or not at all.
+    /// Proven for jobs: no node gives more than it has, no task has room twice, and every job ends
+    /// whole or not at all.
     Holds,
     /// A run of jobs in which one of these is not so.
     Broken,
@@ -218,14 +222,16 @@ pub struct Checked {
     pub explored: Explored,
     /// The search with random schedules, if there was one.
     pub searched: Option<Searched>,
-    /// The ends that `finding` is about: those of the counterexample, or the one in which all runs converge (one for each set of
-    /// nodes that can be gone).
+    /// The ends that `finding` is about: those of the counterexample, or the one in which all runs
+    /// converge (one for each set of nodes that can be gone).
     pub outcomes: Vec<End>,
     /// The counterexample: two schedules if their outcomes differ, otherwise one.
     pub schedules: Vec<Replay>,
-    /// A counterexample for jobs, step by step, and then what it breaks. For an agent that cannot go on, why.
+    /// A counterexample for jobs, step by step, and then what it breaks. For an agent that cannot
+    /// go on, why.
     pub story: Vec<String>,
-    /// Whether cycles were found, but no fair one. If the finding is a proof, it is certain that none is fair.
+    /// Whether cycles were found, but no fair one. If the finding is a proof, it is certain that
+    /// none is fair.
     pub unfair_cycles: bool,
     /// Whether a decision used up its search budget.
     pub budget_exhausted: bool,

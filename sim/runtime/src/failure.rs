@@ -21,7 +21,8 @@ pub struct AgentFailure {
     pub at: Nanos,
     /// What the strategy says.
     pub reason: String,
-    /// The text of a schedule that leads to it. `None` if there were too many events, or faults that no schedule can have.
+    /// The text of a schedule that leads to it. `None` if there were too many events, or faults
+    /// that no schedule can have.
     pub schedule: Option<String>,
 }
 

@@ -5,8 +5,9 @@
 //!                                    (outages, problems, survivors)
 //! ```
 //!
-//! A [`FaultTimeline`] knows every outage in advance. Runtimes ask it whether a link is cut, whether a node is down, and which nodes
-//! remain at the end. What happens to single messages is drawn when they are sent.
+//! A [`FaultTimeline`] knows every outage in advance. Runtimes ask it whether a link is cut,
+//! whether a node is down, and which nodes remain at the end. What happens to single messages is
+//! drawn when they are sent.
 
 mod churn;
 mod draft;

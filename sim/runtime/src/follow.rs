@@ -6,9 +6,9 @@
 //!                     ╰── Sight, at most every 50 ms ──▶ callback
 //! ```
 //!
-//! The runtime calls its follower at every sample, and now and then in between, so a run that nobody follows pays
-//! nothing. The callback runs on the thread of the run, and a slow callback slows the run down. It should only store
-//! what it gets, for others to read.
+//! The runtime calls its follower at every sample, and now and then in between, so a run that
+//! nobody follows pays nothing. The callback runs on the thread of the run, and a slow callback
+//! slows the run down. It should only store what it gets, for others to read.
 
 mod jobs;
 mod reassignments;
@@ -33,8 +33,8 @@ const SIGHT_INTERVAL: Duration = Duration::from_millis(50);
 /// How often a waiting run checks whether it was cancelled.
 const PATIENCE: Duration = Duration::from_millis(20);
 
-/// The state of a run at one moment. Views are as of the last sample, messages as of now. In a very large container,
-/// only some of the nodes are watched.
+/// The state of a run at one moment. Views are as of the last sample, messages as of now. In a very
+/// large container, only some of the nodes are watched.
 #[derive(Clone, Debug)]
 pub struct RequestSnapshot {
     /// Simulated time; in live runs, wall-clock time.
@@ -54,8 +54,8 @@ pub struct RequestSnapshot {
 }
 
 impl RequestSnapshot {
-    /// The share of live nodes that hold the most common view of their part, if that view stitches anything.
-    /// (Agreement with the *final* stitching is known only at the end.)
+    /// The share of live nodes that hold the most common view of their part, if that view stitches
+    /// anything. (Agreement with the *final* stitching is known only at the end.)
     pub fn agreement(&self) -> f64 {
         f64::from(self.agreeing) / f64::from(self.live.max(1))
     }
@@ -132,7 +132,8 @@ pub struct Follower {
 }
 
 impl Follower {
-    /// Follows one run. `see` is called on the thread of the run. If `is_held`, the run waits before its first event.
+    /// Follows one run. `see` is called on the thread of the run. If `is_held`, the run waits
+    /// before its first event.
     pub fn new(is_held: bool, see: impl Fn(Snapshot<'_>) + Send + Sync + 'static) -> Self {
         Self::seeing(is_held, Callback::Request(Box::new(see)))
     }
@@ -248,8 +249,9 @@ impl Follower {
         });
     }
 
-    /// Called by a run of jobs. Something happened to a job at a `Sample`; otherwise something is about to happen. `glimpse` gets the
-    /// time to show: while the run waits for its pace, that is still the time of the last call.
+    /// Called by a run of jobs. Something happened to a job at a `Sample`; otherwise something is
+    /// about to happen. `glimpse` gets the time to show: while the run waits for its pace, that is
+    /// still the time of the last call.
     pub(crate) fn pass_jobs(
         &self,
         place: PausePoint,
@@ -318,8 +320,8 @@ impl Follower {
         }
     }
 
-    /// Waits until the pace allows this simulated time. Before a long wait, `show` gets the time of the last call. Returns that time if a
-    /// pause has ended the wait, and otherwise `at`.
+    /// Waits until the pace allows this simulated time. Before a long wait, `show` gets the time of
+    /// the last call. Returns that time if a pause has ended the wait, and otherwise `at`.
     fn keep_pace(
         &self,
         place: PausePoint,

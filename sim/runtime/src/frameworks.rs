@@ -7,9 +7,9 @@
 //!      ╰─ Note ─▶ FrameworkTracker ──▶ FrameworkOutcome
 //! ```
 //!
-//! The scheduler of a framework stands at its entry and knows only what it hears there. It is a state machine without clock or network, so
-//! both ways to place jobs drive the same one. If the entry goes down, its hosts fall back to the cluster, and a new scheduler starts
-//! with the node.
+//! The scheduler of a framework stands at its entry and knows only what it hears there. It is a
+//! state machine without clock or network, so both ways to place jobs drive the same one. If the
+//! entry goes down, its hosts fall back to the cluster, and a new scheduler starts with the node.
 
 mod hosts;
 mod scheduler;
@@ -34,12 +34,14 @@ pub struct Frameworks {
     pub all: Arc<[Framework]>,
     /// For each framework, its jobs and how many hosts each needs.
     pub queues: Vec<Arc<[(Job, u32)]>>,
-    /// For each framework, how many hosts there would be if all nodes in reach were empty, and as large as they ever get.
+    /// For each framework, how many hosts there would be if all nodes in reach were empty, and as
+    /// large as they ever get.
     pub most: Vec<u32>,
     /// The same for the nodes and links as they are after the last fault; no limit without faults.
     most_in_the_end: Vec<u32>,
     pub seed: u64,
-    /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at once.
+    /// For each framework, which hosts work; empty if nothing fails, or if frameworks know of it at
+    /// once.
     working: Vec<WorkingHosts>,
     /// When the last fault begins or ends.
     last_event: Nanos,
@@ -55,7 +57,8 @@ impl Frameworks {
             .unwrap_or(0)
     }
 
-    /// When the jobs of all other frameworks would be over if they ran one after the other on new hosts, and after all faults. Jobs without an end do not count.
+    /// When the jobs of all other frameworks would be over if they ran one after the other on new
+    /// hosts, and after all faults. Jobs without an end do not count.
     fn others_end_at(&self, number: usize) -> Nanos {
         let others = self
             .all
@@ -76,7 +79,8 @@ impl Frameworks {
         })
     }
 
-    /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. Without a reach, frameworks notice `faults` at once.
+    /// Those of a plan. Offers come from nodes up to `reach` hops away from the entry. Without a
+    /// reach, frameworks notice `faults` at once.
     pub fn new(
         plan: &Plan,
         seed: u64,
@@ -153,7 +157,8 @@ impl Frameworks {
         })
     }
 
-    /// Frameworks number their hosts in turn, so that a number says whose host it is. This is the step from one to the next.
+    /// Frameworks number their hosts in turn, so that a number says whose host it is. This is the
+    /// step from one to the next.
     pub fn numbers(&self) -> u32 {
         self.all.len().max(1) as u32
     }

@@ -200,7 +200,8 @@ impl JobTracker {
             .is_some_and(|(started, runs)| started.saturating_add(runs) <= self.load.at)
     }
 
-    /// Whether all of these places of a job still have the room for it that they had when it started.
+    /// Whether all of these places of a job still have the room for it that they had when it
+    /// started.
     fn is_whole(&self, job: usize, places: &[Place], started: Nanos) -> bool {
         places
             .iter()
@@ -247,7 +248,8 @@ impl JobTracker {
         }
     }
 
-    /// Whether a job is a host whose entry has crashed since it took it. Nobody looks for another place for it.
+    /// Whether a job is a host whose entry has crashed since it took it. Nobody looks for another
+    /// place for it.
     fn has_lost_its_framework(&self, job: usize) -> bool {
         let Job { entry, arrives, .. } = self.jobs[job].job;
         let crashed = self
@@ -268,7 +270,8 @@ impl JobTracker {
         self.load.waiting -= 1;
     }
 
-    /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even if a later copy still runs beyond a partition.
+    /// An earlier copy of a job has its room back. If it ran to its end, the job is finished, even
+    /// if a later copy still runs beyond a partition.
     fn lost_room_of_copy(&mut self, job: usize, node: ContainerId, since: Nanos) {
         let runs = self.jobs[job].job.runs;
         let now = self.load.at;
@@ -364,7 +367,8 @@ impl JobTracker {
         self.resized(at, node, room);
     }
 
-    /// A node has stopped, which ends its reservations. It may return and stop again in one moment, so this must come in order with its reports.
+    /// A node has stopped, which ends its reservations. It may return and stop again in one moment,
+    /// so this must come in order with its reports.
     pub fn stopped(&mut self, at: Nanos, node: ContainerId) {
         // Faults come before the arrivals of the same moment.
         if let Some(before) = at.checked_sub(1) {
@@ -660,8 +664,9 @@ impl JobTracker {
         seen
     }
 
-    /// Nothing happens after `until`. Jobs still wait if a node looks after them, or if it is not certain that they are `gone`.
-    /// The second argument of `gone` says whether a node crashed while it looked after the job.
+    /// Nothing happens after `until`. Jobs still wait if a node looks after them, or if it is not
+    /// certain that they are `gone`. The second argument of `gone` says whether a node crashed
+    /// while it looked after the job.
     pub fn forget(&mut self, until: Nanos, gone: impl Fn(&Job, bool) -> bool) {
         self.follow(until);
         let forgotten: FxHashSet<usize> = self

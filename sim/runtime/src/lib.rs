@@ -6,8 +6,9 @@
 //! - [`central`]: a scheduler without agents, for comparison.
 //! - [`clusters`]: entities that move, and the leaders that they obey.
 //!
-//! The others drive the same agents through [`huddle_agent::Strategy::step`] and report the same events. A run ends
-//! in a [`huddle_problem::outcome::Outcome`]. [`Registry`] finds the strategy and the runtime that a plan names.
+//! The others drive the same agents through [`huddle_agent::Strategy::step`] and report the same
+//! events. A run ends in a [`huddle_problem::outcome::Outcome`]. [`Registry`] finds the strategy
+//! and the runtime that a plan names.
 #![forbid(unsafe_code)]
 
 pub mod auctions;

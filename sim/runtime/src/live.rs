@@ -6,17 +6,20 @@
 //!   ╰─────── what it did ───────▶ Log ── entries ──▶      ╰───────▶ tracker
 //! ```
 //!
-//! Messages reach a node as an `Arrival` in its mailbox, and so do reminders of its start, faults and timers. Before anything
-//! that a node sends leaves, the `Log` enters what the node did. So the log has an order in which every message is sent before it
-//! arrives, and it knows when nothing is left to do.
+//! Messages reach a node as an `Arrival` in its mailbox, and so do reminders of its start, faults
+//! and timers. Before anything that a node sends leaves, the `Log` enters what the node did. So the
+//! log has an order in which every message is sent before it arrives, and it knows when nothing is
+//! left to do.
 //!
-//! Time counts nanoseconds from the moment at which all actors were ready. Delays have a resolution of a millisecond.
-//! The default latency is not added, only one that the plan asks for ([`huddle_problem::plan::Network::injected`]).
+//! Time counts nanoseconds from the moment at which all actors were ready. Delays have a resolution
+//! of a millisecond. The default latency is not added, only one that the plan asks for
+//! ([`huddle_problem::plan::Network::injected`]).
 //!
 //! What can go wrong:
 //!
 //! - An agent that panics ends the run with an error. A step that never returns blocks the run.
-//! - Limits are checked at least every ten milliseconds, so more messages than `until.messages` may be delivered.
+//! - Limits are checked at least every ten milliseconds, so more messages than `until.messages` may
+//!   be delivered.
 
 mod log;
 mod node;
@@ -47,12 +50,13 @@ use crate::nodes::{Pending, Scheduled};
 
 /// Runs a plan until it falls silent, reaches a limit or is cancelled.
 ///
-/// This blocks the calling thread until all threads of the run have ended. Several runs can take place at once,
-/// inside or outside a tokio runtime. The observer is called on the calling thread, with events in time order.
-/// Without an observer no events are created, which is faster.
+/// This blocks the calling thread until all threads of the run have ended. Several runs can take
+/// place at once, inside or outside a tokio runtime. The observer is called on the calling thread,
+/// with events in time order. Without an observer no events are created, which is faster.
 ///
 /// # Errors
-/// Fails if the observer fails, the system refuses a thread, an agent panics, or the plan's faults are impossible.
+/// Fails if the observer fails, the system refuses a thread, an agent panics, or the plan's faults
+/// are impossible.
 pub fn run(
     strategy: AnyStrategy,
     plan: &Plan,
@@ -63,7 +67,8 @@ pub fn run(
     run_and_tell(strategy, plan, seed, observer, control, None)
 }
 
-/// As [`run`]. Every few milliseconds, `passed` gets a moment before which all nodes have taken all their steps.
+/// As [`run`]. Every few milliseconds, `passed` gets a moment before which all nodes have taken all
+/// their steps.
 pub(crate) fn run_and_tell(
     strategy: AnyStrategy,
     plan: &Plan,
@@ -114,7 +119,8 @@ struct Run {
     strategy: AnyStrategy,
     environment: Environment,
     log: Log,
-    /// For each node, the time of the earliest step that it has begun or has on its agenda. Only kept if somebody asks.
+    /// For each node, the time of the earliest step that it has begun or has on its agenda. Only
+    /// kept if somebody asks.
     horizons: Option<Vec<AtomicU64>>,
     /// When the clock started, and the actors of all nodes.
     actors: OnceLock<(Instant, Vec<Addr<Node>>)>,
@@ -190,8 +196,8 @@ impl Run {
     }
 }
 
-/// The threads of a run: an actix system, which must not be created inside a tokio runtime, and one arbiter per core. Dropping this
-/// ends them.
+/// The threads of a run: an actix system, which must not be created inside a tokio runtime, and one
+/// arbiter per core. Dropping this ends them.
 struct Actors {
     run: Arc<Run>,
     system: System,
@@ -253,7 +259,8 @@ impl Actors {
             let Some(actor) = run.guard(node, || Node::new(run, node, agenda)) else {
                 return;
             };
-            // Neighbours often have numbers close to each other, and messages within an arbiter are faster.
+            // Neighbours often have numbers close to each other, and messages within an arbiter are
+            // faster.
             let arbiter = node.index() * arbiters.len() / container.len();
             actors.push(Node::start_in_arbiter(&arbiters[arbiter], move |_| actor));
         }

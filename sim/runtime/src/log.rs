@@ -1,4 +1,5 @@
-//! A list of entries that grows. The latest are in memory, and the others in a file. Each entry follows its length and its checksum.
+//! A list of entries that grows. The latest are in memory, and the others in a file. Each entry
+//! follows its length and its checksum.
 
 use std::fs::{self, File};
 use std::io::{self, BufReader, Cursor, Read, Write};
@@ -141,7 +142,8 @@ impl Entries {
 }
 
 fn damaged(path: &Path) -> io::Error {
-    // Each process has a folder of its own in that of the checkpoints, and they can only start over together.
+    // Each process has a folder of its own in that of the checkpoints, and they can only start over
+    // together.
     let file = path.display();
     let folder = path.ancestors().nth(2).unwrap_or(path).display();
     let message = format!(

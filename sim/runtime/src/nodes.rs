@@ -5,12 +5,12 @@
 //!                                                        ╰─▶ Report: traffic, changed states, events for observers
 //! ```
 //!
-//! A runtime only has to bring every scheduled event back to its node at the right time. The virtual runtime puts it into a queue, and
-//! the live runtime into the mailbox of an actor.
+//! A runtime only has to bring every scheduled event back to its node at the right time. The
+//! virtual runtime puts it into a queue, and the live runtime into the mailbox of an actor.
 //!
-//! A message passes through many small functions, here and in the runtimes. They are `#[inline(always)]`, so that it is not copied at
-//! each call, and the queue does not move events when it sorts them. Together, this saves nearly a tenth of
-//! `scenarios/gpu-cluster.yaml`.
+//! A message passes through many small functions, here and in the runtimes. They are
+//! `#[inline(always)]`, so that it is not copied at each call, and the queue does not move events
+//! when it sorts them. Together, this saves nearly a tenth of `scenarios/gpu-cluster.yaml`.
 
 mod inbox;
 mod links;
@@ -42,7 +42,8 @@ pub struct Key {
     pub sender: ContainerId,
     /// Number among the events from this sender to this receiver.
     pub number: u32,
-    /// The [slot](Environment::slots) of the receiver. It fits into the padding, and looking it up would be a cache miss.
+    /// The [slot](Environment::slots) of the receiver. It fits into the padding, and looking it up
+    /// would be a cache miss.
     pub slot: u32,
 }
 
@@ -169,7 +170,8 @@ pub struct Nodes<S: Inspect> {
     pub report: Report,
 }
 
-/// What a runtime knows about a node. It lies beside the agent, since in large runs every further place in memory is a cache miss.
+/// What a runtime knows about a node. It lies beside the agent, since in large runs every further
+/// place in memory is a cache miss.
 #[derive(Default, Serialize, Deserialize)]
 struct NodeState {
     /// The position of its first link among the [`Links`].
@@ -210,7 +212,8 @@ impl<S: Inspect> Default for Nodes<S> {
 }
 
 impl<S: Inspect> Nodes<S> {
-    /// These nodes, before they start. There is at least one, and their [slots](Environment::slots) are consecutive.
+    /// These nodes, before they start. There is at least one, and their [slots](Environment::slots)
+    /// are consecutive.
     pub fn new(strategy: &S, environment: &Environment, nodes: &[ContainerId]) -> Self {
         let mut links = 0;
         let node = |&node| {
@@ -284,7 +287,8 @@ impl<S: Inspect> Nodes<S> {
         self.scheduled.push(Scheduled { key, event });
     }
 
-    /// Handles an event. A node that takes time to process messages answers once it has processed one, unless it went down before.
+    /// Handles an event. A node that takes time to process messages answers once it has processed
+    /// one, unless it went down before.
     #[inline(always)]
     pub fn handle(
         &mut self,
@@ -297,7 +301,8 @@ impl<S: Inspect> Nodes<S> {
         self.report.events += 1;
         let index = self.index(key.slot);
         match (&scheduled.event, self.inboxes.get_mut(index)) {
-            // In simulated time, the sender knows this beforehand. In a live run, a message can be late.
+            // In simulated time, the sender knows this beforehand. In a live run, a message can be
+            // late.
             (Pending::Delivery { .. }, _) if self.nodes[index].1.is_down => {
                 self.lose(strategy, environment, now, scheduled);
             }
@@ -327,7 +332,8 @@ impl<S: Inspect> Nodes<S> {
         }
     }
 
-    /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node that is down waits.
+    /// Gives an event to the agent. A timer of an earlier incarnation is ignored; one at a node
+    /// that is down waits.
     #[inline(always)]
     fn deliver(
         &mut self,
@@ -543,7 +549,8 @@ impl<S: Inspect> Nodes<S> {
 }
 
 impl<S: Hints> Nodes<S> {
-    /// Asks for the memory of upcoming events: the nodes of those that are `far`, and what these point to for those that are `near`.
+    /// Asks for the memory of upcoming events: the nodes of those that are `far`, and what these
+    /// point to for those that are `near`.
     pub fn prefetch<'e>(
         &self,
         strategy: &S,

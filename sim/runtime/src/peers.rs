@@ -6,8 +6,9 @@
 //! process 2: own nodes ──╯             ╰──▶ own nodes ──╯
 //! ```
 //!
-//! All processes run the same program on the same plan, and call [`Peers::exchange`] at the same places. Each simulates its own share of
-//! the nodes. What concerns the whole run, such as when it ends, every process works out for itself from what all have exchanged.
+//! All processes run the same program on the same plan, and call [`Peers::exchange`] at the same
+//! places. Each simulates its own share of the nodes. What concerns the whole run, such as when it
+//! ends, every process works out for itself from what all have exchanged.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -29,8 +30,8 @@ pub trait Peers: Send + Sync {
     /// How many processes there are.
     fn count(&self) -> usize;
 
-    /// Gives bytes to every process, one entry for each in their order, and returns what each of them gave to this one. Waits until all
-    /// processes have called it as often as this one.
+    /// Gives bytes to every process, one entry for each in their order, and returns what each of
+    /// them gave to this one. Waits until all processes have called it as often as this one.
     ///
     /// # Errors
     /// If the connection to a process is lost. Every later call fails, too.

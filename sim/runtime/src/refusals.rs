@@ -14,7 +14,8 @@ use itertools::Itertools;
 
 use crate::faults::{FaultTimeline, NodeStep, Step};
 
-/// For so many kinds, the nodes are looked at as they were earlier in the run. Each takes a pass over all reservations.
+/// For so many kinds, the nodes are looked at as they were earlier in the run. Each takes a pass
+/// over all reservations.
 const FEW_KINDS: usize = 20;
 
 /// More kinds are looked at if their passes take no more steps than this together.
@@ -22,7 +23,8 @@ const MAX_STEPS: usize = 10_000_000;
 
 const NO_MAJORITY: &str = "with room (but too many servers of the scheduler are down or cut off)";
 
-/// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they have gained room, when the last was refused.
+/// For each kind with jobs that have no place, what is wrong with all nodes: at the end or, if they
+/// have gained room, when the last was refused.
 pub fn refusals(
     plan: &Plan,
     schedule: Option<&FaultTimeline>,
@@ -94,7 +96,8 @@ pub fn refusals(
     let refusal = |(kind, has_no_place): (usize, bool)| {
         let refusal =
             has_no_place.then(|| Refusal::new(workload, &scorer, kind, &nodes, &tallies[kind]))?;
-        // Nobody has looked for a place since these jobs were given up, so room at the end says nothing against the search.
+        // Nobody has looked for a place since these jobs were given up, so room at the end says
+        // nothing against the search.
         let is_late = !waits[kind] && has_gained_room;
         let is_too_large =
             (0..workload.resources.len()).any(|it| workload.kinds[kind].total(it) > totals[it]);
@@ -106,8 +109,11 @@ pub fn refusals(
         {
             let refusal = refusal_at(plan, outcome, schedule, &reservations, kind, *at);
             refusal.with_open_nodes(if ControlPlane::is_meant(&plan.bidding.parameters) {
-                "with room when the last was refused, which the scheduler may have given away already"
-            } else { "with room when the last was refused (perhaps out of reach)" })
+                "with room when the last was refused, which the scheduler may have given away \
+                 already"
+            } else {
+                "with room when the last was refused (perhaps out of reach)"
+            })
         } else if !waits[kind] && !found_no_room[kind] && is_complete {
             refusal.with_open_nodes(
                 "with room at the end of the run, but nobody looks after these jobs any more",
@@ -120,11 +126,15 @@ pub fn refusals(
             refusal.with_open_nodes("with room at the end of the run")
         } else if workload.kinds[kind].demands.len() > 1 {
             refusal.with_open_nodes(if workload.kinds[kind].at_most_once {
-                "with room for a task, but without permits, or no room for all tasks was found in reach"
-            } else { "with room for a task, but no room for all tasks was found in reach" })
+                "with room for a task, but without permits, or no room for all tasks was found in \
+                 reach"
+            } else {
+                "with room for a task, but no room for all tasks was found in reach"
+            })
         } else if outcome.awards.outbid > 0 && !waits[kind] {
             refusal.with_open_nodes(
-                "with room, but not tried within `attempts`, out of reach or ruled out by conditions",
+                "with room, but not tried within `attempts`, out of reach or ruled out by \
+                 conditions",
             )
         } else {
             refusal
@@ -150,7 +160,8 @@ fn last_refused(outcome: &JobsOutcome, most_kinds: usize) -> HashMap<usize, Nano
         .collect()
 }
 
-/// What was wrong with the nodes at a moment, for jobs of a kind. `reservations` are those of the whole run.
+/// What was wrong with the nodes at a moment, for jobs of a kind. `reservations` are those of the
+/// whole run.
 ///
 /// # Panics
 /// When the plan has no jobs.
@@ -166,7 +177,8 @@ pub fn refusal_at(
     let instance = schedule.map_or(&plan.instance, |schedule| schedule.problem(at));
     let container = &instance.container;
     let kind_of = |reservation: &Reservation| outcome.jobs[reservation.job as usize].job.kind;
-    // A framework that gives up returns its other hosts in the same moment. Their room was never free for this one.
+    // A framework that gives up returns its other hosts in the same moment. Their room was never
+    // free for this one.
     let is_own = |it: &Reservation| !plan.frameworks().is_empty() && kind_of(it) as usize == kind;
     let is_open = |it: &&Reservation| {
         it.from <= at && it.to.is_none_or(|to| to > at || to == at && is_own(it))
@@ -210,7 +222,8 @@ pub fn refusal_at(
     }
 }
 
-/// Words for the nodes with room, if a scheduler on a node has a reason of its own to give them no job of a kind at a moment.
+/// Words for the nodes with room, if a scheduler on a node has a reason of its own to give them no
+/// job of a kind at a moment.
 fn unused_by_scheduler(
     plan: &Plan,
     schedule: Option<&FaultTimeline>,

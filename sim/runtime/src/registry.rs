@@ -1,5 +1,5 @@
-//! Strategies by name. Every strategy has its own types for agents and messages; the registry hides them, so that a
-//! plan can choose its strategy by name.
+//! Strategies by name. Every strategy has its own types for agents and messages; the registry hides
+//! them, so that a plan can choose its strategy by name.
 
 use std::io;
 use std::sync::Arc;
@@ -62,8 +62,8 @@ impl Default for Registry {
 }
 
 impl Registry {
-    /// Adds a strategy under the name in its spec, or replaces the one of that name. `make` builds it for a problem;
-    /// its parameters have been checked against the spec.
+    /// Adds a strategy under the name in its spec, or replaces the one of that name. `make` builds
+    /// it for a problem; its parameters have been checked against the spec.
     pub fn register<S: Inspect>(
         &mut self,
         spec: StrategySpec,
@@ -81,8 +81,9 @@ impl Registry {
         );
     }
 
-    /// Like [`register`](Self::register), but also compiles the virtual runtime for this strategy alone. Runs
-    /// without faults are then somewhat faster and can use [`Hints`], but the program takes much longer to build.
+    /// Like [`register`](Self::register), but also compiles the virtual runtime for this strategy
+    /// alone. Runs without faults are then somewhat faster and can use [`Hints`], but the program
+    /// takes much longer to build.
     pub fn register_fast<S: Hints>(
         &mut self,
         spec: StrategySpec,
@@ -128,8 +129,8 @@ impl Registry {
     /// Runs a plan once, with the strategy and the runtime that it names.
     ///
     /// # Errors
-    /// Fails if the observer fails, the system refuses a thread, an agent panics in a live run, the plan's faults are
-    /// impossible, or no strategy of that name is registered.
+    /// Fails if the observer fails, the system refuses a thread, an agent panics in a live run, the
+    /// plan's faults are impossible, or no strategy of that name is registered.
     pub fn run(
         &self,
         plan: &Plan,
@@ -177,7 +178,8 @@ impl Registry {
         }
     }
 
-    /// Why the strategy of a plan cannot place its jobs, if it has any: the field of the scenario to change, and a message.
+    /// Why the strategy of a plan cannot place its jobs, if it has any: the field of the scenario
+    /// to change, and a message.
     pub fn refusal(plan: &Plan) -> Option<(&'static str, String)> {
         let workload = plan.workload()?;
         let name = &plan.bidding.strategy;
@@ -203,18 +205,21 @@ impl Registry {
                 ),
             ))
         } else if workload.kinds.is_empty() && is_live {
-            let refused = "entities and their elections only run in virtual time, and there are no jobs to run live";
+            let refused = "entities and their elections only run in virtual time, and there are \
+                           no jobs to run live";
             Some((runtime, format!("{refused}; use --runtime virtual")))
         } else if *name == central::spec().name && ControlPlane::is_meant(&plan.bidding.parameters)
         {
             if !ControlPlane::hears_in_time(&plan.bidding.parameters) {
-                let refused = "`not_ready_after` must be longer than `heartbeat`, or every node is given up between two heartbeats";
+                let refused = "`not_ready_after` must be longer than `heartbeat`, or every node \
+                               is given up between two heartbeats";
                 return Some((strategy, refused.to_owned()));
             }
             let (field, refused) = if !plan.frameworks().is_empty() {
                 (
                     strategy,
-                    "frameworks take hosts from a scheduler that sees everything, or from `contract_net`",
+                    "frameworks take hosts from a scheduler that sees everything, or from \
+                     `contract_net`",
                 )
             } else if workload.kinds.iter().any(|kind| kind.demands.len() > 1) {
                 (
@@ -235,12 +240,14 @@ impl Registry {
                     format!("`{time}` needs `at`: without it, `{name}` knows everything at once"),
                 ));
             }
-            let refused = "sends no messages, so there is nothing to run live; use --runtime virtual, or `at: NODE`";
+            let refused = "sends no messages, so there is nothing to run live; use --runtime \
+                           virtual, or `at: NODE`";
             is_live.then(|| (runtime, format!("`{name}` {refused}")))
         } else if *name != ContractNet::spec().name {
             Some((strategy, format!("the strategy `{name}` places no jobs")))
         } else if plan.mobility().is_some() && workload.groups().iter().any(Option::is_some) {
-            let refused = "jobs that depend on where others run must enter at one node, but those of entities enter at their leaders";
+            let refused = "jobs that depend on where others run must enter at one node, but those \
+                           of entities enter at their leaders";
             Some((
                 strategy,
                 format!("under `{name}`, {refused}; use `central`"),
@@ -269,7 +276,8 @@ impl Registry {
             mobility,
         } = jobs;
         if let Some(mobility) = mobility {
-            // Checkpoints hold one simulation, that of the jobs. So a run that is resumed holds its elections again.
+            // Checkpoints hold one simulation, that of the jobs. So a run that is resumed holds its
+            // elections again.
             let unsaved = control.unsaved();
             let outcome = clusters::run(plan, mobility, seed, &unsaved.unfollowed())?;
             // If that was cut short, the jobs are not those of a checkpoint.
@@ -344,8 +352,8 @@ impl Registry {
     /// Replays a schedule on a plan, with the strategy that the plan names.
     ///
     /// # Errors
-    /// Fails if the observer fails, or with `InvalidInput` if the schedule does not fit the plan, the plan has
-    /// faults, or no strategy of that name is registered.
+    /// Fails if the observer fails, or with `InvalidInput` if the schedule does not fit the plan,
+    /// the plan has faults, or no strategy of that name is registered.
     pub fn replay(
         &self,
         plan: &Plan,
@@ -365,7 +373,8 @@ impl Registry {
     /// Explores every interleaving of a plan, with the strategy that it names.
     ///
     /// # Errors
-    /// Fails with `InvalidInput` if the plan [cannot be checked](Self::can_check), or no strategy of that name is registered.
+    /// Fails with `InvalidInput` if the plan [cannot be checked](Self::can_check), or no strategy
+    /// of that name is registered.
     pub fn check(
         &self,
         plan: &Plan,
@@ -376,8 +385,9 @@ impl Registry {
         if let Some(mobility) = plan.mobility() {
             let (election, plan) = clusters::election(plan, mobility)?;
             let mut checked = explore_all(election, &plan, settings, control);
-            let anew = "After a crash or a false alarm, all nodes elect anew here, and lost messages are sent again. In runs, \
-                nodes repeat their state at each beat, and only those near a fault elect anew; that is not explored.";
+            let anew = "After a crash or a false alarm, all nodes elect anew here, and lost \
+                        messages are sent again. In runs, nodes repeat their state at each beat, \
+                        and only those near a fault elect anew; that is not explored.";
             checked
                 .notices
                 .extend((!settings.faults.is_empty()).then(|| anew.to_owned()));
@@ -402,7 +412,8 @@ impl Registry {
             return clusters::election(plan, mobility).map(drop);
         } else if plan.workload().is_none() && plan.bidding.strategy == name && loses_nodes {
             format!(
-                "under `{name}`, all nodes must answer a request, so `--crashes` needs `--restarts`"
+                "under `{name}`, all nodes must answer a request, so `--crashes` needs \
+                 `--restarts`"
             )
         } else if plan.workload().is_none() {
             return Ok(());
@@ -417,7 +428,8 @@ impl Registry {
             "messages about jobs are explored in any order, which includes that of `--links fifo`"
                 .to_owned()
         } else if settings.faults.false_alarms > 0 {
-            "false alarms are not explored for jobs; try `huddle run` with an event `partition` or `link_down`"
+            "false alarms are not explored for jobs; try `huddle run` with an event `partition` or \
+             `link_down`"
                 .to_owned()
         } else {
             return Ok(());
@@ -454,14 +466,16 @@ fn explore_all(
     explore::check(&strategy, plan, settings, Some(faults), control)
 }
 
-/// Rejects a plan with faults: they would be ignored, and the result would say nothing about the plan.
+/// Rejects a plan with faults: they would be ignored, and the result would say nothing about the
+/// plan.
 fn without_faults(plan: &Plan) -> io::Result<()> {
     if !plan.needs_resilience() {
         return Ok(());
     }
     let message = format!(
-        "`{}` has faults (`events`, or losses in `network`), which cannot be explored or replayed from a schedule. Remove \
-         them, and explore faults at any time with `huddle check --losses N --crashes N`",
+        "`{}` has faults (`events`, or losses in `network`), which cannot be explored or replayed \
+         from a schedule. Remove them, and explore faults at any time with `huddle check --losses \
+         N --crashes N`",
         plan.name
     );
     Err(io::Error::new(io::ErrorKind::InvalidInput, message))

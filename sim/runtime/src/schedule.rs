@@ -1,14 +1,15 @@
 //! Schedules: the events of one run in order, without times.
 //!
-//! `huddle check` writes a schedule for each counterexample, and a replay turns it into a run with a full recording. In a file it
-//! is YAML with one step per line, explained in a comment:
+//! `huddle check` writes a schedule for each counterexample, and a replay turns it into a run with
+//! a full recording. In a file it is YAML with one step per line, explained in a comment:
 //!
 //! ```text
 //! - {node: "A", start: true}            # 1. A starts; sends to B
 //! - {node: "B", from: "A", message: 1}  # 2. B hears A (message 1)
 //! ```
 //!
-//! A schedule only fits the scenario and the strategy that it was written for: others send different messages.
+//! A schedule only fits the scenario and the strategy that it was written for: others send
+//! different messages.
 
 mod file;
 mod replay;
@@ -45,7 +46,8 @@ pub enum StepKind {
         /// Number of the message on its directed link, from 1.
         number: u32,
     },
-    /// The acknowledgement of a message in flight to it will be lost, so that the sender sends the message again.
+    /// The acknowledgement of a message in flight to it will be lost, so that the sender sends the
+    /// message again.
     Unacknowledged {
         /// Position of the sender among the node's neighbours.
         neighbour: u32,
@@ -132,7 +134,8 @@ pub struct Step {
 }
 
 impl Step {
-    /// The name of the node, and that of the neighbour that the event is about, which is empty if there is none.
+    /// The name of the node, and that of the neighbour that the event is about, which is empty if
+    /// there is none.
     fn names(self, container: &Container) -> (&str, &str) {
         let neighbour = self
             .kind
@@ -181,8 +184,8 @@ pub struct Replay {
     pub strategy: String,
     /// The steps.
     pub steps: Vec<Step>,
-    /// For a run that ends in a cycle: the numbers of steps after which each round begins, and the last one ends. Otherwise
-    /// empty.
+    /// For a run that ends in a cycle: the numbers of steps after which each round begins, and the
+    /// last one ends. Otherwise empty.
     pub rounds: Vec<usize>,
     /// One line of explanation for each step; may be empty.
     pub story: Vec<String>,

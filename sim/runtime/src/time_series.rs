@@ -1,7 +1,8 @@
 //! The state of a cluster or a framework over time, in a bounded number of rows.
 //!
-//! A long run keeps only some of its changes. Changes come in bursts, so the state at those moments says little about the time between
-//! them. Each row therefore also has the means until the next one.
+//! A long run keeps only some of its changes. Changes come in bursts, so the state at those moments
+//! says little about the time between them. Each row therefore also has the means until the next
+//! one.
 
 use huddle_problem::plan::Nanos;
 use huddle_problem::thinned::Thinned;
@@ -60,7 +61,8 @@ impl<T: State> TimeSeries<T> {
     /// A state has lasted until `now`.
     pub fn pass(&mut self, state: &T, now: Nanos) {
         let time = u128::from(now.saturating_sub(state.at()));
-        // Spans are powers of two, so two times are in the same one if only their lower bits differ.
+        // Spans are powers of two, so two times are in the same one if only their lower bits
+        // differ.
         let ends_span = (state.at() ^ now) >= self.span || self.samples.is_empty();
         if time > 0 && ends_span && std::mem::take(&mut self.is_changed) {
             self.samples.push((state.clone(), self.sums.clone()));
@@ -126,10 +128,12 @@ impl<T: State> TimeSeries<T> {
     }
 }
 
-/// A length of time that doubles `span` as often as it takes for these ascending times to fall into at most three quarters as many spans.
+/// A length of time that doubles `span` as often as it takes for these ascending times to fall into
+/// at most three quarters as many spans.
 ///
-/// States over time are thinned out by keeping the last one of each span. To keep every second change would make brief states look as long as
-/// lasting ones, and a busy hour would crowd out quiet weeks.
+/// States over time are thinned out by keeping the last one of each span. To keep every second
+/// change would make brief states look as long as lasting ones, and a busy hour would crowd out
+/// quiet weeks.
 pub fn longer_span(span: Nanos, times: impl ExactSizeIterator<Item = Nanos> + Clone) -> Nanos {
     let longer = std::iter::successors(Some(span.saturating_mul(2).max(1)), |span| {
         span.checked_mul(2)
@@ -139,7 +143,8 @@ pub fn longer_span(span: Nanos, times: impl ExactSizeIterator<Item = Nanos> + Cl
     fitting.next().unwrap_or(Nanos::MAX)
 }
 
-/// Keeps the first sample, and the last one of each [longer span](longer_span). Returns the length of these.
+/// Keeps the first sample, and the last one of each [longer span](longer_span). Returns the length
+/// of these.
 fn thin<S>(samples: &mut Vec<S>, span: Nanos, at: impl Fn(&S) -> Nanos) -> Nanos {
     let span = longer_span(span, samples.iter().map(&at));
     for sample in samples.split_off(1) {
@@ -150,8 +155,8 @@ fn thin<S>(samples: &mut Vec<S>, span: Nanos, at: impl Fn(&S) -> Nanos) -> Nanos
     span
 }
 
-/// At most so many of some items, evenly. With a power of two between them, they stay the same while the run goes on, so that a live chart
-/// does not flicker.
+/// At most so many of some items, evenly. With a power of two between them, they stay the same
+/// while the run goes on, so that a live chart does not flicker.
 fn some_of<T>(items: &[T], most: usize) -> impl Iterator<Item = &T> {
     items
         .iter()

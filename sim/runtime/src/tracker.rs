@@ -4,12 +4,14 @@
 //! runtime ── ViewChange ──▶ Tracker ── sample ──▶ decide the views of changed nodes ──▶ count them ── finish ──▶ Outcome
 //! ```
 //!
-//! Memory stays bounded however long the run is. Equal states are decided once. Equal views are counted, not stored
-//! per node. Agreement is computed at the end, from the recorded counts.
+//! Memory stays bounded however long the run is. Equal states are decided once. Equal views are
+//! counted, not stored per node. Agreement is computed at the end, from the recorded counts.
 //!
-//! In a very large container, the time series follows a fixed random selection, the *watched* nodes. But the result, and the time of the last
-//! view change, must cover all nodes. While few nodes agree, views change so fast that counting them all would cost much and show little.
-//! So samples cover all nodes once more than half of the watched ones hold the same view, and at the end at the latest.
+//! In a very large container, the time series follows a fixed random selection, the *watched*
+//! nodes. But the result, and the time of the last view change, must cover all nodes. While few
+//! nodes agree, views change so fast that counting them all would cost much and show little. So
+//! samples cover all nodes once more than half of the watched ones hold the same view, and at the
+//! end at the latest.
 
 mod holders;
 mod samples;
@@ -47,7 +49,8 @@ pub const SAMPLE_STEPS: u64 = 2_000_000;
 /// The same for the sample at the end of a run, for each component.
 const FINAL_STEPS: u64 = 20_000_000;
 
-/// This many decisions may take all steps of a sample before samples become rarer. Together they take some seconds.
+/// This many decisions may take all steps of a sample before samples become rarer. Together they
+/// take some seconds.
 const MAX_COSTLY: u32 = 100;
 
 /// If more nodes are judged, only some are watched.
@@ -77,7 +80,8 @@ pub struct ChangedState {
     pub fingerprint: u64,
 }
 
-/// Decides the view that follows from the first of some states. The sample will look at the others next.
+/// Decides the view that follows from the first of some states. The sample will look at the others
+/// next.
 pub type Decide<'a> = &'a mut dyn FnMut(&[ChangedState]) -> io::Result<Decision>;
 
 /// What the tracker knows about a node.
@@ -138,8 +142,9 @@ pub struct Tracker {
 }
 
 impl Tracker {
-    /// A tracker for nodes that have not started yet, so that their views are empty. Nodes that are not judged,
-    /// because they are down at the end, are ignored throughout. `instance` defines the welfare.
+    /// A tracker for nodes that have not started yet, so that their views are empty. Nodes that are
+    /// not judged, because they are down at the end, are ignored throughout. `instance` defines the
+    /// welfare.
     pub fn new(instance: &Arc<Instance>, judged: Components) -> Self {
         let count = judged.nodes();
         let bound =
@@ -186,7 +191,8 @@ impl Tracker {
         }
     }
 
-    /// The same for a run whose problem and links may change before it ends, at `end` at the latest.
+    /// The same for a run whose problem and links may change before it ends, at `end` at the
+    /// latest.
     #[must_use]
     pub fn changing(self, faults: &FaultTimeline, end: Nanos) -> Self {
         let problems = faults.problems();
@@ -278,7 +284,8 @@ impl Tracker {
         }
     }
 
-    /// What most nodes have settled on counts, before nodes crash or return, the container splits, or the problem changes.
+    /// What most nodes have settled on counts, before nodes crash or return, the container splits,
+    /// or the problem changes.
     fn end_phase(&mut self) {
         self.samples.end_phase(|| self.views.leading_hashes());
         self.is_new_phase = true;
@@ -315,14 +322,15 @@ impl Tracker {
         is_changed
     }
 
-    /// Whether to sample between the last event, at `now`, and the next one. That is so if something changed and time
-    /// passes a multiple of the interval.
+    /// Whether to sample between the last event, at `now`, and the next one. That is so if
+    /// something changed and time passes a multiple of the interval.
     pub fn is_due(&self, now: Nanos, next: Nanos) -> bool {
         let is_split = self.splits.front().is_some_and(|split| *split <= now);
         (self.has_changes() || self.is_new_phase || is_split) && next >= self.next_due(now)
     }
 
-    /// The earliest time of a next event before which a sample can be due, if something changes at `now`.
+    /// The earliest time of a next event before which a sample can be due, if something changes at
+    /// `now`.
     pub fn next_due(&self, now: Nanos) -> Nanos {
         let interval = self.samples.interval.max(1);
         (now / interval + 1) * interval
@@ -333,7 +341,8 @@ impl Tracker {
         !self.changed.is_empty() || !self.changed_unwatched.is_empty()
     }
 
-    /// The holder of each request node as of the last sample: the container node that most views name.
+    /// The holder of each request node as of the last sample: the container node that most views
+    /// name.
     pub fn holders(&self) -> &[Option<ContainerId>] {
         &self.holders.present
     }
@@ -393,8 +402,9 @@ impl Tracker {
         Ok(())
     }
 
-    /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state is still undecided keep their old view
-    /// until the next sample. The interval then doubles, as it does after many costly decisions, so that they do not dominate a run.
+    /// Decides the views of changed nodes until `steps` search steps are spent. Nodes whose state
+    /// is still undecided keep their old view until the next sample. The interval then doubles, as
+    /// it does after many costly decisions, so that they do not dominate a run.
     fn look(&mut self, steps: u64, decide: Decide<'_>) -> io::Result<()> {
         let state = |node: ContainerId| ChangedState {
             node,

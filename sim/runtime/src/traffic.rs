@@ -28,8 +28,8 @@ impl Traffic {
         self.bytes += u64::from(bytes);
     }
 
-    /// Counts a message that a node processes. It ends a causal chain of `hops` messages; `reached` is the longest
-    /// chain that has reached the node.
+    /// Counts a message that a node processes. It ends a causal chain of `hops` messages; `reached`
+    /// is the longest chain that has reached the node.
     pub fn deliver(&mut self, hops: u32, reached: &mut u32) {
         self.delivered += 1;
         self.hops = self.hops.max(hops);
@@ -41,7 +41,8 @@ impl Traffic {
         self.balance().max(0) as u64
     }
 
-    /// The same for counts of some nodes or some time, in which more messages may arrive than are sent.
+    /// The same for counts of some nodes or some time, in which more messages may arrive than are
+    /// sent.
     pub(crate) fn balance(&self) -> i64 {
         (self.sent + self.doubled) as i64 - (self.delivered + self.lost) as i64
     }

@@ -6,13 +6,15 @@
 //!    ╰──── team of processes ◀── report ─╯
 //! ```
 //!
-//! The same plan and seed give the same events on any machine. Time is counted in whole nanoseconds. Events are ordered by (time,
-//! receiver, sender, number). Every latency is a hash of (seed, directed link, number of the message on it).
+//! The same plan and seed give the same events on any machine. Time is counted in whole
+//! nanoseconds. Events are ordered by (time, receiver, sender, number). Every latency is a hash of
+//! (seed, directed link, number of the message on it).
 //!
-//! A run goes on in *turns*, and its nodes are divided into *shards*. If there are several shards, a turn is no longer than the shortest
-//! latency. So shards cannot affect each other within a turn, and can be simulated on several threads and in several processes. Every node
-//! handles the same events in the same order, however a run is divided. (R. M. Fujimoto, "Parallel discrete event simulation", CACM
-//! 33(10), 1990: conservative windows.)
+//! A run goes on in *turns*, and its nodes are divided into *shards*. If there are several shards,
+//! a turn is no longer than the shortest latency. So shards cannot affect each other within a turn,
+//! and can be simulated on several threads and in several processes. Every node handles the same
+//! events in the same order, however a run is divided. (R. M. Fujimoto, "Parallel discrete event
+//! simulation", CACM 33(10), 1990: conservative windows.)
 //!
 //! Only `queue` and `shards` are compiled for each type of strategy.
 
@@ -40,11 +42,12 @@ use crate::control::Control;
 
 /// Runs a plan until it falls silent, oscillates or reaches a limit.
 ///
-/// Large runs use `run.threads` threads, which changes neither the outcome nor the events. Without an observer no
-/// events are created, which is faster.
+/// Large runs use `run.threads` threads, which changes neither the outcome nor the events. Without
+/// an observer no events are created, which is faster.
 ///
 /// # Errors
-/// Fails if the observer fails, the plan's faults are impossible, or the connection to another process is lost.
+/// Fails if the observer fails, the plan's faults are impossible, or the connection to another
+/// process is lost.
 pub fn run<S: Hints>(
     strategy: &S,
     plan: &Plan,
@@ -78,7 +81,8 @@ pub fn run_inspected<S: Hints>(
     )
 }
 
-/// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies need that track the jobs of a run.
+/// Like [`run_inspected`], but always handles events in time order and on one thread, as strategies
+/// need that track the jobs of a run.
 ///
 /// # Errors
 /// As for [`run`].

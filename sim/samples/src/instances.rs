@@ -1,7 +1,8 @@
 //! Random instances for tests, with every kind of condition.
 //!
-//! The same seed and [`Mix`] give the same [`Instance`] on every machine. Container nodes are called `n0`, `n1`, ..., request
-//! nodes `r0`, `r1`, ..., container types `a`, `b`, ..., and request types `t0`, `t1`, ...
+//! The same seed and [`Mix`] give the same [`Instance`] on every machine. Container nodes are
+//! called `n0`, `n1`, ..., request nodes `r0`, `r1`, ..., container types `a`, `b`, ..., and
+//! request types `t0`, `t1`, ...
 //!
 //! ```
 //! use huddle_samples::instances::{self, Mix};
@@ -53,17 +54,20 @@ pub struct Mix {
     pub attribute_conditions: RangeInclusive<u32>,
     /// The probability that an attribute condition is a soft comparison.
     pub soft: f64,
-    /// Number of composition conditions. Each is over two or more random request nodes, so they overlap.
+    /// Number of composition conditions. Each is over two or more random request nodes, so they
+    /// overlap.
     pub compositions: RangeInclusive<u32>,
     /// The frequency of each kind of composition.
     pub kinds: CompositionWeights,
-    /// Number of further conditions: `not_in`, `not_exists`, `at_most`, `spread`, `together`, latencies, and soft ones with a weight.
+    /// Number of further conditions: `not_in`, `not_exists`, `at_most`, `spread`, `together`,
+    /// latencies, and soft ones with a weight.
     pub further: RangeInclusive<u32>,
     /// The probability of a promoted validator.
     pub promoted: f64,
     /// The probability of a capacity: the same for all nodes, or their attribute `slots`.
     pub capacity: f64,
-    /// The probability that request nodes have demands on `cpu`, and on `gpu`, which comes in units.
+    /// The probability that request nodes have demands on `cpu`, and on `gpu`, which comes in
+    /// units.
     pub demands: f64,
     /// The probability of a credits expression.
     pub expression: f64,
@@ -85,7 +89,8 @@ pub struct CompositionWeights {
 }
 
 impl Mix {
-    /// 6 to 12 connected nodes, 2 to 4 request nodes, and every kind of condition, but no limits or credits expression.
+    /// 6 to 12 connected nodes, 2 to 4 request nodes, and every kind of condition, but no limits or
+    /// credits expression.
     pub fn small() -> Self {
         Self {
             nodes: 6..=12,
@@ -115,7 +120,8 @@ impl Mix {
         }
     }
 
-    /// As [`Mix::small`], with 2 to 4 compositions over 3 or 4 request nodes, so that they overlap more.
+    /// As [`Mix::small`], with 2 to 4 compositions over 3 or 4 request nodes, so that they overlap
+    /// more.
     pub fn coupled() -> Self {
         Self {
             requests: 3..=4,
@@ -125,7 +131,8 @@ impl Mix {
         }
     }
 
-    /// As [`Mix::small`], with up to 30 nodes and 6 request nodes, which is too much for brute force.
+    /// As [`Mix::small`], with up to 30 nodes and 6 request nodes, which is too much for brute
+    /// force.
     pub fn medium() -> Self {
         Self {
             nodes: 6..=30,
@@ -145,8 +152,8 @@ impl Mix {
         }
     }
 
-    /// As [`Mix::small`], and sometimes with capacities, demands, promoted validators, credits expressions, scores and several
-    /// parts.
+    /// As [`Mix::small`], and sometimes with capacities, demands, promoted validators, credits
+    /// expressions, scores and several parts.
     pub fn everything() -> Self {
         Self {
             disconnected: 0.3,
@@ -173,7 +180,8 @@ impl Mix {
 /// The random instance of a seed.
 ///
 /// # Panics
-/// When the mix allows no node, no request node or no type, or a probability is not between 0 and 1.
+/// When the mix allows no node, no request node or no type, or a probability is not between 0 and
+/// 1.
 pub fn random(seed: u64, mix: &Mix) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 0);
     let types = source.random_range(mix.types.clone());
@@ -186,7 +194,8 @@ pub fn random(seed: u64, mix: &Mix) -> Instance {
     )
 }
 
-/// A random instance with the nodes and edges of a given graph. Only attributes, request and conditions are random.
+/// A random instance with the nodes and edges of a given graph. Only attributes, request and
+/// conditions are random.
 ///
 /// # Panics
 /// As [`random`].
@@ -223,7 +232,8 @@ fn with_further(mut instance: Instance, seed: u64, mix: &Mix) -> Instance {
     instance
 }
 
-/// What container nodes can take. Each has its own random stream, so that the rest of an instance does not depend on it.
+/// What container nodes can take. Each has its own random stream, so that the rest of an instance
+/// does not depend on it.
 struct Limits {
     capacity: Option<Capacity>,
     demands: Option<ChaCha8Rng>,
@@ -320,7 +330,8 @@ fn complete(source: &mut ChaCha8Rng, mix: &Mix, types: u32, container: Container
     }
 }
 
-/// A random instance with a complete valid stitching: the first one in a sequence that depends on the seed.
+/// A random instance with a complete valid stitching: the first one in a sequence that depends on
+/// the seed.
 ///
 /// # Panics
 /// As [`random`], and when 100,000 instances in a row have none.

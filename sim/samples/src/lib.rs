@@ -16,7 +16,8 @@ use huddle_problem::plan::{
 };
 use proptest::prelude::*;
 
-/// The allocator of the program, for all tests that use this crate. With that of the system, they spent a tenth of their time in it.
+/// The allocator of the program, for all tests that use this crate. With that of the system, they
+/// spent a tenth of their time in it.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,8 +1,9 @@
 //! Attributes for the nodes of a file or a generated graph: one value per node, drawn or listed.
 //!
-//! The scenario lists them under `container.attributes`; they replace values that the graph already has. Each attribute has
-//! its own random stream, chosen by a hash of its name, and takes one draw per node in node order. So adding an attribute
-//! changes no other attribute, and adding nodes at the end changes no earlier node.
+//! The scenario lists them under `container.attributes`; they replace values that the graph already
+//! has. Each attribute has its own random stream, chosen by a hash of its name, and takes one draw
+//! per node in node order. So adding an attribute changes no other attribute, and adding nodes at
+//! the end changes no earlier node.
 
 use huddle_problem::model::{ContainerBuilder, ContainerId, Value};
 use huddle_problem::random::{self, Purpose};
@@ -96,7 +97,8 @@ fn finite(number: f64) -> Value {
     Value::Float(number.clamp(f64::MIN, f64::MAX))
 }
 
-/// The first entry whose cumulative weight lies above the draw: entries of weight 0 are never chosen.
+/// The first entry whose cumulative weight lies above the draw: entries of weight 0 are never
+/// chosen.
 fn chosen(thresholds: &[f64], bits: u64) -> usize {
     let total = thresholds[thresholds.len() - 1];
     let draw = random::unit(bits) * total;
@@ -105,7 +107,8 @@ fn chosen(thresholds: &[f64], bits: u64) -> usize {
     thresholds.partition_point(|sum| *sum <= draw).min(last)
 }
 
-/// FNV-1a over the bytes of the name, 64 bits (Fowler, Noll, Vo; RFC 9923): outcomes by seed depend on it, so it must not change.
+/// FNV-1a over the bytes of the name, 64 bits (Fowler, Noll, Vo; RFC 9923): outcomes by seed depend
+/// on it, so it must not change.
 fn name_hash(attribute: &str) -> u64 {
     attribute.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)

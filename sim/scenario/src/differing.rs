@@ -31,12 +31,13 @@ impl Differing {
 pub struct DifferingField {
     /// Its path, such as `network.latency` or `conditions[2].gte.value`.
     pub field: String,
-    /// Its value in each document, on one line and shortened where it is long; `None` where it is not set.
+    /// Its value in each document, on one line and shortened where it is long; `None` where it is
+    /// not set.
     pub values: Vec<Option<String>>,
 }
 
-/// Compares documents, each with the file that it was read from, field by field. Lists of equal length are compared entry by
-/// entry, others as a whole.
+/// Compares documents, each with the file that it was read from, field by field. Lists of equal
+/// length are compared entry by entry, others as a whole.
 ///
 /// # Errors
 /// The syntax error of the first text that is not YAML.
@@ -86,7 +87,8 @@ impl Differing {
 /// For each step into a value, such as `.latency` or `[2]`, what each document has there.
 type Inside<'n> = IndexMap<String, Vec<Option<&'n Node>>>;
 
-/// The fields of mappings in the order of first appearance, of duplicate keys the first; `None` when some are not mappings, or all are empty.
+/// The fields of mappings in the order of first appearance, of duplicate keys the first; `None`
+/// when some are not mappings, or all are empty.
 fn fields<'n>(nodes: &[Option<&'n Node>]) -> Option<Inside<'n>> {
     let mut inside = Inside::new();
     for (document, node) in nodes
@@ -167,8 +169,10 @@ mod tests {
 
     #[test]
     fn fields_are_named_down_to_the_value_that_differs_and_equal_ones_are_left_out() {
-        let one = "{name: a, network: {latency: 1ms, loss: 0.1}, conditions: [{gt: {node: x, value: 2}}]}";
-        let other = "{name: a, network: {latency: 5ms, loss: 0.1}, conditions: [{gt: {node: x, value: 3}}]}";
+        let one = "{name: a, network: {latency: 1ms, loss: 0.1}, conditions: [{gt: {node: x, \
+                   value: 2}}]}";
+        let other = "{name: a, network: {latency: 5ms, loss: 0.1}, conditions: [{gt: {node: x, \
+                     value: 3}}]}";
         let expected = [
             row("network.latency", &[Some("1ms"), Some("5ms")]),
             row("conditions[0].gt.value", &[Some("2"), Some("3")]),

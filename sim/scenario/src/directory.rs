@@ -1,4 +1,5 @@
-//! What people call the nodes and jobs of a cluster: the labels of nodes, and what pods belong to. Names and selectors are those of `kubectl`.
+//! What people call the nodes and jobs of a cluster: the labels of nodes, and what pods belong to.
+//! Names and selectors are those of `kubectl`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -34,7 +35,8 @@ pub struct Directory {
     pub not_ready: BTreeSet<usize>,
     /// The positions of the nodes that are cordoned.
     pub cordoned: BTreeSet<usize>,
-    /// Each DaemonSet, as it is given to `kubectl`, with the positions of the nodes on which it has pods.
+    /// Each DaemonSet, as it is given to `kubectl`, with the positions of the nodes on which it has
+    /// pods.
     pub daemons: BTreeMap<String, BTreeSet<usize>>,
     /// What the jobs of each kind belong to, by the name of the kind.
     pub owners: BTreeMap<String, Owner>,
@@ -57,7 +59,8 @@ pub struct Owner {
     pub name: String,
     /// The labels of its pods.
     pub labels: Labels,
-    /// The names of its pods, as far as they have any. Those that run come first, in the order of [`Kind::running`](huddle_problem::workload::Kind).
+    /// The names of its pods, as far as they have any. Those that run come first, in the order of
+    /// [`Kind::running`](huddle_problem::workload::Kind).
     pub pods: Vec<String>,
     /// The names of the pods that a manifest has replaced with these.
     pub replaced: Vec<String>,
@@ -65,19 +68,24 @@ pub struct Owner {
     pub not_ready: Vec<usize>,
     /// The positions of those for which the scheduler of the cluster has found no node.
     pub unschedulable: Vec<usize>,
-    /// The positions of those whose node is not ready or is in no file, with its name. Here, they look for another one.
+    /// The positions of those whose node is not ready or is in no file, with its name. Here, they
+    /// look for another one.
     pub homeless: Vec<(usize, String)>,
-    /// The disruption budgets that cover these pods. One that covers this object and no other has the name of the object.
+    /// The disruption budgets that cover these pods. One that covers this object and no other has
+    /// the name of the object.
     pub budgets: BTreeMap<String, Budget>,
     /// How many more pods it can lose, if it is a Job that fails with the next one.
     pub retries: Option<Retries>,
-    /// Whether there are no such pods yet: the one job of this kind only says what the next one would be like.
+    /// Whether there are no such pods yet: the one job of this kind only says what the next one
+    /// would be like.
     pub is_planned: bool,
-    /// Whether these pods have disks of their own, and nothing says where these are. So it is with claims that have no volume yet.
+    /// Whether these pods have disks of their own, and nothing says where these are. So it is with
+    /// claims that have no volume yet.
     pub has_untied_volume: bool,
     /// Whether these pods must spread, and count lost nodes as empty places until they are deleted.
     pub counts_lost_nodes: bool,
-    /// The attributes of those topology spread constraints that do not count such nodes; `None` stands for the node itself.
+    /// The attributes of those topology spread constraints that do not count such nodes; `None`
+    /// stands for the node itself.
     pub honours_taints: Vec<Option<String>>,
 }
 
@@ -88,7 +96,8 @@ pub struct Retries {
     pub left: usize,
     /// The field of the Job that says so, such as `backoffLimit`.
     pub field: &'static str,
-    /// Its pods that have lost their place already, such as those on nodes that are not ready. It has not counted them as lost yet.
+    /// Its pods that have lost their place already, such as those on nodes that are not ready. It
+    /// has not counted them as lost yet.
     pub stranded: usize,
 }
 
@@ -120,7 +129,8 @@ impl fmt::Display for Retries {
 pub struct Budget {
     /// How many of all its pods must stay up.
     pub least: u64,
-    /// Whether some of its pods run but are not ready, and may only be evicted while enough others are.
+    /// Whether some of its pods run but are not ready, and may only be evicted while enough others
+    /// are.
     pub keeps_unhealthy: bool,
 }
 
@@ -184,8 +194,9 @@ impl Directory {
         self.has_role(node, &SERVER_ROLES) || self.has_role(node, &[ETCD])
     }
 
-    /// What the control plane lacks because these nodes are lost, if it then stops. It needs more than half of the members of etcd, and one server.
-    /// Unless nodes have the role `etcd`, each server is taken for a member.
+    /// What the control plane lacks because these nodes are lost, if it then stops. It needs more
+    /// than half of the members of etcd, and one server. Unless nodes have the role `etcd`, each
+    /// server is taken for a member.
     pub fn lacks_without(&self, lost: &[usize]) -> Option<&'static str> {
         let with = |roles| {
             (0..self.nodes.len())
@@ -267,7 +278,8 @@ impl Directory {
         ))
     }
 
-    /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone. A pod stands for its controller.
+    /// The kinds of jobs of one object, given as `deployment/checkout` or by its name alone. A pod
+    /// stands for its controller.
     ///
     /// # Errors
     /// When there is none, or several objects have this name.

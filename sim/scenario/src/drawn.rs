@@ -5,11 +5,12 @@
 //!              └──▶ planted stitching, if one is asked for ──▶ conditions ──▶ text ──▶ read back
 //! ```
 //!
-//! The text gives the rule that makes the container, not its nodes, so that it stays short and sizes can be changed by
-//! hand. Requests, types and names are those of [`huddle_solver::instances`]. The same recipe gives the same text
-//! on every machine.
+//! The text gives the rule that makes the container, not its nodes, so that it stays short and
+//! sizes can be changed by hand. Requests, types and names are those of
+//! [`huddle_solver::instances`]. The same recipe gives the same text on every machine.
 //!
-//! A *planted* stitching makes a scenario feasible: it is drawn first, and then only conditions that hold for it.
+//! A *planted* stitching makes a scenario feasible: it is drawn first, and then only conditions
+//! that hold for it.
 
 mod conditions;
 mod container;
@@ -33,7 +34,8 @@ use container::DrawnContainer;
 /// The most request nodes, conditions and compositions, and the most types.
 pub const MAX_COUNT: u32 = 1_000;
 
-/// How many requests are tried: two nodes of a request may have no container type in common, which `same` needs.
+/// How many requests are tried: two nodes of a request may have no container type in common, which
+/// `same` needs.
 const MAX_REQUESTS: u32 = 20;
 
 /// How many stitchings are tried for each request.
@@ -50,13 +52,15 @@ pub struct Recipe {
     pub topology: String,
     /// How many request nodes, from 1 to [`MAX_COUNT`].
     pub requests: u32,
-    /// How many container types, and as many request types; from 1 to 26, and at most as many as nodes.
+    /// How many container types, and as many request types; from 1 to 26, and at most as many as
+    /// nodes.
     pub types: u32,
     /// How many values the attributes `group` and `zone` have; at least 1.
     pub groups: u32,
     /// How many attribute conditions.
     pub conditions: u32,
-    /// How often each kind of attribute condition is drawn, relative to the others; at least one is above 0.
+    /// How often each kind of attribute condition is drawn, relative to the others; at least one is
+    /// above 0.
     pub tests: Vec<(TestKind, u32)>,
     /// The share of ordered comparisons that are soft, from 0 to 1.
     pub soft: f64,
@@ -68,8 +72,9 @@ pub struct Recipe {
     pub feasible: bool,
 }
 
-/// Makes the scenario of a recipe, called `name`; `origin` says in its head how it was made. Its text was read back as
-/// a scenario, and a planted stitching held against it, before it is returned.
+/// Makes the scenario of a recipe, called `name`; `origin` says in its head how it was made. Its
+/// text was read back as a scenario, and a planted stitching held against it, before it is
+/// returned.
 ///
 /// # Errors
 /// When the recipe does not fit, or no feasible scenario of its kind was found.
@@ -167,8 +172,8 @@ fn planted(
         }
     }
     Err(format!(
-        "none of {} stitchings that were tried meets such conditions; try fewer conditions, other compositions, more groups, \
-         more nodes or a larger capacity",
+        "none of {} stitchings that were tried meets such conditions; try fewer conditions, other \
+         compositions, more groups, more nodes or a larger capacity",
         MAX_REQUESTS * MAX_PLANTS
     ))
 }
@@ -197,8 +202,8 @@ fn candidates(container: &Container, request: &Request) -> Vec<Vec<ContainerId>>
         .collect()
 }
 
-/// A random stitching of all request nodes that respects types and capacities; `None` when a node fits nowhere. Some
-/// nodes join an earlier one, so that `same` can be true.
+/// A random stitching of all request nodes that respects types and capacities; `None` when a node
+/// fits nowhere. Some nodes join an earlier one, so that `same` can be true.
 fn plant(
     source: &mut ChaCha8Rng,
     container: &Container,
@@ -266,28 +271,32 @@ fn write(
         Some(_) => "It has a complete valid stitching; one is at the end. Others may be better.",
     };
     let mut text = format!(
-        "# A random scenario, made by `{origin}`.\n# {promise}\nversion: 1\nname: {name}\n\
-         description: \"{requests} request nodes on {nodes} container nodes under {count} conditions\"\n\n\
-         # The nodes that bid: a graph made by rule, and an attribute for each node drawn from the seed. Another seed makes\n\
-         # another graph of the same kind.\n\
-         container:\n  generate: {{{topology}, connected: true}}\n  attributes:\n{attributes}  seed: {seed}\n"
+        "# A random scenario, made by `{origin}`.\n# {promise}\nversion: 1\nname: \
+         {name}\ndescription: \"{requests} request nodes on {nodes} container nodes under {count} \
+         conditions\"\n\n# The nodes that bid: a graph made by rule, and an attribute for each \
+         node drawn from the seed. Another seed makes\n# another graph of the same \
+         kind.\ncontainer:\n  generate: {{{topology}, connected: true}}\n  \
+         attributes:\n{attributes}  seed: {seed}\n"
     );
     text += &format!("\n# What is bid on.\n{}", writing::request(request));
     text += &format!(
         "\n# Which container types each request type fits.\n{}",
         writing::mapping(request)
     );
-    let comment = "`enforce: soft` on a comparison only changes what a bid is worth; a hard one also rules nodes out.";
+    let comment = "`enforce: soft` on a comparison only changes what a bid is worth; a hard one \
+                   also rules nodes out.";
     text += &writing::conditions(comment, request, conditions);
     if recipe.capacity.is_some() {
         text += &format!(
-            "\n# How many request nodes a container node takes.\ncapacity: {{attribute: {SLOTS}}}\n"
+            "\n# How many request nodes a container node takes.\ncapacity: {{attribute: \
+             {SLOTS}}}\n"
         );
     }
     text += "\n# `huddle run --seed N` lets messages take other orders on the same container.\n";
     text += &format!("network: {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{seed: {seed}}}\n");
     if let Some(plant) = plant {
-        text += "\n# What is expected of every run; `huddle test --bless` adds the stitching that comes out.\n";
+        text += "\n# What is expected of every run; `huddle test --bless` adds the stitching that \
+                 comes out.\n";
         text +=
             "expect: {verdict: converged, complete: true, valid: true}\n# A complete stitching:\n";
         text.extend(

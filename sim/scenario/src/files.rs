@@ -1,4 +1,5 @@
-//! Finds scenario files: paths of files are taken as they are, folders are searched for `*.yaml` and `*.yml`.
+//! Finds scenario files: paths of files are taken as they are, folders are searched for `*.yaml`
+//! and `*.yml`.
 
 use std::path::{Path, PathBuf};
 
@@ -28,8 +29,9 @@ pub enum FindError {
     },
 }
 
-/// Finds scenario files, each once, those of a folder in alphabetical order. If there are filters, only files whose path
-/// contains one of them. Symbolic links are followed. Within a folder, hidden files, `output` and recorded runs are skipped.
+/// Finds scenario files, each once, those of a folder in alphabetical order. If there are filters,
+/// only files whose path contains one of them. Symbolic links are followed. Within a folder, hidden
+/// files, `output` and recorded runs are skipped.
 ///
 /// # Errors
 /// When a folder cannot be searched, or nothing is found.
@@ -41,7 +43,8 @@ pub fn find(paths: &[PathBuf], filters: &[String]) -> Result<Vec<PathBuf>, FindE
         } else if !path.exists() && !is_yaml(path) {
             return Err(FindError::Missing(path.clone()));
         } else {
-            // A missing YAML file is reported when it is read, like any other mistake in a scenario.
+            // A missing YAML file is reported when it is read, like any other mistake in a
+            // scenario.
             files.push(path.clone());
         }
     }
@@ -114,8 +117,8 @@ fn search(folder: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error>
     Ok(())
 }
 
-/// The link that an error is about, if it leads nowhere or in a circle. It only matters if it is named like a scenario. Reading it then says
-/// what is wrong.
+/// The link that an error is about, if it leads nowhere or in a circle. It only matters if it is
+/// named like a scenario. Reading it then says what is wrong.
 fn broken_link(error: &walkdir::Error) -> Option<PathBuf> {
     let link = error.path().filter(|path| path.is_symlink())?;
     (error.loop_ancestor().is_some() || !link.exists()).then(|| link.to_owned())

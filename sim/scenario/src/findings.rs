@@ -1,4 +1,5 @@
-//! Collects findings while a scenario is read, and finds hints for them, such as "did you mean `latency`?".
+//! Collects findings while a scenario is read, and finds hints for them, such as "did you mean
+//! `latency`?".
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
@@ -15,8 +16,8 @@ use super::tree::{self, Mark, Node};
 /// Names that a hint lists.
 const MAX_LISTED: usize = 24;
 
-/// The most names that all hints of one reading compare. With a million nodes and a thousand unknown names, hints would
-/// otherwise take minutes.
+/// The most names that all hints of one reading compare. With a million nodes and a thousand
+/// unknown names, hints would otherwise take minutes.
 const MAX_COMPARED: usize = 2_000_000;
 
 /// A place and the field at it.
@@ -47,8 +48,8 @@ pub struct Findings<'t> {
 }
 
 impl<'t> Findings<'t> {
-    /// No findings yet. Those to come are in the scenario `file` with this text, or in `overrides`, each named as the user
-    /// wrote it.
+    /// No findings yet. Those to come are in the scenario `file` with this text, or in `overrides`,
+    /// each named as the user wrote it.
     pub fn new(file: &Path, text: &'t str, overrides: impl IntoIterator<Item = String>) -> Self {
         let overrides = overrides
             .into_iter()
@@ -104,7 +105,8 @@ impl<'t> Findings<'t> {
         });
     }
 
-    /// How many columns after its mark a byte of a string stands, if the string is written on one line without escapes.
+    /// How many columns after its mark a byte of a string stands, if the string is written on one
+    /// line without escapes.
     pub fn columns_to(&self, mark: Mark, value: &str, offset: usize) -> Option<u32> {
         let rest = self
             .text
@@ -156,7 +158,8 @@ impl<'t> Findings<'t> {
         )
     }
 
-    /// The hint for an unknown name: the nearest known one, and what fits, unless that is too much to list.
+    /// The hint for an unknown name: the nearest known one, and what fits, unless that is too much
+    /// to list.
     pub fn hint<'n>(
         &self,
         name: &str,
@@ -197,8 +200,8 @@ impl<'t> Findings<'t> {
     }
 }
 
-/// Whether names are near: at least one edit apart (a value of another kind may have the same text), and at most a third of
-/// the longer name, rounded up, but less than half of it.
+/// Whether names are near: at least one edit apart (a value of another kind may have the same
+/// text), and at most a third of the longer name, rounded up, but less than half of it.
 fn is_near(edits: usize, longer: usize) -> bool {
     (1..=longer.div_ceil(3)).contains(&edits) && 2 * edits < longer
 }

@@ -5,7 +5,8 @@
 //!  (declare what they read)         └───▶ page ─────────▶ docs/reference/
 //! ```
 //!
-//! Sections are declared beside the code that reads them; strategies and solvers declare their parameters.
+//! Sections are declared beside the code that reads them; strategies and solvers declare their
+//! parameters.
 
 mod json_schema;
 mod page;
@@ -17,13 +18,14 @@ use serde_json::Value;
 
 use shape::Section;
 
-/// The JSON Schema (draft 2020-12) of a format, given by its root section, such as [`SCENARIO`](crate::schema::SCENARIO).
-/// A scenario may name these strategies.
+/// The JSON Schema (draft 2020-12) of a format, given by its root section, such as
+/// [`SCENARIO`](crate::schema::SCENARIO). A scenario may name these strategies.
 pub fn json_schema(root: &'static Section, strategies: &[StrategySpec]) -> Value {
     json_schema::render(root, strategies)
 }
 
-/// The reference page of a format, in Markdown; strategies and solvers follow where there are strategies.
+/// The reference page of a format, in Markdown; strategies and solvers follow where there are
+/// strategies.
 pub fn page(root: &'static Section, strategies: &[StrategySpec]) -> String {
     page::render(root, strategies)
 }

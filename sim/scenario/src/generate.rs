@@ -1,8 +1,8 @@
 //! Generates container graphs from a topology and a seed.
 //!
-//! The scenario asks for a topology under `container.generate`. The same topology and seed give the same graph on every
-//! machine: each purpose has its own random stream, and all functions return the same bits everywhere. Time and memory grow
-//! with nodes plus edges.
+//! The scenario asks for a topology under `container.generate`. The same topology and seed give the
+//! same graph on every machine: each purpose has its own random stream, and all functions return
+//! the same bits everywhere. Time and memory grow with nodes plus edges.
 
 mod limits;
 mod neighbours;
@@ -24,8 +24,8 @@ type Edges = Vec<(u32, u32)>;
 /// Declares topologies with their names and numbers, which are keys of `container.generate`.
 macro_rules! topologies {
     ($($(#[doc = $about:literal])+ $topology:ident($name:literal) { $($key:ident: $type:ty),+ },)+) => {
-        /// A rule by which a container graph is made. All edges are undirected; there are no self-loops and no parallel
-        /// edges. Nodes are named `n0`, `n1`, ... but for the fat tree.
+        /// A rule by which a container graph is made. All edges are undirected; there are no
+        /// self-loops and no parallel edges. Nodes are named `n0`, `n1`, ... but for the fat tree.
         #[derive(Clone, Copy, PartialEq, Debug)]
         #[allow(missing_docs, reason = "the reference page explains the numbers, which have the same names there")]
         pub enum Topology {
@@ -69,7 +69,8 @@ topologies! {
     Star("star") { nodes: u32 },
     /// Every two nodes joined.
     Complete("complete") { nodes: u32 },
-    /// A rectangle of nodes, each joined to those beside, above and below; attributes `row` and `column`, from 0.
+    /// A rectangle of nodes, each joined to those beside, above and below; attributes `row` and
+    /// `column`, from 0.
     Grid("grid") { rows: u32, columns: u32 },
     /// A grid whose opposite borders are joined as well; at least 3 rows and 3 columns.
     Torus("torus") { rows: u32, columns: u32 },
@@ -79,16 +80,18 @@ topologies! {
     BarabasiAlbert("barabasi_albert") { nodes: u32, m: u32 },
     /// A ring of `k` near neighbours, an even number, some of whose edges are rewired.
     WattsStrogatz("watts_strogatz") { nodes: u32, k: u32, rewire: f64 },
-    /// Nodes at random points of the unit square, joined up to a distance; attributes `x` and `y`, from 0 to 1.
+    /// Nodes at random points of the unit square, joined up to a distance; attributes `x` and `y`,
+    /// from 0 to 1.
     RandomGeometric("random_geometric") { nodes: u32, radius: f64 },
-    /// The three layers of switches of a data centre, each with `k` ports, over its hosts; attributes `layer` and, below the core, `pod`.
+    /// The three layers of switches of a data centre, each with `k` ports, over its hosts;
+    /// attributes `layer` and, below the core, `pod`.
     FatTree("fat_tree") { k: u32 },
     /// A random graph in which every node has the same number of neighbours.
     RandomRegular("random_regular") { nodes: u32, degree: u32 },
 }
 
-/// Makes a graph. With `connected`, the components of a random graph are joined by extra edges. These are drawn from a stream of their
-/// own, so that the other edges are the same either way.
+/// Makes a graph. With `connected`, the components of a random graph are joined by extra edges.
+/// These are drawn from a stream of their own, so that the other edges are the same either way.
 ///
 /// # Panics
 /// When [`Topology::check`] does not pass.
@@ -96,7 +99,8 @@ pub fn generate(topology: &Topology, connected: bool, seed: u64) -> ContainerBui
     generate_named(topology, Vec::new(), connected, seed)
 }
 
-/// Like [`generate`], with these names for the nodes in place of those of the topology, unless there are none.
+/// Like [`generate`], with these names for the nodes in place of those of the topology, unless
+/// there are none.
 ///
 /// # Panics
 /// As [`generate`].

@@ -1,5 +1,5 @@
-//! Imports the files of graph_stitcher (github.com/tmetsch/graph_stitcher) as one scenario. The strategy `classic` is the
-//! asynchronous form of that tool's bidding rule.
+//! Imports the files of graph_stitcher (github.com/tmetsch/graph_stitcher) as one scenario. The
+//! strategy `classic` is the asynchronous form of that tool's bidding rule.
 //!
 //! ```text
 //! container.json ──▶ import (any format of graphs) ──┐
@@ -8,9 +8,10 @@
 //! conditions     ──▶ literal ──▶ conditions        ──┘
 //! ```
 //!
-//! The mapping is a dictionary from request types to container types. The conditions are the dictionary that is passed to
-//! `stitch()`, as Python or JSON, with or without a variable name before it. Nothing is evaluated: both become sections of a scenario, which
-//! are read as if they were written in one, but for the places of mistakes.
+//! The mapping is a dictionary from request types to container types. The conditions are the
+//! dictionary that is passed to `stitch()`, as Python or JSON, with or without a variable name
+//! before it. Nothing is evaluated: both become sections of a scenario, which are read as if they
+//! were written in one, but for the places of mistakes.
 //!
 //! What a scenario cannot express becomes a notice and a comment at the top of the text.
 
@@ -134,7 +135,8 @@ pub fn adopt(
     Adopted { text, notices }.checked(strategies)
 }
 
-/// The conditions that a text states in the tool's notation, on a request and a container; `file` names it in findings.
+/// The conditions that a text states in the tool's notation, on a request and a container; `file`
+/// names it in findings.
 ///
 /// # Errors
 /// Everything that is wrong with the text.
@@ -284,7 +286,8 @@ fn left_out(files: &Files, graph: &Container, request: &Request, mapping: &Node)
     notices
 }
 
-/// The text of the scenario, with comments that say where each section comes from. A container that is too large to edit stays in its file.
+/// The text of the scenario, with comments that say where each section comes from. A container that
+/// is too large to edit stays in its file.
 fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<String>) -> String {
     let container = if recorded::fits_inline(&instance.container) {
         writing::container(&instance.container)
@@ -312,8 +315,8 @@ fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<Strin
     let [container_file, request_file, mapping_file, conditions_file] =
         paths.map(|path| escaped(&path.display().to_string()));
     let comment = format!(
-        "From {conditions_file}. `lg` is called `gt` here. In the bidding of graph_stitcher, `lt` and `lg` rule nothing out:\n\
-         `enforce: soft` beside `value` would do the same."
+        "From {conditions_file}. `lg` is called `gt` here. In the bidding of graph_stitcher, `lt` \
+         and `lg` rule nothing out:\n`enforce: soft` beside `value` would do the same."
     );
     let conditions = writing::conditions(&comment, &instance.request, &instance.conditions);
     let request = writing::request(&instance.request);
@@ -321,14 +324,13 @@ fn write(name: &str, files: &Files, instance: &Instance, notices: &mut Vec<Strin
     let changes = writing::lines("# Changed: ", notices.iter().map(|notice| escaped(notice)));
     let title = writing::name(name);
     format!(
-        "# Made by `huddle import` of files of graph_stitcher (github.com/tmetsch/graph_stitcher).\n\
-         # Run it:   huddle run {name}.yaml\n\
-         # Keep it:  huddle test --bless {name}.yaml   (writes what comes out as the section `expect`)\n\
-         {changes}version: 1\nname: {title}\n\n\
-         # The nodes that bid, from {container_file}. Gossip travels on all edges both ways.\ncontainer:\n{container}\n\
-         # What is bid on, from {request_file}.\n{request}\n\
-         # Request type: container type, from {mapping_file}.\n{mapping}{conditions}\n\
-         # The default. `classic` is the bidding rule of graph_stitcher, made asynchronous.\n\
-         bidding: {{strategy: coalition}}\n"
+        "# Made by `huddle import` of files of graph_stitcher \
+         (github.com/tmetsch/graph_stitcher).\n# Run it:   huddle run {name}.yaml\n# Keep it:  \
+         huddle test --bless {name}.yaml   (writes what comes out as the section \
+         `expect`)\n{changes}version: 1\nname: {title}\n\n# The nodes that bid, from \
+         {container_file}. Gossip travels on all edges both ways.\ncontainer:\n{container}\n# \
+         What is bid on, from {request_file}.\n{request}\n# Request type: container type, from \
+         {mapping_file}.\n{mapping}{conditions}\n# The default. `classic` is the bidding rule of \
+         graph_stitcher, made asynchronous.\nbidding: {{strategy: coalition}}\n"
     )
 }

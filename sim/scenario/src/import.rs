@@ -5,14 +5,16 @@
 //!                                                                           └──▶ findings (all at once, each with its place)
 //! ```
 //!
-//! In all formats a node's *name* is its id in the file. Labels need not be unique, so a label is an ordinary attribute.
-//! Attributes are integers, floats, strings and booleans; nested ones are left out with a notice. Nodes and edges keep the
-//! order of the file; parallel edges and self-loops are kept.
+//! In all formats a node's *name* is its id in the file. Labels need not be unique, so a label is
+//! an ordinary attribute. Attributes are integers, floats, strings and booleans; nested ones are
+//! left out with a notice. Nodes and edges keep the order of the file; parallel edges and
+//! self-loops are kept.
 //!
-//! DOT and edge lists do not declare nodes: a node exists from the first mention of its name. They write all values as
-//! text; `untyped` decides which are numbers.
+//! DOT and edge lists do not declare nodes: a node exists from the first mention of its name. They
+//! write all values as text; `untyped` decides which are numbers.
 //!
-//! To add a format, add a variant to [`Format`], a row to its table, and a module that fills a `Draft`.
+//! To add a format, add a variant to [`Format`], a row to its table, and a module that fills a
+//! `Draft`.
 
 pub(super) mod cells;
 mod csv_edges;
@@ -94,7 +96,8 @@ impl Format {
             .map(|(_, format, _)| *format)
     }
 
-    /// The format that a file's extension stands for, whatever its case. It may be followed by `.gz`.
+    /// The format that a file's extension stands for, whatever its case. It may be followed by
+    /// `.gz`.
     pub fn from_extension(path: &Path) -> Option<Self> {
         let name = path.file_name()?.to_string_lossy().to_ascii_lowercase();
         let (_, extension) = name.trim_end_matches(".gz").rsplit_once('.')?;
@@ -105,13 +108,13 @@ impl Format {
     }
 }
 
-/// Reads a graph; the format is recognised by extension when it is not given. `directed` says whether edges are directed where
-/// the file says nothing.
+/// Reads a graph; the format is recognised by extension when it is not given. `directed` says
+/// whether edges are directed where the file says nothing.
 ///
 /// # Errors
-/// Everything that is wrong, in the order of the file (a syntax error alone stops the reading): a file that cannot be
-/// read, is no regular file, is empty, binary or too large; ids that are missing or given twice; edges to nodes
-/// that do not exist; values that are not of their kind.
+/// Everything that is wrong, in the order of the file (a syntax error alone stops the reading): a
+/// file that cannot be read, is no regular file, is empty, binary or too large; ids that are
+/// missing or given twice; edges to nodes that do not exist; values that are not of their kind.
 pub fn read(path: &Path, format: Option<Format>, directed: bool) -> Result<Imported, Vec<Finding>> {
     let text = source::read_text_up_to(path, MAX_FILE_BYTES).map_err(|finding| vec![finding])?;
     let Some(format) = format.or_else(|| Format::from_extension(path)) else {

@@ -1,12 +1,14 @@
-//! Imports Kubernetes objects as one scenario: the nodes, and a kind of job for everything whose pods run on them.
+//! Imports Kubernetes objects as one scenario: the nodes, and a kind of job for everything whose
+//! pods run on them.
 //!
 //! ```text
 //! files ──▶ documents ──▶ objects ──▶ admission ──┬──▶ cluster (nodes, labels, taints)       ──┬──▶ rules ──▶ page ──▶ text ──▶ read back
 //!                                                 └──▶ kinds (controllers, pods and volumes) ──┘
 //! ```
 //!
-//! Objects are those that `kubectl get -o json` or `-o yaml` prints, and manifests. Selectors of pods are resolved to the
-//! kinds that they match, since all of them are known here. What a scenario cannot express becomes a notice.
+//! Objects are those that `kubectl get -o json` or `-o yaml` prints, and manifests. Selectors of
+//! pods are resolved to the kinds that they match, since all of them are known here. What a
+//! scenario cannot express becomes a notice.
 
 mod admission;
 mod budgets;
@@ -46,12 +48,13 @@ const MAX_FILE_BYTES: u64 = 4 << 30;
 /// What a plan is needed for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Interest<'a> {
-    /// Where pods go that have no node yet. Pending pods of a DaemonSet are jobs, too. Pods are of different kinds if this selector, which
-    /// may be empty, could tell them apart.
+    /// Where pods go that have no node yet. Pending pods of a DaemonSet are jobs, too. Pods are of
+    /// different kinds if this selector, which may be empty, could tell them apart.
     Waiting(&'a str),
     /// Where pods go if their nodes are taken away.
     Moves,
-    /// Where more pods of the controller with this name would go. Its first kind is that of its next pod, even if no pod is like that yet.
+    /// Where more pods of the controller with this name would go. Its first kind is that of its
+    /// next pod, even if no pod is like that yet.
     More(&'a str),
 }
 
@@ -87,7 +90,8 @@ impl Source {
         })
     }
 
-    /// Whether there are Kubernetes objects in it: they have an `apiVersion`, or at least a `kind` at the top level.
+    /// Whether there are Kubernetes objects in it: they have an `apiVersion`, or at least a `kind`
+    /// at the top level.
     pub fn has_objects(&self) -> bool {
         self.text.contains("apiVersion")
             || self.text.lines().any(|line| line.starts_with("kind:"))
@@ -95,7 +99,8 @@ impl Source {
     }
 }
 
-/// Makes a scenario of this name from the objects of all files. Its text was read back as a scenario before it is returned.
+/// Makes a scenario of this name from the objects of all files. Its text was read back as a
+/// scenario before it is returned.
 ///
 /// # Errors
 /// Everything that is wrong with the files, each with its place.
@@ -109,8 +114,8 @@ pub fn adopt(
         .checked(strategies)
 }
 
-/// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the cluster. Notices for those who edit the scenario
-/// are left out.
+/// The plan of the scenario that [`adopt`] makes, and what its nodes and jobs are called in the
+/// cluster. Notices for those who edit the scenario are left out.
 ///
 /// # Errors
 /// As for [`adopt`].

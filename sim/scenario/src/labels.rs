@@ -9,7 +9,8 @@ const WELL_KNOWN: [&str; 3] = [
     "node.kubernetes.io/",
 ];
 
-/// The labels that a name can mean: the one that is called so, else the one of Kubernetes that ends with it, else all that end with it.
+/// The labels that a name can mean: the one that is called so, else the one of Kubernetes that ends
+/// with it, else all that end with it.
 ///
 /// ```
 /// use huddle_scenario::labels::meant;

@@ -1,6 +1,8 @@
-//! Tables of what free room is worth, as files: written by `huddle learn`, named by `credits: {learned: FILE}`.
+//! Tables of what free room is worth, as files: written by `huddle learn`, named by
+//! `credits: {learned: FILE}`.
 //!
-//! Rows name kinds of jobs and what these need, so that a table fits another scenario only if its jobs and its nodes are the same.
+//! Rows name kinds of jobs and what these need, so that a table fits another scenario only if its
+//! jobs and its nodes are the same.
 
 use std::path::Path;
 
@@ -62,8 +64,10 @@ struct FileRow {
 /// Words near the beginning of every table's file.
 pub const MARK: &str = "What free room is worth";
 
-const ABOUT: &str = "What free room is worth to a node. Room for n jobs of a kind: worth * n ^ exponent. Much of two resources free together: \
-                     their entry in `together`, times both shares of the largest amount on any node. Credits for a job are the drop in the sum.";
+const ABOUT: &str = "What free room is worth to a node. Room for n jobs of a kind: worth * n ^ \
+                     exponent. Much of two resources free together: their entry in `together`, \
+                     times both shares of the largest amount on any node. Credits for a job are \
+                     the drop in the sum.";
 
 /// The largest amount of each resource on any node.
 pub fn largest(workload: &Workload, container: &Container) -> IndexMap<String, f64> {

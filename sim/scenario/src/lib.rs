@@ -5,8 +5,8 @@
 //!         (text)   (located)    (edits)     (sections)
 //! ```
 //!
-//! Every stage adds to the same findings and goes on, so that one reading reports everything that is wrong. Only a text
-//! that is not YAML stops it.
+//! Every stage adds to the same findings and goes on, so that one reading reports everything that
+//! is wrong. Only a text that is not YAML stops it.
 #![forbid(unsafe_code)]
 
 pub mod attributes;
@@ -73,8 +73,8 @@ pub fn load(
     load_text(&text, path, overrides, strategies)
 }
 
-/// Reads a scenario from its text; `file` names it in messages, and paths in it are relative to the folder of
-/// `file`.
+/// Reads a scenario from its text; `file` names it in messages, and paths in it are relative to the
+/// folder of `file`.
 ///
 /// # Errors
 /// All findings, as for [`load`].
@@ -104,7 +104,8 @@ pub fn load_text(
     })
 }
 
-/// A mistake in a scenario that could be read. It points at a field such as `run.runtime`, in the file or in the override that set it.
+/// A mistake in a scenario that could be read. It points at a field such as `run.runtime`, in the
+/// file or in the override that set it.
 pub fn refuse(
     file: &Path,
     overrides: &Overrides,

@@ -4,7 +4,8 @@ use huddle_problem::diagnostic::quoted;
 use huddle_problem::model::{Credits, Instance};
 use itertools::Itertools;
 
-/// The most bids that are computed for it; of larger problems only the first container nodes are checked.
+/// The most bids that are computed for it; of larger problems only the first container nodes are
+/// checked.
 const MAX_BIDS: usize = 20_000_000;
 
 /// Request nodes that it names.

@@ -1,11 +1,13 @@
 //! Overrides from the command line: edits of the document tree before it is read.
 //!
-//! `--set run.until.time=5s` sets the value under a dotted path; list entries are numbered from 0, as in
-//! `--set conditions[0].gt.value=3`. The value is parsed as YAML. Mappings on the way are made where they are
-//! missing. `+40` adds 40 to the number that is there, or to its default. `bidding.NAME` with the name of a strategy's parameter means that parameter of the strategy that is run, unless
-//! it is a key of `bidding` itself.
+//! `--set run.until.time=5s` sets the value under a dotted path; list entries are numbered from 0,
+//! as in `--set conditions[0].gt.value=3`. The value is parsed as YAML. Mappings on the way are
+//! made where they are missing. `+40` adds 40 to the number that is there, or to its default.
+//! `bidding.NAME` with the name of a strategy's parameter means that parameter of the strategy that
+//! is run, unless it is a key of `bidding` itself.
 //!
-//! `--seed` varies the order of messages on the same problem: a random container is still drawn from the scenario's seed.
+//! `--seed` varies the order of messages on the same problem: a random container is still drawn
+//! from the scenario's seed.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -28,7 +30,8 @@ pub struct Overrides {
     pub varied: Vec<(String, String)>,
     /// The option that varies them, such as `--vary`.
     pub varied_by: &'static str,
-    /// `run.seed`; a random container stays the same, because its old seed is written to `container.seed`.
+    /// `run.seed`; a random container stays the same, because its old seed is written to
+    /// `container.seed`.
     pub seed: Option<u64>,
     /// `run.runtime`, by name.
     pub runtime: Option<String>,
@@ -56,8 +59,8 @@ pub struct Edit {
 /// The longest name of a variant, in characters.
 const MAX_VARIANT: usize = 80;
 
-/// Settings that change no result, or that the name of a run's folder gives anyway. `run.seed` is not one of them: unlike `--seed`,
-/// it draws another container.
+/// Settings that change no result, or that the name of a run's folder gives anyway. `run.seed` is
+/// not one of them: unlike `--seed`, it draws another container.
 const NO_VARIANT: [&str; 5] = [
     "name",
     "description",
@@ -67,7 +70,8 @@ const NO_VARIANT: [&str; 5] = [
 ];
 
 impl Overrides {
-    /// The settings that `--set` changes, as part of a folder's name: `network.loss=0.3`. A long one ends in a checksum.
+    /// The settings that `--set` changes, as part of a folder's name: `network.loss=0.3`. A long
+    /// one ends in a checksum.
     pub fn variant(&self) -> String {
         let changes = self
             .set
@@ -90,8 +94,8 @@ impl Overrides {
         format!("{short}~{:08x}", checksum.finish() as u32)
     }
 
-    /// The same for one of several strategies that are compared, or for a solver (`None`). It gets those changes of parameters that it has,
-    /// whichever strategy the scenario names.
+    /// The same for one of several strategies that are compared, or for a solver (`None`). It gets
+    /// those changes of parameters that it has, whichever strategy the scenario names.
     #[must_use]
     pub fn for_contender(mut self, own: Option<&StrategySpec>, all: &[StrategySpec]) -> Self {
         for changes in [&mut self.set, &mut self.varied] {
@@ -107,7 +111,8 @@ impl Overrides {
         self
     }
 
-    /// The edits in the order in which they apply: those by option last, since they are the more specific.
+    /// The edits in the order in which they apply: those by option last, since they are the more
+    /// specific.
     pub fn edits(&self) -> Vec<Edit> {
         let set = self.set.iter().map(|assignment| ("--set", assignment));
         let varied = self
@@ -148,10 +153,12 @@ impl Overrides {
 }
 
 /// A strategy keeps the parameters that the scenario gives it, and this one changes what it is.
-pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it keeps the `at` of the scenario. For the one that sends no \
-                            messages, use `--set bidding.strategy=central`";
+pub const KEEPS_AT: &str = "`central` is a scheduler on a node here, since it keeps the `at` of \
+                            the scenario. For the one that sends no messages, use `--set \
+                            bidding.strategy=central`";
 
-/// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the origin of what it sets.
+/// Applies the edits in order, those of a strategy's parameters last; the n-th, from 1, is the
+/// origin of what it sets.
 pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findings: &Findings) {
     let numbered = edits.iter().enumerate();
     for (position, edit) in
@@ -189,7 +196,8 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
                 hint,
             );
         }
-        // It is easy to write a nested mapping, and to expect that it changes only the keys that it has.
+        // It is easy to write a nested mapping, and to expect that it changes only the keys that it
+        // has.
         let after = keys(root);
         let section = &edit.path;
         if let Some((gone, new)) = before
@@ -198,13 +206,15 @@ pub fn apply(root: &mut Node, edits: &[Edit], strategies: &[StrategySpec], findi
             .zip(after.first())
         {
             findings.notice(format!(
-                "setting all of `{section}` removes `{section}.{gone}`; set `{section}.{new}` to keep it"
+                "setting all of `{section}` removes `{section}.{gone}`; set `{section}.{new}` to \
+                 keep it"
             ));
         }
     }
 }
 
-/// Says so if a path leads to an attribute of a node that does not exist, or to one that no node has. Any name is valid there, also a typo.
+/// Says so if a path leads to an attribute of a node that does not exist, or to one that no node
+/// has. Any name is valid there, also a typo.
 fn makes_up(root: &Node, path: &str) -> Option<String> {
     use Segment::Key;
     let segments = segments(path)?;
@@ -254,7 +264,8 @@ fn makes_up(root: &Node, path: &str) -> Option<String> {
         .is_some_and(|laid| laid.get(attribute).is_some())
     {
         return Some(format!(
-            "setting `{path}` may have no effect: `container.attributes.{attribute}` replaces what nodes list"
+            "setting `{path}` may have no effect: `container.attributes.{attribute}` replaces \
+             what nodes list"
         ));
     }
     let is_new = nodes
@@ -449,7 +460,8 @@ enum Segment<'p> {
     Index(usize),
 }
 
-/// The segments of a path; `None` if it is malformed. A key in double quotes may hold dots and brackets.
+/// The segments of a path; `None` if it is malformed. A key in double quotes may hold dots and
+/// brackets.
 fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
     let mut segments = Vec::new();
     let mut rest = Some(path);
@@ -470,7 +482,8 @@ fn segments(path: &str) -> Option<Vec<Segment<'_>>> {
     Some(segments)
 }
 
-/// The path with the number at a position in brackets, as list entries are written; `None` where it is not a number.
+/// The path with the number at a position in brackets, as list entries are written; `None` where it
+/// is not a number.
 fn bracketed(path: &[Segment], position: usize) -> Option<String> {
     let Segment::Key(key) = path[position] else {
         return None;

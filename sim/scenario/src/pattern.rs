@@ -1,4 +1,5 @@
-//! Compiles the regular expressions of scenarios within limits, since a short pattern can need much memory.
+//! Compiles the regular expressions of scenarios within limits, since a short pattern can need much
+//! memory.
 
 use std::cell::Cell;
 
@@ -8,11 +9,12 @@ use regex::{Regex, RegexBuilder};
 /// The most characters of a pattern.
 const MAX_LENGTH: usize = 1_000;
 
-/// How large a compiled pattern may be, in bytes. Tried in turn, since the crate takes a limit but does not report the size.
+/// How large a compiled pattern may be, in bytes. Tried in turn, since the crate takes a limit but
+/// does not report the size.
 const SIZES: [usize; 4] = [64 << 10, 512 << 10, 4 << 20, 10 << 20];
 
-/// How large all compiled patterns of a scenario may be together, in bytes. Patterns that turn out too large count with what was
-/// tried, so that the time is limited, too.
+/// How large all compiled patterns of a scenario may be together, in bytes. Patterns that turn out
+/// too large count with what was tried, so that the time is limited, too.
 const MAX_TOTAL: usize = 64 << 20;
 
 /// Compiles the patterns of one scenario.
@@ -106,7 +108,8 @@ mod tests {
         assert_eq!(
             refusal(&"a".repeat(1_001)),
             format!(
-                "the regular expression `{}...` is refused: it has 1001 characters, at most 1000 fit",
+                "the regular expression `{}...` is refused: it has 1001 characters, at most 1000 \
+                 fit",
                 "a".repeat(60)
             )
         );

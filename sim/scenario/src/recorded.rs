@@ -1,10 +1,12 @@
 //! The scenario as it is recorded with a run, so that running it again gives the same result.
 //!
 //! - Without overrides and without a graph file it is the text that was read, including comments.
-//! - Otherwise it is the edited document, below comments that say what was changed. A graph from a file is written into it,
-//!   so that the copy does not depend on other files. Graphs of more than [`MAX_INLINED`] nodes and edges, or with very many
-//!   attributes, would make the copy too large to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the
-//!   copy has the absolute path of the file. Lists of jobs, traces and learned tables are always named by their absolute paths.
+//! - Otherwise it is the edited document, below comments that say what was changed. A graph from a
+//!   file is written into it, so that the copy does not depend on other files. Graphs of more than
+//!   [`MAX_INLINED`] nodes and edges, or with very many attributes, would make the copy too large
+//!   to read; for these, and where an edge attribute is called `from`, `to` or `directed`, the copy
+//!   has the absolute path of the file. Lists of jobs, traces and learned tables are always named
+//!   by their absolute paths.
 
 use std::ops::BitOr;
 use std::path::Path;
@@ -19,7 +21,8 @@ use super::writing;
 /// Nodes and edges that are written into the copy.
 const MAX_INLINED: usize = 100_000;
 
-/// The most attribute values that are written into the copy. With its key, each counts twice towards the limit of a document.
+/// The most attribute values that are written into the copy. With its key, each counts twice
+/// towards the limit of a document.
 const MAX_INLINED_VALUES: usize = 1_000_000;
 
 /// Mappings whose keys are values and not names; `*` is any key.
@@ -64,8 +67,8 @@ pub fn write(
     }
 }
 
-/// Gives the absolute paths of files that exist beside the scenario, apart from that of the graph. Returns whether there are any. `section`
-/// is the key of the node.
+/// Gives the absolute paths of files that exist beside the scenario, apart from that of the graph.
+/// Returns whether there are any. `section` is the key of the node.
 fn make_absolute(node: &mut Node, section: &str, folder: &Path) -> bool {
     let in_entry =
         |(key, value): &mut (Key, Node)| match (section, key.text.as_str(), &mut value.content) {
@@ -98,7 +101,8 @@ pub(super) fn absolute(path: &Path) -> String {
         .to_string()
 }
 
-/// Spells the keys under a path as values are written. All other keys are written as names, which keep their spelling.
+/// Spells the keys under a path as values are written. All other keys are written as names, which
+/// keep their spelling.
 fn spell_values(node: &mut Node, path: &[&str]) {
     let Content::Map(entries) = &mut node.content else {
         return;
@@ -127,7 +131,8 @@ fn replace_file(root: &mut Node, path: &Path, container: &Container) {
     }
 }
 
-/// Whether a graph can be written into a scenario: it is small enough, and no edge has an attribute whose name means something else there.
+/// Whether a graph can be written into a scenario: it is small enough, and no edge has an attribute
+/// whose name means something else there.
 pub(super) fn fits_inline(container: &Container) -> bool {
     let of_edges = || {
         container

@@ -1,13 +1,14 @@
-//! Changes the section `expect` inside the text of a scenario. Everything else stays byte for byte, including comments, layout
-//! and line endings.
+//! Changes the section `expect` inside the text of a scenario. Everything else stays byte for byte,
+//! including comments, layout and line endings.
 //!
 //! ```text
 //! text ──▶ tree ──▶ changed tree ─┐
 //!   └────▶ layout (spans) ────────┴──▶ edits (ranges) ──▶ new text ──▶ read again: it must be the changed tree
 //! ```
 //!
-//! `layout` finds the values of the text, in block and flow style, and `edit` the bytes to replace where the tree has changed. The new
-//! text must also have all comments. A text in which that fails (because of anchors, tags or block scalars) is refused and stays as it is.
+//! `layout` finds the values of the text, in block and flow style, and `edit` the bytes to replace
+//! where the tree has changed. The new text must also have all comments. A text in which that fails
+//! (because of anchors, tags or block scalars) is refused and stays as it is.
 
 mod change;
 mod edit;
@@ -25,22 +26,24 @@ pub use written::Written;
 /// A change of the section `expect`; paths are keys below it.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Change {
-    /// The value becomes this one. In a mapping that takes the place of a mapping, entries are set one by one; those that
-    /// are not named stay.
+    /// The value becomes this one. In a mapping that takes the place of a mapping, entries are set
+    /// one by one; those that are not named stay.
     Set {
         /// Where it stands.
         path: Vec<String>,
         /// The value.
         value: Written,
     },
-    /// The value is one of these: a list gains those that it lacks, another value becomes the only one, or a list of them.
+    /// The value is one of these: a list gains those that it lacks, another value becomes the only
+    /// one, or a list of them.
     OneOf {
         /// Where it stands.
         path: Vec<String>,
         /// The values, at least one.
         values: Vec<Written>,
     },
-    /// The numbers from `least` to `most` fit: bounds that rule some out move, a number becomes another number or bounds.
+    /// The numbers from `least` to `most` fit: bounds that rule some out move, a number becomes
+    /// another number or bounds.
     Bounds {
         /// Where it stands.
         path: Vec<String>,
@@ -74,7 +77,8 @@ pub enum RewriteError {
     },
     /// The new text would mean something else, or lose a comment.
     #[error(
-        "the section `expect` cannot be changed without changing more than that ({0}); change it by hand"
+        "the section `expect` cannot be changed without changing more than that ({0}); change it \
+         by hand"
     )]
     SideEffect(&'static str),
 }

@@ -1,11 +1,13 @@
 //! The scenario format: which keys there are, what fits under each, and how it is read into a plan.
 //!
-//! Every section has a module. It declares the keys once, as a [`Section`], and reads them straight into the types of the
-//! [`Plan`]. The reader takes what fits from the declaration; so do the JSON Schema and the reference page.
+//! Every section has a module. It declares the keys once, as a [`Section`], and reads them straight
+//! into the types of the [`Plan`]. The reader takes what fits from the declaration; so do the JSON
+//! Schema and the reference page.
 //!
-//! Sections are read in an order in which each can look up what it refers to: first the container, then the mapping and the
-//! request, then all others. Reading never stops at a finding: what does not fit is left out, and what refers to it is not
-//! checked, so that one reading reports every mistake once.
+//! Sections are read in an order in which each can look up what it refers to: first the container,
+//! then the mapping and the request, then all others. Reading never stops at a finding: what does
+//! not fit is left out, and what refers to it is not checked, so that one reading reports every
+//! mistake once.
 
 pub(super) mod bidding;
 mod calendar;
@@ -91,7 +93,9 @@ pub const FORM: Form = declare! {
         "frameworks" = frameworks::FRAMEWORKS,
         /// what a stitching must meet, and what bids are worth
         "conditions" = condition::CONDITIONS,
-        /// a formula for what a bid is worth, in place of the sum `base`; for jobs also `random`, `best_fit` (the default), `spread`, `fragmentation`, `least_allocated` or `most_allocated`, or a learned table
+        /// a formula for what a bid is worth, in place of the sum `base`; for jobs also `random`,
+        /// `best_fit` (the default), `spread`, `fragmentation`, `least_allocated` or
+        /// `most_allocated`, or a learned table
         "credits" = Any(&[Text, workload::LEARNED]).such_as(&["base + 0.1 * cpu + 4 * or(gpu, 0)"]),
         /// how many request nodes a container node takes; any number by default
         "capacity" = Capacity::FORM.such_as(&["2", "{attribute: slots}"]),
@@ -147,14 +151,16 @@ section! {
 section! {
     /// When to give up.
     Limits("run.until") {
-        /// simulated time; in the live runtime wall-clock time. The default is for a request: other work goes on until it is done
+        /// simulated time; in the live runtime wall-clock time. The default is for a request: other
+        /// work goes on until it is done
         time = Duration.or("60s"),
         /// messages delivered
         messages = Whole(1, u64::MAX as i128).or("100000000"),
     }
 }
 
-/// Reads a scenario; `None` when there are findings. The plan's `source` and `notices` are left empty.
+/// Reads a scenario; `None` when there are findings. The plan's `source` and `notices` are left
+/// empty.
 pub fn read(root: &Node, strategies: &[StrategySpec], findings: &Findings) -> Option<Plan> {
     let at = At {
         strategies,
@@ -298,7 +304,8 @@ fn read_request(at: &At, plan: Plan) -> Option<Plan> {
     })
 }
 
-/// Reads the request with all its conditions, and the names of its nodes. Where it has findings, it is empty and has no names.
+/// Reads the request with all its conditions, and the names of its nodes. Where it has findings, it
+/// is empty and has no names.
 fn read_conditioned(at: &At) -> (RequestChange, Option<request::RequestNames>) {
     let (mut problem, names) = match at.optional("request", request::read) {
         Some((problem, names)) => (problem, Some(names)),

@@ -1,8 +1,10 @@
-//! The settings of one contender of a comparison: `key=value` after its name, read like the scenario's own keys.
+//! The settings of one contender of a comparison: `key=value` after its name, read like the
+//! scenario's own keys.
 //!
-//! The keys of a strategy are its parameters and those of the section `bidding` (`auction`, `gossip_interval`, `start`;
-//! a parameter of the same name comes first); those of a strategy for jobs and of a solver are its parameters alone. They are read by the code that reads
-//! scenarios, so that findings look the same.
+//! The keys of a strategy are its parameters and those of the section `bidding` (`auction`,
+//! `gossip_interval`, `start`; a parameter of the same name comes first); those of a strategy for
+//! jobs and of a solver are its parameters alone. They are read by the code that reads scenarios,
+//! so that findings look the same.
 
 use std::path::Path;
 
@@ -28,7 +30,8 @@ const MARK: Mark = Mark {
     byte: 0,
 };
 
-/// The `bidding` of a strategy with these settings applied, for a workload if it `has_jobs`. `label` is what the user wrote.
+/// The `bidding` of a strategy with these settings applied, for a workload if it `has_jobs`.
+/// `label` is what the user wrote.
 ///
 /// # Errors
 /// Every setting that does not fit.

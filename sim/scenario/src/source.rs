@@ -1,8 +1,8 @@
 //! Reading a scenario, or a graph file that it names, from disk into text.
 //!
-//! Devices and pipes are refused before they are read, since they could block or never end, and so are files of no length: those
-//! of Linux's `/proc`, such as `kmsg`, can do the same. So are files beyond a limit
-//! ([`MAX_BYTES`] for scenarios), which would fill the memory.
+//! Devices and pipes are refused before they are read, since they could block or never end, and so
+//! are files of no length: those of Linux's `/proc`, such as `kmsg`, can do the same. So are files
+//! beyond a limit ([`MAX_BYTES`] for scenarios), which would fill the memory.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -22,7 +22,8 @@ pub fn read_text(path: &Path) -> Result<String, Finding> {
     read_text_up_to(path, MAX_BYTES)
 }
 
-/// The text of a file of at most `most` bytes, in UTF-8 or, with a byte-order mark, in UTF-16. The mark is left out.
+/// The text of a file of at most `most` bytes, in UTF-8 or, with a byte-order mark, in UTF-16. The
+/// mark is left out.
 ///
 /// # Errors
 /// One finding about the file as a whole: as for [`read_bytes`], or that it is no text.
@@ -30,7 +31,8 @@ pub fn read_text_up_to(path: &Path, most: u64) -> Result<String, Finding> {
     decode(path, read_bytes(path, most)?)
 }
 
-/// The content of a file of at most `most` bytes. What gzip has compressed is unpacked, and its size then counts.
+/// The content of a file of at most `most` bytes. What gzip has compressed is unpacked, and its
+/// size then counts.
 ///
 /// # Errors
 /// One finding about the file as a whole: missing, not a regular file, too large, empty or damaged.
@@ -88,7 +90,8 @@ pub fn read_bytes(path: &Path, most: u64) -> Result<Vec<u8>, Finding> {
     }
 }
 
-/// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its end.
+/// Why a text is not XML: line, column and reason. Of a file that was cut off, the place is its
+/// end.
 pub(super) fn xml_mistake(text: &str, error: &roxmltree::Error) -> (usize, usize, String) {
     if matches!(
         error,

@@ -96,7 +96,8 @@ fn more_request_nodes_than_bids_can_number_are_refused() {
         .map(|node| format!("    r{node}: {{type: t}}\n"))
         .collect();
     let text = format!(
-        "version: 1\nname: many\ncontainer: {{nodes: {{A: {{type: a}}}}}}\nrequest:\n  nodes:\n{nodes}mapping: {{t: a}}\n"
+        "version: 1\nname: many\ncontainer: {{nodes: {{A: {{type: a}}}}}}\nrequest:\n  \
+         nodes:\n{nodes}mapping: {{t: a}}\n"
     );
     assert!(reported(&text).contains("found 65536 request nodes, at most 65535 fit"));
 }

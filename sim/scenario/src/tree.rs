@@ -1,7 +1,7 @@
 //! A YAML document as a tree in which every key and value has its place in the text.
 //!
-//! [`parse`] makes it from text, overrides edit it, and `schema` reads it. Duplicate keys are kept, so that all of them can
-//! be reported at once.
+//! [`parse`] makes it from text, overrides edit it, and `schema` reads it. Duplicate keys are kept,
+//! so that all of them can be reported at once.
 
 use std::{fmt, iter, panic, thread};
 
@@ -15,7 +15,8 @@ use serde_yaml::options::DuplicateKeyPolicy;
 
 use super::writing;
 
-/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted each time.
+/// The most values (scalars, lists and mappings) of a document, with those behind aliases counted
+/// each time.
 const MAX_NODES: usize = 4_000_000;
 
 /// The most values behind all aliases of a document together.
@@ -30,10 +31,12 @@ pub(crate) const TOO_LARGE: &str = "the document holds more than";
 /// How deep lists and mappings may be nested.
 const MAX_DEPTH: usize = 48;
 
-/// The stack for reading lists and mappings that deep, in bytes. Without optimisation, a level takes much of it.
+/// The stack for reading lists and mappings that deep, in bytes. Without optimisation, a level
+/// takes much of it.
 const STACK_BYTES: usize = 32 << 20;
 
-/// The most characters of a key, or of a name in a graph file: some tables repeat names in every row.
+/// The most characters of a key, or of a name in a graph file: some tables repeat names in every
+/// row.
 pub const MAX_NAME: usize = 1_000;
 
 /// Where a value comes from.
@@ -77,7 +80,8 @@ pub struct Node {
 pub struct Key {
     /// The key as it is written; `1` and `"1"` are the same key, `1.1` and `1.10` are two.
     pub text: String,
-    /// The scalar that is written where it is no string, for keys that are values: types, and weighted ones.
+    /// The scalar that is written where it is no string, for keys that are values: types, and
+    /// weighted ones.
     pub scalar: Option<Content>,
     /// Where it stands.
     pub mark: Mark,
@@ -168,7 +172,8 @@ fn spell_overflows(node: &mut Node, text: &str) {
     }
 }
 
-/// Parses on a thread of its own if the text may be nested deeply: each level takes one of a few characters.
+/// Parses on a thread of its own if the text may be nested deeply: each level takes one of a few
+/// characters.
 fn on_enough_stack<T: Send>(text: &str, parse: impl Fn() -> T + Sync) -> T {
     if text.matches(['[', '{', '-', ':', '?']).nth(8).is_none() {
         return parse();
@@ -194,7 +199,8 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
             max_depth: MAX_DEPTH,
             max_documents: documents,
             max_total_scalar_bytes: MAX_TEXT_BYTES,
-            // The limit on what aliases stand for is enough against bombs. One anchor may well serve all nodes of a container.
+            // The limit on what aliases stand for is enough against bombs. One anchor may well
+            // serve all nodes of a container.
             max_aliases: values,
             max_anchors: values,
             max_merge_keys: values,
@@ -204,7 +210,8 @@ fn options(values: usize, documents: usize) -> serde_yaml::Options {
         duplicate_keys: DuplicateKeyPolicy::PassThrough,
         non_finite_float_policy: serde_yaml::options::NonFiniteFloatPolicy::PassThrough,
         strict_booleans: true,
-        // Files of Kubernetes, which have several documents, may have tags in objects that are not read.
+        // Files of Kubernetes, which have several documents, may have tags in objects that are not
+        // read.
         reject_unsupported_tags: documents == 1,
         leading_zero_numbers_as_strings: true,
         underscored_numbers_as_strings: true,
@@ -298,7 +305,8 @@ impl Node {
         matches!(self.content, Content::List(_) | Content::Map(_))
     }
 
-    /// Marks this value and all inside it as coming from an origin, and names keys as its text spells them. Refuses a key that is too long.
+    /// Marks this value and all inside it as coming from an origin, and names keys as its text
+    /// spells them. Refuses a key that is too long.
     fn settle(&mut self, text: &str, origin: u16) -> Result<(), SyntaxError> {
         self.mark.origin = origin;
         match &mut self.content {
@@ -469,7 +477,8 @@ impl Content {
 
 impl<'de> Deserialize<'de> for Node {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        // Values behind an alias keep the place where they are written, so that their mistakes are reported once.
+        // Values behind an alias keep the place where they are written, so that their mistakes are
+        // reported once.
         let Spanned::<Content> {
             value: content,
             defined: at,

@@ -1,7 +1,8 @@
-//! Writes sections of a scenario as text to read and edit, for `huddle import` and `huddle generate`.
+//! Writes sections of a scenario as text to read and edit, for `huddle import` and
+//! `huddle generate`.
 //!
-//! The text reads back as the same values. Names and strings are in double quotes where YAML could take them for something
-//! else.
+//! The text reads back as the same values. Names and strings are in double quotes where YAML could
+//! take them for something else.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -30,7 +31,8 @@ pub(crate) fn read_back(text: &str, strategies: &[StrategySpec]) -> Result<Plan,
     )
 }
 
-/// A string as a scalar: plain where nobody could read anything else in it, in double quotes otherwise.
+/// A string as a scalar: plain where nobody could read anything else in it, in double quotes
+/// otherwise.
 pub fn text(text: &str) -> String {
     let starts = |character: char| character.is_ascii_alphabetic() || character == '_';
     let goes_on = |character: char| character.is_ascii_alphanumeric() || "_.-".contains(character);
@@ -51,7 +53,8 @@ fn quoted(text: &str) -> String {
             '"' | '\\' => shown.extend(['\\', character]),
             '\n' => shown.push_str("\\n"),
             '\t' => shown.push_str("\\t"),
-            // Characters that YAML does not print, takes for the end of a line, or that control the direction of writing.
+            // Characters that YAML does not print, takes for the end of a line, or that control the
+            // direction of writing.
             _ if drives_terminals(character) || character == '\u{feff}' => {
                 shown.push_str(&format!("\\u{:04x}", u32::from(character)));
             }
@@ -61,7 +64,8 @@ fn quoted(text: &str) -> String {
     shown + "\""
 }
 
-/// The name of a node: as [`text`], but digits alone stay as they are, since the format takes them for a name.
+/// The name of a node: as [`text`], but digits alone stay as they are, since the format takes them
+/// for a name.
 pub fn name(name: &str) -> String {
     let is_number = name.len() <= 18
         && name
@@ -106,7 +110,8 @@ pub(crate) fn lines(prefix: &str, items: impl IntoIterator<Item: Display>) -> St
         .to_string()
 }
 
-/// The key `edges` with a list in brackets, over as many lines as it takes; nothing if there are no edges.
+/// The key `edges` with a list in brackets, over as many lines as it takes; nothing if there are no
+/// edges.
 pub(crate) fn edges(edges: impl Iterator<Item = String>) -> String {
     const START: &str = "  edges: [";
     let indent = " ".repeat(START.len());
@@ -126,7 +131,8 @@ pub(crate) fn edges(edges: impl Iterator<Item = String>) -> String {
     }
 }
 
-/// The content of the section `container`. Edges are pairs where no edge is more than a pair; otherwise each has a line.
+/// The content of the section `container`. Edges are pairs where no edge is more than a pair;
+/// otherwise each has a line.
 pub(crate) fn container(container: &Container) -> String {
     let entry = |key: &str, found: &Value| format!("{}: {}", text(key), value(found));
     let nodes = container.nodes().map(|node| {

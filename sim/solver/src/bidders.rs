@@ -14,7 +14,8 @@ use rand_chacha::ChaCha8Rng;
 use super::limits::{Limits, Meter};
 use super::solved::{Solved, SolvedComponent};
 
-/// Solves each connected component by a heuristic, which gets the bids of the component and random numbers of its own.
+/// Solves each connected component by a heuristic, which gets the bids of the component and random
+/// numbers of its own.
 pub fn solve_components(
     instance: &Instance,
     seed: u64,
@@ -51,7 +52,8 @@ pub struct Bidders<'a> {
     instance: &'a Instance,
     /// Whether some container node has no room for the whole request.
     limited: bool,
-    /// For each request node, the container nodes that bid on it: most credits first, then the lowest position.
+    /// For each request node, the container nodes that bid on it: most credits first, then the
+    /// lowest position.
     pub bids: Vec<Vec<(ContainerId, Credits)>>,
     compositions: Vec<&'a CompositionCondition>,
 }
@@ -116,8 +118,8 @@ impl<'a> Bidders<'a> {
             .into()
     }
 
-    /// For a request node that a stitching leaves out: whether a container node can take it without a conflict with any other
-    /// request node.
+    /// For a request node that a stitching leaves out: whether a container node can take it without
+    /// a conflict with any other request node.
     pub fn allows(
         &self,
         stitching: &Stitching,

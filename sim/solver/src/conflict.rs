@@ -1,17 +1,21 @@
-//! Explains why no stitching is complete: finds a smallest set of demands that cannot be met together.
+//! Explains why no stitching is complete: finds a smallest set of demands that cannot be met
+//! together.
 //!
-//! A *demand* is anything that restricts stitchings, such as a condition. It is *lifted* when it is ignored.
+//! A *demand* is anything that restricts stitchings, such as a condition. It is *lifted* when it is
+//! ignored.
 //!
-//! 1. Deletion. Lifts one demand after the other, and keeps it lifted if there is still no complete stitching, which [`exact`]
-//!    decides. The remaining demands are a *minimal* conflict: without any one of them, the others can be met. Another conflict may
-//!    have fewer demands.
-//! 2. Hitting sets. A stitching that meets some demands breaks others: a *correction*. Every conflict has at least one demand of
-//!    each correction. So the smallest set with a demand of each known correction is a lower bound. If it is a conflict, it is a
-//!    smallest one; if a stitching meets it, that gives another correction. This step is left out if lifting
-//!    demands can give a `spread` more places, and so rule out stitchings, or if there are many hundreds of demands.
+//! 1. Deletion. Lifts one demand after the other, and keeps it lifted if there is still no complete
+//!    stitching, which [`exact`] decides. The remaining demands are a *minimal* conflict: without
+//!    any one of them, the others can be met. Another conflict may have fewer demands.
+//! 2. Hitting sets. A stitching that meets some demands breaks others: a *correction*. Every
+//!    conflict has at least one demand of each correction. So the smallest set with a demand of
+//!    each known correction is a lower bound. If it is a conflict, it is a smallest one; if a
+//!    stitching meets it, that gives another correction. This step is left out if lifting demands
+//!    can give a `spread` more places, and so rule out stitchings, or if there are many hundreds of
+//!    demands.
 //!
-//! Source: A. Ignatiev, A. Previti, M. Liffiton, J. Marques-Silva, "Smallest MUS Extraction with Minimal Hitting Set
-//! Dualization", CP 2015, LNCS 9255, algorithm 2.
+//! Source: A. Ignatiev, A. Previti, M. Liffiton, J. Marques-Silva, "Smallest MUS Extraction with
+//! Minimal Hitting Set Dualization", CP 2015, LNCS 9255, algorithm 2.
 
 mod hitting_set;
 mod lifting;
@@ -37,12 +41,14 @@ const MAX_CORRECTED: usize = 600;
 pub enum Demand {
     /// A request node needs a container node of a fitting type. If lifted, every type fits.
     Mapping(RequestId),
-    /// The hard condition at this position of [`Instance::conditions`]. If lifted, an ordered comparison becomes soft, and other
-    /// conditions are removed.
+    /// The hard condition at this position of [`Instance::conditions`]. If lifted, an ordered
+    /// comparison becomes soft, and other conditions are removed.
     Condition(usize),
-    /// The promoted validator at this position of [`Instance::validators`]. If lifted, it does not restrict bids.
+    /// The promoted validator at this position of [`Instance::validators`]. If lifted, it does not
+    /// restrict bids.
     Limit(usize),
-    /// The resource at this position of [`Instance::resources`]. If lifted, no request node needs it.
+    /// The resource at this position of [`Instance::resources`]. If lifted, no request node needs
+    /// it.
     Resource(usize),
     /// The capacity of container nodes. If lifted, it is unlimited.
     Capacity,
@@ -83,8 +89,8 @@ impl Demand {
 /// A set of demands that no complete stitching of any part meets.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Conflict {
-    /// The demands, in the order of [`Demand`]. Empty if no stitching is complete even with all demands lifted: no container node
-    /// has a type, or credits are out of range.
+    /// The demands, in the order of [`Demand`]. Empty if no stitching is complete even with all
+    /// demands lifted: no container node has a type, or credits are out of range.
     pub demands: Vec<Demand>,
     /// Whether it is proven that the others can be met without any one of them.
     pub minimal: bool,
@@ -136,7 +142,8 @@ pub fn find(instance: &Instance, limits: Limits) -> Finding {
     let minimal = loop {
         let before = kept.len();
         let minimal = search.delete(&mut kept);
-        // If lifting can rule out stitchings, a demand that was needed at its turn may not be needed any more.
+        // If lifting can rule out stitchings, a demand that was needed at its turn may not be
+        // needed any more.
         if is_monotone || kept.len() == before {
             break minimal;
         }
@@ -185,7 +192,8 @@ pub fn demands(instance: &Instance) -> Vec<Demand> {
 
 /// Whether some demands can be met together.
 enum Answer {
-    /// Yes, by a stitching that breaks these other demands; they are left out if no corrections are used.
+    /// Yes, by a stitching that breaks these other demands; they are left out if no corrections are
+    /// used.
     Met(Vec<usize>),
     /// No.
     Unmet,
@@ -231,7 +239,8 @@ impl ConflictSearch<'_> {
         }
     }
 
-    /// Reduces a large conflict by lifting halves of it, then quarters, and so on. With thousands of copies, one by one would take minutes.
+    /// Reduces a large conflict by lifting halves of it, then quarters, and so on. With thousands
+    /// of copies, one by one would take minutes.
     fn delete_blocks(&mut self, mut kept: Vec<usize>) -> Vec<usize> {
         let mut size = kept.len() / 2;
         while size >= MIN_BLOCK {
@@ -246,7 +255,8 @@ impl ConflictSearch<'_> {
         kept
     }
 
-    /// Reduces a conflict by deletion. Returns whether the remaining demands are proven to be minimal.
+    /// Reduces a conflict by deletion. Returns whether the remaining demands are proven to be
+    /// minimal.
     fn delete(&mut self, kept: &mut Vec<usize>) -> bool {
         let mut minimal = true;
         // Starts with conditions, because conflicts of the mapping are the easiest to understand.
@@ -268,7 +278,8 @@ impl ConflictSearch<'_> {
         minimal
     }
 
-    /// Looks for a smaller conflict with hitting sets. Returns the smallest one, and the fewest demands that any conflict can have.
+    /// Looks for a smaller conflict with hitting sets. Returns the smallest one, and the fewest
+    /// demands that any conflict can have.
     fn shrink(&mut self, mut kept: Vec<usize>) -> (Vec<usize>, usize) {
         let mut at_least = 0;
         while at_least < kept.len() {

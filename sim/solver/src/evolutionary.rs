@@ -1,10 +1,13 @@
-//! Evolutionary search: a population of stitchings, of which the best survive, mutate and have children.
+//! Evolutionary search: a population of stitchings, of which the best survive, mutate and have
+//! children.
 //!
-//! The parameters are those of the evolutionary stitcher of <https://github.com/tmetsch/graph_stitcher>.
+//! The parameters are those of the evolutionary stitcher of
+//! <https://github.com/tmetsch/graph_stitcher>.
 //!
-//! *Fitness* is a whole number, and 0 is best: the number of broken conditions times one more than the number of request nodes,
-//! plus the number of unstitched request nodes. So valid stitchings are always better than invalid ones. Equally fit ones are
-//! ordered by welfare. The result is the fittest stitching of all generations, which may be invalid.
+//! *Fitness* is a whole number, and 0 is best: the number of broken conditions times one more than
+//! the number of request nodes, plus the number of unstitched request nodes. So valid stitchings
+//! are always better than invalid ones. Equally fit ones are ordered by welfare. The result is the
+//! fittest stitching of all generations, which may be invalid.
 
 use huddle_problem::model::{Instance, RequestId, Stitching};
 use huddle_problem::order::{Order, Ordered};
@@ -24,7 +27,8 @@ const MAX_ALIVE: usize = 100_000;
 /// A stitching with its score.
 type Individual = (Score, Stitching);
 
-/// Evolutionary search with its parameters. Shares are between 0 and 1; other values count as the nearer end.
+/// Evolutionary search with its parameters. Shares are between 0 and 1; other values count as the
+/// nearer end.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Evolution {
     /// Number of random stitchings in the first generation.
@@ -33,14 +37,16 @@ pub struct Evolution {
     pub cutoff: f64,
     /// The share of the others that survives at random, which keeps the population diverse.
     pub diversity: f64,
-    /// The share of survivors that mutates: one request node moves to another bidder, or is left out.
+    /// The share of survivors that mutates: one request node moves to another bidder, or is left
+    /// out.
     pub mutation: f64,
-    /// The size of a generation divided by that of the previous one. Children of two random survivors fill it up; each request
-    /// node is stitched as in one of the parents.
+    /// The size of a generation divided by that of the previous one. Children of two random
+    /// survivors fill it up; each request node is stitched as in one of the parents.
     pub growth: f64,
     /// The fitness at which the search ends.
     pub goal: u64,
-    /// Whether the search ends when the total fitness does not change from one generation to the next.
+    /// Whether the search ends when the total fitness does not change from one generation to the
+    /// next.
     pub stabiliser: bool,
     /// The most generations.
     pub max_steps: u64,

@@ -1,4 +1,5 @@
-//! Finds the optimum and proves it: most request nodes stitched, then most welfare, then the lowest container positions.
+//! Finds the optimum and proves it: most request nodes stitched, then most welfare, then the lowest
+//! container positions.
 //!
 //! ```text
 //! instance ──▶ compile ──▶ program ──▶ search ◀──────▶ relaxation ◀──▶ microlp
@@ -6,12 +7,14 @@
 //!              rows         program     and bound        in whole numbers in floating point
 //! ```
 //!
-//! Credits are whole millionths, and so are all bounds. The simplex method only *suggests* the multipliers from which a bound is
-//! computed. So its rounding errors can make a bound weaker, but never wrong.
+//! Credits are whole millionths, and so are all bounds. The simplex method only *suggests* the
+//! multipliers from which a bound is computed. So its rounding errors can make a bound weaker, but
+//! never wrong.
 //!
-//! Request nodes that no condition connects are solved separately. For each group, three searches follow each other: for the most
-//! request nodes, for the most welfare with this many, and for the lowest container nodes with this welfare. A step is one
-//! subproblem. At a limit, the result is the best stitching so far, with a proven bound.
+//! Request nodes that no condition connects are solved separately. For each group, three searches
+//! follow each other: for the most request nodes, for the most welfare with this many, and for the
+//! lowest container nodes with this welfare. A step is one subproblem. At a limit, the result is
+//! the best stitching so far, with a proven bound.
 
 mod compile;
 mod program;
@@ -139,10 +142,11 @@ fn solve_program(
     (choice, bound(count, unexplored.unwrap_or(welfare)), proof)
 }
 
-/// Breaks ties: changes an optimal choice with this welfare into the one with the lowest container positions.
+/// Breaks ties: changes an optimal choice with this welfare into the one with the lowest container
+/// positions.
 ///
-/// Goes through the items in order. For each item, one search checks whether any lower column is possible with the same welfare.
-/// If so, bisection finds the lowest one.
+/// Goes through the items in order. For each item, one search checks whether any lower column is
+/// possible with the same welfare. If so, bisection finds the lowest one.
 fn lower(
     relaxation: &mut Relaxation<'_>,
     welfare: i64,

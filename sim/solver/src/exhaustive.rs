@@ -1,7 +1,8 @@
 //! Brute force: tries every stitching of every component, for small instances.
 //!
-//! Tests compare strategies and other solvers with it, so it is simple rather than fast, and has its own implementation of
-//! composition conditions. It has one shortcut: it skips branches that cannot stitch as many request nodes as the best so far.
+//! Tests compare strategies and other solvers with it, so it is simple rather than fast, and has
+//! its own implementation of composition conditions. It has one shortcut: it skips branches that
+//! cannot stitch as many request nodes as the best so far.
 //!
 //! [`candidates`] lists all complete stitchings instead.
 
@@ -18,8 +19,9 @@ use super::solved::{Bound, Solved, SolvedComponent, Status};
 /// The most stitchings that the solver tries; components with more are not solved.
 const MAX_STEPS: u64 = 20_000_000;
 
-/// The best valid stitching of every component. A step is one stitching. Components with too many of them stay unstitched, with an
-/// upper bound, and so do all once the work is cancelled. There is no time limit.
+/// The best valid stitching of every component. A step is one stitching. Components with too many
+/// of them stay unstitched, with an upper bound, and so do all once the work is cancelled. There is
+/// no time limit.
 pub fn solve(instance: &Instance, limits: Limits) -> Solved {
     let meter = Meter::new(Limits {
         steps: limits.steps.min(MAX_STEPS),
@@ -44,7 +46,8 @@ pub fn best(instance: &Instance) -> Solved {
     )
 }
 
-/// The best valid stitching of one component with its welfare; `None` if there are more than `most_candidates` stitchings to try.
+/// The best valid stitching of one component with its welfare; `None` if there are more than
+/// `most_candidates` stitchings to try.
 ///
 /// # Panics
 /// When the component does not exist.
@@ -72,9 +75,9 @@ pub struct Candidate {
     pub passes: bool,
 }
 
-/// Lists all *candidates*: the stitchings of every request node to a container node of a fitting type, all in one connected component.
-/// They are ordered by component, then by container nodes, where the last request node varies fastest. The list is lazy, so it may be
-/// long.
+/// Lists all *candidates*: the stitchings of every request node to a container node of a fitting
+/// type, all in one connected component. They are ordered by component, then by container nodes,
+/// where the last request node varies fastest. The list is lazy, so it may be long.
 pub fn candidates(instance: &Instance) -> impl Iterator<Item = Candidate> {
     let of_components = instance
         .container
@@ -114,7 +117,8 @@ pub fn count_candidates(instance: &Instance) -> u128 {
     counts.fold(0, u128::saturating_add)
 }
 
-/// For each request node, those of some container nodes that have a fitting type; only `None` if it is not requested now.
+/// For each request node, those of some container nodes that have a fitting type; only `None` if it
+/// is not requested now.
 fn fitting(
     instance: &Instance,
     nodes: &[ContainerId],
@@ -134,13 +138,14 @@ fn fitting(
     })
 }
 
-/// The search in one component. Tries container nodes in ascending order, so that the first of equally good stitchings has the lowest
-/// positions.
+/// The search in one component. Tries container nodes in ascending order, so that the first of
+/// equally good stitchings has the lowest positions.
 struct BruteForce<'a> {
     instance: &'a Instance,
     /// For each request node, the container nodes that bid on it, ascending, with their credits.
     bids: Vec<Vec<(ContainerId, Credits)>>,
-    /// For each request node, the compositions of which it is the last member. They are checked when it is decided.
+    /// For each request node, the compositions of which it is the last member. They are checked
+    /// when it is decided.
     due: Vec<Vec<&'a CompositionCondition>>,
     limited: bool,
     current: Vec<Option<ContainerId>>,
@@ -215,8 +220,8 @@ impl<'a> BruteForce<'a> {
         }
     }
 
-    /// Tries all choices for the request node at `position` and those after it. `stitched` and `welfare` are those of the request
-    /// nodes before it.
+    /// Tries all choices for the request node at `position` and those after it. `stitched` and
+    /// `welfare` are those of the request nodes before it.
     fn decide(&mut self, position: usize, stitched: usize, welfare: Credits, meter: &Meter) {
         let within_reach = stitched + self.bids.len() - position;
         if meter.is_cancelled()
@@ -273,7 +278,8 @@ impl<'a> BruteForce<'a> {
     }
 }
 
-/// How often a composition condition is broken when all its request nodes are decided; `None` if it is hard and broken.
+/// How often a composition condition is broken when all its request nodes are decided; `None` if it
+/// is hard and broken.
 fn breaches(
     condition: &CompositionCondition,
     entries: &[Option<ContainerId>],

@@ -1,7 +1,9 @@
-//! Greedy and random growth: adds one request node after the other, if that causes no conflict with those before it.
+//! Greedy and random growth: adds one request node after the other, if that causes no conflict with
+//! those before it.
 //!
-//! The result is always valid: request nodes that must be stitched all or none are removed at the end if some are missing.
-//! Choices are never revised, so the result may be far from the best, or even empty although a complete stitching exists.
+//! The result is always valid: request nodes that must be stitched all or none are removed at the
+//! end if some are missing. Choices are never revised, so the result may be far from the best, or
+//! even empty although a complete stitching exists.
 
 use huddle_problem::model::{Instance, RequestId, Stitching};
 use itertools::Itertools;
@@ -11,7 +13,8 @@ use super::bidders::{Bidders, below, solve_components};
 use super::limits::{Limits, Meter};
 use super::solved::Solved;
 
-/// Takes request nodes in order, each with its highest bidder that fits. With a seed, both the order and the bidders are random.
+/// Takes request nodes in order, each with its highest bidder that fits. With a seed, both the
+/// order and the bidders are random.
 ///
 /// A step is one request node; at a limit, the others are left out.
 pub fn solve(instance: &Instance, seed: Option<u64>, limits: Limits) -> Solved {
@@ -23,7 +26,8 @@ pub fn solve(instance: &Instance, seed: Option<u64>, limits: Limits) -> Solved {
     )
 }
 
-/// Grows a stitching of one part: at random if there is a source of random numbers, otherwise greedily.
+/// Grows a stitching of one part: at random if there is a source of random numbers, otherwise
+/// greedily.
 pub(super) fn grow(
     bidders: &Bidders<'_>,
     mut source: Option<&mut ChaCha8Rng>,
@@ -48,7 +52,8 @@ pub(super) fn grow(
     stitching
 }
 
-/// The shuffle of Fisher and Yates, in which all orders are equally likely. Without a source, the order stays.
+/// The shuffle of Fisher and Yates, in which all orders are equally likely. Without a source, the
+/// order stays.
 fn shuffled<T>(
     items: impl Iterator<Item = T>,
     source: &mut Option<&mut ChaCha8Rng>,

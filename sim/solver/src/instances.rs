@@ -1,6 +1,7 @@
 //! Pieces of random problems, for `huddle generate` and for tests.
 //!
-//! Request nodes are called `r0`, `r1`, ..., container types `a`, `b`, ..., and request types `t0`, `t1`, ...
+//! Request nodes are called `r0`, `r1`, ..., container types `a`, `b`, ..., and request types `t0`,
+//! `t1`, ...
 
 use std::sync::Arc;
 

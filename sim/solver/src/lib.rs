@@ -1,4 +1,5 @@
-//! Central solvers: they see the whole problem at once. The results of bidding are compared with theirs.
+//! Central solvers: they see the whole problem at once. The results of bidding are compared with
+//! theirs.
 //!
 //! ```text
 //! instance ──▶ exact, exhaustive             optimum with proof ──┐

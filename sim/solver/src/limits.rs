@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 pub struct Limits {
     /// The most steps. Each solver defines what a step is.
     pub steps: u64,
-    /// The longest wall-clock time. A solver that reaches it may give another result on another machine.
+    /// The longest wall-clock time. A solver that reaches it may give another result on another
+    /// machine.
     pub time: Option<Duration>,
     /// A flag that another thread sets to end the work, as if the time were up.
     pub cancelled: Option<Arc<AtomicBool>>,
@@ -83,7 +84,8 @@ impl Meter {
         may_go_on
     }
 
-    /// The time until the deadline; none is left once the work is cancelled. `None` if there is no limit.
+    /// The time until the deadline; none is left once the work is cancelled. `None` if there is no
+    /// limit.
     pub fn time_left(&self) -> Option<Duration> {
         if self.is_cancelled() {
             Some(Duration::ZERO)
@@ -99,7 +101,8 @@ impl Meter {
             .is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
 
-    /// Counts this many steps at once, unless they exceed the limit on steps. Returns whether the solver may take them.
+    /// Counts this many steps at once, unless they exceed the limit on steps. Returns whether the
+    /// solver may take them.
     pub fn take(&mut self, steps: u128) -> bool {
         let may_take = steps <= u128::from(self.most - self.steps);
         self.steps += if may_take { steps as u64 } else { 0 };

@@ -1,9 +1,10 @@
 //! Iterative repair: starts with a random stitching, and repairs one broken condition at a time.
 //!
-//! Each step picks a random broken condition and one of its request nodes, and moves that to the bidder with the fewest broken
-//! conditions afterwards (the min-conflicts rule of Minton, Johnston, Philips and Laird, Artificial Intelligence 58, 1992).
-//! Sometimes it picks a random bidder instead, to avoid getting stuck. The search ends when nothing is broken, or after the last
-//! step. It looks for a valid stitching, not for welfare, and may end with an invalid one.
+//! Each step picks a random broken condition and one of its request nodes, and moves that to the
+//! bidder with the fewest broken conditions afterwards (the min-conflicts rule of Minton, Johnston,
+//! Philips and Laird, Artificial Intelligence 58, 1992). Sometimes it picks a random bidder
+//! instead, to avoid getting stuck. The search ends when nothing is broken, or after the last step.
+//! It looks for a valid stitching, not for welfare, and may end with an invalid one.
 
 use huddle_problem::model::{ContainerId, Instance, RequestId, Stitching};
 use huddle_problem::parameter::{self, ParameterSpec, Parameters};
@@ -20,7 +21,8 @@ use super::solver::{number, whole};
 pub struct Repair {
     /// The most repairs per component.
     pub max_steps: u64,
-    /// The probability that a request node goes to a random bidder, or is left out, instead of the best choice.
+    /// The probability that a request node goes to a random bidder, or is left out, instead of the
+    /// best choice.
     pub noise: f64,
     /// The most bidders to compare in one repair; if there are more, a random selection.
     pub bidders: u64,

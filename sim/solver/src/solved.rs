@@ -93,8 +93,9 @@ impl SolvedComponent {
 /// The result of a solver.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Solved {
-    /// One entry per connected component, in the order of [`Container::components`](huddle_problem::model::Container::components). A container
-    /// without nodes has one component, with nothing stitched.
+    /// One entry per connected component, in the order of
+    /// [`Container::components`](huddle_problem::model::Container::components). A container without
+    /// nodes has one component, with nothing stitched.
     pub components: Vec<SolvedComponent>,
     /// Position in `parts` of the best stitching: valid ones first, then by [`Stitching::rank`].
     pub headline: usize,
@@ -119,8 +120,8 @@ impl Solved {
         }
     }
 
-    /// Solves each connected component, given by its number and its nodes, within limits for all together. A container without nodes
-    /// has one empty component.
+    /// Solves each connected component, given by its number and its nodes, within limits for all
+    /// together. A container without nodes has one empty component.
     pub(crate) fn part_by_part(
         container: &Container,
         mut meter: Meter,
@@ -158,7 +159,8 @@ impl Solved {
             .max()
     }
 
-    /// What is proven about this stitching. It is optimal only if no other component can have a better one.
+    /// What is proven about this stitching. It is optimal only if no other component can have a
+    /// better one.
     pub fn status(&self) -> Status {
         let own = &self.components[self.headline];
         match (own.status, self.bound()) {

@@ -30,7 +30,8 @@ type Solve = fn(&Parameters, &Instance, u64, Limits) -> Solved;
 impl Solver {
     /// Solves every part. The limits are for all parts together.
     ///
-    /// The same instance, seed and limits give the same result on every machine, unless a time limit is reached.
+    /// The same instance, seed and limits give the same result on every machine, unless a time
+    /// limit is reached.
     pub fn solve(&self, instance: &Instance, seed: u64, limits: Limits) -> Solved {
         (self.solve)(&self.settings, instance, seed, limits)
     }

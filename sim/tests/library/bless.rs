@@ -1,4 +1,5 @@
-//! Blessing restores expectations: each one in the shipped scenarios is changed, blessed, and compared with the file.
+//! Blessing restores expectations: each one in the shipped scenarios is changed, blessed, and
+//! compared with the file.
 
 use huddle_sim::plan::Plan;
 use huddle_sim::record::Summary;

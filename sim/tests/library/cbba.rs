@@ -1,7 +1,8 @@
-//! Compares `cbba` with a sequential greedy assignment, brute force and the exhaustive solver, which share no code with it.
+//! Compares `cbba` with a sequential greedy assignment, brute force and the exhaustive solver,
+//! which share no code with it.
 //!
-//! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per instance. A failure
-//! names the seed and the order.
+//! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per
+//! instance. A failure names the seed and the order.
 
 mod termination;
 
@@ -15,7 +16,8 @@ use huddle_sim::solver::exhaustive;
 
 use crate::support::{from_environment, outcome_of_seed, varied_latency};
 
-/// A plan in which every `order` gives another message order, with different latencies, auctions and starts.
+/// A plan in which every `order` gives another message order, with different latencies, auctions
+/// and starts.
 fn plan(instance: &Instance, order: u64) -> Plan {
     let mut plan = Plan::new("random", instance.clone());
     plan.bidding.strategy = "cbba".to_owned();
@@ -58,8 +60,9 @@ fn plain() -> Mix {
     }
 }
 
-/// The sequential greedy assignment: repeatedly takes the highest bid on a free request node. Of equal bids it takes the
-/// lower node's, then the one on the earlier request node. A node is full once it has no room for one of these.
+/// The sequential greedy assignment: repeatedly takes the highest bid on a free request node. Of
+/// equal bids it takes the lower node's, then the one on the earlier request node. A node is full
+/// once it has no room for one of these.
 fn greedy(instance: &Instance, nodes: &[ContainerId]) -> Stitching {
     let mut stitching = Stitching::empty(instance.request.len());
     let mut bids: Vec<(Credits, ContainerId, RequestId)> = Vec::new();
@@ -86,7 +89,8 @@ fn greedy(instance: &Instance, nodes: &[ContainerId]) -> Stitching {
     stitching
 }
 
-/// The highest welfare of any stitching within the nodes' capacities, however few request nodes it stitches.
+/// The highest welfare of any stitching within the nodes' capacities, however few request nodes it
+/// stitches.
 fn most_welfare(instance: &Instance, nodes: &[ContainerId]) -> Credits {
     fn from(
         instance: &Instance,

@@ -1,5 +1,5 @@
-//! The scheduler that sees everything, where priorities, faults and jobs that run from the start meet. Each scenario is small enough to
-//! know its right result.
+//! The scheduler that sees everything, where priorities, faults and jobs that run from the start
+//! meet. Each scenario is small enough to know its right result.
 
 use std::collections::BTreeSet;
 
@@ -42,8 +42,8 @@ fn run(text: &str) -> (Summary, Vec<String>) {
 
 #[test]
 fn a_snapshot_that_loses_nodes_ends_as_a_whole_run_in_which_they_crash() -> std::io::Result<()> {
-    let jobs = "low: {demand: {cpu: 1}, replicas: 4, running: [a]}, apart: {demand: {cpu: 1}, replicas: 3, where: [{diff: {}}]}, \
-                high: {demand: {cpu: 3}, priority: 5}";
+    let jobs = "low: {demand: {cpu: 1}, replicas: 4, running: [a]}, apart: {demand: {cpu: 1}, \
+                replicas: 3, where: [{diff: {}}]}, high: {demand: {cpu: 3}, priority: 5}";
     for when_full in ["refuse", "wait", "wait, overtaking: true", "backfill"] {
         let plan = |events: &str| plan_of_text("small", &scenario([4, 5], when_full, jobs, events));
         let quiet = plan("");
@@ -76,9 +76,11 @@ fn crowded(when_full: &str, jobs: &str, more: &str) -> Vec<String> {
     let text = format!(
         "version: 1
 name: crowded
-container: {{pools: {{a: {{count: 3, zone: a, cpu: 4}}, b: {{count: 3, zone: b, cpu: 7}}}}, generate: {{topology: ring}}}}
+container: {{pools: {{a: {{count: 3, zone: a, cpu: 4}}, b: {{count: 3, zone: b, cpu: 7}}}}, \
+         generate: {{topology: ring}}}}
 resources: {{cpu: {{}}}}
-workload: {{arrivals: {{interval: 10s}}, until: {{jobs: 200}}, when_full: {when_full}, jobs: {{{jobs}}}}}
+workload: {{arrivals: {{interval: 10s}}, until: {{jobs: 200}}, when_full: {when_full}, jobs: \
+         {{{jobs}}}}}
 {more}"
     );
     run(&text).1
@@ -89,8 +91,9 @@ fn backfilling_that_counts_slots_ends_as_one_that_searches() {
     let tasks =
         "request: {nodes: {x: {demand: {cpu: 2}}, y: {demand: {cpu: 2}}, z: {demand: {cpu: 2}}}}";
     let jobs = format!(
-        "short: {{demand: {{cpu: 1}}, lifetime: 20s}}, long: {{demand: {{cpu: 3}}, lifetime: 150s}}, \
-         any: {{{tasks}, lifetime: 70s}}, apart: {{{tasks}, lifetime: 110s, conditions: [diff: {{nodes: [x, y, z]}}]}}"
+        "short: {{demand: {{cpu: 1}}, lifetime: 20s}}, long: {{demand: {{cpu: 3}}, lifetime: \
+         150s}}, any: {{{tasks}, lifetime: 70s}}, apart: {{{tasks}, lifetime: 110s, conditions: \
+         [diff: {{nodes: [x, y, z]}}]}}"
     );
     // Both rules prefer the same nodes. But a formula may give no bid, so it needs the search.
     let counted = crowded("backfill", &jobs, "credits: best_fit");
@@ -100,8 +103,9 @@ fn backfilling_that_counts_slots_ends_as_one_that_searches() {
 
 #[test]
 fn a_scheduler_on_a_node_chooses_as_one_that_sees_everything_if_news_arrives_in_time() {
-    let jobs = "large: {demand: {cpu: 5}, lifetime: 83s}, apart: {demand: {cpu: 1}, lifetime: 175s, where: [diff: {}]}, \
-                even: {demand: {cpu: 2}, lifetime: 127s, where: [spread: {attribute: zone, skew: 1}]}";
+    let jobs = "large: {demand: {cpu: 5}, lifetime: 83s}, apart: {demand: {cpu: 1}, lifetime: \
+                175s, where: [diff: {}]}, even: {demand: {cpu: 2}, lifetime: 127s, where: \
+                [spread: {attribute: zone, skew: 1}]}";
     let events = "events: [{at: 901s, attributes: {node: a-1, values: {cpu: 9, zone: b}}}]";
     let under = |strategy| {
         crowded(
@@ -124,9 +128,17 @@ fn kinds_that_differ_in_one_detail_of_a_condition_may_run_on_different_nodes() {
         ("gt", 4.5, "held: not yet"),
         ("gt", 4.5, ""),
     ];
-    let jobs = Vec::from_iter(kinds.iter().enumerate().map(|(number, (test, value, more))| {
-        format!("k{number}: {{demand: {{cpu: 1}}, where: [{{{test}: {{attribute: cpu, value: {value}}}}}], {more}}}")
-    }));
+    let jobs = Vec::from_iter(
+        kinds
+            .iter()
+            .enumerate()
+            .map(|(number, (test, value, more))| {
+                format!(
+                    "k{number}: {{demand: {{cpu: 1}}, where: [{{{test}: {{attribute: cpu, value: \
+                     {value}}}}}], {more}}}"
+                )
+            }),
+    );
     let (_, places) = run(&scenario(
         [4, 5],
         "wait, overtaking: true",
@@ -173,8 +185,8 @@ fn a_job_waits_for_the_end_of_a_drain() {
 
 #[test]
 fn a_job_that_leaves_for_one_that_has_waited_is_placed_again() {
-    let jobs = "first: {demand: {cpu: 3}, priority: 5, lifetime: 10s}, low: {demand: {cpu: 1}, running: [a]}, \
-                high: {demand: {cpu: 4}, priority: 5}";
+    let jobs = "first: {demand: {cpu: 3}, priority: 5, lifetime: 10s}, low: {demand: {cpu: 1}, \
+                running: [a]}, high: {demand: {cpu: 4}, priority: 5}";
     assert_eq!(
         run(&scenario([4, 1], "wait", jobs, "")).1,
         ["b at 10 s", "a at 0 s", "a at 10 s"]
@@ -192,7 +204,8 @@ fn a_higher_priority_does_not_wait_behind_a_lower_one() {
 
 #[test]
 fn a_job_without_end_does_not_overtake_one_that_waits_for_a_node_to_return() {
-    let jobs = "first: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 1s}, later: {demand: {cpu: 1}}";
+    let jobs = "first: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 1s}, later: \
+                {demand: {cpu: 1}}";
     let text = scenario([2, 2], "backfill", jobs, "{at: 0s, crash: b, lasts: 5s}");
     assert_eq!(run(&text).1, ["a at 5 s", "a at 6 s"]);
     // It does if nothing that is still to come can help the first one.
@@ -225,7 +238,8 @@ fn shares_refer_to_what_a_node_has_grown_to() {
 
 #[test]
 fn a_condition_on_a_job_of_several_tasks_is_refused() {
-    let jobs = "db: {demand: {cpu: 1}, replicas: 2, together: true}, web: {demand: {cpu: 1}, where: [{diff: {jobs: [db]}}]}";
+    let jobs = "db: {demand: {cpu: 1}, replicas: 2, together: true}, web: {demand: {cpu: 1}, \
+                where: [{diff: {jobs: [db]}}]}";
     let specs = huddle_sim::Registry::default().specs();
     let loaded = load_text(
         &scenario([2, 2], "wait", jobs, ""),
@@ -249,8 +263,9 @@ fn a_run_does_not_last_until_a_job_would_have_ended_that_was_lost() {
 
 #[test]
 fn a_job_that_has_lost_its_node_starts_as_soon_as_there_is_room_or_it_can_make_some() {
-    let jobs = "web: {demand: {cpu: 2}, priority: 5, running: [a]}, first: {demand: {cpu: 1}, priority: 5, running: [b], lifetime: 5s}, \
-                second: {demand: {cpu: 1}, priority: 5, running: [b], lifetime: 9s}";
+    let jobs = "web: {demand: {cpu: 2}, priority: 5, running: [a]}, first: {demand: {cpu: 1}, \
+                priority: 5, running: [b], lifetime: 5s}, second: {demand: {cpu: 1}, priority: 5, \
+                running: [b], lifetime: 9s}";
     let text = scenario([2, 2], "refuse", jobs, "{at: 3s, crash: a}");
     assert_eq!(run(&text).1[0], "b at 9 s");
     assert_eq!(
@@ -286,7 +301,8 @@ fn a_job_that_runs_for_ever_does_not_hide_what_others_held() {
 
 #[test]
 fn jobs_that_have_lost_their_node_are_served_by_priority_and_then_in_the_order_of_their_arrival() {
-    let jobs = "low: {demand: {cpu: 1}, running: [a]}, high: {demand: {cpu: 1}, running: [a], priority: 1, preempts: false}";
+    let jobs = "low: {demand: {cpu: 1}, running: [a]}, high: {demand: {cpu: 1}, running: [a], \
+                priority: 1, preempts: false}";
     for when_full in ["refuse", "wait"] {
         assert_eq!(
             run(&scenario([2, 1], when_full, jobs, "{at: 5s, crash: a}")).1,
@@ -321,7 +337,8 @@ fn a_higher_priority_gets_no_room_on_a_node_that_does_not_bid() {
     }
 }
 
-/// With many different amounts of disk, nodes go through so many states that the scheduler forgets their bids on the way.
+/// With many different amounts of disk, nodes go through so many states that the scheduler forgets
+/// their bids on the way.
 #[test]
 fn a_resource_that_is_neither_scarce_nor_scored_changes_no_place() {
     let places = |disk: u32| {
@@ -332,7 +349,8 @@ fn a_resource_that_is_neither_scarce_nor_scored_changes_no_place() {
             )
         };
         let text = format!(
-            "version: 1\nname: turns\ncontainer: {{pools: {{p: {{count: 300, cpu: 16, disk: 1000000000}}}}}}
+            "version: 1\nname: turns\ncontainer: {{pools: {{p: {{count: 300, cpu: 16, disk: \
+             1000000000}}}}}}
 resources: {{cpu: {{}}, disk: {{}}}}\ncredits: least_allocated
 workload: {{jobs: {{{}}}, arrivals: {{interval: 1ms}}, lifetime: 2s, until: {{jobs: 14000}}}}",
             Vec::from_iter((0..20).map(kind)).join(", ")
@@ -347,7 +365,8 @@ workload: {{jobs: {{{}}}, arrivals: {{interval: 1ms}}, lifetime: 2s, until: {{jo
 
 #[test]
 fn a_job_is_backfilled_on_a_worse_node_if_the_first_one_waits_for_the_best() {
-    let jobs = "early: {demand: {cpu: 4}, lifetime: 100s, running: [a]}, first: {demand: {cpu: 8}}, long: {demand: {cpu: 4}, lifetime: 500s}";
+    let jobs = "early: {demand: {cpu: 4}, lifetime: 100s, running: [a]}, first: {demand: {cpu: \
+                8}}, long: {demand: {cpu: 4}, lifetime: 500s}";
     assert_eq!(
         run(&scenario([8, 5], "backfill", jobs, "")).1,
         ["a at 0 s", "a at 100 s", "b at 2 s"]
@@ -361,13 +380,14 @@ fn a_kind_that_runs_already_is_there_however_seldom_it_is_drawn() {
     assert_eq!(run(&text).1, ["b at 0 s", "a at 1 s"]);
 }
 
-/// The nodes of a job with this description, on 12 large nodes with a GPU in the zones a and b, and 40 small ones in b and c.
+/// The nodes of a job with this description, on 12 large nodes with a GPU in the zones a and b, and
+/// 40 small ones in b and c.
 fn nodes_of(job: &str) -> Vec<String> {
-    let pools = "a: {count: 5, zone: a, cpu: 16, gpu: 1}, b: {count: 7, zone: b, cpu: 16, gpu: 1}, \
-        d: {count: 20, zone: b, cpu: 4}, c: {count: 20, zone: c, cpu: 4}";
+    let pools = "a: {count: 5, zone: a, cpu: 16, gpu: 1}, b: {count: 7, zone: b, cpu: 16, gpu: \
+                 1}, d: {count: 20, zone: b, cpu: 4}, c: {count: 20, zone: c, cpu: 4}";
     let text = format!(
-        "{{version: 1, name: gang, container: {{pools: {{{pools}}}}}, resources: {{cpu: {{}}, gpu: {{}}}}, credits: spread, \
-         workload: {{jobs: {{gang: {job}}}, until: {{jobs: 1}}}}}}"
+        "{{version: 1, name: gang, container: {{pools: {{{pools}}}}}, resources: {{cpu: {{}}, \
+         gpu: {{}}}}, credits: spread, workload: {{jobs: {{gang: {job}}}, until: {{jobs: 1}}}}}}"
     );
     let plan = plan_of_text("gang", &text);
     let places = outcome(&plan, None).into_jobs().jobs.remove(0).places;
@@ -455,7 +475,8 @@ fn a_job_waits_for_a_node_that_will_get_its_label() {
 
 #[test]
 fn backfill_keeps_room_for_a_job_that_waits_for_the_end_of_a_drain() {
-    let jobs = "big: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 10s}, endless: {demand: {cpu: 1}}";
+    let jobs = "big: {demand: {cpu: 4}, replicas: 2, together: true, lifetime: 10s}, endless: \
+                {demand: {cpu: 1}}";
     let (_, jobs) = run(&scenario(
         [4, 4],
         "backfill",
@@ -467,7 +488,8 @@ fn backfill_keeps_room_for_a_job_that_waits_for_the_end_of_a_drain() {
 
 #[test]
 fn jobs_that_run_from_the_start_are_there_once_whatever_the_order_and_the_limit() {
-    let jobs = "a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}, db: {demand: {cpu: 4}, weight: 0, running: [a]}";
+    let jobs = "a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}, db: {demand: {cpu: 4}, weight: 0, \
+                running: [a]}";
     for (order, until) in [
         ("listed", "time: 500ms"),
         ("listed", "requested: {cpu: 20%}"),
@@ -506,7 +528,8 @@ fn a_run_without_events_has_lost_no_job() {
 
 #[test]
 fn settings_for_jobs_that_cannot_work_are_refused() {
-    let near = "a: {request: {nodes: {w: {demand: {cpu: 3}}, d: {demand: {cpu: 3}}}, edges: [{from: w, to: d, latency: {at_most: 1s}}]}}";
+    let near = "a: {request: {nodes: {w: {demand: {cpu: 3}}, d: {demand: {cpu: 3}}}, edges: \
+                [{from: w, to: d, latency: {at_most: 1s}}]}}";
     let small = |events| scenario([4, 4], "wait", "a: {demand: {cpu: 1}}", events);
     let linked =
         scenario([4, 4], "wait", near, "").replace("container: {", "container: {edges: [[a, b]], ");

@@ -155,9 +155,11 @@ fn a_crash_loses_no_job_that_was_handed_over() {
 
 #[test]
 fn the_coordinator_of_a_group_can_move_without_breaking_a_promise() {
-    let text = "version: 1\nname: group\ncontainer: {nodes: {A: {cpu: 0}, B: {cpu: 2}}, edges: [[A, B]]}
+    let text = "version: 1\nname: group\ncontainer: {nodes: {A: {cpu: 0}, B: {cpu: 2}}, edges: \
+                [[A, B]]}
 resources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}\nrun: {seed: 1}
-workload: {jobs: {j: {demand: {cpu: 1}, where: [{diff: {}}]}}, arrivals: {interval: 0ms}, until: {jobs: 2}}";
+workload: {jobs: {j: {demand: {cpu: 1}, where: [{diff: {}}]}}, arrivals: {interval: 0ms}, until: \
+                {jobs: 2}}";
     let faults = FaultBudget {
         losses: 1,
         crashes: 1,
@@ -220,9 +222,11 @@ fn false_alarms_are_refused_since_they_are_not_explored_for_jobs() {
 /// A node on which two jobs have swapped their holders once had the same hash.
 #[test]
 fn two_jobs_that_share_a_node_are_told_apart() {
-    let text = "version: 1\nname: shared\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 3}}, edges: [[A, B], [B, C]]}
+    let text = "version: 1\nname: shared\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: \
+                3}}, edges: [[A, B], [B, C]]}
 resources: {cpu: {}}\nbidding: {strategy: contract_net}
-workload: {jobs: {v: {demand: {cpu: 1}, lifetime: 1s, replicas: 2, together: true}}, arrivals: {interval: 0ms}, until: {jobs: 2}}";
+workload: {jobs: {v: {demand: {cpu: 1}, lifetime: 1s, replicas: 2, together: true}}, arrivals: \
+                {interval: 0ms}, until: {jobs: 2}}";
     let plan = crate::support::plan_of_text("shared", text);
     let checked = Registry::default().check(&plan, &Settings::default(), &Control::default());
     assert!(checked.expect("it can be checked").story.is_empty());
@@ -230,15 +234,17 @@ workload: {jobs: {v: {demand: {cpu: 1}, lifetime: 1s, replicas: 2, together: tru
 
 #[test]
 fn a_job_may_wait_if_the_only_room_is_out_of_reach_or_on_a_node_that_does_not_bid() {
-    let evicted =
-        "container: {nodes: {A: {cpu: 1}, B: {cpu: 0}, C: {cpu: 1, disk: ssd}}, edges: [[A, B], [B, C]]}
+    let evicted = "container: {nodes: {A: {cpu: 1}, B: {cpu: 0}, C: {cpu: 1, disk: ssd}}, edges: \
+                   [[A, B], [B, C]]}
 workload:
   order: listed
-  jobs: {low: {demand: {cpu: 1}, running: [C]}, high: {demand: {cpu: 1}, priority: 1, where: {disk: ssd}}}";
-    let without_rank =
-        "container: {nodes: {A: {cpu: 1, rank: 1}, B: {cpu: 1}}, edges: [[A, B]]}\ncredits: rank
+  jobs: {low: {demand: {cpu: 1}, running: [C]}, high: {demand: {cpu: 1}, priority: 1, where: \
+                   {disk: ssd}}}";
+    let without_rank = "container: {nodes: {A: {cpu: 1, rank: 1}, B: {cpu: 1}}, edges: [[A, \
+                        B]]}\ncredits: rank
 workload: {order: listed, when_full: wait, jobs: {web: {demand: {cpu: 1}, replicas: 2}}}";
-    let common = "version: 1\nname: waits\nresources: {cpu: {}}\nbidding: {strategy: {contract_net: {reach: 1}}}";
+    let common = "version: 1\nname: waits\nresources: {cpu: {}}\nbidding: {strategy: \
+                  {contract_net: {reach: 1}}}";
     for own in [evicted, without_rank] {
         let plan = crate::support::plan_of_text("waits", &format!("{common}\n{own}"));
         for seed in 0..8 {

@@ -1,4 +1,5 @@
-//! Counts how often `classic` and `classic_sync` agree, oscillate and find the optimum on random feasible instances.
+//! Counts how often `classic` and `classic_sync` agree, oscillate and find the optimum on random
+//! feasible instances.
 //!
 //! `HUDDLE_INSTANCES` sets the number of instances. Run with `--nocapture` to see the rates.
 
@@ -116,7 +117,8 @@ fn a_run_with_the_verdict_oscillating_never_falls_silent() {
             continue;
         }
         oscillating += 1;
-        // With this many more nodes, the run is not watched for recurring states, so it goes on to its limit.
+        // With this many more nodes, the run is not watched for recurring states, so it goes on to
+        // its limit.
         let mut crowd = copy_nodes(&instance.container, |_| true);
         for edge in instance.container.edges() {
             crowd.edge(edge.clone());

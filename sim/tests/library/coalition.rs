@@ -1,8 +1,8 @@
-//! Compares `coalition` with the exhaustive solver, which shares no code with it, and checks its invariant: at rest,
-//! every node holds what is retained of all bids of its part.
+//! Compares `coalition` with the exhaustive solver, which shares no code with it, and checks its
+//! invariant: at rest, every node holds what is retained of all bids of its part.
 //!
-//! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per instance. A failure
-//! names the seed and the order.
+//! `HUDDLE_INSTANCES` and `HUDDLE_ORDERS` set the number of instances and of message orders per
+//! instance. A failure names the seed and the order.
 
 use std::sync::Arc;
 
@@ -18,7 +18,8 @@ use huddle_sim::solver::{Limits, SolvedComponent, Status, exact, exhaustive};
 use crate::support::sketch::{Sketch, nshare, over, share, soft};
 use crate::support::{from_environment, plan_of_text, varied_latency};
 
-/// A plan in which every `order` gives another message order, with different gossip intervals, auctions and starts.
+/// A plan in which every `order` gives another message order, with different gossip intervals,
+/// auctions and starts.
 fn plan(instance: Instance, order: u64) -> Plan {
     let mut plan = Plan::new("random", instance);
     plan.network.latency = varied_latency();
@@ -99,7 +100,8 @@ fn check(seed: u64, instance: &Instance, orders: u64) {
     }
 }
 
-/// Conditions that judge many bids together: of equally good stitchings, any may be the outcome, but always the same.
+/// Conditions that judge many bids together: of equally good stitchings, any may be the outcome,
+/// but always the same.
 #[test]
 fn further_conditions_lead_to_an_optimum_whatever_the_order_of_messages() {
     for seed in 0..from_environment("HUDDLE_INSTANCES", 400) {
@@ -236,7 +238,8 @@ fn check_join(seed: u64, instance: Instance) {
     );
 }
 
-/// A problem with 12 to 30 nodes, sometimes with a low cap, and what is retained of the bids of each third of the nodes.
+/// A problem with 12 to 30 nodes, sometimes with a low cap, and what is retained of the bids of
+/// each third of the nodes.
 fn thirds(seed: u64) -> (Coalition, Vec<Retained>) {
     let plain = CompositionWeights {
         same: 1,
@@ -328,7 +331,8 @@ fn a_set_admits_exactly_the_bids_that_would_change_it() {
     }
 }
 
-/// A random instance in which all request nodes must be on different nodes, in different groups and in different zones.
+/// A random instance in which all request nodes must be on different nodes, in different groups and
+/// in different zones.
 fn all_tied(seed: u64, requests: u32, nodes: u32) -> Instance {
     let mix = Mix {
         nodes: nodes..=nodes,
@@ -356,7 +360,8 @@ fn every_message_order_ends_in_the_best_stitching_with_many_ties_over_two_attrib
     }
 }
 
-/// An instance with nine or ten request nodes on different nodes, of which the first four share a group.
+/// An instance with nine or ten request nodes on different nodes, of which the first four share a
+/// group.
 fn outnumbered(seed: u64) -> Instance {
     let mix = Mix {
         nodes: 20..=40,
@@ -405,8 +410,9 @@ fn numbered(letter: char, count: u32) -> Vec<String> {
         .collect()
 }
 
-/// A container of hosts, in which all request nodes must be on different nodes in different racks. They differ only in
-/// the threshold by which they rank the attribute `free`, so all prefer the same nodes.
+/// A container of hosts, in which all request nodes must be on different nodes in different racks.
+/// They differ only in the threshold by which they rank the attribute `free`, so all prefer the
+/// same nodes.
 fn one_per_rack(nodes: u32, racks: u32, requests: u32) -> Instance {
     let hosts = numbered('n', nodes);
     let tasks = numbered('x', requests);
@@ -451,7 +457,8 @@ fn twelve_request_nodes_on_different_nodes_and_racks_are_stitched_within_seconds
     );
     assert_eq!(outcome.verdict, Verdict::Converged);
     assert!(!outcome.request().decision_budget_exhausted);
-    // All request nodes prefer the same nodes, so the best nodes of the best racks are chosen, in ascending order.
+    // All request nodes prefer the same nodes, so the best nodes of the best racks are chosen, in
+    // ascending order.
     let best = |rack: u32| {
         (0..nodes)
             .filter(|node| node % racks == rack)
@@ -470,7 +477,8 @@ fn twelve_request_nodes_on_different_nodes_and_racks_are_stitched_within_seconds
     assert!(began.elapsed().as_secs() < 30, "took {:?}", began.elapsed());
 }
 
-/// A path of hosts in one rack, all with equal credits. The request nodes share the rack and must be on different nodes.
+/// A path of hosts in one rack, all with equal credits. The request nodes share the rack and must
+/// be on different nodes.
 fn one_rack(nodes: u32, requests: u32) -> Instance {
     let hosts = numbered('n', nodes);
     let tasks = numbered('x', requests);
@@ -569,8 +577,8 @@ fn a_gossip_delay_beyond_the_range_of_time_ends_the_run_at_its_limit() {
     assert_eq!(outcome.verdict, Verdict::Exhausted);
 }
 
-/// Runs a plan and checks that at rest all nodes of a part hold one set, which contains everything that the ceilings
-/// would leave.
+/// Runs a plan and checks that at rest all nodes of a part hold one set, which contains everything
+/// that the ceilings would leave.
 fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
     let strategy = Coalition::new(&plan.instance, &plan.bidding);
     let unlimited = Coalition::new(&plan.instance, &Bidding::default());
@@ -604,7 +612,8 @@ fn run_without_ceilings(plan: &Plan, order: u64, case: &str) -> Outcome {
     outcome.expect("the run is possible")
 }
 
-/// `count` request nodes that all prefer the same of 100 hosts, which have room for one each. `ALL` in a condition lists them.
+/// `count` request nodes that all prefer the same of 100 hosts, which have room for one each. `ALL`
+/// in a condition lists them.
 fn crowd(count: usize, condition: &str, strategy: &str) -> Plan {
     let names = (0..count)
         .map(|number| format!("t{number}"))
@@ -622,7 +631,8 @@ fn crowd(count: usize, condition: &str, strategy: &str) -> Plan {
         "version: 1
 name: crowd
 container: {{generate: {{topology: random_regular, degree: 4, nodes: 100}},
-  attributes: {{type: {{constant: host}}, cpu: {{uniform: [1, 90]}}, rack: {{cycle: [a, b, c, d, e]}}}}}}
+  attributes: {{type: {{constant: host}}, cpu: {{uniform: [1, 90]}}, rack: {{cycle: [a, b, c, d, \
+         e]}}}}}}
 request: {{nodes: {{{nodes}}}}}
 mapping: {{job: host}}
 capacity: 1
@@ -637,7 +647,8 @@ bidding: {{strategy: {strategy}}}
 #[test]
 fn a_decision_whose_budget_runs_out_still_stitches_an_easy_request() {
     for condition in [
-        "{share: {nodes: [t0, t1, t2], attribute: rack}}, {share: {nodes: [t3, t4], attribute: rack}}",
+        "{share: {nodes: [t0, t1, t2], attribute: rack}}, {share: {nodes: [t3, t4], attribute: \
+         rack}}",
         "{nshare: {nodes: [t0, t1, t2], attribute: rack}}",
         "{spread: {nodes: [ALL], attribute: rack, skew: 2}}",
     ] {

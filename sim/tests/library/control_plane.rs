@@ -15,7 +15,8 @@ use huddle_sim::workload::{Kind, Resource, Until, WHOLE, WhenFull, Workload};
 
 use crate::support::Dice;
 
-/// Six nodes with four cores, all linked, whose scheduler runs on these. A job of three cores arrives every second.
+/// Six nodes with four cores, all linked, whose scheduler runs on these. A job of three cores
+/// arrives every second.
 fn plan(servers: &[&str], jobs: u64) -> Plan {
     let mut builder = ContainerBuilder::default();
     for number in 0..6 {
@@ -129,8 +130,9 @@ fn jobs_of_a_lost_node_start_elsewhere_when_those_of_kubernetes_do() {
     let mut plan = plan(&["n0"], 4);
     let lost = first_place(&plan);
     happens(&mut plan, 100 * SECOND, Fault::Crash(lost), None);
-    // The last report may be 10 s old. After 50 s the node is not ready, and after another 300 s its jobs must go. The scheduler looks for silent
-    // nodes every 5 s. The real one took 351.3 s from the last report.
+    // The last report may be 10 s old. After 50 s the node is not ready, and after another 300 s
+    // its jobs must go. The scheduler looks for silent nodes every 5 s. The real one took 351.3 s
+    // from the last report.
     let after = resumed(&run(&plan, 1)) - 100 * SECOND;
     assert!(
         (340 * SECOND..=359 * SECOND).contains(&after),
@@ -292,7 +294,8 @@ fn servers_of_an_idle_cluster_do_not_split_their_votes() {
     let starts = (0..5)
         .filter_map(|seed| run(&plan, seed).jobs[2].started)
         .collect::<Vec<_>>();
-    // The new leader waits two seconds for a report of the old one. A second election would take 15 more.
+    // The new leader waits two seconds for a report of the old one. A second election would take 15
+    // more.
     assert!(
         !starts.is_empty() && starts.iter().all(|at| *at < 80 * SECOND),
         "{starts:?}"
@@ -647,11 +650,14 @@ fn a_job_without_a_condition_that_overtakes_one_with_it_breaks_no_property() {
         ("spread: {skew: 1, ", "x"),
     ] {
         let text = format!(
-            "version: 1\nname: overtaken\nresources: {{cpu: {{}}, gpu: {{}}}}\nbidding: {{strategy: {{central: {{at: a}}}}}}
-container: {{nodes: {{a: {{gpu: 1, zone: x}}, b: {{cpu: 1, zone: {zone}}}, c: {{zone: z}}}}, edges: [[a, b], [a, c]]}}
+            "version: 1\nname: overtaken\nresources: {{cpu: {{}}, gpu: {{}}}}\nbidding: \
+             {{strategy: {{central: {{at: a}}}}}}
+container: {{nodes: {{a: {{gpu: 1, zone: x}}, b: {{cpu: 1, zone: {zone}}}, c: {{zone: z}}}}, \
+             edges: [[a, b], [a, c]]}}
 workload:
   order: listed
-  jobs: {{early: {{demand: {{cpu: 1}}, where: [{condition}attribute: zone, jobs: [early, late]}}]}}, late: {{demand: {{gpu: 1}}}}}}"
+  jobs: {{early: {{demand: {{cpu: 1}}, where: [{condition}attribute: zone, jobs: [early, \
+             late]}}]}}, late: {{demand: {{gpu: 1}}}}}}"
         );
         let jobs = run(&crate::support::plan_of_text("overtaken", &text), 0).jobs;
         assert!(
@@ -663,9 +669,12 @@ workload:
 
 #[test]
 fn an_eviction_after_a_lost_heartbeat_breaks_no_property() {
-    let text = "version: 1\nname: hasty\ncontainer: {pools: {n: {count: 4, cpu: 4}}, generate: {topology: ring}}
-resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0, heartbeat: 40, evict_after: 1}}}\nnetwork: {loss: 0.1}
-workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {jobs: 8}, when_full: wait}";
+    let text = "version: 1\nname: hasty\ncontainer: {pools: {n: {count: 4, cpu: 4}}, generate: \
+                {topology: ring}}
+resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0, heartbeat: 40, evict_after: \
+                1}}}\nnetwork: {loss: 0.1}
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {jobs: 8}, when_full: \
+                wait}";
     let plan = crate::support::plan_of_text("hasty", text);
     assert!(
         (0..5)
@@ -677,10 +686,11 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {job
 
 #[test]
 fn jobs_that_arrive_late_start_although_messages_get_lost() {
-    let text =
-        "version: 1\nname: late\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: {topology: ring}}
+    let text = "version: 1\nname: late\ncontainer: {pools: {n: {count: 12, cpu: 4}}, generate: \
+                {topology: ring}}
 resources: {cpu: {}}\nbidding: {strategy: {central: {at: n-0}}}\nnetwork: {loss: 0.3}
-workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {jobs: 20}, when_full: wait}";
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 60s}, until: {jobs: 20}, when_full: \
+                wait}";
     let plan = crate::support::plan_of_text("late", text);
     for seed in 0..5 {
         let outcome = crate::support::outcome(
@@ -706,9 +716,12 @@ fn a_run_says_if_jobs_wait_although_nodes_have_room() {
     // Jobs of three cores fill the nodes; those of one core do not.
     let waits_and_says_so = |cores: u32, servers: &str, seed| {
         let text = format!(
-            "version: 1\nname: lossy\ncontainer: {{pools: {{n: {{count: 12, cpu: 4}}}}, generate: {{topology: ring}}}}
-resources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: {servers}}}}}}}\nnetwork: {{loss: 0.4}}
-workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s}}, until: {{jobs: 20}}, when_full: wait}}"
+            "version: 1\nname: lossy\ncontainer: {{pools: {{n: {{count: 12, cpu: 4}}}}, generate: \
+             {{topology: ring}}}}
+resources: {{cpu: {{}}}}\nbidding: {{strategy: {{central: {{at: {servers}}}}}}}\nnetwork: {{loss: \
+             0.4}}
+workload: {{jobs: {{j: {{demand: {{cpu: {cores}}}}}}}, arrivals: {{interval: 60s}}, until: {{jobs: \
+             20}}, when_full: wait}}"
         );
         let plan = crate::support::plan_of_text("lossy", &text);
         let outcome = crate::support::outcome_of_seed(&plan, seed, None);
@@ -740,7 +753,8 @@ fn a_new_leader_gives_a_lost_node_time_to_report() {
     let mut plan = plan(&["n0", "n1", "n2"], 6);
     let node = ContainerId(5);
     assert!(places(&run(&plan, 1)).contains(&Some(node)));
-    // The node counts as lost when the other servers are cut off. It is still away when they are back, but only for a moment.
+    // The node counts as lost when the other servers are cut off. It is still away when they are
+    // back, but only for a moment.
     happens(
         &mut plan,
         30 * SECOND,

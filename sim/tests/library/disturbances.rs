@@ -1,4 +1,5 @@
-//! Nodes and links that fail at awkward moments, and slow networks. Each scenario is small enough to know its right result.
+//! Nodes and links that fail at awkward moments, and slow networks. Each scenario is small enough
+//! to know its right result.
 
 use std::path::Path;
 
@@ -99,7 +100,8 @@ fn nodes_that_wait_to_be_woken_start_by_themselves_if_nobody_is_left_to_wake_the
 
 #[test]
 fn a_node_that_crashes_while_it_processes_a_message_never_answers() {
-    let rest = "bidding: {gossip_interval: 0ms}\nnetwork: {processing: 500ms}\nevents: [{at: 100ms, crash: B}]";
+    let rest = "bidding: {gossip_interval: 0ms}\nnetwork: {processing: 500ms}\nevents: [{at: \
+                100ms, crash: B}]";
     let (outcome, events) = run(&plan(TWO, &format!("{ONE}{rest}")));
     assert_eq!(
         (outcome.verdict, holders(&outcome)),
@@ -122,7 +124,8 @@ fn a_node_that_crashes_while_it_processes_a_message_never_answers() {
 #[test]
 fn probes_are_frequent_enough_for_a_short_time_out() {
     let rest = format!(
-        "{ONE}network: {{detector: {{lost_after: 50ms}}}}\nevents: [{{at: 10s, link_down: [A, B], lasts: 1ms}}]"
+        "{ONE}network: {{detector: {{lost_after: 50ms}}}}\nevents: [{{at: 10s, link_down: [A, B], \
+         lasts: 1ms}}]"
     );
     let (_, events) = run(&plan(TWO, &rest));
     let mut changes = events
@@ -155,8 +158,8 @@ fn bandwidth_without_end_changes_nothing() {
 fn messages_are_not_sent_again_before_they_have_left() {
     let ring = "{nodes: {A: {type: a}, B: {type: a}, C: {type: a}, D: {type: a}, E: {type: a}}, \
                 edges: [[A, B], [B, C], [C, D], [D, E], [E, A], [A, C]]}";
-    let request = "request: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}\n\
-                   conditions: [{diff: {nodes: [x, y, z]}}]\nbidding: {gossip_interval: 1ms}\n";
+    let request = "request: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}\nconditions: \
+                   [{diff: {nodes: [x, y, z]}}]\nbidding: {gossip_interval: 1ms}\n";
     let messages = |bandwidth: &str, events: &str| {
         let network = format!(
             "network: {{latency: 0ms, bandwidth: {bandwidth}, duplication: 0.1}}\n{events}"
@@ -196,12 +199,13 @@ fn half_of_all_messages_may_be_lost_and_the_run_still_ends_in_time() {
 
 #[test]
 fn a_run_is_called_oscillating_only_if_it_never_settles() {
-    let container = "{nodes: {A: {type: a, rank: 1, zone: u}, B: {type: a, rank: 1, zone: v}, C: {type: a, rank: 4, zone: v}}, \
-                     edges: [{from: A, to: B, delay: 52ms}, {from: A, to: C, delay: 50ms}]}";
-    let rest = "request: {nodes: {x: {type: t}, y: {type: t}}}\n\
-                conditions: [{share: {nodes: [y, x], attribute: zone}}, {same: {nodes: [y, x]}}]\n\
-                bidding: {strategy: {classic: {assigned_boost: 2, bid_boost: 1.25}}, gossip_interval: 1ms}\n\
-                run: {until: {time: 200s, messages: 60000}}\n";
+    let container = "{nodes: {A: {type: a, rank: 1, zone: u}, B: {type: a, rank: 1, zone: v}, C: \
+                     {type: a, rank: 4, zone: v}}, edges: [{from: A, to: B, delay: 52ms}, {from: \
+                     A, to: C, delay: 50ms}]}";
+    let rest = "request: {nodes: {x: {type: t}, y: {type: t}}}\nconditions: [{share: {nodes: [y, \
+                x], attribute: zone}}, {same: {nodes: [y, x]}}]\nbidding: {strategy: {classic: \
+                {assigned_boost: 2, bid_boost: 1.25}}, gossip_interval: 1ms}\nrun: {until: {time: \
+                200s, messages: 60000}}\n";
     // A bandwidth so high that it takes no time switches the detection of cycles off.
     let [watched, unwatched] = ["", ", bandwidth: 1000GB/s"].map(|bandwidth| {
         run(&plan(
@@ -270,15 +274,16 @@ fn a_request_whose_nodes_are_replaced_has_had_a_full_placement() {
 
 #[test]
 fn a_limit_of_latency_is_not_met_over_a_way_that_is_gone() {
-    let container = "{nodes: {A: {type: a}, H: {type: hub}, B: {type: a}}, \
-                     edges: [{from: A, to: H, d: 1ms}, {from: H, to: B, d: 1ms}, {from: A, to: B, d: 50ms}]}";
+    let container = "{nodes: {A: {type: a}, H: {type: hub}, B: {type: a}}, edges: [{from: A, to: \
+                     H, d: 1ms}, {from: H, to: B, d: 1ms}, {from: A, to: B, d: 50ms}]}";
     for (fault, is_valid) in [
         ("crash: H", false),
         ("link_down: [A, H]", false),
         ("crash: H, lasts: 1s", true),
     ] {
         let text = format!(
-            "request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, latency: {{at_most: 5ms}}}}]}}
+            "request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, edges: [{{from: x, to: y, \
+             latency: {{at_most: 5ms}}}}]}}
 capacity: 1\nnetwork: {{latency: {{attribute: d}}}}\nevents: [{{at: 1s, {fault}}}]"
         );
         let plan = plan(container, &text);
@@ -290,7 +295,8 @@ capacity: 1\nnetwork: {{latency: {{attribute: d}}}}\nevents: [{{at: 1s, {fault}}
 #[test]
 fn together_and_latencies_hold_again_for_a_request_node_that_returns() {
     let changes = "capacity: 1
-events: [{at: 1s, request: {nodes: {x: {type: t}}}}, {at: 2s, request: {nodes: {x: {type: t}, y: {type: t}}}}]";
+events: [{at: 1s, request: {nodes: {x: {type: t}}}}, {at: 2s, request: {nodes: {x: {type: t}, y: \
+                   {type: t}}}}]";
     let stitched = |container, demands| {
         let text =
             format!("request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}, {demands}}}\n{changes}");
@@ -358,7 +364,8 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: 2}}}}}}}}]"
 #[test]
 fn a_limit_of_latency_can_be_met_by_a_request_node_that_comes_later() {
     let rest = "network: {latency: 5ms}
-request: {nodes: {x: {type: t, scores: {A: 5}}}, edges: [{from: x, to: z, latency: {at_most: 10ms}}]}
+request: {nodes: {x: {type: t, scores: {A: 5}}}, edges: [{from: x, to: z, latency: {at_most: \
+                10ms}}]}
 events: [{at: 1s, request: {nodes: {x: {type: t, scores: {A: 5}}, z: {type: t, scores: {B: 3}}}}}]";
     assert_eq!(holders(&run(&plan(TWO, rest)).0), ["A", "B"]);
 }
@@ -366,7 +373,8 @@ events: [{at: 1s, request: {nodes: {x: {type: t, scores: {A: 5}}, z: {type: t, s
 #[test]
 fn a_request_node_that_is_absent_holds_up_no_others() {
     let rest = "request: {nodes: {x: {type: t}, y: {type: t}, z: {type: t}}}
-events: [{at: 1s, request: {nodes: {x: {type: t}, y: {type: t}}, conditions: [{same: {nodes: [x, y, z]}}]}}]";
+events: [{at: 1s, request: {nodes: {x: {type: t}, y: {type: t}}, conditions: [{same: {nodes: [x, \
+                y, z]}}]}}]";
     assert_eq!(holders(&run(&plan(THREE, rest)).0)[..2], ["A", "A"]);
 }
 
@@ -374,8 +382,10 @@ events: [{at: 1s, request: {nodes: {x: {type: t}, y: {type: t}}, conditions: [{s
 fn an_expected_stitching_covers_the_copies_that_there_are_at_the_end() {
     for (first, last, is_met) in [(1, 2, false), (2, 1, true)] {
         let rest = format!(
-            "request: {{nodes: {{web: {{type: t, replicas: {first}}}}}}}\nexpect: {{stitching: {{web: A}}}}
-events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: {last}}}}}, conditions: [{{diff: {{nodes: [web]}}}}]}}}}]"
+            "request: {{nodes: {{web: {{type: t, replicas: {first}}}}}}}\nexpect: {{stitching: \
+             {{web: A}}}}
+events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: {last}}}}}, conditions: [{{diff: \
+             {{nodes: [web]}}}}]}}}}]"
         );
         assert_eq!(
             crate::support::run(&plan(THREE, &rest)).meets_expectations(),
@@ -387,7 +397,8 @@ events: [{{at: 1s, request: {{nodes: {{web: {{type: t, replicas: {last}}}}}, con
 #[test]
 fn of_equally_good_parts_the_one_with_the_lowest_nodes_counts() {
     // B and C are one part, A and D the other, and only C and D are good enough.
-    let container = "{nodes: {A: {type: b}, B: {type: b}, C: {type: a}, D: {type: a}}, edges: [[A, D], [B, C]]}";
+    let container = "{nodes: {A: {type: b}, B: {type: b}, C: {type: a}, D: {type: a}}, edges: \
+                     [[A, D], [B, C]]}";
     let (outcome, _) = run(&plan(container, ONE));
     assert_eq!(holders(&outcome), ["C"]);
 }

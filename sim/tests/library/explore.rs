@@ -1,5 +1,5 @@
-//! Explores every message order of small scenarios: which strategies are proven to converge, which are refuted, and
-//! whether counterexamples replay to the same outcome.
+//! Explores every message order of small scenarios: which strategies are proven to converge, which
+//! are refuted, and whether counterexamples replay to the same outcome.
 
 use std::collections::BTreeSet;
 
@@ -493,7 +493,8 @@ fn saved_counterexamples_with_faults_replay_to_the_outcome_that_was_found() {
                 .flat_map(|schedule| &schedule.steps);
             steps.any(|step| step.kind.is_fault())
         };
-        // Random schedules find a counterexample with a fault sooner than the search for the shortest one.
+        // Random schedules find a counterexample with a fault sooner than the search for the
+        // shortest one.
         let drawn = (0..40).map(|seed| {
             check(
                 &plan,

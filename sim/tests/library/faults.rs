@@ -1,8 +1,8 @@
-//! Runs with lost messages and nodes that come and go. Once faults stop, the run must fall silent, and every part of the
-//! remaining graph must hold the stitching that brute force finds for it.
+//! Runs with lost messages and nodes that come and go. Once faults stop, the run must fall silent,
+//! and every part of the remaining graph must hold the stitching that brute force finds for it.
 //!
-//! `HUDDLE_SCHEDULES` sets the number of cases, from `HUDDLE_FIRST_SCHEDULE` on; `just faults 100000` runs many. A
-//! failure names the case.
+//! `HUDDLE_SCHEDULES` sets the number of cases, from `HUDDLE_FIRST_SCHEDULE` on;
+//! `just faults 100000` runs many. A failure names the case.
 
 use huddle_samples::instances::{self, Mix};
 use huddle_sim::Registry;
@@ -145,7 +145,8 @@ fn survivors_of_a_crash_agree_although_they_settle_on_something_else_than_in_the
     let text = "\
 version: 1
 name: away
-container: {nodes: {A: {type: n, worth: 9}, B: {type: n, worth: 2}, C: {type: n, worth: 1}}, edges: [[A, B], [B, C], [C, A]]}
+container: {nodes: {A: {type: n, worth: 9}, B: {type: n, worth: 2}, C: {type: n, worth: 1}}, \
+                edges: [[A, B], [B, C], [C, A]]}
 request: {nodes: {r: {type: p}}}
 mapping: {p: n}
 credits: worth
@@ -186,11 +187,13 @@ events: [{at: 1s, crash: A, lasts: 3s}]
 fn copies_of_messages_that_wait_for_a_slow_node_do_not_swamp_it() {
     let text = "version: 1
 name: slow
-container: {generate: {topology: random_regular, degree: 8, nodes: 200}, attributes: {type: {constant: host}, cpu: {uniform: [1, 900]}}}
+container: {generate: {topology: random_regular, degree: 8, nodes: 200}, attributes: {type: \
+                {constant: host}, cpu: {uniform: [1, 900]}}}
 request: {nodes: {a: {type: job}, b: {type: job}, c: {type: job}}}
 mapping: {job: host}
 capacity: 1
-conditions: [{gte: {node: a, attribute: cpu, value: 1}}, {gte: {node: b, attribute: cpu, value: 1}}, {gte: {node: c, attribute: cpu, value: 1}}]
+conditions: [{gte: {node: a, attribute: cpu, value: 1}}, {gte: {node: b, attribute: cpu, value: \
+                1}}, {gte: {node: c, attribute: cpu, value: 1}}]
 network: {latency: 1ms, processing: 5ms, loss: LOSS}
 ";
     let messages = |loss| {
@@ -200,12 +203,14 @@ network: {latency: 1ms, processing: 5ms, loss: LOSS}
     assert!(acknowledged < 4 * plain, "{plain} and {acknowledged}");
 }
 
-/// The outcome and the summary of a request for `x` on a path of nodes that bid 9, 5 and 2, with these further sections.
+/// The outcome and the summary of a request for `x` on a path of nodes that bid 9, 5 and 2, with
+/// these further sections.
 fn on_a_path(sections: &str) -> (Outcome, Summary) {
     let text = format!(
         "version: 1
 name: path
-container: {{nodes: {{A: {{type: h, c: 9}}, B: {{type: h, c: 5}}, C: {{type: h, c: 2}}}}, edges: [[A, B], [B, C]]}}
+container: {{nodes: {{A: {{type: h, c: 9}}, B: {{type: h, c: 5}}, C: {{type: h, c: 2}}}}, edges: \
+         [[A, B], [B, C]]}}
 request: {{nodes: {{x: {{type: s}}}}}}
 mapping: {{s: h}}
 conditions: [{{gte: {{node: x, attribute: c, value: 1}}}}]

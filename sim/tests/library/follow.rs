@@ -20,10 +20,11 @@ const HANGS_AFTER: Duration = Duration::from_secs(120);
 /// A ring of nodes, each of which can hold any request node.
 fn plan(nodes: usize) -> Plan {
     let text = format!(
-        "version: 1\nname: ring\ncontainer:\n  generate: {{topology: ring, nodes: {nodes}}}\n  attributes: {{type: {{constant: \
-         a}}, rank: {{uniform_int: [0, 99]}}}}\nrequest: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}}}\nmapping: {{t: \
-         a}}\nconditions: [gt: {{node: x, attribute: rank, value: 0, enforce: soft}}, diff: {{nodes: [x, \
-         y]}}]\nnetwork: {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{until: {{time: 20s}}}}\n"
+        "version: 1\nname: ring\ncontainer:\n  generate: {{topology: ring, nodes: {nodes}}}\n  \
+         attributes: {{type: {{constant: a}}, rank: {{uniform_int: [0, 99]}}}}\nrequest: {{nodes: \
+         {{x: {{type: t}}, y: {{type: t}}}}}}\nmapping: {{t: a}}\nconditions: [gt: {{node: x, \
+         attribute: rank, value: 0, enforce: soft}}, diff: {{nodes: [x, y]}}]\nnetwork: \
+         {{latency: {{uniform: [1ms, 10ms]}}}}\nrun: {{until: {{time: 20s}}}}\n"
     );
     load_text(
         &text,
@@ -71,7 +72,8 @@ fn follower(is_held: bool) -> (Arc<Follower>, Receiver<(Nanos, bool)>) {
     (Arc::new(Follower::new(is_held, see)), told)
 }
 
-/// A run in the background, held before its first event. Dropping this cancels the run, so that a failing test ends.
+/// A run in the background, held before its first event. Dropping this cancels the run, so that a
+/// failing test ends.
 struct Followed {
     follower: Arc<Follower>,
     told: Receiver<(Nanos, bool)>,
@@ -128,7 +130,8 @@ impl Drop for Followed {
     }
 }
 
-/// Steps a run `steps` times and lets it finish. Returns the times at which it was held, and its outcome.
+/// Steps a run `steps` times and lets it finish. Returns the times at which it was held, and its
+/// outcome.
 fn stepped(plan: &Plan, steps: usize) -> (Vec<Nanos>, Outcome) {
     let followed = Followed::begin(plan);
     let mut held = vec![followed.held()];
@@ -205,8 +208,9 @@ fn a_run_at_a_very_slow_pace_waits_until_the_pace_is_removed() {
 
 #[test]
 fn a_request_that_waits_for_its_pace_pauses_where_it_is() {
-    let text = "version: 1\nname: wait\ncontainer: {nodes: {A: {type: a}, B: {}, C: {}}, edges: [[A, B], [B, C]]}\n\
-        request: {nodes: {x: {type: t}}}\nmapping: {t: a}\nnetwork: {latency: 1h}\nrun: {until: {time: 9h}}\n";
+    let text = "version: 1\nname: wait\ncontainer: {nodes: {A: {type: a}, B: {}, C: {}}, edges: \
+                [[A, B], [B, C]]}\nrequest: {nodes: {x: {type: t}}}\nmapping: {t: a}\nnetwork: \
+                {latency: 1h}\nrun: {until: {time: 9h}}\n";
     let plan = load_text(
         text,
         "wait.yaml".as_ref(),
@@ -246,8 +250,9 @@ fn a_live_run_is_shown_but_never_held() {
 fn a_run_of_jobs_that_waits_for_its_pace_shows_all_that_has_happened_and_pauses_there() {
     for strategy in ["central", "contract_net"] {
         let text = format!(
-            "version: 1\nname: wait\ncontainer: {{nodes: {{A: {{cpu: 9}}}}}}\nresources: {{cpu: {{}}}}\nworkload: {{jobs: {{web: {{demand: \
-             {{cpu: 1}}, lifetime: 1h}}}}, arrivals: {{interval: 1ms}}, until: {{jobs: 3}}}}\nbidding: {{strategy: {strategy}}}\n"
+            "version: 1\nname: wait\ncontainer: {{nodes: {{A: {{cpu: 9}}}}}}\nresources: {{cpu: \
+             {{}}}}\nworkload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1h}}}}, arrivals: \
+             {{interval: 1ms}}, until: {{jobs: 3}}}}\nbidding: {{strategy: {strategy}}}\n"
         );
         let plan = load_text(
             &text,

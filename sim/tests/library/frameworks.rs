@@ -1,4 +1,5 @@
-//! Frameworks on small random clusters, with and without faults, whoever places their hosts; and on a real log.
+//! Frameworks on small random clusters, with and without faults, whoever places their hosts; and on
+//! a real log.
 
 use std::collections::BinaryHeap;
 use std::path::Path;
@@ -203,11 +204,13 @@ fn jobs_that_no_framework_takes_are_counted_and_a_limit_before_the_last_one_is_r
     for strategy in ["central", "contract_net"] {
         let ends = |cpu: u32, rest: &str| {
             let text = format!(
-                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 5}}, B: {{cpu: 5}}}}, edges: [[A, B]]}}
+                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 5}}, B: {{cpu: 5}}}}, \
+                 edges: [[A, B]]}}
 resources: {{cpu: {{}}}}
 frameworks:
   batch:
-    workload: {{jobs: {{x: {{demand: {{cpu: {cpu}}}, lifetime: 5s}}}}, arrivals: {{interval: 100s}}, until: {{jobs: 3}}}}
+    workload: {{jobs: {{x: {{demand: {{cpu: {cpu}}}, lifetime: 5s}}}}, arrivals: {{interval: \
+                 100s}}, until: {{jobs: 3}}}}
     host: {{cpu: 1}}
     idle: 1s
     entry: A
@@ -342,7 +345,8 @@ fn no_job_finishes_on_a_host_that_is_gone_or_cut_off() {
     for strategy in ["central", "contract_net"] {
         let ends = |startup: &str, event: &str| {
             let text = format!(
-                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 1}}}}, edges: [[A, B]]}}
+                "version: 1\nname: small\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 1}}}}, \
+                 edges: [[A, B]]}}
 resources: {{cpu: {{}}}}
 frameworks:
   batch:
@@ -393,19 +397,23 @@ run: {{until: {{time: 5min}}}}"
 
 #[test]
 fn an_event_after_the_time_limit_does_not_happen() {
-    let text = "version: 1\nname: late\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: [[A, B]]}\nresources: {cpu: {}}
-frameworks: {batch: {workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 3s}}, until: {jobs: 3}}, host: {cpu: 1}}}
+    let text = "version: 1\nname: late\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}, edges: \
+                [[A, B]]}\nresources: {cpu: {}}
+frameworks: {batch: {workload: {jobs: {x: {demand: {cpu: 1}, lifetime: 3s}}, until: {jobs: 3}}, \
+                host: {cpu: 1}}}
 bidding: {strategy: contract_net}\nevents: [{at: 10h, crash: B}]\nrun: {until: {time: 1min}}";
     assert!(run(&plan_of_text("late", text), 0).ended_at <= 60 * SECOND);
 }
 
 #[test]
 fn the_means_of_a_long_bursty_run_are_those_of_its_jobs() {
-    // Each burst has many changes and a high ratio; the long time after it has few changes and a low one.
+    // Each burst has many changes and a high ratio; the long time after it has few changes and a
+    // low one.
     let text = "version: 1\nname: bursts\ncontainer: {nodes: {A: {cpu: 8}}}\nresources: {cpu: {}}
 frameworks:
   batch:
-    workload: {jobs: {x: {demand: {cpu: 1}, replicas: 30, lifetime: {exponential: {mean: 10s}}}}, arrivals: {interval: 1000s}, until: {jobs: 9000}}
+    workload: {jobs: {x: {demand: {cpu: 1}, replicas: 30, lifetime: {exponential: {mean: 10s}}}}, \
+                arrivals: {interval: 1000s}, until: {jobs: 9000}}
     host: {cpu: 1}
     control: {pid: {target: 3}}";
     let outcome = run(&plan_of_text("bursts", text), 0);
@@ -522,8 +530,9 @@ fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_con
     }
     let mean_wait = |control: &str| {
         let text = format!(
-            "version: 1\nname: kth\ncontainer: {{pools: {{node: {{count: 100, cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\n\
-             frameworks:\n  batch:\n    workload: {{file: {log:?}, until: {{time: 14d}}}}\n    host: {{cpu: 1}}\n    control: {control}\n"
+            "version: 1\nname: kth\ncontainer: {{pools: {{node: {{count: 100, cpu: \
+             1}}}}}}\nresources: {{cpu: {{}}}}\nframeworks:\n  batch:\n    workload: {{file: \
+             {log:?}, until: {{time: 14d}}}}\n    host: {{cpu: 1}}\n    control: {control}\n"
         );
         let plan = plan_of_text("frameworks", &text);
         let outcome = run(&plan, 0);
@@ -557,7 +566,8 @@ fn a_fortnight_of_a_real_log_starts_in_order_with_greedy_and_ends_with_every_con
 fn under_both_strategies(lines: &str) -> [JobsOutcome; 2] {
     ["central", "{contract_net: {reach: all}}"].map(|strategy| {
         let text = format!(
-            "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}, generate: {{topology: ring}}}}
+            "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}, generate: \
+             {{topology: ring}}}}
 resources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\n{lines}"
         );
         crate::support::outcome(&plan_of_text("small", &text), None).into_jobs()
@@ -566,7 +576,8 @@ resources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\n{lines}"
 
 #[test]
 fn a_run_that_is_cut_short_lasts_until_its_limit() {
-    let workload = "{jobs: {j: {demand: {cpu: 1}, lifetime: 10h}}, arrivals: {interval: 1min}, until: {jobs: 3}}";
+    let workload = "{jobs: {j: {demand: {cpu: 1}, lifetime: 10h}}, arrivals: {interval: 1min}, \
+                    until: {jobs: 3}}";
     let framework = format!(
         "frameworks: {{a: {{workload: {workload}, host: {{cpu: 1}}, control: {{fixed: 2}}}}}}"
     );
@@ -580,7 +591,8 @@ fn a_run_that_is_cut_short_lasts_until_its_limit() {
 #[test]
 fn the_hosts_of_a_framework_that_has_crashed_do_not_wait() {
     let lines = "frameworks: {a: {host: {cpu: 1}, control: {fixed: 2},
-  workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 150s}}, arrivals: {interval: 200s}, until: {jobs: 10}}}}
+  workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 150s}}, arrivals: {interval: 200s}, until: \
+                 {jobs: 10}}}}
 events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
     for outcome in under_both_strategies(lines) {
         assert!(
@@ -602,10 +614,12 @@ events: [{at: 100s, crash: n-0, lasts: 50s}]\nrun: {until: {time: 1900s}}";
 
 #[test]
 fn a_job_that_arrives_at_the_time_limit_of_a_live_run_is_not_refused() {
-    let text = "version: 1\nname: limit\ncontainer: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: [[a, b]]}\nresources: {cpu: {}}
+    let text = "version: 1\nname: limit\ncontainer: {nodes: {a: {cpu: 1}, b: {cpu: 1}}, edges: \
+                [[a, b]]}\nresources: {cpu: {}}
 frameworks:
   t:
-    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 50ms}}, arrivals: {interval: 100ms}, until: {jobs: 30}}
+    workload: {jobs: {task: {demand: {cpu: 1}, lifetime: 50ms}}, arrivals: {interval: 100ms}, \
+                until: {jobs: 30}}
     host: {cpu: 1}
     control: greedy
 bidding: {strategy: contract_net}
@@ -622,7 +636,8 @@ run: {runtime: live, until: {time: 200ms}}";
 /// A framework whose jobs need so many hosts of one core, and run for 100 s.
 fn framework_of(jobs: u32, hosts: u32, more: &str) -> String {
     let workload = format!(
-        "{{jobs: {{j: {{demand: {{cpu: {hosts}}}, lifetime: 100s}}}}, arrivals: {{interval: 1s}}, until: {{jobs: {jobs}}}}}"
+        "{{jobs: {{j: {{demand: {{cpu: {hosts}}}, lifetime: 100s}}}}, arrivals: {{interval: 1s}}, \
+         until: {{jobs: {jobs}}}}}"
     );
     format!("frameworks: {{a: {{workload: {workload}, host: {{cpu: 1}}{more}}}}}\n")
 }
@@ -631,7 +646,8 @@ fn framework_of(jobs: u32, hosts: u32, more: &str) -> String {
 fn a_framework_waits_for_a_node_that_returns_after_more_than_a_day() {
     let lines = framework_of(1, 3, "") + "events: [{at: 10s, drain: n-1, lasts: 25h}]";
     let text = format!(
-        "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\n{lines}"
+        "version: 1\nname: small\ncontainer: {{pools: {{n: {{count: 3, cpu: 1}}}}}}\nresources: \
+         {{cpu: {{}}}}\n{lines}"
     );
     assert_eq!(
         run(&plan_of_text("small", &text), 0).frameworks[0].jobs[0].state,
@@ -665,21 +681,25 @@ fn a_job_is_finished_if_a_host_crashes_in_the_moment_of_its_end() {
 #[test]
 fn room_on_a_node_that_is_cut_off_is_no_leak_while_its_lease_lasts() {
     let judged = |limit| {
-        let plan = plan_of_text("leak", &format!(
-            "version: 1
+        let plan = plan_of_text(
+            "leak",
+            &format!(
+                "version: 1
 name: leak
 container: {{nodes: {{a: {{type: t, cpu: 1}}, b: {{type: t, cpu: 1}}}}, edges: [[a, b]]}}
 resources: {{cpu: {{}}}}
 frameworks:
   f:
-    workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100ms}}}}, arrivals: {{interval: 10ms}}, until: {{jobs: 3}}}}
+    workload: {{jobs: {{j: {{demand: {{cpu: 1}}, lifetime: 100ms}}}}, arrivals: {{interval: \
+                 10ms}}, until: {{jobs: 3}}}}
     host: {{cpu: 1}}
     control: {{fixed: 2}}
 bidding: {{strategy: contract_net}}
 events: [{{at: 50ms, partition: a}}]
 run: {{until: {{time: {limit}}}}}
 "
-        ));
+            ),
+        );
         let outcome = Registry::default()
             .run(&plan, 0, None, &Control::default())
             .expect("it can be run");

@@ -16,7 +16,8 @@ use proptest::prelude::*;
 
 use crate::support;
 
-/// Reads a scenario on `nodes` nodes whose `workload` is this text, beside a file `jobs` with this content.
+/// Reads a scenario on `nodes` nodes whose `workload` is this text, beside a file `jobs` with this
+/// content.
 fn plan_of(nodes: &str, workload: &str, (name, jobs): (&str, &str)) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is a place for temporary files");
     fs::write(folder.path().join(name), jobs).expect("the file can be written");
@@ -79,13 +80,16 @@ const FOUR: &str = "{pools: {node: {count: 4, cpu: 8}}}";
 fn a_table_of_slurm_gives_its_jobs_without_their_steps_and_names_those_that_still_run() {
     let table = "\
 JobID|JobName|Submit|Start|End|Timelimit|AllocCPUS|NNodes|ReqMem|State
-41|a \"quoted\", name|2024-02-28T23:59:50|2024-02-29T00:00:00|2024-02-29T01:00:00|1-02:00:00|16|2|4G|COMPLETED
+41|a \"quoted\", \
+                 name|2024-02-28T23:59:50|2024-02-29T00:00:00|2024-02-29T01:00:00|1-02:00:\
+                 00|16|2|4G|COMPLETED
 41.batch|batch||2024-02-29T00:00:00|2024-02-29T01:00:00||8|1||COMPLETED
 42|b|2024-02-29T00:00:10|2024-02-29T00:01:00|Unknown|UNLIMITED|4|1|512M|RUNNING
 43|c|2024-03-01T00:00:00|2024-03-01T00:00:00|2024-03-01T00:00:00|05:00|1|1|0|CANCELLED by 7
 44|d|2024-03-01T00:00:00|2024-03-01T00:00:09|2024-03-01T00:00:09|05:00|0|9|0|CANCELLED by 7
 ";
-    let columns = "{demand: {cpu: AllocCPUS / NNodes}, parts: NNodes, arrival: Submit, lifetime: End - Start, estimate: Timelimit}";
+    let columns = "{demand: {cpu: AllocCPUS / NNodes}, parts: NNodes, arrival: Submit, lifetime: \
+                   End - Start, estimate: Timelimit}";
     let plan = plan_of(
         FOUR,
         &format!("{{file: jobs.txt, columns: {columns}}}"),
@@ -232,12 +236,14 @@ fn no_line_of_a_log_is_dropped_or_changed_without_a_word() {
 fn a_preemption_is_counted_in_a_run_without_events() {
     for strategy in ["central", "contract_net"] {
         let text = format!(
-            "version: 1\nname: one\ncontainer: {{nodes: {{A: {{cpu: 1}}}}}}\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}
+            "version: 1\nname: one\ncontainer: {{nodes: {{A: {{cpu: 1}}}}}}\nresources: {{cpu: \
+             {{}}}}\nbidding: {{strategy: {strategy}}}
 workload:
   order: listed
   when_full: wait
   arrivals: {{interval: 90s}}
-  jobs: {{low: {{demand: {{cpu: 1}}, lifetime: 100s}}, high: {{demand: {{cpu: 1}}, lifetime: 50s, priority: 5}}}}"
+  jobs: {{low: {{demand: {{cpu: 1}}, lifetime: 100s}}, high: {{demand: {{cpu: 1}}, lifetime: 50s, \
+             priority: 5}}}}"
         );
         let summary = crate::support::run(&crate::support::plan_of_text("one", &text));
         let found = summary
@@ -251,8 +257,10 @@ workload:
 
 #[test]
 fn a_job_that_is_displaced_in_the_moment_of_a_crash_is_preempted() {
-    let text = "version: 1\nname: two\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}}\nresources: {cpu: {}}
-workload: {order: listed, when_full: wait, jobs: {high: {demand: {cpu: 1}, priority: 5}, low: {demand: {cpu: 1}}}}
+    let text = "version: 1\nname: two\ncontainer: {nodes: {A: {cpu: 1}, B: {cpu: 1}}}\nresources: \
+                {cpu: {}}
+workload: {order: listed, when_full: wait, jobs: {high: {demand: {cpu: 1}, priority: 5}, low: \
+                {demand: {cpu: 1}}}}
 events: [{at: 10s, crash: A}]";
     let summary = crate::support::run(&crate::support::plan_of_text("two", text));
     let found = summary
@@ -267,8 +275,10 @@ events: [{at: 10s, crash: A}]";
 fn a_run_names_its_limit_of_messages_only_if_that_has_ended_it() {
     let names_it = |time: &str| {
         let text = format!(
-            "version: 1\nname: two\ncontainer: {{nodes: {{A: {{cpu: 9}}, B: {{cpu: 9}}}}, edges: [[A, B]]}}\nresources: {{cpu: {{}}}}
-workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 9}}, arrivals: {{interval: 1ms}}}}\nbidding: {{strategy: contract_net}}
+            "version: 1\nname: two\ncontainer: {{nodes: {{A: {{cpu: 9}}, B: {{cpu: 9}}}}, edges: \
+             [[A, B]]}}\nresources: {{cpu: {{}}}}
+workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 9}}, arrivals: {{interval: \
+             1ms}}}}\nbidding: {{strategy: contract_net}}
 network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
         );
         let summary = crate::support::run(&crate::support::plan_of_text("two", &text));
@@ -282,10 +292,11 @@ network: {{latency: 1s}}\nrun: {{until: {{messages: 3, time: {time}}}}}"
 
 #[test]
 fn a_run_that_ends_in_the_middle_of_faults_counts_its_jobs_and_breaks_no_property() {
-    let text =
-        "version: 1\nname: cut\ncontainer: {pools: {n: {count: 5, cpu: 8}}, generate: {topology: complete}}
+    let text = "version: 1\nname: cut\ncontainer: {pools: {n: {count: 5, cpu: 8}}, generate: \
+                {topology: complete}}
 resources: {cpu: {}}\nevents: [{at: 20s, partition: [n-1], lasts: 500s}, {at: 30s, crash: n-2}]
-workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs: 40}, when_full: wait}";
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs: 40}, when_full: \
+                wait}";
     for strategy in ["contract_net", "central", "{central: {at: n-0}}"] {
         let mut plan =
             support::plan_of_text("cut", &format!("{text}\nbidding: {{strategy: {strategy}}}"));
@@ -315,9 +326,12 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 2s}, until: {jobs
 
 #[test]
 fn latencies_and_pauses_of_years_do_not_overflow() {
-    let text = "version: 1\nname: years\ncontainer: {pools: {n: {count: 3, cpu: 8}}, generate: {topology: ring}}
-resources: {cpu: {}}\nevents: [{at: 1s, crash: n-2}]\nnetwork: {latency: 876000h}\nbidding: {strategy: contract_net}
-workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 876000h}, until: {jobs: 40}}\nrun: {until: {time: 1h}}";
+    let text = "version: 1\nname: years\ncontainer: {pools: {n: {count: 3, cpu: 8}}, generate: \
+                {topology: ring}}
+resources: {cpu: {}}\nevents: [{at: 1s, crash: n-2}]\nnetwork: {latency: 876000h}\nbidding: \
+                {strategy: contract_net}
+workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 876000h}, until: {jobs: 40}}\nrun: \
+                {until: {time: 1h}}";
     assert_eq!(
         support::run(&support::plan_of_text("years", text))
             .jobs()
@@ -331,9 +345,12 @@ workload: {jobs: {j: {demand: {cpu: 1}}}, arrivals: {interval: 876000h}, until: 
 fn a_time_limit_hides_no_refusal_and_no_outage() {
     let until = |time: &str| {
         let text = format!(
-            "version: 1\nname: two\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 99}}}}, edges: [[A, B]]}}\nresources: {{cpu: {{}}}}
-workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 20}}, arrivals: {{interval: 1s}}, when_full: wait}}
-bidding: {{strategy: contract_net}}\nevents: [{{at: 9500ms, crash: B, lasts: 200s}}]\nrun: {{until: {{time: {time}}}}}"
+            "version: 1\nname: two\ncontainer: {{nodes: {{A: {{cpu: 0}}, B: {{cpu: 99}}}}, edges: \
+             [[A, B]]}}\nresources: {{cpu: {{}}}}
+workload: {{jobs: {{x: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 20}}, arrivals: {{interval: 1s}}, \
+             when_full: wait}}
+bidding: {{strategy: contract_net}}\nevents: [{{at: 9500ms, crash: B, lasts: 200s}}]\nrun: \
+             {{until: {{time: {time}}}}}"
         );
         crate::support::run(&crate::support::plan_of_text("two", &text))
             .jobs()
@@ -349,7 +366,8 @@ bidding: {{strategy: contract_net}}\nevents: [{{at: 9500ms, crash: B, lasts: 200
 
 #[test]
 fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
-    // Bursts of many changes, and long pauses between them: few of the rows that are kept fall into a pause.
+    // Bursts of many changes, and long pauses between them: few of the rows that are kept fall into
+    // a pause.
     let line = |job: u64| {
         format!(
             "{job} {} 0 {} 1\n",
@@ -374,15 +392,17 @@ fn the_load_of_a_long_run_has_the_same_mean_as_its_jobs() {
     assert!((ratio - 1.0).abs() < 1e-6, "{ratio}");
 }
 
-/// When each job starts under EASY backfilling: of jobs that arrive at a second, have a size, run for some seconds, and are expected to run for
-/// some. Written apart from the scheduler, for processors that are all alike.
+/// When each job starts under EASY backfilling: of jobs that arrive at a second, have a size, run
+/// for some seconds, and are expected to run for some. Written apart from the scheduler, for
+/// processors that are all alike.
 fn easy(jobs: &[(u64, u64, u64, u64)], processors: u64) -> Vec<u64> {
     let mut starts = vec![u64::MAX; jobs.len()];
     let mut queue: Vec<usize> = Vec::new();
     let mut running: Vec<usize> = Vec::new();
     for now in 0.. {
         running.retain(|job| starts[*job] + jobs[*job].2 > now);
-        // Those that end at this second have made room, and then those that come are looked at one after the other.
+        // Those that end at this second have made room, and then those that come are looked at one
+        // after the other.
         for arrival in [None]
             .into_iter()
             .chain((0..jobs.len()).filter(|job| jobs[*job].0 == now).map(Some))
@@ -544,7 +564,8 @@ fn jobs_are_spread_over_the_nodes_that_their_entry_can_know() {
         (0..40).zip([("[A, B], [B, C]", 1), ("[A, B]", 9)].into_iter().cycle())
     {
         run_text(&format!(
-            "container: {{nodes: {{A: {{cpu: 4}}, B: {{cpu: 4}}, C: {{cpu: 4}}}}, edges: [{edges}]}}
+            "container: {{nodes: {{A: {{cpu: 4}}, B: {{cpu: 4}}, C: {{cpu: 4}}}}, edges: \
+             [{edges}]}}
 workload:
   jobs: {{web: {{demand: {{cpu: 1}}, where: [{{spread: {{skew: 1}}}}]}}}}
   until: {{jobs: 5}}
@@ -563,7 +584,9 @@ fn frameworks_end_jobs_that_take_no_time_and_then_their_run() {
             "container: {{pools: {{n: {{count: 3, cpu: 1}}}}, generate: {{topology: ring}}}}
 frameworks:
   batch:
-    workload: {{jobs: {{short: {{demand: {{cpu: 2}}, lifetime: {{uniform: [0s, 2s]}}}}, none: {{demand: {{cpu: 1}}, lifetime: 0s}}}}, arrivals: {{interval: 1s}}, until: {{jobs: 20}}}}
+    workload: {{jobs: {{short: {{demand: {{cpu: 2}}, lifetime: {{uniform: [0s, 2s]}}}}, none: \
+             {{demand: {{cpu: 1}}, lifetime: 0s}}}}, arrivals: {{interval: 1s}}, until: {{jobs: \
+             20}}}}
     host: {{cpu: 1}}
     control: greedy
 bidding: {{strategy: {strategy}}}
@@ -585,8 +608,8 @@ run: {{until: {{time: 20h}}}}
 fn a_framework_gets_the_hosts_of_a_node_that_grows_or_of_a_job_that_takes_days() {
     let framework = |name: &str, cpu: u32, lifetime: &str, jobs: u32| {
         format!(
-            "{name}: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: {cpu}}}, lifetime: {lifetime}}}}}, \
-             arrivals: {{interval: 1h}}, until: {{jobs: {jobs}}}}}}}"
+            "{name}: {{host: {{cpu: 1}}, workload: {{jobs: {{j: {{demand: {{cpu: {cpu}}}, \
+             lifetime: {lifetime}}}}}, arrivals: {{interval: 1h}}, until: {{jobs: {jobs}}}}}}}"
         )
     };
     let behind = format!(
@@ -604,7 +627,8 @@ fn a_framework_gets_the_hosts_of_a_node_that_grows_or_of_a_job_that_takes_days()
         .flat_map(|it| [(&behind, it), (&grows, it)])
     {
         let outcome = run_text(&format!(
-            "container: {{pools: {{n: {{count: 2, cpu: 1}}}}, generate: {{topology: complete}}}}\n{rest}\nbidding: {{strategy: {strategy}}}"
+            "container: {{pools: {{n: {{count: 2, cpu: 1}}}}, generate: {{topology: \
+             complete}}}}\n{rest}\nbidding: {{strategy: {strategy}}}"
         ));
         let mut jobs = outcome
             .frameworks
@@ -622,7 +646,8 @@ fn a_job_that_was_evicted_runs_again_when_the_other_one_has_ended() {
     for strategy in ["central", "contract_net"] {
         let outcome = run_text(&format!(
             "container: {{nodes: {{A: {{cpu: 1}}, B: {{cpu: 0}}}}, edges: [[A, B]]}}
-workload: {{order: listed, arrivals: {{interval: 1s}}, lifetime: 60s, jobs: {{low: {{demand: {{cpu: 1}}}}, high: {{demand: {{cpu: 1}}, priority: 1}}}}}}
+workload: {{order: listed, arrivals: {{interval: 1s}}, lifetime: 60s, jobs: {{low: {{demand: \
+             {{cpu: 1}}}}, high: {{demand: {{cpu: 1}}, priority: 1}}}}}}
 bidding: {{strategy: {strategy}}}"
         ));
         assert!(
@@ -811,7 +836,8 @@ fn weights_in_a_table_have_the_bounds_of_those_in_a_scenario() {
 #[test]
 fn a_cell_fits_an_attribute_that_is_written_like_it() {
     let nodes = "{nodes: {a: {cpu: 9, m: '007'}, b: {cpu: 9, m: true}, c: {cpu: 9, m: 1.5}}}";
-    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {m: model}}}";
+    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, \
+                    where: {m: model}}}";
     let jobs =
         run(&plan_of(nodes, workload, ("jobs.csv", "model\n007\nTrue\n1.50\n")).unwrap()).jobs;
     assert_eq!(
@@ -889,12 +915,13 @@ fn two_columns_of_one_name_are_refused_only_if_the_name_is_used() {
 
 #[test]
 fn times_as_pandas_writes_them_keep_their_fractions_and_zones() {
-    let table = "start,end,took,\n2024-05-01T12:00:00,2024-05-01T12:00:01,1\n\
-        2024-05-01 12:00:00.100,2024-05-01 12:00:00.300,0 days 00:00:00.200000\n\
-        2024-05-01 14:00:03+02:00,2024-05-02 12:00:03Z,1 days 00:00:00\n";
+    let table = "start,end,took,\n2024-05-01T12:00:00,2024-05-01T12:00:01,1\n2024-05-01 \
+                 12:00:00.100,2024-05-01 12:00:00.300,0 days 00:00:00.200000\n2024-05-01 \
+                 14:00:03+02:00,2024-05-02 12:00:03Z,1 days 00:00:00\n";
     for lifetime in ["took", "end - start"] {
         let workload = format!(
-            "{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: start, lifetime: {lifetime}}}}}"
+            "{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: start, lifetime: \
+             {lifetime}}}}}"
         );
         let plan = plan_of(FOUR, &workload, ("jobs.csv", table)).unwrap();
         let jobs = plan.workload().unwrap().jobs(&plan.instance.container, 0);
@@ -945,14 +972,18 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
     let kinds = "jobs: {a: {demand: {cpu: 1}}}";
     for (workload, said) in [
         (format!("{{{kinds}, until: {{time: 9s}}}}"), "never reached"),
-        (format!("{{{kinds}, until: {{jobs: 9}}, when_full: backfill, overtaking: true}}"), "may overtake"),
+        (
+            format!("{{{kinds}, until: {{jobs: 9}}, when_full: backfill, overtaking: true}}"),
+            "may overtake",
+        ),
         (
             format!("{{{kinds}, until: {{jobs: 9}}}}\nexpect: {{refused_share: {{at_most: 5}}}}"),
             "from 0 to 1",
         ),
         (
-            "{file: jobs.csv, columns: {demand: {cpu: n}, weight: n, lifetime: n}, until: {jobs: 9}}"
-                .to_owned(),
+            "{file: jobs.csv, columns: {demand: {cpu: n}, weight: n, lifetime: n}, until: {jobs: \
+             9}}"
+            .to_owned(),
             "`weight`",
         ),
     ] {
@@ -961,10 +992,12 @@ fn settings_that_would_do_nothing_or_never_end_are_refused() {
     }
 }
 
-/// How long the one job of a table runs, in seconds, if `formula` says so and its column `base` or `t` has this cell.
+/// How long the one job of a table runs, in seconds, if `formula` says so and its column `base` or
+/// `t` has this cell.
 fn seconds_of(formula: &str, cell: &str) -> Result<u64, String> {
     let workload = format!(
-        "{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: '{formula}'}}}}"
+        "{{file: jobs.csv, columns: {{demand: {{cpu: '1'}}, arrival: '0', lifetime: \
+         '{formula}'}}}}"
     );
     let plan = plan_of(
         FOUR,
@@ -1051,7 +1084,8 @@ fn a_date_that_is_far_too_early_is_named_once() {
 
 #[test]
 fn equal_parts_of_a_whole_node_fit_on_it() {
-    let workload = "{file: jobs.csv, arrivals: {interval: 9s}, lifetime: 1s, columns: {demand: {cpu: 64 / n}, parts: n}}";
+    let workload = "{file: jobs.csv, arrivals: {interval: 9s}, lifetime: 1s, columns: {demand: \
+                    {cpu: 64 / n}, parts: n}}";
     let plan = plan_of(
         "{nodes: {a: {cpu: 64}}}",
         workload,
@@ -1068,7 +1102,8 @@ fn equal_parts_of_a_whole_node_fit_on_it() {
 
 #[test]
 fn kinds_have_different_names_if_one_value_stands_in_different_columns() {
-    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, where: {a: a, b: b}}}";
+    let workload = "{file: jobs.csv, arrivals: {interval: 1s}, columns: {demand: {cpu: '1'}, \
+                    where: {a: a, b: b}}}";
     let plan = plan_of(
         "{nodes: {n: {cpu: 9, a: x, b: x}}}",
         workload,
@@ -1085,10 +1120,12 @@ fn kinds_have_different_names_if_one_value_stands_in_different_columns() {
     assert_eq!(names, ["1 cpu, a x", "1 cpu, b x"]);
 }
 
-/// The outcome of jobs that arrive in the order of a list. `rest` has the other keys of the workload, and then further sections.
+/// The outcome of jobs that arrive in the order of a list. `rest` has the other keys of the
+/// workload, and then further sections.
 fn listed(nodes: &str, jobs: &str, rest: &str) -> JobsOutcome {
     run_text(&format!(
-        "container: {{nodes: {nodes}, edges: [[A, B]]}}\nworkload:\n  order: listed\n  jobs: {jobs}\n  {rest}\n"
+        "container: {{nodes: {nodes}, edges: [[A, B]]}}\nworkload:\n  order: listed\n  jobs: \
+         {jobs}\n  {rest}\n"
     ))
 }
 
@@ -1109,8 +1146,9 @@ fn a_run_lasts_until_the_last_node_returns_under_every_strategy() {
 
 #[test]
 fn backfilling_does_not_delay_a_job_that_will_preempt() {
-    let jobs = "{low: {demand: {cpu: 2}, lifetime: 1000s}, short: {demand: {cpu: 1}, lifetime: 10s, priority: 1}, \
-        first: {demand: {cpu: 4}, lifetime: 10s, priority: 1}, later: {demand: {cpu: 1}, lifetime: 900s, priority: 1}}";
+    let jobs = "{low: {demand: {cpu: 2}, lifetime: 1000s}, short: {demand: {cpu: 1}, lifetime: \
+                10s, priority: 1}, first: {demand: {cpu: 4}, lifetime: 10s, priority: 1}, later: \
+                {demand: {cpu: 1}, lifetime: 900s, priority: 1}}";
     let outcome = listed(
         "{A: {cpu: 4}, B: {cpu: 0}}",
         jobs,
@@ -1134,8 +1172,8 @@ fn a_job_of_several_tasks_waits_for_a_label_if_that_gives_it_enough_room() {
 
 #[test]
 fn a_new_job_does_not_take_room_from_a_waiting_one_of_a_higher_priority() {
-    let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s}, urgent: {demand: {cpu: 1}, lifetime: 1s, priority: 9, preempts: false}, \
-        b: {demand: {cpu: 1}, lifetime: 1h}}";
+    let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s}, urgent: {demand: {cpu: 1}, lifetime: 1s, \
+                priority: 9, preempts: false}, b: {demand: {cpu: 1}, lifetime: 1h}}";
     let rest = "when_full: wait\n  overtaking: true\n  arrivals: {interval: 5s}";
     let outcome = listed("{A: {cpu: 1}, B: {cpu: 0}}", jobs, rest);
     assert!(outcome.jobs[1].started < outcome.jobs[2].started && outcome.jobs[1].started.is_some());
@@ -1144,9 +1182,11 @@ fn a_new_job_does_not_take_room_from_a_waiting_one_of_a_higher_priority() {
 #[test]
 fn a_drain_at_the_end_of_a_job_interrupts_neither_this_one_nor_the_next() {
     for strategy in ["central", "{central: {at: B}}"] {
-        let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s, running: [A]}, b: {demand: {cpu: 1}, lifetime: 10s}}";
+        let jobs = "{a: {demand: {cpu: 1}, lifetime: 10s, running: [A]}, b: {demand: {cpu: 1}, \
+                    lifetime: 10s}}";
         let rest = format!(
-            "when_full: wait\nevents: [{{at: 10s, drain: A, lasts: 1h}}]\nbidding: {{strategy: {strategy}}}"
+            "when_full: wait\nevents: [{{at: 10s, drain: A, lasts: 1h}}]\nbidding: {{strategy: \
+             {strategy}}}"
         );
         let outcome = listed("{A: {cpu: 1}, B: {cpu: 0}}", jobs, &rest);
         assert!(
@@ -1164,8 +1204,8 @@ fn a_drain_at_the_end_of_a_job_interrupts_neither_this_one_nor_the_next() {
 
 #[test]
 fn a_job_does_not_run_on_a_node_that_crashes_when_its_drain_ends() {
-    let rest = "when_full: wait\n  arrivals: {interval: 4s}\nbidding: {strategy: {central: {at: A}}}\n\
-        events: [{at: 3s, drain: A, lasts: 5s}, {at: 8s, crash: A}]";
+    let rest = "when_full: wait\n  arrivals: {interval: 4s}\nbidding: {strategy: {central: {at: \
+                A}}}\nevents: [{at: 3s, drain: A, lasts: 5s}, {at: 8s, crash: A}]";
     let outcome = listed(
         "{A: {cpu: 2}, B: {cpu: 1}}",
         "{w: {demand: {cpu: 2}, replicas: 2}}",
@@ -1183,7 +1223,8 @@ fn a_job_does_not_run_on_a_node_that_crashes_when_its_drain_ends() {
 
 #[test]
 fn random_crashes_do_not_start_a_node_before_it_joins() {
-    let rest = "when_full: wait\nevents: [{at: 60s, join: B}, {rate: 1, until: 50s, crash: any, lasts: 1s}]";
+    let rest = "when_full: wait\nevents: [{at: 60s, join: B}, {rate: 1, until: 50s, crash: any, \
+                lasts: 1s}]";
     let outcome = listed(
         "{A: {cpu: 0}, B: {cpu: 1}}",
         "{w: {demand: {cpu: 1}}}",

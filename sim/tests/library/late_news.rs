@@ -1,4 +1,5 @@
-//! Jobs whose nodes hear of something late, twice or not at all: while other jobs end, are preempted, or fill the queues.
+//! Jobs whose nodes hear of something late, twice or not at all: while other jobs end, are
+//! preempted, or fill the queues.
 
 use huddle_sim::Registry;
 use huddle_sim::record::Measured;
@@ -31,7 +32,8 @@ fn assert_completes(text: &str, seeds: u64) {
 }
 
 /// Short jobs that must be spread over two zones.
-const SPREAD: &str = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}, zone: {cycle: [a, b]}}}
+const SPREAD: &str = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: \
+                      {constant: 3}, zone: {cycle: [a, b]}}}
 resources: {cpu: {}}
 workload:
   jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{spread: {attribute: zone, skew: 1}}]}}
@@ -49,7 +51,8 @@ fn a_job_that_ends_while_an_award_is_on_its_way_breaks_no_spread() {
 /// Jobs of another kind take the room of a zone while an award is on its way there.
 #[test]
 fn a_zone_whose_node_refuses_an_award_still_counts_for_a_spread() {
-    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: 4}, zone: {cycle: [a, b]}}}
+    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: \
+                4}, zone: {cycle: [a, b]}}}
 resources: {cpu: {}}
 workload:
   jobs:
@@ -74,9 +77,11 @@ fn a_node_that_moves_to_another_zone_counts_there_for_a_spread() {
 /// Once more hellos were in the queue than a node remembered, none was ever confirmed again.
 #[test]
 fn nodes_fall_silent_again_after_a_slow_link_was_overloaded() {
-    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 3}}}
+    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: \
+                3}}}
 resources: {cpu: {}}
-workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{diff: {}}]}}, arrivals: {rate: 100}, until: {jobs: 80}, when_full: wait}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 300ms, where: [{diff: {}}]}}, arrivals: {rate: \
+                100}, until: {jobs: 80}, when_full: wait}
 events: [{at: 300ms, crash: n1, lasts: 200ms}]
 network: {latency: 1ms, bandwidth: 5kB/s}
 bidding: {strategy: contract_net}
@@ -87,9 +92,11 @@ run: {until: {time: 10h, messages: 100000}}
 
 #[test]
 fn hellos_with_long_lists_do_not_pile_up_on_a_slow_link() {
-    let text = "container: {generate: {topology: star, nodes: 3}, attributes: {cpu: {constant: 2}}}
+    let text = "container: {generate: {topology: star, nodes: 3}, attributes: {cpu: {constant: \
+                2}}}
 resources: {cpu: {}}
-workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 15s, where: [{diff: {}}]}}, arrivals: {rate: 1}, until: {jobs: 80}, when_full: wait}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 15s, where: [{diff: {}}]}}, arrivals: {rate: \
+                1}, until: {jobs: 80}, when_full: wait}
 events: [{at: 4s, crash: n2, lasts: 5s}]
 network: {latency: {uniform: [1ms, 10ms]}, bandwidth: 300B/s}
 bidding: {strategy: contract_net}
@@ -98,11 +105,12 @@ run: {until: {time: 100h, messages: 8000}}
     assert_completes(text, 5);
 }
 
-/// The links are so slow that some jobs lose their permits on the way, which `stays_put` does not excuse.
+/// The links are so slow that some jobs lose their permits on the way, which `stays_put` does not
+/// excuse.
 #[test]
 fn repeated_questions_for_permits_do_not_keep_the_answers_from_arriving() {
-    let text =
-        "container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: {constant: 3}}}
+    let text = "container: {generate: {topology: complete, nodes: 6}, attributes: {cpu: \
+                {constant: 3}}}
 resources: {cpu: {}}
 workload:
   jobs: {db: {demand: {cpu: 2}, replicas: 2, together: true, at_most_once: true, lifetime: 60s}}
@@ -131,7 +139,8 @@ run: {until: {time: 100h, messages: 100000}}
 fn only_a_run_that_stops_with_long_queues_says_that_its_network_is_overloaded() {
     let is_overloaded = |bandwidth: &str| {
         let text = format!(
-            "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 100}}, until: {{jobs: 1000}}}}
+            "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: \
+             {{rate: 100}}, until: {{jobs: 1000}}}}
 network: {{bandwidth: {bandwidth}}}\nrun: {{until: {{time: 5s}}}}\n"
         );
         run(&text, 1)
@@ -161,7 +170,8 @@ events: [{at: 182s, lasts: 50s, crash: n0, memory: true}]
 #[test]
 fn a_new_leader_starts_no_job_on_a_node_that_has_ceased_to_fit() {
     let text = "container:
-  nodes: {n0: {cpu: 1, zone: b}, n1: {cpu: 1, zone: b}, n2: {cpu: 1, zone: b}, n3: {cpu: 9, zone: a}}
+  nodes: {n0: {cpu: 1, zone: b}, n1: {cpu: 1, zone: b}, n2: {cpu: 1, zone: b}, n3: {cpu: 9, zone: \
+                a}}
   edges: [[n0, n1], [n1, n2], [n0, n2], [n2, n3]]
 resources: {cpu: {}}
 workload:
@@ -208,7 +218,8 @@ network: {latency: {exponential: {mean: 5ms}}, duplication: 0.1}
 fn auctions_end_also_if_messages_are_held_back_for_seconds() {
     let text = "container: {pools: {n: {count: 6, cpu: 4}}, generate: {topology: ring}}
 resources: {cpu: {}}
-workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 1s}, until: {jobs: 30}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 1s}, until: {jobs: \
+                30}}
 network: {reordering: {share: 0.2, delay: {uniform: [0ms, 6s]}}}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
@@ -217,9 +228,11 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn announcements_that_wait_in_long_queues_do_not_start_their_auctions_again() {
-    let text = "container: {pools: {n: {count: 36, cpu: 4}}, generate: {topology: grid, rows: 6, columns: 6}}
+    let text = "container: {pools: {n: {count: 36, cpu: 4}}, generate: {topology: grid, rows: 6, \
+                columns: 6}}
 resources: {cpu: {}}
-workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 100ms}, until: {jobs: 20}}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {interval: 100ms}, until: {jobs: \
+                20}}
 network: {processing: 200ms, duplication: 0.3}
 bidding: {strategy: {contract_net: {reach: all}}}
 run: {until: {messages: 50000}}
@@ -231,7 +244,8 @@ run: {until: {messages: 50000}}
 fn a_late_refusal_of_a_duplicated_question_stops_no_job() {
     let text = "container: {pools: {n: {count: 3, cpu: 2}}, generate: {topology: path}}
 resources: {cpu: {}}
-workload: {jobs: {j: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 500ms}}, arrivals: {rate: 2}, until: {jobs: 60}, when_full: wait}
+workload: {jobs: {j: {demand: {cpu: 2}, replicas: 2, together: true, lifetime: 500ms}}, arrivals: \
+                {rate: 2}, until: {jobs: 60}, when_full: wait}
 network: {duplication: 0.5, reordering: {share: 0.2, delay: {uniform: [0ms, 1s]}}}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
@@ -242,9 +256,11 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_job_is_announced_again_if_lost_messages_have_hidden_a_node() {
-    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 2, zone: b}, n2: {cpu: 3, zone: b}, n3: {cpu: 2, zone: b}}, edges: [[n0, n1], [n0, n3], [n1, n2], [n2, n3]]}
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 2, zone: b}, n2: {cpu: 3, \
+                zone: b}, n3: {cpu: 2, zone: b}}, edges: [[n0, n1], [n0, n3], [n1, n2], [n2, n3]]}
 resources: {cpu: {}}
-workload: {jobs: {a: {demand: {cpu: 1}, where: [{eq: {attribute: zone, value: a}}], lifetime: 80000ms}}, arrivals: {rate: 3}, until: {jobs: 100}, when_full: wait}
+workload: {jobs: {a: {demand: {cpu: 1}, where: [{eq: {attribute: zone, value: a}}], lifetime: \
+                80000ms}}, arrivals: {rate: 3}, until: {jobs: 100}, when_full: wait}
 bidding: {strategy: {contract_net: {reach: all}}}
 network: {loss: 0.05}
 ";
@@ -253,9 +269,12 @@ network: {loss: 0.05}
 
 #[test]
 fn a_job_is_announced_again_if_one_that_kept_it_out_ends_during_its_auction() {
-    let text = "container: {nodes: {n0: {cpu: 4, zone: b}, n1: {cpu: 2, zone: a}, n2: {cpu: 3, zone: a}, n3: {cpu: 3, zone: b}}, edges: [[n0, n1], [n1, n2], [n2, n3]]}
+    let text = "container: {nodes: {n0: {cpu: 4, zone: b}, n1: {cpu: 2, zone: a}, n2: {cpu: 3, \
+                zone: a}, n3: {cpu: 3, zone: b}}, edges: [[n0, n1], [n1, n2], [n2, n3]]}
 resources: {cpu: {}}
-workload: {jobs: {b: {demand: {cpu: 2}, replicas: 2, where: [{eq: {attribute: zone, value: b}}, {nshare: {attribute: zone}}], lifetime: 30ms}}, arrivals: {rate: 0.003}, until: {jobs: 4}, when_full: wait}
+workload: {jobs: {b: {demand: {cpu: 2}, replicas: 2, where: [{eq: {attribute: zone, value: b}}, \
+                {nshare: {attribute: zone}}], lifetime: 30ms}}, arrivals: {rate: 0.003}, until: \
+                {jobs: 4}, when_full: wait}
 bidding: {strategy: {contract_net: {reach: all}}}
 events: [{at: 10000ms, crash: n2, lasts: 30000ms}]
 network: {latency: 10ms}
@@ -265,9 +284,11 @@ network: {latency: 10ms}
 
 #[test]
 fn a_late_report_does_not_bring_back_a_node_that_has_left() {
-    let text = "container: {nodes: {n0: {cpu: 1, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
+    let text = "container: {nodes: {n0: {cpu: 1, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, \
+                n1]]}
 resources: {cpu: {}}
-workload: {jobs: {a: {demand: {cpu: 1}, at_most_once: true, lifetime: 1000ms}}, arrivals: {rate: 0.5}, until: {jobs: 30}, when_full: wait}
+workload: {jobs: {a: {demand: {cpu: 1}, at_most_once: true, lifetime: 1000ms}}, arrivals: {rate: \
+                0.5}, until: {jobs: 30}, when_full: wait}
 bidding: {strategy: {central: {at: [n0]}}}
 events: [{at: 20200ms, leave: n1}]
 network: {reordering: {share: 0.3, delay: {uniform: [0ms, 500ms]}}}
@@ -277,10 +298,13 @@ network: {reordering: {share: 0.3, delay: {uniform: [0ms, 500ms]}}}
 
 #[test]
 fn a_job_that_was_preempted_keeps_no_other_out_of_its_zone() {
-    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 1, zone: a}}, edges: [[n0, n1]]}
+    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 1, zone: a}}, edges: [[n0, \
+                n1]]}
 resources: {cpu: {}}
 bidding: {strategy: {contract_net: {reach: all}}}
-workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking: true, jobs: {db: {demand: {cpu: 4}}, big: {demand: {cpu: 4}, priority: 1}, web: {demand: {cpu: 1}, where: [{nshare: {jobs: [db], attribute: zone}}]}}}
+workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking: true, jobs: {db: \
+                {demand: {cpu: 4}}, big: {demand: {cpu: 4}, priority: 1}, web: {demand: {cpu: 1}, \
+                where: [{nshare: {jobs: [db], attribute: zone}}]}}}
 ";
     assert_count(text, 10, |jobs| jobs.running, 2);
 }
@@ -289,7 +313,10 @@ workload: {order: listed, arrivals: {interval: 60s}, when_full: wait, overtaking
 fn a_waiting_job_finds_the_room_that_a_late_preemption_leaves() {
     let text = "container: {nodes: {n0: {cpu: 4}, n1: {cpu: 0}}, edges: [[n0, n1]]}
 resources: {cpu: {}}
-workload: {order: listed, jobs: {x: {demand: {cpu: 0.5}, priority: 2, lifetime: 100s}, v: {demand: {cpu: 3.5}, priority: 0}, w: {demand: {cpu: 1}, priority: 0}, h: {demand: {cpu: 1}, priority: 1, where: [{diff: {jobs: [x]}}]}}, arrivals: {interval: 1s}, when_full: wait}
+workload: {order: listed, jobs: {x: {demand: {cpu: 0.5}, priority: 2, lifetime: 100s}, v: {demand: \
+                {cpu: 3.5}, priority: 0}, w: {demand: {cpu: 1}, priority: 0}, h: {demand: {cpu: \
+                1}, priority: 1, where: [{diff: {jobs: [x]}}]}}, arrivals: {interval: 1s}, \
+                when_full: wait}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
     assert_count(text, 5, |jobs| jobs.running, 2);
@@ -297,9 +324,11 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_scheduler_on_a_node_places_a_waiting_job_once_its_partner_has_a_place() {
-    let text = "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
+    let text =
+        "container: {nodes: {n0: {cpu: 4, zone: a}, n1: {cpu: 4, zone: a}}, edges: [[n0, n1]]}
 resources: {cpu: {}}
-workload: {order: listed, arrivals: {interval: 30s}, when_full: wait, overtaking: true, jobs: {cache: {demand: {cpu: 1}, where: [{same: {jobs: [web]}}]}, web: {demand: {cpu: 1}}}}
+workload: {order: listed, arrivals: {interval: 30s}, when_full: wait, overtaking: true, jobs: \
+         {cache: {demand: {cpu: 1}, where: [{same: {jobs: [web]}}]}, web: {demand: {cpu: 1}}}}
 bidding: {strategy: {central: {at: n0}}}
 ";
     assert_count(text, 1, |jobs| jobs.running, 2);
@@ -308,10 +337,12 @@ bidding: {strategy: {central: {at: n0}}}
 /// The news of a preemption takes both ways around the ring.
 #[test]
 fn a_preempted_job_of_a_group_does_not_run_twice() {
-    let text = "container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: 2}}}
+    let text = "container: {generate: {topology: ring, nodes: 9}, attributes: {cpu: {constant: \
+                2}}}
 resources: {cpu: {}}
 workload:
-  jobs: {low: {demand: {cpu: 1}, where: [{at_most: {attribute: cpu, count: 9}}]}, high: {demand: {cpu: 2}, priority: 1}}
+  jobs: {low: {demand: {cpu: 1}, where: [{at_most: {attribute: cpu, count: 9}}]}, high: {demand: \
+                {cpu: 2}, priority: 1}}
   arrivals: {rate: 1}
   lifetime: 5s
   until: {jobs: 100}
@@ -354,9 +385,11 @@ fn jobs_that_are_not_spread_as_they_should_are_noticed() {
 /// Asking the nodes one after the other would take two and a half leases.
 #[test]
 fn a_job_of_many_tasks_starts_although_its_nodes_are_far_apart() {
-    let text = "container: {generate: {topology: ring, nodes: 50}, attributes: {cpu: {constant: 1}}}
+    let text = "container: {generate: {topology: ring, nodes: 50}, attributes: {cpu: {constant: \
+                1}}}
 resources: {cpu: {}}
-workload: {jobs: {db: {demand: {cpu: 1}, replicas: 50, together: true, at_most_once: false, lifetime: 20s}}, until: {jobs: 1}}
+workload: {jobs: {db: {demand: {cpu: 1}, replicas: 50, together: true, at_most_once: false, \
+                lifetime: 20s}}, until: {jobs: 1}}
 events: [{at: 40s, crash: n1, lasts: 1s}]
 network: {latency: 20ms}
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -375,7 +408,8 @@ run: {until: {time: 39s}}
 #[test]
 fn a_run_says_if_nodes_are_beyond_the_greatest_reach() {
     let notices = |nodes: u32| {
-        let text = "container: {generate: {topology: ring, nodes: COUNT}, attributes: {cpu: {constant: 1}}}
+        let text = "container: {generate: {topology: ring, nodes: COUNT}, attributes: {cpu: \
+                    {constant: 1}}}
 resources: {cpu: {}}
 workload: {jobs: {db: {demand: {cpu: 1}, replicas: COUNT, together: true}}, until: {jobs: 1}}
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -391,9 +425,11 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_job_that_ends_before_its_award_is_confirmed_keeps_no_other_away() {
-    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {cycle: [0, 1, 0]}}}
+    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {cycle: \
+                [0, 1, 0]}}}
 resources: {cpu: {}}
-workload: {jobs: {short: {demand: {cpu: 1}, lifetime: 1ms, where: [{diff: {}}]}}, arrivals: {interval: 10s}, until: {jobs: 30}, when_full: wait}
+workload: {jobs: {short: {demand: {cpu: 1}, lifetime: 1ms, where: [{diff: {}}]}}, arrivals: \
+                {interval: 10s}, until: {jobs: 30}, when_full: wait}
 network: {latency: 5ms, loss: 0.3}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
@@ -402,7 +438,8 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_job_may_start_beside_one_that_ended_while_its_orders_were_in_a_long_queue() {
-    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: 4}}}
+    let text = "container: {generate: {topology: ring, nodes: 6}, attributes: {cpu: {constant: \
+                4}}}
 resources: {cpu: {}}
 credits: random
 workload:
@@ -420,9 +457,11 @@ bidding: {strategy: {central: {at: n0}}}
 /// The only node with room is up to 15 hops away.
 #[test]
 fn losses_on_a_long_way_hide_no_node_from_an_auction() {
-    let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}, number: {cycle: NUMBERS}}}
+    let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: \
+                1}, number: {cycle: NUMBERS}}}
 resources: {cpu: {}}
-workload: {jobs: {a: {demand: {cpu: 0.001}, where: {number: 0}}}, arrivals: {interval: 60s}, until: {jobs: 40}}
+workload: {jobs: {a: {demand: {cpu: 0.001}, where: {number: 0}}}, arrivals: {interval: 60s}, \
+                until: {jobs: 40}}
 network: {latency: {uniform: [1ms, 10ms]}, loss: 0.2}
 bidding: {strategy: {contract_net: {reach: all}}}
 ";
@@ -437,11 +476,13 @@ bidding: {strategy: {contract_net: {reach: all}}}
 #[test]
 fn a_job_that_runs_out_of_reach_counts_for_its_zone() {
     let text = "container:
-  nodes: {a: {cpu: 9, zone: one}, b: {cpu: 1, zone: two}, c: {cpu: 0, zone: two}, far: {cpu: 1, zone: two}}
+  nodes: {a: {cpu: 9, zone: one}, b: {cpu: 1, zone: two}, c: {cpu: 0, zone: two}, far: {cpu: 1, \
+                zone: two}}
   edges: [[a, b], [b, c], [c, far]]
 resources: {cpu: {}}
 credits: spread
-workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [far], where: [{spread: {attribute: zone, skew: 1}}]}}}
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [far], where: \
+                [{spread: {attribute: zone, skew: 1}}]}}}
 bidding: {strategy: {contract_net: {reach: 1}}}
 ";
     let placed: u64 = (0..10)
@@ -453,7 +494,8 @@ bidding: {strategy: {contract_net: {reach: 1}}}
 
 #[test]
 fn lost_renewals_of_a_large_job_are_repeated_only_where_they_are_missing() {
-    let text = "container: {pools: {n: {count: 54, cpu: 1}}, generate: {topology: random_regular, degree: 4}}
+    let text = "container: {pools: {n: {count: 54, cpu: 1}}, generate: {topology: random_regular, \
+                degree: 4}}
 resources: {cpu: {}}
 workload: {order: listed, jobs: {db: {replicas: 32, together: true, demand: {cpu: 1}}}}
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -464,11 +506,13 @@ run: {until: {messages: 300000}}
     assert_completes(text, 1);
 }
 
-/// The leader leaves together with its neighbours, so nobody hears it resign. All three servers are up for only 20 s before the last one goes.
+/// The leader leaves together with its neighbours, so nobody hears it resign. All three servers are
+/// up for only 20 s before the last one goes.
 #[test]
 fn servers_that_are_upgraded_one_at_a_time_keep_their_jobs() {
     let text = "container:
-  pools: {a: {count: 18, zone: a, cpu: 8}, b: {count: 18, zone: b, cpu: 8}, c: {count: 18, zone: c, cpu: 8}}
+  pools: {a: {count: 18, zone: a, cpu: 8}, b: {count: 18, zone: b, cpu: 8}, c: {count: 18, zone: \
+                c, cpu: 8}}
   generate: {topology: random_regular, degree: 4}
 resources: {cpu: {}}
 network: {latency: 2ms}
@@ -481,8 +525,8 @@ events: [{at: 60s, upgrade: {nodes: {zone: [a, b, c]}, at_once: 10, takes: 10s}}
 
 #[test]
 fn a_run_says_if_jobs_are_refused_because_others_were_faster() {
-    let text =
-        "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: 1}}}
+    let text = "container: {generate: {topology: ring, nodes: 30}, attributes: {cpu: {constant: \
+                1}}}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 30}}
 bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
@@ -507,7 +551,8 @@ bidding: {strategy: {contract_net: {reach: all, attempts: 1}}}
 #[test]
 fn three_servers_send_bytes_in_proportion_to_a_burst_of_jobs() {
     let bytes = |count: u32| {
-        let text = "container: {generate: {topology: random_regular, degree: 4, nodes: COUNT}, attributes: {cpu: {constant: 8}}}
+        let text = "container: {generate: {topology: random_regular, degree: 4, nodes: COUNT}, \
+                    attributes: {cpu: {constant: 8}}}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 0.1}}}, until: {jobs: COUNT0}}
 bidding: {strategy: {central: {at: [n0, n1, n2]}}}
@@ -521,7 +566,8 @@ bidding: {strategy: {central: {at: [n0, n1, n2]}}}
 #[test]
 fn a_few_losses_do_not_make_auctions_wait_for_one_crashed_node_after_the_other() {
     let outage = |loss: &str| {
-        let text = "container: {pools: {a: {count: 60, zone: a, cpu: 8}, b: {count: 30, zone: b, cpu: 8}}, generate: {topology: random_regular, degree: 4}}
+        let text = "container: {pools: {a: {count: 60, zone: a, cpu: 8}, b: {count: 30, zone: b, \
+                    cpu: 8}}, generate: {topology: random_regular, degree: 4}}
 resources: {cpu: {}}
 credits: random
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {rate: 10}, until: {jobs: 30}}
@@ -543,9 +589,11 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn losses_alone_do_not_stop_a_job_of_several_tasks_that_may_run_at_most_once() {
-    let text = "container: {generate: {topology: ring, nodes: 8}, attributes: {cpu: {constant: 1}}}
+    let text = "container: {generate: {topology: ring, nodes: 8}, attributes: {cpu: {constant: \
+                1}}}
 resources: {cpu: {}}
-workload: {order: listed, jobs: {db: {replicas: 6, together: true, at_most_once: true, demand: {cpu: 1}}}}
+workload: {order: listed, jobs: {db: {replicas: 6, together: true, at_most_once: true, demand: \
+                {cpu: 1}}}}
 events: [{at: 300s, link_down: [n0, n1], lasts: 1ms}]
 network: {latency: 10ms, loss: 0.2}
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -557,8 +605,8 @@ bidding: {strategy: {contract_net: {reach: all}}}
 }
 
 /// Only the last of 30 nodes in a row has room, and a fifth of the messages get lost on each link.
-const FAR: &str =
-    "container: {pools: {n: {count: 29, cpu: 0}, far: {count: 1, cpu: 1}}, generate: {topology: path}}
+const FAR: &str = "container: {pools: {n: {count: 29, cpu: 0}, far: {count: 1, cpu: 1}}, \
+                   generate: {topology: path}}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 60s}}, until: {jobs: 1}}
 network: {latency: 5ms, loss: 0.2}
@@ -597,7 +645,8 @@ fn a_job_finds_its_voters_over_many_links_that_lose_messages() {
 
 #[test]
 fn jobs_that_arrive_together_find_room_although_all_prefer_the_same_nodes() {
-    let text = "container: {generate: {topology: random_regular, degree: 4, nodes: 60}, attributes: {cpu: {constant: 4}}}
+    let text = "container: {generate: {topology: random_regular, degree: 4, nodes: 60}, \
+                attributes: {cpu: {constant: 4}}}
 resources: {cpu: {}}
 credits: spread
 workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 200}}
@@ -608,10 +657,12 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn jobs_that_may_wait_get_the_nodes_that_they_prefer_although_they_arrive_together() {
-    let text = "container: {pools: {fast: {count: 20, ssd: true, cpu: 2}, slow: {count: 20, ssd: false, cpu: 2}}, generate: {topology: random_regular, degree: 4}}
+    let text = "container: {pools: {fast: {count: 20, ssd: true, cpu: 2}, slow: {count: 20, ssd: \
+                false, cpu: 2}}, generate: {topology: random_regular, degree: 4}}
 resources: {cpu: {}}
 workload:
-  jobs: {web: {demand: {cpu: 1}, where: [{eq: {attribute: ssd, value: true, enforce: soft, weight: 1000}}]}}
+  jobs: {web: {demand: {cpu: 1}, where: [{eq: {attribute: ssd, value: true, enforce: soft, weight: \
+                1000}}]}}
   until: {jobs: 40}
   when_full: wait
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -623,10 +674,12 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn copies_of_packets_do_not_fill_slow_links() {
-    let text = "container: {generate: {topology: ring, nodes: 12}, attributes: {cpu: {constant: 4}}}
+    let text = "container: {generate: {topology: ring, nodes: 12}, attributes: {cpu: {constant: \
+                4}}}
 resources: {cpu: {}}
 credits: spread
-workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true}}, arrivals: {rate: 1}, lifetime: 60s, until: {jobs: 30}}
+workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true}}, arrivals: {rate: 1}, lifetime: 60s, \
+                until: {jobs: 30}}
 network: {latency: 20ms, loss: 0.1, bandwidth: 1kB/s}
 events: [{at: 100s, link_down: [n0, n1], lasts: 1ms}]
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -637,8 +690,8 @@ bidding: {strategy: {contract_net: {reach: all}}}
 
 #[test]
 fn a_job_whose_entry_is_down_never_waits() {
-    let text =
-        "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 100}}}
+    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: \
+                {constant: 100}}}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 1s}, until: {jobs: 30}}
 events: [{at: 1500ms, crash: n0, lasts: 20s}]
@@ -665,8 +718,8 @@ bidding: {strategy: STRATEGY}
 
 #[test]
 fn a_job_that_ran_from_the_start_is_not_lost_only_because_the_run_ends_early() {
-    let text =
-        "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: {constant: 2}}}
+    let text = "container: {generate: {topology: complete, nodes: 3}, attributes: {cpu: \
+                {constant: 2}}}
 resources: {cpu: {}}
 workload: {order: listed, jobs: {web: {demand: {cpu: 1}, replicas: 3, running: [n0, n1, n2]}}}
 events: [{at: 0s, crash: n0}]
@@ -678,7 +731,8 @@ run: {until: {time: 3s}}
 
 #[test]
 fn a_burst_of_jobs_that_may_wait_spreads_over_equal_nodes_without_long_pauses() {
-    let text = "container: {pools: {n: {count: 60, cpu: 8}}, generate: {topology: random_regular, degree: 4}}
+    let text = "container: {pools: {n: {count: 60, cpu: 8}}, generate: {topology: random_regular, \
+                degree: 4}}
 resources: {cpu: {}}
 credits: spread
 workload: {jobs: {web: {demand: {cpu: 1}}}, until: {jobs: 400}, when_full: wait}
@@ -698,7 +752,8 @@ bidding: {strategy: {contract_net: {reach: all}}}
 fn a_refusal_is_explained_by_the_nodes_of_its_time() {
     let text = "container: {pools: {n: {count: 3, cpu: 1}}, generate: {topology: ring}}
 resources: {cpu: {}}
-workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 60s}}, arrivals: {interval: 1s}, until: {jobs: 4}}
+workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 60s}}, arrivals: {interval: 1s}, until: {jobs: \
+                4}}
 bidding: {strategy: contract_net}
 ";
     let (_, outcome) = run(text, 0);
@@ -710,10 +765,12 @@ bidding: {strategy: contract_net}
 
 #[test]
 fn of_two_copies_that_both_had_permits_one_stops_after_nodes_have_stopped_renewing_them() {
-    let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}, D: {cpu: 1}}, edges: [[A, B], [A, C], [B, C], [C, D], [B, D]]}
+    let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}, D: {cpu: 1}}, edges: \
+                [[A, B], [A, C], [B, C], [C, D], [B, D]]}
 resources: {cpu: {}}
 workload: {jobs: {db: {demand: {cpu: 1}, running: [A], at_most_once: true}}, order: listed}
-events: [{at: 200s, crash: D, lasts: 1s}, {at: 20s, crash: B, lasts: 5s}, {at: 80s, crash: C, lasts: 5s}, {at: 140s, crash: B, lasts: 5s}]
+events: [{at: 200s, crash: D, lasts: 1s}, {at: 20s, crash: B, lasts: 5s}, {at: 80s, crash: C, \
+                lasts: 5s}, {at: 140s, crash: B, lasts: 5s}]
 network: {loss: 0.7}
 bidding: {strategy: contract_net}
 run: {until: {time: 1000s}}
@@ -732,8 +789,8 @@ run: {until: {time: 1000s}}
 
 #[test]
 fn a_neighbour_that_only_seemed_lost_is_found_again_before_nodes_stop_watching() {
-    let text =
-        "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: [[A, B], [B, C]]}
+    let text = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: [[A, B], [B, \
+                C]]}
 resources: {cpu: {}}
 credits: spread
 workload: {jobs: {a: {demand: {cpu: 1}}}, until: {jobs: 3}, when_full: wait}
@@ -748,9 +805,11 @@ bidding: {strategy: {contract_net: {reach: all}}}
 fn a_job_leaves_its_zone_in_a_few_round_trips() {
     let zones = ["a"; 8].join(", ") + ", " + &["b"; 8].join(", ");
     let text = format!(
-        "container: {{generate: {{topology: ring, nodes: 16}}, attributes: {{cpu: {{constant: 1}}, zone: {{cycle: [{zones}]}}}}}}
+        "container: {{generate: {{topology: ring, nodes: 16}}, attributes: {{cpu: {{constant: \
+         1}}, zone: {{cycle: [{zones}]}}}}}}
 resources: {{cpu: {{}}}}
-workload: {{jobs: {{web: {{demand: {{cpu: 1}}, replicas: 16, where: [{{diff: {{}}}}]}}}}, order: listed}}
+workload: {{jobs: {{web: {{demand: {{cpu: 1}}, replicas: 16, where: [{{diff: {{}}}}]}}}}, order: \
+         listed}}
 events: [{{at: 60s, crash: n1, lasts: 1s}}]
 bidding: {{strategy: {{contract_net: {{reach: all}}}}}}
 run: {{until: {{time: 3s}}}}
@@ -766,7 +825,8 @@ fn a_neighbour_that_is_gone_is_noticed_although_its_last_hello_waits_in_a_long_q
             "container: {{nodes: {{A: {{cpu: 9000}}, B: {{cpu: 9000}}}}, edges: [[A, B]]}}
 resources: {{cpu: {{}}}}
 credits: spread
-workload: {{jobs: {{a: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 10ms}}, until: {{jobs: 1500}}, when_full: wait}}
+workload: {{jobs: {{a: {{demand: {{cpu: 1}}}}}}, arrivals: {{interval: 10ms}}, until: {{jobs: \
+             1500}}, when_full: wait}}
 events: [{{at: 20s, {fault}: A}}]
 network: {{latency: 0ms, processing: 20ms}}
 bidding: {{strategy: contract_net}}
@@ -779,10 +839,12 @@ run: {{until: {{time: 1h}}}}
 
 #[test]
 fn jobs_that_may_run_at_most_once_and_race_for_a_node_do_not_wait_for_permits_to_end() {
-    let text = "container: {generate: {topology: random_regular, nodes: 24, degree: 6}, attributes: {cpu: {constant: 4}}}
+    let text = "container: {generate: {topology: random_regular, nodes: 24, degree: 6}, \
+                attributes: {cpu: {constant: 4}}}
 resources: {cpu: {}}
 credits: spread
-workload: {jobs: {db: {demand: {cpu: 2}, at_most_once: true}}, arrivals: {rate: 100}, until: {jobs: 12}}
+workload: {jobs: {db: {demand: {cpu: 2}, at_most_once: true}}, arrivals: {rate: 100}, until: \
+                {jobs: 12}}
 events: [{at: 200s, crash: n5, lasts: 1s}]
 network: {latency: {uniform: [1ms, 5ms]}}
 bidding: {strategy: {contract_net: {reach: 3}}}

@@ -179,10 +179,11 @@ fn each_replica_counts_for_the_share_of_its_kind() {
 
 #[test]
 fn a_job_preempts_no_other_on_a_node_that_would_refuse_it_when_empty() {
-    let text =
-        "version: 1\nname: price\ncontainer: {nodes: {A: {slots: 1}}}\nresources: {slots: {}}
+    let text = "version: 1\nname: price\ncontainer: {nodes: {A: {slots: 1}}}\nresources: {slots: \
+                {}}
 workload:
-  jobs: {large: {worth: 40, demand: {slots: 1}}, small: {worth: 1, priority: 1, demand: {slots: 1}}}
+  jobs: {large: {worth: 40, demand: {slots: 1}}, small: {worth: 1, priority: 1, demand: {slots: \
+                1}}}
   order: listed
   arrivals: {interval: 1s}";
     let mut plan = crate::support::plan_of_text("price", text);

@@ -12,8 +12,10 @@ use crate::support::plan_of_text;
 /// Runs the rest of a scenario on two nodes up to a limit. All that must hold does hold.
 fn cut(rest: &str, strategy: &str, until: &str) -> Outcome {
     let text = format!(
-        "version: 1\nname: cut\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\nrun: {{until: {{{until}}}}}
-container: {{nodes: {{a: {{cpu: 4, zone: a, x: 0, y: 0}}, b: {{cpu: 4, zone: b, x: 500, y: 0}}}}, edges: [[a, b]]}}\n{rest}"
+        "version: 1\nname: cut\nresources: {{cpu: {{}}}}\nbidding: {{strategy: {strategy}}}\nrun: \
+         {{until: {{{until}}}}}
+container: {{nodes: {{a: {{cpu: 4, zone: a, x: 0, y: 0}}, b: {{cpu: 4, zone: b, x: 500, y: 0}}}}, \
+         edges: [[a, b]]}}\n{rest}"
     );
     let plan = plan_of_text("cut", &text);
     let outcome = Registry::default()
@@ -31,7 +33,8 @@ container: {{nodes: {{a: {{cpu: 4, zone: a, x: 0, y: 0}}, b: {{cpu: 4, zone: b, 
 #[test]
 fn a_spread_is_not_broken_by_orders_that_are_on_their_way_at_the_end() {
     let rest = "network: {latency: 10ms}
-workload: {order: listed, jobs: {web: {replicas: 4, demand: {cpu: 1}, where: [{spread: {attribute: zone, skew: 1}}]}}}";
+workload: {order: listed, jobs: {web: {replicas: 4, demand: {cpu: 1}, where: [{spread: {attribute: \
+                zone, skew: 1}}]}}}";
     for time in (5..50).step_by(5) {
         cut(rest, "{central: {at: a}}", &format!("time: {time}ms"));
     }
@@ -40,7 +43,8 @@ workload: {order: listed, jobs: {web: {replicas: 4, demand: {cpu: 1}, where: [{s
 #[test]
 fn jobs_that_a_limit_of_messages_has_stopped_do_not_last_as_long_as_the_ways_of_entities() {
     let rest = "entities: {car: {way: [[0s, 0, 0], [600s, 10, 0]]}}\nclusters: {leaders: all}
-workload: {order: listed, jobs: {web: {demand: {cpu: 1}, lifetime: 100s}}}\nevents: [{at: 5s, partition: [a], lasts: 40s}]";
+workload: {order: listed, jobs: {web: {demand: {cpu: 1}, lifetime: 100s}}}\nevents: [{at: 5s, \
+                partition: [a], lasts: 40s}]";
     assert!(cut(rest, "contract_net", "messages: 20").jobs().ended_at < 100 * SECOND);
     assert_eq!(
         cut(rest, "contract_net", "messages: 100000")
@@ -55,7 +59,8 @@ fn no_strategy_has_completed_a_run_whose_jobs_or_faults_go_on_after_the_limit() 
     let for_dead_nodes = "events: [{at: 5s, crash: [a, b]}]
 workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, until: {jobs: 100}}";
     let late_crash = "events: [{at: 100s, crash: b, lasts: 10s}]
-frameworks: {f: {host: {cpu: 1}, idle: 1s, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, arrivals: {rate: 1}, until: {jobs: 1}}}}";
+frameworks: {f: {host: {cpu: 1}, idle: 1s, workload: {jobs: {j: {demand: {cpu: 1}, lifetime: \
+                      10s}}, arrivals: {rate: 1}, until: {jobs: 1}}}}";
     for rest in [for_dead_nodes, late_crash] {
         for strategy in ["central", "contract_net"] {
             let verdicts =

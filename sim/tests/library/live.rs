@@ -78,7 +78,8 @@ fn live(plan: &Plan, observer: Option<&mut dyn Observer>) -> io::Result<Outcome>
 fn a_live_run_does_not_wait_for_the_end_of_a_job_on_a_node_that_has_crashed() {
     let text = "version: 1\nname: lost\ncontainer: {nodes: {a: {cpu: 1}}}\nresources: {cpu: {}}
 workload: {order: listed, jobs: {j: {demand: {cpu: 1}, lifetime: 1h}}}
-bidding: {strategy: contract_net}\nevents: [{at: 50ms, crash: a}]\nrun: {runtime: live, until: {time: 1min}}";
+bidding: {strategy: contract_net}\nevents: [{at: 50ms, crash: a}]\nrun: {runtime: live, until: \
+                {time: 1min}}";
     let plan = crate::support::plan_of_text("lost", text);
     let outcome = huddle_sim::Registry::default().run(&plan, 0, None, &Control::default());
     assert_eq!(outcome.expect("it can be run").verdict, Verdict::Completed);
@@ -175,7 +176,8 @@ impl Observer for Watcher {
     }
 }
 
-/// Checks that events are in time order and follow their causes. Returns the number of messages sent.
+/// Checks that events are in time order and follow their causes. Returns the number of messages
+/// sent.
 fn assert_consistent(events: &[Event]) -> u64 {
     let mut in_flight: BTreeMap<(ContainerId, ContainerId), Vec<u32>> = BTreeMap::new();
     let mut sent = 0;

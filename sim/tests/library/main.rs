@@ -1,4 +1,5 @@
-//! Tests of the library as a whole. They are one program, so that it is linked once and all cores stay busy.
+//! Tests of the library as a whole. They are one program, so that it is linked once and all cores
+//! stay busy.
 
 mod bless;
 mod cbba;

@@ -1,4 +1,5 @@
-//! Entities and the leaders that they obey, against formulas, brute force and an independent program.
+//! Entities and the leaders that they obey, against formulas, brute force and an independent
+//! program.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -211,7 +212,8 @@ fn hand_offs_between_two_masts_come_where_the_formula_says() {
     }
 }
 
-/// J. Møller, "Lectures on random Voronoi tessellations", 1994: a line crosses 4√ρ/π borders per unit of length.
+/// J. Møller, "Lectures on random Voronoi tessellations", 1994: a line crosses 4√ρ/π borders per
+/// unit of length.
 #[test]
 fn a_straight_line_crosses_as_many_borders_among_random_sites_as_theory_says() {
     const SITES: usize = 20_000;
@@ -668,7 +670,8 @@ fn every_interleaving_of_a_small_election_ends_alike_also_with_losses_and_crashe
     }
 }
 
-/// The first points of every real taxi, in files of its own in this folder; `None` without the data.
+/// The first points of every real taxi, in files of its own in this folder; `None` without the
+/// data.
 fn real_taxis(data: &Path, folder: &Path) -> Option<Vec<PathBuf>> {
     let mut cabs = Vec::new();
     for entry in std::fs::read_dir(data.join("mobility")).ok()? {
@@ -738,9 +741,8 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
     }
     for (hysteresis, figures) in expected["found"].as_object().expect("it is a mapping") {
         let scenario = format!(
-            "version: 1\nname: taxis\ncontainer:\n  nodes:\n{nodes}\
-             entities: {{cab: {{trace: {{file: cabs.csv}}}}}}\n\
-             clusters: {{leaders: all, hysteresis: {hysteresis} m}}\n"
+            "version: 1\nname: taxis\ncontainer:\n  nodes:\n{nodes}entities: {{cab: {{trace: \
+             {{file: cabs.csv}}}}}}\nclusters: {{leaders: all, hysteresis: {hysteresis} m}}\n"
         );
         let file = folder.path().join("taxis.yaml");
         std::fs::write(&file, scenario).expect("there is room");
@@ -771,7 +773,8 @@ fn real_taxis_are_handed_off_as_an_independent_program_says() {
 /// The summary of entities between two masts that lead.
 fn between_masts(entities: &str, rest: &str) -> huddle_sim::record::mobility::MobilitySummary {
     let text = format!(
-        "version: 1\nname: masts\ncontainer: {{nodes: {{e: {{x: 400, y: 0}}, w: {{x: 0, y: 0}}}}}}\nentities: {entities}\n{rest}"
+        "version: 1\nname: masts\ncontainer: {{nodes: {{e: {{x: 400, y: 0}}, w: {{x: 0, y: \
+         0}}}}}}\nentities: {entities}\n{rest}"
     );
     let summary = crate::support::run(&crate::support::plan_of_text("masts", &text));
     summary.jobs().mobility.clone().expect("there are entities")
@@ -781,8 +784,8 @@ fn between_masts(entities: &str, rest: &str) -> huddle_sim::record::mobility::Mo
 fn a_point_on_a_straight_way_changes_no_relay() {
     let hand_offs = |point: &str| {
         let entities = format!(
-            "{{a: {{way: [[0s, 50, 0], [100s, 50, 0]]}}, b: {{way: [[10s, 350, 0], [100s, 350, 0]]}}, \
-             c: {{way: [[0s, 200, 0], {point}[100s, 200, 10]]}}}}"
+            "{{a: {{way: [[0s, 50, 0], [100s, 50, 0]]}}, b: {{way: [[10s, 350, 0], [100s, 350, \
+             0]]}}, c: {{way: [[0s, 200, 0], {point}[100s, 200, 10]]}}}}"
         );
         between_masts(
             &entities,
@@ -971,8 +974,8 @@ fn what_does_not_fit_is_reported_where_it_stands() {
     }
 }
 
-/// The straight drive with a recorded way in its place. The first file is the trace, and a second XML file that of a person.
-/// The texts are more fields of the trace and of the scenario.
+/// The straight drive with a recorded way in its place. The first file is the trace, and a second
+/// XML file that of a person. The texts are more fields of the trace and of the scenario.
 fn traced(files: &[(&str, &str)], [own, more]: [&str; 2]) -> Result<Plan, String> {
     let folder = tempfile::tempdir().expect("there is room");
     for (name, text) in files {
@@ -1008,10 +1011,11 @@ fn entities_in(file: &str, text: &str) -> Vec<Entity> {
 fn sumos_export_gives_the_same_ways_as_a_table() {
     let table =
         "time,entity,x,y\n12,b,7,8\n10,b,5,6\n11.5,c,1,2\n13,b,-1073741824.00,-1073741824.00\n";
-    let export = "<fcd-export><timestep time=\"10\"><vehicle id=\"b\" x=\"5\" y=\"6\" speed=\"1\"/></timestep>\
-         <timestep time=\"11.5\"><person id=\"c\" x=\"1\" y=\"2\"/></timestep>\
-         <timestep time=\"12\"><vehicle id=\"b\" x=\"7\" y=\"8\"/></timestep>\
-         <timestep time=\"13\"><vehicle id=\"b\" x=\"-1073741824.00\" y=\"-1073741824.00\"/></timestep></fcd-export>";
+    let export = "<fcd-export><timestep time=\"10\"><vehicle id=\"b\" x=\"5\" y=\"6\" \
+                  speed=\"1\"/></timestep><timestep time=\"11.5\"><person id=\"c\" x=\"1\" \
+                  y=\"2\"/></timestep><timestep time=\"12\"><vehicle id=\"b\" x=\"7\" \
+                  y=\"8\"/></timestep><timestep time=\"13\"><vehicle id=\"b\" \
+                  x=\"-1073741824.00\" y=\"-1073741824.00\"/></timestep></fcd-export>";
     let entities = entities_in("a.csv", table);
     assert_eq!(entities, entities_in("a.xml", export));
     let [b, c] = entities.as_slice() else {
@@ -1040,7 +1044,8 @@ fn times_of_sumo_count_from_its_first_step_even_if_that_is_empty() {
     assert_eq!(entities_in("a.xml", &export)[0].way[0].at, 5 * SECOND);
 }
 
-/// An export of SUMO with the vehicle `b` at some times, and with empty steps at those that begin with `-`.
+/// An export of SUMO with the vehicle `b` at some times, and with empty steps at those that begin
+/// with `-`.
 fn export(times: &[&str]) -> String {
     let step = |time: &&str| match time.strip_prefix('-') {
         Some(time) => format!("<timestep time='{time}'/>"),
@@ -1098,7 +1103,8 @@ fn two_files_of_sumo_keep_their_common_clock() {
     assert_eq!(starts, [0, 100 * SECOND]);
 }
 
-const SAME_IDS: &str = "<fcd-export><timestep time='0'><vehicle id='0' x='0' y='0'/><person id='0' x='9' y='0'/></timestep></fcd-export>";
+const SAME_IDS: &str = "<fcd-export><timestep time='0'><vehicle id='0' x='0' y='0'/><person \
+                        id='0' x='9' y='0'/></timestep></fcd-export>";
 
 #[test]
 fn a_vehicle_and_a_person_with_the_same_id_are_two_entities() {
@@ -1283,7 +1289,8 @@ fn a_way_in_degrees_is_short_on_both_sides_of_the_earth() {
         std::fs::write(folder.path().join("way.csv"), trace).expect("there is room");
         let node = |east| format!("n{east}: {{latitude: 0, longitude: {east}}}");
         let text = format!(
-            "version: 1\nname: earth\ncontainer: {{nodes: {{{}}}}}\nentities: {{ship: {{trace: {{file: way.csv}}}}}}\nclusters: {{leaders: all}}",
+            "version: 1\nname: earth\ncontainer: {{nodes: {{{}}}}}\nentities: {{ship: {{trace: \
+             {{file: way.csv}}}}}}\nclusters: {{leaders: all}}",
             [a, b, c].map(node).join(", ")
         );
         let plan = load_text(
@@ -1310,7 +1317,8 @@ fn the_node_with_most_bytes_leads_also_while_a_follower_restarts() {
     let plan = of_text(
         "version: 1
 name: bytes
-container: {nodes: {a: {x: 0, y: 0, memory: 8.0e9}, b: {x: 9, y: 0, memory: 64.0e9}, c: {x: 20, y: 0, memory: 5.0e8}}, edges: [[a, b], [b, c]]}
+container: {nodes: {a: {x: 0, y: 0, memory: 8.0e9}, b: {x: 9, y: 0, memory: 64.0e9}, c: {x: 20, y: \
+         0, memory: 5.0e8}}, edges: [[a, b], [b, c]]}
 entities: {car: {way: [[0s, 20, 0], [60s, 20, 0]]}}
 clusters: {hops: 2, prefer: memory}
 network: {latency: 1ms}
@@ -1340,7 +1348,8 @@ fn an_entity_rests_after_a_change_also_if_it_had_lost_its_leader() {
             .map(|change| change.at / SECOND)
             .collect::<Vec<_>>()
     };
-    // It loses the first node at 10 s. The last one is 60 m nearer than the second from 23 s on, and that one is lost at 26 s.
+    // It loses the first node at 10 s. The last one is 60 m nearer than the second from 23 s on,
+    // and that one is lost at 26 s.
     assert_eq!(changes(0), [10, 23]);
     assert_eq!(changes(10), [10, 23]);
     assert_eq!(changes(30), [10, 26]);
@@ -1420,9 +1429,11 @@ proptest! {
 #[test]
 fn a_node_that_is_up_only_between_two_beats_is_not_heard() {
     let plan = of_text(
-        "version: 1\nname: flap\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 1000, y: 0}}, edges: [[a, b]]}
+        "version: 1\nname: flap\ncontainer: {nodes: {a: {x: 0, y: 0}, b: {x: 1000, y: 0}}, edges: \
+         [[a, b]]}
 entities: {car: {way: [[0s, 900, 0], [100s, 900, 0]]}}\nclusters: {leaders: all}
-events: [{at: 10s, crash: b, lasts: 11s}, {at: 22s, crash: b}]\nnetwork: {detector: {interval: 5s, lost_after: 10s}}",
+events: [{at: 10s, crash: b, lasts: 11s}, {at: 22s, crash: b}]\nnetwork: {detector: {interval: 5s, \
+         lost_after: 10s}}",
     );
     let outcome = Registry::default()
         .run(&plan, 0, None, &Control::default())

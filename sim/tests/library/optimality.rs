@@ -1,7 +1,9 @@
-//! Compares `coalition` and `contract_net` with the exact solver, which shares no code with it, on random instances too large for brute force.
+//! Compares `coalition` and `contract_net` with the exact solver, which shares no code with it, on
+//! random instances too large for brute force.
 //!
-//! `HUDDLE_FIRST` and `HUDDLE_INSTANCES` choose a range of seeds. `HUDDLE_RUN_SECONDS` and `HUDDLE_EXACT_SECONDS` limit
-//! the time of one run and one proof. Every miss is printed with the seed that reproduces it.
+//! `HUDDLE_FIRST` and `HUDDLE_INSTANCES` choose a range of seeds. `HUDDLE_RUN_SECONDS` and
+//! `HUDDLE_EXACT_SECONDS` limit the time of one run and one proof. Every miss is printed with the
+//! seed that reproduces it.
 
 mod case;
 mod tally;

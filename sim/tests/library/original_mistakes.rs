@@ -1,4 +1,5 @@
-//! Cases that the original stitcher got wrong: the model accepts the correct outcome, and the exhaustive solver finds it.
+//! Cases that the original stitcher got wrong: the model accepts the correct outcome, and the
+//! exhaustive solver finds it.
 
 use huddle_sim::model::{Instance, Stitching};
 use huddle_sim::solver::exhaustive;

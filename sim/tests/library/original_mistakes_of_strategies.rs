@@ -1,5 +1,6 @@
-//! Runs the cases that the original stitcher got wrong: `coalition` must find the correct outcome. `classic`, which
-//! keeps the published rule, must at least end and respect the conditions on single nodes.
+//! Runs the cases that the original stitcher got wrong: `coalition` must find the correct outcome.
+//! `classic`, which keeps the published rule, must at least end and respect the conditions on
+//! single nodes.
 
 use huddle_sim::model::{ContainerId, Instance};
 use huddle_sim::outcome::{Outcome, Verdict};

@@ -1,4 +1,5 @@
-//! Jobs without a scheduler, while nodes fail and networks are cut: none is lost, and none runs twice in the end.
+//! Jobs without a scheduler, while nodes fail and networks are cut: none is lost, and none runs
+//! twice in the end.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +12,8 @@ use huddle_sim::workload::outcome::{JobState, JobsOutcome};
 use crate::support::{Dice, from_environment, plan_of_text, plan_with, shipped_file};
 
 /// Three nodes that are all neighbours.
-pub const TRIANGLE: &str =
-    "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: [[A, B], [A, C], [B, C]]}
+pub const TRIANGLE: &str = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 4}}, edges: \
+                            [[A, B], [A, C], [B, C]]}
 resources: {cpu: {}}
 bidding: {strategy: contract_net}
 ";
@@ -52,7 +53,8 @@ fn a_node_that_is_cut_off_or_returns_takes_no_job_from_the_others() {
     ] {
         for seed in 0..6 {
             let text = format!(
-                "{TRIANGLE}workload: {{jobs: {{web: {apart}}}, until: {{jobs: 2}}}}\nevents: [{{at: 20s, {event}}}]\n"
+                "{TRIANGLE}workload: {{jobs: {{web: {apart}}}, until: {{jobs: 2}}}}\nevents: \
+                 [{{at: 20s, {event}}}]\n"
             );
             let (summary, _) = run(&text, seed);
             assert_eq!(
@@ -81,7 +83,8 @@ events: [{at: 2s, crash: A, lasts: 100ms}, {at: 2200ms, crash: A, lasts: 1s}]";
 fn after_a_long_cut_each_job_runs_once_and_where_it_ran_before() {
     for seed in 0..10 {
         let text = format!(
-            "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 3}}}}\nevents: [{{at: 20s, partition: A, lasts: 150s}}]\n"
+            "{TRIANGLE}workload: {{jobs: {{web: {{demand: {{cpu: 1}}}}}}, until: {{jobs: \
+             3}}}}\nevents: [{{at: 20s, partition: A, lasts: 150s}}]\n"
         );
         let (summary, cut) = run(&text, seed);
         assert_eq!(
@@ -104,13 +107,14 @@ fn after_a_long_cut_each_job_runs_once_and_where_it_ran_before() {
 
 #[test]
 fn jobs_with_an_end_start_again_and_run_as_long_as_they_should() {
-    let once =
-        "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}}, edges: [[A, B], [B, C]]}
+    let once = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 1}}, edges: [[A, B], [B, \
+                C]]}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 30s, where: [{diff: {}}]}}, until: {jobs: 3}}
 bidding: {strategy: contract_net}
 events: [{at: 1s, crash: B, lasts: 1s}]\n";
-    let short = "container: {nodes: {A: {cpu: 0}, B: {cpu: 1}, C: {cpu: 1}}, edges: [[A, B], [B, C], [C, A]]}
+    let short = "container: {nodes: {A: {cpu: 0}, B: {cpu: 1}, C: {cpu: 1}}, edges: [[A, B], [B, \
+                 C], [C, A]]}
 resources: {cpu: {}}
 workload: {jobs: {web: {demand: {cpu: 1}, lifetime: 10s}}, until: {jobs: 1}}
 bidding: {strategy: {contract_net: {reach: all}}}
@@ -135,8 +139,8 @@ events: [{at: 3s, crash: B}]\n";
 
 #[test]
 fn groups_survive_cuts_and_far_nodes_survive_losses() {
-    let groups =
-        "container: {pools: {a: {count: 12, cpu: 8}}, generate: {topology: random_regular, degree: 4}}
+    let groups = "container: {pools: {a: {count: 12, cpu: 8}}, generate: {topology: \
+                  random_regular, degree: 4}}
 resources: {cpu: {}}
 workload:
   order: listed
@@ -166,7 +170,8 @@ events: [{at: 60s, drain: a-0, lasts: 1s}]\n";
 
 #[test]
 fn jobs_run_where_they_ran_before_once_zones_are_in_reach_again() {
-    let cuts = "[{at: 20s, partition: {zone: a}, lasts: 40s}, {at: 80s, partition: {zone: b}, lasts: 40s}, {at: 140s, partition: {zone: c}, lasts: 40s}]";
+    let cuts = "[{at: 20s, partition: {zone: a}, lasts: 40s}, {at: 80s, partition: {zone: b}, \
+                lasts: 40s}, {at: 140s, partition: {zone: c}, lasts: 40s}]";
     let ends = |events: &str| {
         let plan = plan_with(
             &shipped_file("zones-fail"),
@@ -198,7 +203,8 @@ fn jobs_run_where_they_ran_before_once_zones_are_in_reach_again() {
 fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
     for (at_once, seed) in (7..12).flat_map(|at_once| (0..4).map(move |seed| (at_once, seed))) {
         let events = format!(
-            "[{{at: 10s, upgrade: {{nodes: {{zone: [a, b, c]}}, at_once: {at_once}, takes: 10s}}}}]"
+            "[{{at: 10s, upgrade: {{nodes: {{zone: [a, b, c]}}, at_once: {at_once}, takes: \
+             10s}}}}]"
         );
         let plan = plan_with(&shipped_file("rolling-upgrade"), &[("events", &events)]);
         let outcome = Registry::default()
@@ -220,11 +226,14 @@ fn an_upgrade_loses_no_job_even_if_a_node_goes_down_with_all_its_neighbours() {
 
 #[test]
 fn a_drained_node_tells_of_a_job_that_waits_there_for_permits() {
-    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: 1}}}
+    let text = "container: {generate: {topology: ring, nodes: 4}, attributes: {cpu: {constant: \
+                1}}}
 resources: {cpu: {}}
-workload: {jobs: {db: {demand: {cpu: 1}, running: [n0], at_most_once: true}}, order: listed, when_full: wait}
+workload: {jobs: {db: {demand: {cpu: 1}, running: [n0], at_most_once: true}}, order: listed, \
+                when_full: wait}
 bidding: {strategy: {contract_net: {reach: all}}}
-events: [{at: 20s, drain: n0, lasts: 100s}, {at: 21s, upgrade: {nodes: [n0, n1, n2], at_once: 3, takes: 10s}}]\n";
+events: [{at: 20s, drain: n0, lasts: 100s}, {at: 21s, upgrade: {nodes: [n0, n1, n2], at_once: 3, \
+                takes: 10s}}]\n";
     for seed in 0..6 {
         assert_eq!(run(text, seed).0.jobs().counts.running, 1, "seed {seed}");
     }
@@ -233,8 +242,10 @@ events: [{at: 20s, drain: n0, lasts: 100s}, {at: 21s, upgrade: {nodes: [n0, n1, 
 #[test]
 fn a_job_is_lost_if_its_node_goes_down_without_notice_and_without_neighbours() {
     let text = format!(
-        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A]}}}}, order: listed, when_full: wait}}
-events: [{{at: 19s, leave: [B, C], lasts: 30s}}, {{at: 20s, upgrade: {{nodes: A, notice: 0s, takes: 10s}}}}]\n"
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A]}}}}, order: listed, \
+         when_full: wait}}
+events: [{{at: 19s, leave: [B, C], lasts: 30s}}, {{at: 20s, upgrade: {{nodes: A, notice: 0s, \
+         takes: 10s}}}}]\n"
     );
     assert_eq!(run(&text, 1).0.jobs().counts.lost, 1);
 }
@@ -259,7 +270,8 @@ events: [{{at: 2s, crash: NODE, lasts: 10s}}]\nrun: {{until: {{time: 100h}}}}\n"
 fn a_job_that_loses_its_node_waits_for_room_even_where_new_jobs_are_refused() {
     for strategy in ["contract_net", "central", "{central: {at: C}}"] {
         let text = format!(
-            "{}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, running: [A, B, C], replicas: 3}}}}, order: listed}}
+            "{}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, running: [A, B, C], replicas: 3}}}}, \
+             order: listed}}
 events: [{{at: 20s, crash: A, lasts: 30s}}]\n",
             TRIANGLE.replace("contract_net", strategy)
         );
@@ -269,9 +281,11 @@ events: [{{at: 20s, crash: A, lasts: 30s}}]\n",
 
 #[test]
 fn a_job_of_two_tasks_that_returns_to_its_nodes_runs_its_whole_time_there() {
-    let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 0}}, edges: [[A, B], [A, C], [B, C]]}
+    let text = "container: {nodes: {A: {cpu: 1}, B: {cpu: 1}, C: {cpu: 0}}, edges: [[A, B], [A, \
+                C], [B, C]]}
 resources: {cpu: {}}
-workload: {jobs: {pair: {request: {nodes: {a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}}}, lifetime: 30s}}, order: listed}
+workload: {jobs: {pair: {request: {nodes: {a: {demand: {cpu: 1}}, b: {demand: {cpu: 1}}}}, \
+                lifetime: 30s}}, order: listed}
 bidding: {strategy: contract_net}
 events: [{at: 20s, drain: B, lasts: 1s}]\n";
     let job = &run(text, 1).1.jobs[0];
@@ -298,7 +312,8 @@ fn a_node_that_joins_at_time_0_is_there_from_the_start() {
 fn jobs_wait_for_room_without_a_common_queue() {
     let text = "container: {nodes: {A: {cpu: 2}, B: {cpu: 2}}, edges: [[A, B]]}
 resources: {cpu: {}}
-workload: {jobs: {web: {demand: {cpu: 2}, lifetime: 20s}}, arrivals: {interval: 1s}, until: {jobs: 12}, when_full: wait}
+workload: {jobs: {web: {demand: {cpu: 2}, lifetime: 20s}}, arrivals: {interval: 1s}, until: {jobs: \
+                12}, when_full: wait}
 bidding: {strategy: contract_net}\n";
     for seed in 0..5 {
         assert_eq!(run(text, seed).0.jobs().counts.finished, 12, "seed {seed}");
@@ -316,7 +331,8 @@ bidding: {strategy: contract_net}\n";
 fn a_job_that_may_run_at_most_once_stands_still_on_the_smaller_side_of_a_cut() {
     for seed in 0..10 {
         let text = format!(
-            "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true}}}}, until: {{jobs: 3}}}}\nevents: [{{at: 20s, partition: A, lasts: 100s}}]\n"
+            "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true}}}}, \
+             until: {{jobs: 3}}}}\nevents: [{{at: 20s, partition: A, lasts: 100s}}]\n"
         );
         // The properties of the run say that no two copies ran at the same time.
         assert_eq!(run(&text, seed).0.jobs().counts.running, 3, "seed {seed}");
@@ -328,7 +344,8 @@ fn beyond_a_cut_that_never_heals_a_job_runs_again_unless_it_may_run_at_most_once
     for (at_most_once, copies) in [(false, 2), (true, 1)] {
         for node in ["A", "B", "C"] {
             let text = format!(
-                "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: {at_most_once}}}}}, until: {{jobs: 1}}}}
+                "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: \
+                 {at_most_once}}}}}, until: {{jobs: 1}}}}
 events: [{{at: 20s, partition: {node}}}]\n"
             );
             let (_, outcome) = run(&text, 1);
@@ -371,7 +388,8 @@ fn a_second_copy_that_is_left_after_a_cut_has_healed_is_noticed() {
 #[test]
 fn jobs_that_may_run_at_most_once_also_start_long_after_the_last_fault() {
     let text = format!(
-        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true}}}}, arrivals: {{rate: 0.002}}, until: {{jobs: 6}}}}
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true}}}}, \
+         arrivals: {{rate: 0.002}}, until: {{jobs: 6}}}}
 events: [{{at: 20s, partition: A, lasts: 1s}}]\nrun: {{until: {{time: 10h}}}}\n"
     );
     assert_eq!(run(&text, 1).0.jobs().counts.running, 6);
@@ -380,7 +398,8 @@ events: [{{at: 20s, partition: A, lasts: 1s}}]\nrun: {{until: {{time: 10h}}}}\n"
 #[test]
 fn a_job_that_may_run_at_most_once_and_runs_from_the_start_is_not_stopped_for_its_first_permits() {
     let text = format!(
-        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true, running: [A]}}}}, until: {{jobs: 1}}}}
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, at_most_once: true, running: \
+         [A]}}}}, until: {{jobs: 1}}}}
 events: [{{at: 200s, link_down: [B, C]}}]\n"
     );
     assert_eq!(run(&text, 1).1.interrupted.len(), 0);
@@ -388,10 +407,12 @@ events: [{{at: 200s, link_down: [B, C]}}]\n"
 
 #[test]
 fn related_jobs_that_may_run_at_most_once_keep_their_condition_and_all_get_their_turn() {
-    let text = "container: {generate: {topology: path, nodes: 6}, attributes: {cpu: {constant: 1}, zone: {constant: a}}}
+    let text = "container: {generate: {topology: path, nodes: 6}, attributes: {cpu: {constant: \
+                1}, zone: {constant: a}}}
 resources: {cpu: {}}
 workload:
-  jobs: {db: {demand: {cpu: 1}, at_most_once: true, lifetime: 100s, replicas: 3, where: [{at_most: {attribute: zone, count: 2}}]}}
+  jobs: {db: {demand: {cpu: 1}, at_most_once: true, lifetime: 100s, replicas: 3, where: [{at_most: \
+                {attribute: zone, count: 2}}]}}
   arrivals: {rate: 0.01}
   until: {jobs: 12}
   when_full: wait
@@ -408,7 +429,8 @@ run: {until: {time: 10h}}
 #[test]
 fn live_nodes_take_the_jobs_of_time_0_and_may_be_drained_while_they_run_them() {
     let text = format!(
-        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, replicas: 3}}}}, until: {{jobs: 3}}, when_full: wait}}
+        "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 4}}, replicas: 3}}}}, until: {{jobs: \
+         3}}, when_full: wait}}
 events: [{{at: 200ms, drain: B}}]\nrun: {{runtime: live, until: {{time: 400ms}}}}\n"
     );
     assert_eq!(run(&text, 1).0.jobs().counts.refused, 0);
@@ -418,7 +440,8 @@ events: [{{at: 200ms, drain: B}}]\nrun: {{runtime: live, until: {{time: 400ms}}}
 #[test]
 fn a_live_node_takes_exactly_the_jobs_that_arrive_while_it_is_up() {
     let text = format!(
-        "{}workload: {{jobs: {{j: {{demand: {{cpu: 0.001}}}}}}, arrivals: {{interval: 0.13ms}}, until: {{jobs: 600}}, lifetime: 5ms}}
+        "{}workload: {{jobs: {{j: {{demand: {{cpu: 0.001}}}}}}, arrivals: {{interval: 0.13ms}}, \
+         until: {{jobs: 600}}, lifetime: 5ms}}
 events: [{{at: 0ms, crash: A, lasts: 50ms}}]\n",
         TRIANGLE
     );
@@ -452,7 +475,8 @@ fn faults_in_the_moment_of_a_start_or_an_arrival_break_no_property() {
         for seed in 0..5 {
             run(
                 &format!(
-                    "{triangle}workload: {arriving}\nevents: [{{at: 2s, crash: [B, C], lasts: 3s}}]\n"
+                    "{triangle}workload: {arriving}\nevents: [{{at: 2s, crash: [B, C], lasts: \
+                     3s}}]\n"
                 ),
                 seed,
             );
@@ -464,7 +488,8 @@ fn faults_in_the_moment_of_a_start_or_an_arrival_break_no_property() {
 fn a_run_of_jobs_may_end_without_any_node() {
     for strategy in ["contract_net", "central", "{central: {at: A}}"] {
         let text = format!(
-            "{}workload: {{jobs: {{db: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 2}}}}\nevents: [{{at: 20s, crash: [A, B, C]}}]\n",
+            "{}workload: {{jobs: {{db: {{demand: {{cpu: 1}}}}}}, until: {{jobs: 2}}}}\nevents: \
+             [{{at: 20s, crash: [A, B, C]}}]\n",
             TRIANGLE.replace("contract_net", strategy)
         );
         assert_eq!(run(&text, 1).0.jobs().counts.running, 0, "{strategy}");
@@ -518,7 +543,8 @@ fn random_scenario(seed: u64, strategy: &str) -> String {
     format!(
         "container: {{nodes: {{{nodes}}}, edges: [{links}]}}
 resources: {{cpu: {{}}}}
-workload: {{jobs: {{{kinds}}}, arrivals: {{rate: {rate}}}, until: {{jobs: {jobs}}}, when_full: wait}}
+workload: {{jobs: {{{kinds}}}, arrivals: {{rate: {rate}}}, until: {{jobs: {jobs}}}, when_full: \
+         wait}}
 events: [{events}]
 network: {{latency: {{uniform: [1ms, 10ms]}}}}
 bidding: {{strategy: {strategy}}}
@@ -560,9 +586,12 @@ fn running(text: &str) -> u64 {
 fn the_crash_of_a_deep_zone_loses_no_job_also_soon_after_the_start() {
     for at in ["3s", "100s"] {
         let text = format!(
-            "container: {{pools: {{a: {{count: 30, cpu: 1, zone: a}}, b: {{count: 30, cpu: 4, zone: b}}}}, generate: {{topology: ring}}}}
-workload: {{jobs: {{j: {{demand: {{cpu: 1}}, replicas: 2, running: [a-14, a-15]}}}}, order: listed}}
-bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\nevents: [{{at: {at}, crash: {{zone: a}}, lasts: 30s}}]"
+            "container: {{pools: {{a: {{count: 30, cpu: 1, zone: a}}, b: {{count: 30, cpu: 4, \
+             zone: b}}}}, generate: {{topology: ring}}}}
+workload: {{jobs: {{j: {{demand: {{cpu: 1}}, replicas: 2, running: [a-14, a-15]}}}}, order: \
+             listed}}
+bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\nevents: [{{at: {at}, crash: {{zone: a}}, \
+             lasts: 30s}}]"
         );
         assert_eq!(running(&text), 2, "at {at}");
     }
@@ -577,7 +606,8 @@ fn a_zone_that_is_drained_counts_for_a_spread_and_one_that_is_down_does_not() {
     ] {
         for (fault, expected) in [("crash", 12), ("leave", 12), ("drain", 2)] {
             let text = format!(
-                "container: {{generate: {{topology: complete, nodes: 6}}, attributes: {{cpu: {{constant: 9}}, zone: {{cycle: [a, b, c]}}}}}}
+                "container: {{generate: {{topology: complete, nodes: 6}}, attributes: {{cpu: \
+                 {{constant: 9}}, zone: {{cycle: [a, b, c]}}}}}}
 workload:
   jobs: {{web: {{demand: {{cpu: 1}}, where: [{{spread: {{attribute: zone, skew: 1}}}}]}}}}
   arrivals: {{interval: 300s}}
@@ -606,18 +636,20 @@ fn a_job_that_runs_from_the_start_survives_a_crash_at_time_0() {
 
 #[test]
 fn a_job_that_may_run_at_most_once_does_not_run_twice_after_a_node_has_left() {
-    let start =
-        "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 0}}, edges: [[A, C], [B, C]]}
+    let start = "container: {nodes: {A: {cpu: 4}, B: {cpu: 4}, C: {cpu: 0}}, edges: [[A, C], [B, \
+                 C]]}
 workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true, running: [B]}}, order: listed}";
     for (strategy, events) in [
         ("contract_net", "{at: 100ms, leave: C, lasts: 30s}"),
         (
             "{central: {at: C}}",
-            "{at: 20s, leave: B}, {at: 21s, partition: B, lasts: 60s}, {at: 30s, restart: B, memory: true}",
+            "{at: 20s, leave: B}, {at: 21s, partition: B, lasts: 60s}, {at: 30s, restart: B, \
+             memory: true}",
         ),
         (
             "{central: {at: C}}",
-            "{at: 19s, partition: B, lasts: 20s}, {at: 20s, leave: B}, {at: 30s, restart: B, memory: true}",
+            "{at: 19s, partition: B, lasts: 20s}, {at: 20s, leave: B}, {at: 30s, restart: B, \
+             memory: true}",
         ),
     ] {
         assert_eq!(
@@ -632,7 +664,8 @@ workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true, running: [B]}}, ord
 
 #[test]
 fn a_job_that_may_run_at_most_once_survives_the_loss_of_an_entry_with_one_neighbour() {
-    let text = "container: {nodes: {A: {cpu: 0}, B: {cpu: 4}, C: {cpu: 4}, D: {cpu: 4}}, edges: [[A, B], [B, C], [B, D], [C, D]]}
+    let text = "container: {nodes: {A: {cpu: 0}, B: {cpu: 4}, C: {cpu: 4}, D: {cpu: 4}}, edges: \
+                [[A, B], [B, C], [B, D], [C, D]]}
 workload: {jobs: {db: {demand: {cpu: 1}, at_most_once: true}}, order: listed}
 bidding: {strategy: contract_net}\nevents: [{at: 20s, crash: A}]";
     let (summary, outcome) = run(&format!("resources: {{cpu: {{}}}}\n{text}"), 0);
@@ -647,8 +680,10 @@ fn a_node_that_returns_and_stops_again_at_once_keeps_no_room() {
     for memory in [false, true] {
         let text = format!(
             "container: {{nodes: {{S: {{cpu: 0}}, A: {{cpu: 1}}}}, edges: [[S, A]]}}
-workload: {{jobs: {{j: {{demand: {{cpu: 1}}}}}}, order: listed}}\nbidding: {{strategy: {{central: {{at: S}}}}}}
-events: [{{at: 10s, crash: A, lasts: 10s, memory: true}}, {{at: 20s, crash: A, lasts: 10s, memory: {memory}}}]"
+workload: {{jobs: {{j: {{demand: {{cpu: 1}}}}}}, order: listed}}\nbidding: {{strategy: {{central: \
+             {{at: S}}}}}}
+events: [{{at: 10s, crash: A, lasts: 10s, memory: true}}, {{at: 20s, crash: A, lasts: 10s, memory: \
+             {memory}}}]"
         );
         assert_eq!(running(&text), 1);
     }
@@ -658,7 +693,8 @@ events: [{{at: 10s, crash: A, lasts: 10s, memory: true}}, {{at: 20s, crash: A, l
 fn the_traffic_of_a_quiet_network_does_not_depend_on_when_its_last_fault_comes() {
     let per_node = |events: &str| {
         let text = format!(
-            "container: {{generate: {{topology: ring, nodes: 6}}, attributes: {{cpu: {{constant: 1}}}}}}
+            "container: {{generate: {{topology: ring, nodes: 6}}, attributes: {{cpu: {{constant: \
+             1}}}}}}
 resources: {{cpu: {{}}}}
 workload: {{jobs: {{web: {{demand: {{cpu: 1}}, lifetime: 10h}}}}, until: {{jobs: 1}}}}
 run: {{until: {{time: 20h}}}}
@@ -704,7 +740,8 @@ bidding: {strategy: {central: {at: server}}}
 #[test]
 fn a_scheduler_on_a_node_refuses_new_jobs_while_one_waits_that_has_lost_its_node() {
     let text = TRIANGLE.replace("contract_net", "{central: {at: A}}")
-        + "workload: {jobs: {web: {demand: {cpu: 4}}}, arrivals: {interval: 1s}, until: {jobs: 20}}
+        + "workload: {jobs: {web: {demand: {cpu: 4}}}, arrivals: {interval: 1s}, until: {jobs: \
+           20}}
 events: [{at: 5s, drain: B}]";
     let (summary, _) = run(&text, 0);
     let counts = &summary.jobs().counts;
@@ -714,7 +751,8 @@ events: [{at: 5s, drain: B}]";
 #[test]
 fn a_node_that_has_lost_a_label_since_its_bid_does_not_take_the_job() {
     let text = TRIANGLE.replace("cpu: 4", "cpu: 40, disk: hdd")
-        + "workload: {jobs: {db: {demand: {cpu: 1}, where: {disk: hdd}}}, arrivals: {interval: 50ms}, until: {jobs: 60}}
+        + "workload: {jobs: {db: {demand: {cpu: 1}, where: {disk: hdd}}}, arrivals: {interval: \
+           50ms}, until: {jobs: 60}}
 network: {latency: 50ms}
 events: [{at: 2s, attributes: {node: {disk: hdd}, values: {disk: ssd}}}]";
     let (_, outcome) = run(&text, 0);
@@ -734,8 +772,8 @@ fn a_node_that_is_given_up_by_mistake_shortly_before_the_end_still_stops_its_cop
     let text = TRIANGLE.replace(
         "contract_net",
         "{central: {at: A, not_ready_after: 12, evict_after: 1}}",
-    )
-        + "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 30s}, until: {jobs: 4}}
+    ) + "workload: {jobs: {web: {demand: {cpu: 1}}}, arrivals: {interval: 30s}, until: \
+                    {jobs: 4}}
 credits: spread
 network: {loss: 0.4}";
     let doubled = (0..20).filter(|seed| {
@@ -754,7 +792,8 @@ fn a_job_that_may_run_at_most_once_leaves_a_drained_node_within_a_second() {
     // The first of these times is also one at which it renews its permits.
     for at in ["20s", "21s"] {
         let text = format!(
-            "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A], at_most_once: true}}}}, order: listed}}
+            "{TRIANGLE}workload: {{jobs: {{db: {{demand: {{cpu: 1}}, running: [A], at_most_once: \
+             true}}}}, order: listed}}
 events: [{{at: {at}, drain: A, lasts: 100s}}]\n"
         );
         let disturbed = run(&text, 0)
@@ -772,8 +811,10 @@ events: [{{at: {at}, drain: A, lasts: 100s}}]\n"
 
 #[test]
 fn a_job_does_not_run_again_if_its_node_is_drained_in_the_moment_of_its_end() {
-    let text = "container: {nodes: {A: {cpu: 1}}}\nresources: {cpu: {}}\nbidding: {strategy: contract_net}
-workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, order: listed}\nevents: [{at: 10s, drain: A, lasts: 1s}]\n";
+    let text = "container: {nodes: {A: {cpu: 1}}}\nresources: {cpu: {}}\nbidding: {strategy: \
+                contract_net}
+workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, order: listed}\nevents: [{at: 10s, drain: \
+                A, lasts: 1s}]\n";
     assert_eq!(run(text, 0).1.reservations.len(), 1);
 }
 
@@ -781,9 +822,11 @@ workload: {jobs: {j: {demand: {cpu: 1}, lifetime: 10s}}, order: listed}\nevents:
 fn a_job_ran_twice_whichever_of_its_tasks_did() {
     for [one, other] in [[1, 2], [2, 1]] {
         let text = format!(
-            "container: {{nodes: {{A: {{cpu: 1}}, B: {{cpu: 2}}, C: {{cpu: 0}}}}, edges: [[A, B], [A, C], [B, C]]}}
+            "container: {{nodes: {{A: {{cpu: 1}}, B: {{cpu: 2}}, C: {{cpu: 0}}}}, edges: [[A, B], \
+             [A, C], [B, C]]}}
 resources: {{cpu: {{}}}}\nbidding: {{strategy: contract_net}}\ncredits: spread
-workload: {{jobs: {{j: {{request: {{nodes: {{x: {{demand: {{cpu: {one}}}}}, y: {{demand: {{cpu: {other}}}}}}}}}}}}}, order: listed}}
+workload: {{jobs: {{j: {{request: {{nodes: {{x: {{demand: {{cpu: {one}}}}}, y: {{demand: {{cpu: \
+             {other}}}}}}}}}}}}}, order: listed}}
 events: [{{at: 10s, attributes: {{node: C, values: {{cpu: 3}}}}}}, {{at: 20s, leave: A}}]\n"
         );
         assert_eq!(

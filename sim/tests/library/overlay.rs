@@ -1,4 +1,5 @@
-//! Shortcuts in addition to the container's edges: gossip needs fewer hops, and the outcome stays the same.
+//! Shortcuts in addition to the container's edges: gossip needs fewer hops, and the outcome stays
+//! the same.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -114,7 +115,8 @@ container:
   attributes: {{type: {{constant: a}}, load: {{uniform: [0.0, 1.0]}}}}
 request: {{nodes: {{x: {{type: t}}, y: {{type: t}}}}}}
 mapping: {{t: a}}
-conditions: [{{lte: {{node: x, attribute: load, value: 1}}}}, {{gte: {{node: y, attribute: load, value: 0}}}}]
+conditions: [{{lte: {{node: x, attribute: load, value: 1}}}}, {{gte: {{node: y, attribute: load, \
+             value: 0}}}}]
 network: {{latency: {{uniform: [1ms, 10ms]}}{overlay}}}
 run: {{seed: 3}}
 "
@@ -164,7 +166,8 @@ fn shortcuts_do_not_count_as_incoming_edges_for_validators() {
             &format!(
                 "version: 1
 name: watched
-container: {{nodes: {{A: {{type: a}}, B: {{type: a}}, C: {{type: a}}, D: {{type: a}}, E: {{type: a}}}},
+container: {{nodes: {{A: {{type: a}}, B: {{type: a}}, C: {{type: a}}, D: {{type: a}}, E: {{type: \
+                 a}}}},
             edges: [[A, B], [B, C], [C, D], [D, E]]}}
 request: {{nodes: {{x: {{type: t}}}}}}
 mapping: {{t: a}}

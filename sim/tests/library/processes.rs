@@ -1,8 +1,8 @@
-//! A run that several processes simulate together has the same outcome and the same events as with one process, also if it is stopped and
-//! resumed. The processes are threads here.
+//! A run that several processes simulate together has the same outcome and the same events as with
+//! one process, also if it is stopped and resumed. The processes are threads here.
 //!
-//! `HUDDLE_SCENARIO` selects shipped scenarios by a part of their name. `HUDDLE_SCHEDULES` sets the number of random runs, from
-//! `HUDDLE_FIRST_SCHEDULE` on.
+//! `HUDDLE_SCENARIO` selects shipped scenarios by a part of their name. `HUDDLE_SCHEDULES` sets the
+//! number of random runs, from `HUDDLE_FIRST_SCHEDULE` on.
 
 use std::io;
 use std::sync::Arc;
@@ -46,7 +46,8 @@ fn run_alone(plan: &Plan, seed: u64) -> (String, Vec<Event>) {
     run(plan, seed, &Control::default(), true).expect("the run is possible")
 }
 
-/// Compares a run without other processes with runs among up to three, of which only the first records.
+/// Compares a run without other processes with runs among up to three, of which only the first
+/// records.
 fn compare(plan: &Plan, seed: u64, name: &str) {
     let alone = run_alone(plan, seed);
     for count in 1..=3 {
@@ -142,7 +143,8 @@ impl Peers for Mortal {
 
 #[test]
 fn nodes_that_are_not_watched_count_with_several_processes_too() {
-    // The first run ends before most nodes agree, and so before any sample has looked at all of them.
+    // The first run ends before most nodes agree, and so before any sample has looked at all of
+    // them.
     for (time, verdict) in [("15ms", "Exhausted"), ("1s", "Converged")] {
         let settings = [
             ("container.generate.nodes", "17000"),
@@ -181,7 +183,8 @@ fn near_the_limit_processes_need_fewer_exchanges_than_messages() {
     assert!(ends[0] == run_alone(&plan, 1));
 }
 
-/// Compares a run without other processes with one of two processes that are stopped and resumed again and again.
+/// Compares a run without other processes with one of two processes that are stopped and resumed
+/// again and again.
 fn compare_stopped(plan: &Plan, name: &str) {
     let alone = run_alone(plan, 1);
     let folder = tempfile::tempdir().expect("there is room");

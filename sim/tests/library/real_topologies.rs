@@ -1,6 +1,8 @@
-//! Runs scenarios on real networks and on the original stitcher's own files, and compares the outcomes with brute force.
+//! Runs scenarios on real networks and on the original stitcher's own files, and compares the
+//! outcomes with brute force.
 //!
-//! The files are not part of the repository but in `../shared/data` beside it. Without them the tests are skipped with a message.
+//! The files are not part of the repository but in `../shared/data` beside it. Without them the
+//! tests are skipped with a message.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,5 @@
-//! Jobs that may only run where others do, or do not. The judge below is written from the rules alone, and looks only at where jobs ran.
+//! Jobs that may only run where others do, or do not. The judge below is written from the rules
+//! alone, and looks only at where jobs ran.
 
 use huddle_sim::Registry;
 use huddle_sim::model::{
@@ -390,7 +391,8 @@ fn every_job_starts_where_the_rules_allow_it_and_is_refused_only_where_none_do()
                 started += 1;
             }
             if strategy == "central" {
-                // Jobs were placed in this order, so the place of one that was refused can be looked for in the same moment.
+                // Jobs were placed in this order, so the place of one that was refused can be
+                // looked for in the same moment.
                 let mut before: Vec<(usize, ContainerId)> = Vec::new();
                 for record in &outcome.jobs {
                     let kind = record.job.kind as usize;

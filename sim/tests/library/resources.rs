@@ -1,4 +1,5 @@
-//! Judges what nodes hold from outside: by sums, and by trying every unit for every part. Shares no code with what places request nodes.
+//! Judges what nodes hold from outside: by sums, and by trying every unit for every part. Shares no
+//! code with what places request nodes.
 //!
 //! `HUDDLE_INSTANCES` sets the number of instances. A failure names the seed.
 
@@ -63,7 +64,8 @@ fn suffices(instance: &Instance, node: ContainerId, requests: &[RequestId]) -> b
         && (0..instance.resources.len()).all(enough)
 }
 
-/// Whether units with these rests can be handed out as wanted: a part of one, or several whole ones.
+/// Whether units with these rests can be handed out as wanted: a part of one, or several whole
+/// ones.
 fn can_hand_out(rests: &mut [u64], wanted: &[u64]) -> bool {
     let Some((first, others)) = wanted.split_first() else {
         return true;
@@ -103,7 +105,8 @@ fn held(stitching: &Stitching, node: ContainerId) -> Vec<RequestId> {
         .collect()
 }
 
-/// Calls `visit` with every stitching to nodes that could take the request nodes if all had enough of everything.
+/// Calls `visit` with every stitching to nodes that could take the request nodes if all had enough
+/// of everything.
 fn for_all(
     instance: &Instance,
     nodes: &[ContainerId],

@@ -1,5 +1,6 @@
-//! Checks the JSON Schemas of scenarios and studies with an independent validator: against the meta-schema, against all
-//! shipped files and, with thousands of small changes to these, against the readers.
+//! Checks the JSON Schemas of scenarios and studies with an independent validator: against the
+//! meta-schema, against all shipped files and, with thousands of small changes to these, against
+//! the readers.
 
 mod mutation;
 mod validator;
@@ -47,8 +48,9 @@ fn load(document: &Value, beside: &Path) -> Result<Plan, Diagnostics> {
     )
 }
 
-/// The scenarios to change: the shipped ones, with large containers made small and long walks short, and further ones
-/// for everything that these do not use, including every parameter of every strategy.
+/// The scenarios to change: the shipped ones, with large containers made small and long walks
+/// short, and further ones for everything that these do not use, including every parameter of every
+/// strategy.
 fn scenarios() -> Vec<(PathBuf, Value)> {
     let own = [
         "jobs",
@@ -217,7 +219,8 @@ fn every_yaml_block_in_the_documentation_is_valid() {
 #[test]
 fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missing_keys() {
     let schema = schema(&SCENARIO);
-    // Once every key has been changed somewhere, further scenarios show little more. Those with the most keys come first.
+    // Once every key has been changed somewhere, further scenarios show little more. Those with the
+    // most keys come first.
     let mut covered = BTreeSet::new();
     let mut documents = scenarios();
     documents.sort_by_cached_key(|(_, document)| Reverse(met(&schema, document).len()));
@@ -227,10 +230,12 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
         covered.extend(keys);
         covered.len() > before
     });
-    // Each change is read with its whole document, so a kind of place is taken from the shortest one that has it.
+    // Each change is read with its whole document, so a kind of place is taken from the shortest
+    // one that has it.
     documents.sort_by_cached_key(|(_, document)| document.to_string().len());
-    // `just schema` changes every place and tries all values there, which takes minutes. Otherwise, one place of each kind is enough:
-    // places are of one kind if they differ only in names and positions.
+    // `just schema` changes every place and tries all values there, which takes minutes. Otherwise,
+    // one place of each kind is enough: places are of one kind if they differ only in names and
+    // positions.
     let step = from_environment("HUDDLE_STEP", 5) as usize;
     let described = described(&schema);
     let keys: BTreeSet<&str> = described
@@ -283,7 +288,8 @@ fn the_reader_refuses_what_the_schema_refuses_and_both_refuse_unknown_and_missin
     );
 }
 
-/// Compares the schema and the reader on mutations of scenarios. Returns how many there are, and how many the schema refuses.
+/// Compares the schema and the reader on mutations of scenarios. Returns how many there are, and
+/// how many the schema refuses.
 fn judge<'p>(
     validator: &Validator,
     mutations: impl Iterator<Item = (Mutation, &'p PathBuf)>,
@@ -371,8 +377,10 @@ fn the_reader_refuses_a_study_that_the_schema_refuses() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let file = folder.path().join("study.yaml");
     let base = parsed(
-        "{version: 1, name: s, description: d, scenario: triangle.yaml, set: {network.latency: 5ms}, seeds: 2, seed: 7,
-          vary: {run.seed: [1, 2], network.loss: {from: 0.0, to: 0.2, step: 0.1}}, design: {latin_hypercube: 5}}",
+        "{version: 1, name: s, description: d, scenario: triangle.yaml, set: {network.latency: \
+         5ms}, seeds: 2, seed: 7,
+          vary: {run.seed: [1, 2], network.loss: {from: 0.0, to: 0.2, step: 0.1}}, design: \
+         {latin_hypercube: 5}}",
     )
     .expect("it is YAML");
     let mut other = base.clone();
@@ -468,7 +476,8 @@ fn writing_out_a_default_changes_nothing() {
     );
 }
 
-/// Everything that decides how a plan runs. Whether a latency is given at all matters only to the live runtime.
+/// Everything that decides how a plan runs. Whether a latency is given at all matters only to the
+/// live runtime.
 fn settings(plan: &Plan) -> String {
     let mut plan = plan.clone();
     plan.source = "".into();

@@ -1,4 +1,5 @@
-//! The shipped scenarios in `scenarios/` meet their expectations and everything that their comments promise.
+//! The shipped scenarios in `scenarios/` meet their expectations and everything that their comments
+//! promise.
 
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
@@ -293,7 +294,8 @@ fn runs_that_do_not_oscillate_have_no_cycle() {
 /// A bid, ordered by credits and then by the lower node.
 type Ranked = (Credits, Reverse<ContainerId>);
 
-/// The request of `ten-thousand` consists of a pair that shares a group, a pair on different nodes, and a single request node.
+/// The request of `ten-thousand` consists of a pair that shares a group, a pair on different nodes,
+/// and a single request node.
 #[test]
 fn ten_thousand_expects_the_stitching_that_a_plain_scan_finds() {
     let plan = plan_with(&shipped_file("ten-thousand"), &[]);
@@ -328,7 +330,8 @@ fn ranked(plan: &Plan, request: &str) -> Vec<Ranked> {
     bids
 }
 
-/// The two bids with the highest sum that fit together. Both lists are sorted, so the first match for a left bid is its best.
+/// The two bids with the highest sum that fit together. Both lists are sorted, so the first match
+/// for a left bid is its best.
 fn best_pair(
     left: &[Ranked],
     right: &[Ranked],
@@ -375,7 +378,8 @@ fn coalition_finds_the_same_outcome_on_the_live_and_the_virtual_runtime() {
     );
 }
 
-/// A change that a scenario's comment suggests, as text to replace, and the outcome that it promises.
+/// A change that a scenario's comment suggests, as text to replace, and the outcome that it
+/// promises.
 struct Promise {
     scenario: &'static str,
     change: (&'static str, &'static str),
@@ -520,7 +524,8 @@ fn validators_that_are_not_promoted_only_report_on_the_stitching() {
 
 #[test]
 fn without_its_anchor_the_pattern_matches_another_node() {
-    // The name `core-edge-4` contains `edge-`. The nodes listed before it would win the tie, so they are moved to other zones.
+    // The name `core-edge-4` contains `edge-`. The nodes listed before it would win the tie, so
+    // they are moved to other zones.
     let text = read(&shipped_file("zones-by-pattern"));
     let text = text
         .replace("\"^edge-\"", "\"edge-\"")

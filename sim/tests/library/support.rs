@@ -157,7 +157,8 @@ pub fn varied_latency() -> Latency {
     Latency::Drawn(Distribution::Uniform(MILLISECOND / 10, 10 * MILLISECOND))
 }
 
-/// A new container with copies of some nodes and their attributes, in the same order and without edges.
+/// A new container with copies of some nodes and their attributes, in the same order and without
+/// edges.
 pub fn copy_nodes(
     container: &Container,
     is_kept: impl Fn(&ContainerId) -> bool,
@@ -174,7 +175,8 @@ pub fn copy_nodes(
     builder
 }
 
-/// A container without the nodes that are `gone` and the links that are `cut`. Shortcuts become edges.
+/// A container without the nodes that are `gone` and the links that are `cut`. Shortcuts become
+/// edges.
 pub fn without(
     container: &Container,
     gone: &BTreeSet<ContainerId>,

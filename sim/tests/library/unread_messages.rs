@@ -1,7 +1,8 @@
-//! Superseded messages: at a slow node, the live runtime replaces an unread message by a later one of the same
-//! neighbour. At rest, every node must still hold the same set as without that.
+//! Superseded messages: at a slow node, the live runtime replaces an unread message by a later one
+//! of the same neighbour. At rest, every node must still hold the same set as without that.
 //!
-//! The test has its own runtime, which delivers messages late and in random order, so that many are superseded.
+//! The test has its own runtime, which delivers messages late and in random order, so that many are
+//! superseded.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -84,7 +85,8 @@ impl SlowRuntime<'_> {
         }
     }
 
-    /// Runs until nothing is pending, in random order. The higher `reluctance`, the later messages are read.
+    /// Runs until nothing is pending, in random order. The higher `reluctance`, the later messages
+    /// are read.
     fn run(&mut self, draw: &mut ChaCha8Rng, reluctance: u32) {
         loop {
             let full: Vec<usize> = (0..self.unread.len())
@@ -109,7 +111,8 @@ impl SlowRuntime<'_> {
     }
 }
 
-/// Runs an instance with one message order, checks it, and returns the number of superseded messages.
+/// Runs an instance with one message order, checks it, and returns the number of superseded
+/// messages.
 fn check(seed: u64, mix: &Mix, order: u64) -> u64 {
     let instance = Arc::new(instances::random(seed, mix));
     let mut bidding = Bidding {

@@ -29,7 +29,8 @@ fn mix(nodes: u32) -> Mix {
     }
 }
 
-/// Three request nodes on a Barabási–Albert graph: two on different nodes, and two in the same group.
+/// Three request nodes on a Barabási–Albert graph: two on different nodes, and two in the same
+/// group.
 fn large(nodes: u32) -> Instance {
     let mut builder = generate(&Topology::BarabasiAlbert { nodes, m: 2 }, true, 1);
     let types = vec![Value::text("a"), Value::text("b")];
@@ -182,7 +183,8 @@ struct Manner {
     observed: usize,
 }
 
-/// Outcome and events of a run, first one by one and then in windows. Only the first process observes.
+/// Outcome and events of a run, first one by one and then in windows. Only the first process
+/// observes.
 fn both(registry: &Registry, plan: &Plan, seed: u64, manner: &Manner) -> [(String, Vec<Event>); 2] {
     let alone = plan;
     let mut plan = plan.clone();

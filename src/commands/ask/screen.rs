@@ -7,7 +7,8 @@ use crate::console::{FAINT, GOOD, STRONG, WRONG, printable, styled, styled_name}
 use crate::table::aligned;
 use crate::wording::{at_most, count, counted, list, only_if, wrapped};
 
-/// The most groups of pods of a case, and the most names of a group: of several cases, of one, and of one with a single group.
+/// The most groups of pods of a case, and the most names of a group: of several cases, of one, and
+/// of one with a single group.
 const MOST: [(usize, usize); 3] = [(3, 5), (20, 10), (1, 200)];
 const MAX_NOTICES: usize = 5;
 
@@ -156,7 +157,8 @@ pub fn sure(
                 "better"
             };
             format!(
-                "Pods were placed in {orders} orders, and {alike} of them {end} like this. Others end {others}."
+                "Pods were placed in {orders} orders, and {alike} of them {end} like this. Others \
+                 end {others}."
             )
         }
     }];

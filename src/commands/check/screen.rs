@@ -136,10 +136,13 @@ impl Screen<'_> {
             }
             Finding::Converges => "every run ends, with the same outcome",
             Finding::Holds if faults.crashes > 0 => {
-                "every job is placed whole and once (once on each side of a split), or not at all; a single crash loses no job that was handed over; nodes never give more than they have"
+                "every job is placed whole and once (once on each side of a split), or not at all; \
+                 a single crash loses no job that was handed over; nodes never give more than they \
+                 have"
             }
             Finding::Holds => {
-                "every job is placed whole and once, or not at all; nodes never give more than they have"
+                "every job is placed whole and once, or not at all; nodes never give more than \
+                 they have"
             }
             Finding::Disagreement => "a run ends while nodes have different views",
             Finding::SeveralOutcomes => "two runs end with different outcomes",
@@ -214,7 +217,8 @@ impl Screen<'_> {
             (false, _) if has_jobs => " without restart; faults only in the first half of a lease",
             (false, _) => " without restart",
             _ if has_jobs => {
-                " with or without a restart within two leases; faults only in the first half of a lease"
+                " with or without a restart within two leases; faults only in the first half of a \
+                 lease"
             }
             (true, 1) => ", followed by a restart without memory",
             (true, _) => ", each followed by a restart without memory",

@@ -1,4 +1,5 @@
-//! Why a job runs where it does: what each node would have bid when it arrived, and for which other jobs it would have had no room any more.
+//! Why a job runs where it does: what each node would have bid when it arrived, and for which other
+//! jobs it would have had no room any more.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -35,8 +36,8 @@ const OF_KIND: usize = 10;
 /// The most tasks of one job on the screen.
 const MAX_TASKS: usize = 20;
 
-/// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by their kind. The run must
-/// end as the `recorded` one did.
+/// Runs the scenario and explains these jobs, given by their numbers from 0 as in `jobs.csv`, or by
+/// their kind. The run must end as the `recorded` one did.
 pub fn explain(
     plan: &Plan,
     recorded: Option<&Recording>,
@@ -72,8 +73,8 @@ pub fn explain(
     let outcome = registry().run(plan, plan.run.seed, None, &Control::default())?;
     ensure!(
         recorded.is_none_or(|recorded| repeats(recorded, plan, &outcome)),
-        "jobs are explained by running them again, but this run now ends differently: a file that its scenario names has changed, \
-         or huddle has; run the scenario again"
+        "jobs are explained by running them again, but this run now ends differently: a file that \
+         its scenario names has changed, or huddle has; run the scenario again"
     );
     let jobs = &outcome.jobs().jobs;
     let schedule = FaultTimeline::new(plan, plan.run.seed)?;
@@ -113,7 +114,8 @@ pub fn explain(
             let all = count(found.len() as u64);
             let name = printable(name);
             console::message(&format!(
-                "notice: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a place first; name others by their numbers\n"
+                "notice: {OF_KIND} of the {all} {noun}s of {name} are explained, those without a \
+                 place first; name others by their numbers\n"
             ));
             found.sort_by_key(|job| outcome.jobs().refusal(*job).is_none());
         }
@@ -144,7 +146,8 @@ fn noun(plan: &Plan) -> &'static str {
     }
 }
 
-/// The container just before a job started, or, if it never did, when it was refused or interrupted, or else at the end of the run.
+/// The container just before a job started, or, if it never did, when it was refused or
+/// interrupted, or else at the end of the run.
 struct Moment<'a> {
     plan: &'a Plan,
     workload: &'a Workload,
@@ -180,7 +183,8 @@ impl<'a> Moment<'a> {
     ) -> Self {
         let record = &outcome.jobs[job];
         let mut tasks = Vec::new();
-        // After a cut, a job may go on with its first copy. The end of the second one then is no part of its story.
+        // After a cut, a job may go on with its first copy. The end of the second one then is no
+        // part of its story.
         let is_earlier = |stay: &Stay| record.started.is_none_or(|started| stay.ended <= started);
         let left = outcome
             .interrupted
@@ -207,8 +211,9 @@ impl<'a> Moment<'a> {
             .nodes()
             .filter(|node| schedule.is_down(*node, moment))
             .collect();
-        // Within a moment, turns tell which job came first. One that did not start has no turn: it comes after the jobs that arrived before
-        // it, or after all if it was interrupted or still waits.
+        // Within a moment, turns tell which job came first. One that did not start has no turn: it
+        // comes after the jobs that arrived before it, or after all if it was interrupted or still
+        // waits.
         let was_running = |other: &Stay| match record.started {
             Some(_) => {
                 (other.started, other.turns.start) < (moment, record.turns.start)
@@ -314,8 +319,8 @@ impl<'a> Moment<'a> {
         }
     }
 
-    /// The nodes that heard of the job, if not all did. It is not known for jobs that were announced by another node than their entry, or
-    /// if there are faults.
+    /// The nodes that heard of the job, if not all did. It is not known for jobs that were
+    /// announced by another node than their entry, or if there are faults.
     fn reached(&self) -> Option<HashSet<ContainerId>> {
         let Self {
             plan,
@@ -382,7 +387,8 @@ impl<'a> Moment<'a> {
         ))
     }
 
-    /// For a job of several tasks: where each went, and how many nodes had room for it alone. `refusal` is that of its kind.
+    /// For a job of several tasks: where each went, and how many nodes had room for it alone.
+    /// `refusal` is that of its kind.
     fn explain_tasks(&self, scorer: &Scorer, refusal: Option<&Refusal>, format: Format) -> String {
         let Self {
             job,
@@ -605,7 +611,8 @@ impl<'a> Moment<'a> {
         };
         if bids.is_empty() && node.is_some() {
             return format!(
-                "{head}\n  at its start, no node would have bid any more; it was placed a little earlier\n{ruled_out}"
+                "{head}\n  at its start, no node would have bid any more; it was placed a little \
+                 earlier\n{ruled_out}"
             );
         }
         if bids.is_empty() {
@@ -652,7 +659,8 @@ impl<'a> Moment<'a> {
                 "  Better nodes may have been kept for the first job that waited.\n"
             }
             (Some(_), _) => {
-                "  These bids are those at its start. When it was placed, nodes had other room, or not all were compared.\n"
+                "  These bids are those at its start. When it was placed, nodes had other room, or \
+                 not all were compared.\n"
             }
             (None, WhenFull::Wait | WhenFull::Backfill)
                 if central::is_meant(plan) && !workload.overtaking =>
@@ -660,10 +668,12 @@ impl<'a> Moment<'a> {
                 "  Jobs wait in line, so an earlier one may have come first.\n"
             }
             (None, _) if ControlPlane::is_meant(&plan.bidding.parameters) => {
-                "  The scheduler may not have heard of the job, or may have given this room away already.\n"
+                "  The scheduler may not have heard of the job, or may have given this room away \
+                 already.\n"
             }
             (None, _) if !is_known && !central::is_meant(plan) => {
-                "  Another job may have taken this room first, or these nodes were out of `reach`, or their bids were lost.\n"
+                "  Another job may have taken this room first, or these nodes were out of `reach`, \
+                 or their bids were lost.\n"
             }
             (None, _) => "",
         };

@@ -1,4 +1,5 @@
-//! The screen of an explanation: who holds a request node, who could not hold it and why, and who else could have.
+//! The screen of an explanation: who holds a request node, who could not hold it and why, and who
+//! else could have.
 
 use huddle_sim::record::Summary;
 use huddle_sim::results::explanation::{Bid, Explanation, Reassignment, RuledOut, Shortfall};
@@ -185,7 +186,8 @@ fn conflict(shortfall: &Shortfall) -> String {
     }
 }
 
-/// A table of the rivals, and how many are not shown: those with as many credits as the last one, and those with fewer.
+/// A table of the rivals, and how many are not shown: those with as many credits as the last one,
+/// and those with fewer.
 fn rivals(explanation: &Explanation) -> String {
     let mut table = vec![heads(&["node", "credits", "bid", "why not"])];
     table.extend(explanation.rivals.iter().map(|rival| {

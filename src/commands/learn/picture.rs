@@ -70,7 +70,8 @@ pub fn draw(
     Ok(files)
 }
 
-/// What free room is worth by the first two resources; everything else is free. `None` with one resource.
+/// What free room is worth by the first two resources; everything else is free. `None` with one
+/// resource.
 fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     let workload = plan.workload()?;
     let container = &plan.instance.container;
@@ -178,7 +179,8 @@ fn map(plan: &Plan, table: &Learned) -> Option<HeatMaps> {
     })
 }
 
-/// What was gained since the start. The rewards themselves would not show it: they differ more by the jobs of a round.
+/// What was gained since the start. The rewards themselves would not show it: they differ more by
+/// the jobs of a round.
 fn curve(plan: &Plan, rounds: &[Round]) -> Lines {
     let point = |round: &Round| {
         Some(Point {

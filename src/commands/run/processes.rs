@@ -1,7 +1,8 @@
 //! One run in several processes: starts them on this machine, or finds those on other machines.
 //!
-//! All processes run this program with the same arguments and scenarios. Process 0 prints and writes the results; the others discard
-//! theirs. Each saves its state now and then, so that the same command resumes a run that was stopped.
+//! All processes run this program with the same arguments and scenarios. Process 0 prints and
+//! writes the results; the others discard theirs. Each saves its state now and then, so that the
+//! same command resumes a run that was stopped.
 
 use std::fmt::Debug;
 use std::fs::{self, File, TryLockError};
@@ -26,7 +27,8 @@ use crate::exit::{Exit, Failure, bail, ensure};
 use crate::options::duration;
 use crate::{console, interrupt, own};
 
-/// Tells a process that was started by another one its number and the address of process 0 behind a colon.
+/// Tells a process that was started by another one its number and the address of process 0 behind a
+/// colon.
 const STARTED: &str = "HUDDLE_STARTED_AS";
 
 /// How long a process may take to end once the run is over.
@@ -40,16 +42,19 @@ pub struct Division {
     /// Divide each run among this many processes on this machine
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..))]
     processes: Option<u16>,
-    /// Divide each run among the processes in this file, one HOST:PORT per line; start huddle once for each
+    /// Divide each run among the processes in this file, one HOST:PORT per line; start huddle once
+    /// for each
     #[arg(long, value_name = "FILE", requires = "process")]
     hosts: Option<PathBuf>,
-    /// The address in --hosts that is this process, counted from 0; process 0 prints and writes the results
+    /// The address in --hosts that is this process, counted from 0; process 0 prints and writes the
+    /// results
     #[arg(long, value_name = "NUMBER", requires = "hosts")]
     process: Option<usize>,
     /// How long to wait for the other processes of --hosts to start
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "10s", requires = "hosts", conflicts_with = "processes")]
     wait: Duration,
-    /// Save the run after this time, again and again, so that the same command resumes it if it is stopped
+    /// Save the run after this time, again and again, so that the same command resumes it if it is
+    /// stopped
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "1min", requires = "divided")]
     checkpoint: Duration,
 }
@@ -70,8 +75,8 @@ pub struct Team {
 }
 
 impl Division {
-    /// Starts or finds the other processes, if there are to be any, and connects `control` to them. `options` are those that
-    /// change what is recorded.
+    /// Starts or finds the other processes, if there are to be any, and connects `control` to them.
+    /// `options` are those that change what is recorded.
     pub fn gather(
         &self,
         plans: &[(PathBuf, Plan)],
@@ -96,7 +101,8 @@ impl Division {
             .iter()
             .filter(|(_, plan)| own == 0 && central::is_meant(plan))
         {
-            let reason = "`central` sends no messages, so every process simulates the whole run, and it has no checkpoints";
+            let reason = "`central` sends no messages, so every process simulates the whole run, \
+                          and it has no checkpoints";
             console::message(&format!(
                 "notice: {}: {reason}\n",
                 console::printable_path(file)
@@ -198,7 +204,8 @@ impl Division {
 }
 
 impl Team {
-    /// Does one run, which goes on where it was if it was stopped before. It is saved until it is over.
+    /// Does one run, which goes on where it was if it was stopped before. It is saved until it is
+    /// over.
     pub fn resume(
         &self,
         plan: &Plan,
@@ -223,7 +230,8 @@ impl Team {
             fs::read_dir(&all).is_ok_and(|entries| entries.flatten().any(is_of_others));
         let checkpoints =
             Checkpoints::open(&folder, self.checkpoint, &*peers).inspect_err(|error| {
-                // All refuse such checkpoints. None may leave before the others have found that out.
+                // All refuse such checkpoints. None may leave before the others have found that
+                // out.
                 if error.kind() == io::ErrorKind::InvalidInput {
                     let _ = self.connection.part(0);
                 }
@@ -234,11 +242,13 @@ impl Team {
             console::message(&format!("{name} seed {seed}: resumed from {place}\n"));
         } else if peers.own() == 0 && has_others {
             console::message(&format!(
-                "{name} seed {seed} starts over: the checkpoints in {place} were saved with other options, another scenario or another \
-                 build of huddle. They are kept until this run is over.\n"
+                "{name} seed {seed} starts over: the checkpoints in {place} were saved with other \
+                 options, another scenario or another build of huddle. They are kept until this \
+                 run is over.\n"
             ));
         }
-        // Joining the events of all processes belongs to saving, and takes the longer the more there are.
+        // Joining the events of all processes belongs to saving, and takes the longer the more
+        // there are.
         let _saving = interrupt::saving();
         let saved = Arc::new(Saved { peers, checkpoints });
         let result = run(&control.clone().among(saved.clone()))?;
@@ -250,7 +260,8 @@ impl Team {
                 .is_ok()
         };
         if !result.summary.partial && have_all_ended() {
-            // All processes on a machine try at the same time. If only some checkpoints were left, the next run would be refused.
+            // All processes on a machine try at the same time. If only some checkpoints were left,
+            // the next run would be refused.
             let old = all.with_extension("checkpoint-old");
             let _ = [
                 fs::remove_dir_all(&old),
@@ -269,7 +280,8 @@ impl Team {
         });
         // Processes that were started here end as soon as they notice.
         self.connection.close();
-        // If process 0 was killed, nobody else removes what it was writing. On another machine there is nothing.
+        // If process 0 was killed, nobody else removes what it was writing. On another machine
+        // there is nothing.
         for scenario in self.scenarios.iter().filter(|_| self.scratch.is_some()) {
             let _ = RunFolder::clean_up(&self.output, scenario);
         }
@@ -395,8 +407,8 @@ fn facts(
         "the version of huddle",
         env!("CARGO_PKG_VERSION").to_owned(),
     )];
-    // Builds of one version can simulate differently, and save their nodes differently. On one machine the date is enough, and
-    // much quicker to read.
+    // Builds of one version can simulate differently, and save their nodes differently. On one
+    // machine the date is enough, and much quicker to read.
     facts.push(if has_hosts {
         fact("the program (checksum)", checksum_of_program()?)
     } else {

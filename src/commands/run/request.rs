@@ -181,8 +181,9 @@ fn stitched(problem: &Instance, RequestSummary { stitching, .. }: &RequestSummar
     }))
 }
 
-/// How many container nodes could hold a request node, and what rules out the others. `component` is that of the container
-/// whose stitching lacks it. If something has cut the search short, conditions need not be the reason.
+/// How many container nodes could hold a request node, and what rules out the others. `component`
+/// is that of the container whose stitching lacks it. If something has cut the search short,
+/// conditions need not be the reason.
 fn why_unstitched(
     problem: &Instance,
     request: RequestId,
@@ -358,7 +359,8 @@ conditions:
 
     #[test]
     fn conditions_with_other_request_nodes_are_named() {
-        let named = "2 container nodes could hold it alone, but none took it together with others under `diff` and `share group`";
+        let named = "2 container nodes could hold it alone, but none took it together with others \
+                     under `diff` and `share group`";
         assert_eq!(why("x", false), named);
         assert_eq!(
             why("x", true),

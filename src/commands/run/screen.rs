@@ -1,4 +1,5 @@
-//! The screen of a run: verdict, what became of the request or of the jobs, expectations, and the folder with the rest.
+//! The screen of a run: verdict, what became of the request or of the jobs, expectations, and the
+//! folder with the rest.
 
 use huddle_sim::plan::Plan;
 use huddle_sim::record::{PlacedSummary, Summary};

@@ -53,7 +53,8 @@ pub enum Ending {
     Passed,
     /// The expectations are not met.
     Failed,
-    /// The file now expects the results; contains the difference, which is empty if nothing had to change.
+    /// The file now expects the results; contains the difference, which is empty if nothing had to
+    /// change.
     Blessed(String),
     /// The results could not be written into the file.
     NotBlessed(Failure),
@@ -65,7 +66,8 @@ pub enum Ending {
     Refused(Failure),
     /// The test was interrupted before the scenario was finished.
     Interrupted,
-    /// Runs are missing: they are still to come, or were skipped after the failure of another scenario.
+    /// Runs are missing: they are still to come, or were skipped after the failure of another
+    /// scenario.
     #[default]
     NotRun,
 }
@@ -106,7 +108,8 @@ impl Case {
         pipeline: &Pipeline,
         blesses: bool,
     ) -> (Self, Option<(Plan, Judge)>) {
-        // A file to bless is read first, so that later changes are noticed. If that fails, so does loading it.
+        // A file to bless is read first, so that later changes are noticed. If that fails, so does
+        // loading it.
         let original = blesses
             .then(|| source::read_bytes(&file, source::MAX_BYTES).ok())
             .flatten();
@@ -140,7 +143,8 @@ impl Case {
         matches!(self.ending, Ending::NotRun)
     }
 
-    /// Adds a run. The last one decides the result, and blesses the file if that is wanted and needed.
+    /// Adds a run. The last one decides the result, and blesses the file if that is wanted and
+    /// needed.
     pub fn add(
         &mut self,
         plan: &Plan,
@@ -217,11 +221,12 @@ impl Case {
         }
     }
 
-    /// Writes the results into the file. Returns the difference, which is empty if nothing had to change.
+    /// Writes the results into the file. Returns the difference, which is empty if nothing had to
+    /// change.
     ///
     /// # Errors
-    /// When an expectation cannot express the results, the text cannot be changed in place, the file has changed since the runs
-    /// began, or the system refuses. The file is then unchanged.
+    /// When an expectation cannot express the results, the text cannot be changed in place, the
+    /// file has changed since the runs began, or the system refuses. The file is then unchanged.
     fn bless(&self, original: &[u8], plan: &Plan) -> Result<String, Failure> {
         let text =
             str::from_utf8(original).map_err(|_| Failure::input("the file is not UTF-8 text"))?;

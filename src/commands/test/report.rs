@@ -1,4 +1,5 @@
-//! The results of a test: for the screen, as lines of JSON, and as JUnit XML for continuous integration.
+//! The results of a test: for the screen, as lines of JSON, and as JUnit XML for continuous
+//! integration.
 
 use std::time::Duration;
 
@@ -20,7 +21,8 @@ use crate::options::Printing;
 use crate::table::Rows;
 use crate::wording::{count, counted, decimal, milliseconds, only_if};
 
-/// The totals: the endings that each counts, of which the first is its key in JSON, and its words and style on the screen.
+/// The totals: the endings that each counts, of which the first is its key in JSON, and its words
+/// and style on the screen.
 const TOTALS: [(&[&str], &str, Style); 7] = [
     (&["passed"], "passed", GOOD),
     (&["failed"], "failed", WRONG),
@@ -46,7 +48,8 @@ fn names(ending: &Ending) -> (&'static str, &'static str, Style) {
     }
 }
 
-/// What is printed of a scenario: one line, which on the screen is followed by the problems or changes.
+/// What is printed of a scenario: one line, which on the screen is followed by the problems or
+/// changes.
 pub fn text(case: &Case, printing: Printing, is_coloured: bool) -> String {
     let (status, label, style) = names(&case.ending);
     match printing {

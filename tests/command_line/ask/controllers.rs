@@ -5,7 +5,8 @@ use serde_json::json;
 use super::objects::{ask_about, object};
 use super::{Cluster, answer, cores};
 
-/// A controller whose pods have the label `app: NAME` and one container, with more fields of its own and of its pods.
+/// A controller whose pods have the label `app: NAME` and one container, with more fields of its
+/// own and of its pods.
 pub fn controller(kind: &str, name: &str, requests: &str, [own, of_pods]: [&str; 2]) -> String {
     let pods = format!(
         "{{containers: [{{name: c, resources: {{requests: {{{requests}}}}}}}], {of_pods}}}"
@@ -28,7 +29,8 @@ pub fn all_fit(cluster: Cluster, objects: &[&str]) -> bool {
 
 #[test]
 fn the_test_pod_of_a_chart_belongs_to_no_statefulset_or_daemonset() {
-    let test = "---\n{apiVersion: v1, kind: Pod, metadata: {name: it-test, namespace: shop, labels: {app: it}}, spec: {containers: [{name: c}]}}\n";
+    let test = "---\n{apiVersion: v1, kind: Pod, metadata: {name: it-test, namespace: shop, \
+                labels: {app: it}}, spec: {containers: [{name: c}]}}\n";
     let set = controller("StatefulSet", "it", "cpu: 3", ["replicas: 2", ""]);
     assert!(!all_fit(Cluster::with(&["a"], 1), &[&set, test]));
     let agent = controller("DaemonSet", "it", "cpu: 2", ["", ""]);
@@ -79,9 +81,11 @@ fn no_pod_is_made_if_the_defaults_of_its_containers_exceed_its_own_resources() {
 
 #[test]
 fn jobs_tell_their_pods_apart_by_their_uid() {
-    let term = "{topologyKey: kubernetes.io/hostname, labelSelector: {}, matchLabelKeys: [batch.kubernetes.io/controller-uid]}";
+    let term = "{topologyKey: kubernetes.io/hostname, labelSelector: {}, matchLabelKeys: \
+                [batch.kubernetes.io/controller-uid]}";
     let apart = format!(
-        "affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}"
+        "affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: \
+         [{term}]}}}}"
     );
     let job = |name, pods: u32| {
         controller(
@@ -149,11 +153,13 @@ fn the_old_label_of_a_zone_counts_for_volumes_and_for_choices_unless_other_nodes
         "data",
         "spec: {volumeName: disk}",
     );
-    let volume = "---\n{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk, labels: {topology.kubernetes.io/zone: c}}}\n";
+    let volume = "---\n{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk, labels: \
+                  {topology.kubernetes.io/zone: c}}}\n";
     assert!(!all_fit(with_old(2), &[&pod, &claim, volume]));
 }
 
-/// A pod in a dump with so many cores on a node. `more` has further fields of its metadata, and its phase.
+/// A pod in a dump with so many cores on a node. `more` has further fields of its metadata, and its
+/// phase.
 pub fn pod(
     name: &str,
     (kind, owner): (&str, &str),
@@ -161,9 +167,12 @@ pub fn pod(
     [more, phase]: [&str; 2],
 ) -> String {
     format!(
-        "---\n{{apiVersion: v1, kind: Pod, status: {{phase: {phase}}}, metadata: {{name: {name}, namespace: shop, {more}
-          creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences: [{{kind: {kind}, name: {owner}, controller: true}}]}},
-          spec: {{nodeName: {node}, containers: [{{name: c, resources: {{requests: {{cpu: {cores}}}}}}}]}}}}\n"
+        "---\n{{apiVersion: v1, kind: Pod, status: {{phase: {phase}}}, metadata: {{name: {name}, \
+         namespace: shop, {more}
+          creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences: [{{kind: {kind}, name: \
+         {owner}, controller: true}}]}},
+          spec: {{nodeName: {node}, containers: [{{name: c, resources: {{requests: {{cpu: \
+         {cores}}}}}}}]}}}}\n"
     )
 }
 
@@ -205,11 +214,13 @@ fn a_pod_of_a_daemonset_that_was_evicted_or_is_being_replaced_keeps_its_room() {
     }
 }
 
-/// A Job of four pods with three cores each, with more fields of its metadata, its `spec` and its `status`.
+/// A Job of four pods with three cores each, with more fields of its metadata, its `spec` and its
+/// `status`.
 pub fn job([metadata, spec, status]: [&str; 3]) -> String {
     let template = "template: {spec: {containers: [{name: c, resources: {requests: {cpu: 3}}}]}}";
     format!(
-        "---\n{{apiVersion: batch/v1, kind: Job, metadata: {{name: work, namespace: shop, {metadata}}},
+        "---\n{{apiVersion: batch/v1, kind: Job, metadata: {{name: work, namespace: shop, \
+         {metadata}}},
           spec: {{parallelism: 4, completions: 4, {template}, {spec}}}, status: {{{status}}}}}\n"
     )
 }
@@ -354,7 +365,8 @@ fn a_node_that_is_being_deleted_gets_no_pods() {
 fn an_autoscaler_that_cannot_scale_changes_nothing_until_a_manifest_brings_its_target() {
     let fits = |able: &str, manifest: &str| {
         let fields = format!(
-            "spec: {{scaleTargetRef: {{kind: Deployment, name: web}}, minReplicas: 5}}, status: {{conditions: [{{type: AbleToScale, status: '{able}'}}]}}"
+            "spec: {{scaleTargetRef: {{kind: Deployment, name: web}}, minReplicas: 5}}, status: \
+             {{conditions: [{{type: AbleToScale, status: '{able}'}}]}}"
         );
         let autoscaler = object("autoscaling/v2", "HorizontalPodAutoscaler", "web", &fields);
         let mut cluster = Cluster::with(&["a"], 1).deploy("web", cores("1"), &["a-0"]);
@@ -388,7 +400,8 @@ fn a_toleration_may_compare_numbers() {
     assert_eq!(["Gt", "Lt", "Equal"].map(fits), [true, false, false]);
 }
 
-/// What `question` says of the Job `work` with these fields, and of two of its pods, on three nodes. The last node is not ready.
+/// What `question` says of the Job `work` with these fields, and of two of its pods, on three
+/// nodes. The last node is not ready.
 fn about_job(
     spec: &str,
     nodes: [&str; 2],
@@ -726,7 +739,8 @@ fn the_kind_that_stands_in_for_pods_cannot_be_asked_about() {
 
 /// Pods with the label `app: web` must be on different nodes.
 const APART: &str = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
-    [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}}]}}";
+                     [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: \
+                     web}}}]}}";
 
 #[test]
 fn what_is_not_simulated_for_a_daemonset_is_reported() {
@@ -749,8 +763,9 @@ fn a_spread_counts_a_tainted_node_of_another_system() {
         cluster.items[1]["metadata"]["labels"]["kubernetes.io/os"] = "windows".into();
         cluster.items[1]["spec"] =
             json!({"taints": [{"key": "os", "value": "windows", "effect": "NoSchedule"}]});
-        let spread = "os: {name: linux}, topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, \
-            whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]";
+        let spread = "os: {name: linux}, topologySpreadConstraints: [{maxSkew: 1, topologyKey: \
+                      kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: \
+                      {matchLabels: {app: web}}}]";
         all_fit(
             cluster,
             &[&controller(

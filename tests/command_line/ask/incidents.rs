@@ -143,7 +143,8 @@ fn answers_in_an_incident_say_what_they_leave_out() {
         let (line, _) = ask_about(with_a_silent_node(), objects, "lose node/a-2 --format json");
         line.contains(words)
     };
-    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}";
+    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+                 [{topologyKey: zone}]}}";
     let stuck = pod(
         "old",
         ("Deployment", "web"),

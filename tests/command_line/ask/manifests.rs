@@ -620,7 +620,8 @@ fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_la
     };
     let scratch = |class: &str, more: &str| {
         format!(
-            "volumes: [{{name: v, ephemeral: {{volumeClaimTemplate: {{spec: {{storageClassName: {class}, {more}}}}}}}}}],"
+            "volumes: [{{name: v, ephemeral: {{volumeClaimTemplate: {{spec: {{storageClassName: \
+             {class}, {more}}}}}}}}}],"
         )
     };
     let defaults = scratch("fast", "volumeMode: Filesystem") + "schedulerName: default-scheduler";
@@ -671,7 +672,8 @@ fn a_manifest_replaces_the_pods_if_it_changes_the_template_but_not_if_it_only_la
 fn a_new_label_replaces_the_pods_if_a_rule_looks_at_it() {
     let web = controller("Deployment", "web", "cpu: 1", ["", ""]);
     let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
-        [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {tier: front}}}]}}";
+                 [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {tier: \
+                 front}}}]}}";
     let before = rolled_out(&web).concat() + &controller("Deployment", "db", "cpu: 1", ["", apart]);
     let front = web.replace("{labels: {", "{labels: {tier: front, ");
     let fits = |manifest| all_fit(Cluster::with(&["a"], 1), &[&before, manifest]);
@@ -789,7 +791,8 @@ fn after_a_new_image_pods_have_the_present_defaults() {
     }
 }
 
-/// Whether all pods fit on two nodes before and after a new image for `web`, whose pod runs on `a-0`, and whether that pod must move.
+/// Whether all pods fit on two nodes before and after a new image for `web`, whose pod runs on
+/// `a-0`, and whether that pod must move.
 fn after_a_new_image(of_pods: &str, others: &str) -> [bool; 3] {
     let web = controller("Deployment", "web", "cpu: 1", ["", of_pods]);
     let [saved, old] = rolled_out(&web);
@@ -817,7 +820,8 @@ fn after_a_new_image(of_pods: &str, others: &str) -> [bool; 3] {
 fn after_a_new_image_a_pod_keeps_its_node_only_if_affinities_still_allow_it() {
     let rule = |sort, app| {
         let term = format!(
-            "{{topologyKey: kubernetes.io/hostname, labelSelector: {{matchLabels: {{app: {app}}}}}}}"
+            "{{topologyKey: kubernetes.io/hostname, labelSelector: {{matchLabels: {{app: \
+             {app}}}}}}}"
         );
         format!(
             "affinity: {{{sort}: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}"
@@ -857,7 +861,8 @@ fn after_a_new_image_a_pod_keeps_its_node_only_if_affinities_still_allow_it() {
 #[test]
 fn after_a_new_image_a_pod_may_need_one_that_is_replaced_and_keeps_its_sidecar_if_it_moves() {
     let near = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
-        [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}]}}";
+                [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: \
+                cache}}}]}}";
     let cache = |cores| controller("Deployment", "cache", &format!("cpu: {cores}"), ["", ""]);
     let cache_on = |node| {
         let pod = pod(
@@ -903,7 +908,8 @@ fn after_a_new_image_a_pod_waits_if_its_claim_is_being_deleted() {
 
 #[test]
 fn after_a_new_image_a_pod_waits_if_it_gets_no_new_ephemeral_volume() {
-    let volumes = "volumes: [{name: data, ephemeral: {volumeClaimTemplate: {spec: {storageClassName: fast}}}}]";
+    let volumes = "volumes: [{name: data, ephemeral: {volumeClaimTemplate: {spec: \
+                   {storageClassName: fast}}}}]";
     let fits = |provisioner| {
         let class = format!("provisioner: {provisioner}");
         let [before, after, _] = after_a_new_image(
@@ -1030,8 +1036,9 @@ fn the_manifest_of_a_namespace_leaves_it_the_saved_labels() {
     };
     let before = saved(&namespace("labels: {team: red}"));
     let manifest = namespace("");
-    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, \
-        labelSelector: {matchLabels: {app: web}}, namespaceSelector: {matchLabels: {team: red}}}]}}";
+    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+                 [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}, \
+                 namespaceSelector: {matchLabels: {team: red}}}]}}";
     let web = controller("Deployment", "web", "cpu: 1", ["replicas: 2", apart]);
     let fits = |objects: &[&str]| all_fit(Cluster::with(&["a"], 1), objects);
     assert!(

@@ -1,4 +1,5 @@
-//! What single objects of Kubernetes mean for the answers: pods, limits, volumes and disruption budgets.
+//! What single objects of Kubernetes mean for the answers: pods, limits, volumes and disruption
+//! budgets.
 
 use serde_json::Value;
 
@@ -14,8 +15,9 @@ fn pending_with(cluster: Cluster, objects: &str) -> (String, String) {
 /// A pod in the namespace `shop` that `kubectl` has printed.
 fn made_pod(metadata: &str, cores: u32, spec: &str, status: &str) -> String {
     format!(
-        "---\n{{apiVersion: v1, kind: Pod, metadata: {{namespace: shop, creationTimestamp: '2026-01-02T00:00:00Z', {metadata}}}, \
-         spec: {{containers: [{{name: c, resources: {{requests: {{cpu: {cores}}}}}}}], {spec}}}, status: {{{status}}}}}\n"
+        "---\n{{apiVersion: v1, kind: Pod, metadata: {{namespace: shop, creationTimestamp: \
+         '2026-01-02T00:00:00Z', {metadata}}}, spec: {{containers: [{{name: c, resources: \
+         {{requests: {{cpu: {cores}}}}}}}], {spec}}}, status: {{{status}}}}}\n"
     )
 }
 
@@ -108,7 +110,8 @@ fn a_deployment_does_not_adopt_a_pod_without_its_hash() {
 fn a_pod_that_is_resized_counts_with_the_larger_amount_unless_its_node_has_refused() {
     let waits = |wanted, has, condition| {
         let status = format!(
-            "containerStatuses: [{{name: c, resources: {{requests: {{cpu: {has}}}}}}}], conditions: [{condition}]"
+            "containerStatuses: [{{name: c, resources: {{requests: {{cpu: {has}}}}}}}], \
+             conditions: [{condition}]"
         );
         let pods = made_pod("name: old", wanted, "nodeName: a-0", &status)
             + &made_pod("name: new", 1, "", "");
@@ -156,8 +159,9 @@ fn pods_beyond_the_limits_of_their_namespace_are_not_made() {
 fn a_daemon_set_takes_room_on_new_nodes_but_not_where_it_cannot_run() {
     let daemon_set = |requests: &str| {
         format!(
-            "{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: agent, namespace: shop}}, spec: {{selector: {{matchLabels: {{app: agent}}}}, \
-             template: {{spec: {{containers: [{{name: c, resources: {{requests: {{{requests}}}}}}}]}}}}}}}}\n"
+            "{{apiVersion: apps/v1, kind: DaemonSet, metadata: {{name: agent, namespace: shop}}, \
+             spec: {{selector: {{matchLabels: {{app: agent}}}}, template: {{spec: {{containers: \
+             [{{name: c, resources: {{requests: {{{requests}}}}}}}]}}}}}}}}\n"
         )
     };
     let cluster = || Cluster::with(&["a"], 2).deploy("web", cores("3"), &[""]);
@@ -199,7 +203,8 @@ fn resources_of_other_makers_may_be_counted_in_bytes() {
 /// An object in the namespace `shop`, with more fields in YAML.
 pub(super) fn object(version: &str, kind: &str, name: &str, fields: &str) -> String {
     format!(
-        "---\n{{apiVersion: {version}, kind: {kind}, metadata: {{name: {name}, namespace: shop}}, {fields}}}\n"
+        "---\n{{apiVersion: {version}, kind: {kind}, metadata: {{name: {name}, namespace: shop}}, \
+         {fields}}}\n"
     )
 }
 
@@ -275,7 +280,8 @@ fn a_claim_takes_only_a_volume_that_suits_it() {
 fn an_ephemeral_volume_does_not_keep_its_pod_on_a_node_but_a_lost_claim_stops_it() {
     let code = |volume: &str, phase: &str| {
         let claim = format!("spec: {{volumeName: disk}}, status: {{phase: {phase}}}");
-        let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a-0]}]}]}}";
+        let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: \
+                          metadata.name, operator: In, values: [a-0]}]}]}}";
         let is_local = phase != "Lost";
         let disk = object(
             "v1",
@@ -373,7 +379,8 @@ fn one_on_each_node() -> Cluster {
     Cluster::with(&["a"], 3).deploy("web", cores("3"), &["a-0", "a-1", "a-2"])
 }
 
-/// The answers here and in the next three tests are those of the API for evictions in Kubernetes 1.34.
+/// The answers here and in the next three tests are those of the API for evictions in Kubernetes
+/// 1.34.
 #[test]
 fn a_pod_without_a_scale_blocks_a_relative_budget_also_after_its_end() {
     let code = |owner: &str, phase: &str, bound: &str| {
@@ -504,13 +511,16 @@ fn a_manifest_without_replicas_does_not_loosen_a_budget() {
 
 #[test]
 fn rules_that_compare_revisions_tell_stateful_sets_apart() {
-    let term = "{labelSelector: {matchLabels: {app: db}}, topologyKey: pool, matchLabelKeys: [controller-revision-hash]}";
+    let term = "{labelSelector: {matchLabels: {app: db}}, topologyKey: pool, matchLabelKeys: \
+                [controller-revision-hash]}";
     let apart = format!(
-        "{{affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}}}"
+        "{{affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: \
+         [{term}]}}}}}}"
     );
     let code = |replicas: u32| {
         let spec = format!(
-            "spec: {{replicas: {replicas}, template: {{metadata: {{labels: {{app: db}}}}, spec: {apart}}}}}"
+            "spec: {{replicas: {replicas}, template: {{metadata: {{labels: {{app: db}}}}, spec: \
+             {apart}}}}}"
         );
         let sets = ["one", "other"].map(|name| object("apps/v1", "StatefulSet", name, &spec));
         ask_about(Cluster::with(&["a"], 2), &sets.concat(), "pending").1
@@ -594,8 +604,9 @@ fn a_mistyped_namespace_is_an_error() {
 #[test]
 fn pods_of_an_older_cluster_spread_only_among_those_with_the_same_label_keys() {
     let pod = |name: &str, revision: &str, spec: &str| {
-        let spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, \
-            whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}, matchLabelKeys: [revision]}]";
+        let spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: \
+                      topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule, \
+                      labelSelector: {matchLabels: {app: web}}, matchLabelKeys: [revision]}]";
         let cores = if spec.contains("b-0") { 4 } else { 1 };
         made_pod(
             &format!("name: {name}, labels: {{app: web, revision: {revision}}}"),
@@ -746,9 +757,11 @@ fn pending_pods_are_placed_under_the_scheduler_of_gke_but_not_under_an_unknown_o
 /// A class that makes volumes in one zone when their pods start.
 fn default_class(zone: &str, year: u32) -> String {
     format!(
-        "---\n{{apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: ebs.csi.aws.com, volumeBindingMode: WaitForFirstConsumer, \
-         metadata: {{name: in-{zone}, creationTimestamp: '{year}-01-01T00:00:00Z', annotations: {{storageclass.kubernetes.io/is-default-class: 'true'}}}}, \
-         allowedTopologies: [{{matchLabelExpressions: [{{key: topology.kubernetes.io/zone, values: [{zone}]}}]}}]}}\n"
+        "---\n{{apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: ebs.csi.aws.com, \
+         volumeBindingMode: WaitForFirstConsumer, metadata: {{name: in-{zone}, creationTimestamp: \
+         '{year}-01-01T00:00:00Z', annotations: {{storageclass.kubernetes.io/is-default-class: \
+         'true'}}}}, allowedTopologies: [{{matchLabelExpressions: [{{key: \
+         topology.kubernetes.io/zone, values: [{zone}]}}]}}]}}\n"
     )
 }
 
@@ -772,7 +785,8 @@ fn the_newest_default_class_makes_a_volume_and_the_answer_says_that_it_ties_no_p
 
 #[test]
 fn a_manifest_of_a_bound_claim_leaves_it_its_volume() {
-    let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a-0]}]}]}}";
+    let only_first = "nodeAffinity: {required: {nodeSelectorTerms: [{matchFields: [{key: \
+                      metadata.name, operator: In, values: [a-0]}]}]}}";
     let objects = [
         default_class("a", 2025),
         object(
@@ -894,7 +908,8 @@ fn shrink_says_that_pods_which_must_spread_wait_until_the_nodes_are_deleted() {
 
 #[test]
 fn a_manifest_may_spell_values_in_all_ways_that_kubectl_takes() {
-    let spec = "hostNetwork: yes, containers: [{name: c, ports: [{containerPort: 80.0}], resources: {requests: {cpu: '1 '}}}]";
+    let spec = "hostNetwork: yes, containers: [{name: c, ports: [{containerPort: 80.0}], \
+                resources: {requests: {cpu: '1 '}}}]";
     let set = object(
         "apps/v1",
         "Deployment",
@@ -913,7 +928,8 @@ fn a_selector_tells_pods_of_one_owner_apart() {
     let pod = |role: &str, spec| {
         made_pod(
             &format!(
-                "name: {role}, labels: {{role: {role}}}, ownerReferences: [{{kind: Database, name: db, controller: true}}]"
+                "name: {role}, labels: {{role: {role}}}, ownerReferences: [{{kind: Database, \
+                 name: db, controller: true}}]"
             ),
             3,
             spec,
@@ -976,8 +992,8 @@ fn the_limit_of_a_whole_pod_is_its_request_whatever_its_containers_get() {
         serde_json::json!({"resources": {"limits": {"cpu": "2"}}, "containers": [{"name": "c"}]});
     let mut cluster = Cluster::with(&["a"], 1).deploy("web", whole, &["", "", ""]);
     cluster.items.truncate(2);
-    let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}, \
-        spec: {limits: [{type: Container, defaultRequest: {cpu: 500m}}]}}";
+    let range = "{apiVersion: v1, kind: LimitRange, metadata: {name: l, namespace: shop}, spec: \
+                 {limits: [{type: Container, defaultRequest: {cpu: 500m}}]}}";
     let (_, all) = pending_with(cluster, range);
     assert!(
         all.contains("deployment/web -n shop: 1 of 3 waiting"),
@@ -1126,7 +1142,8 @@ fn pods_that_a_stateful_set_cannot_make_do_not_count_for_its_budget() {
 fn the_manifest_of_a_daemon_set_blocks_a_relative_budget() {
     let code = |app: &str, pool: &str| {
         let spec = format!(
-            "spec: {{template: {{metadata: {{labels: {{app: {app}}}}}, spec: {{nodeSelector: {{pool: {pool}}}}}}}}}"
+            "spec: {{template: {{metadata: {{labels: {{app: {app}}}}}, spec: {{nodeSelector: \
+             {{pool: {pool}}}}}}}}}"
         );
         let objects =
             object("apps/v1", "DaemonSet", "agent", &spec) + &budget_of_web("maxUnavailable: 1");
@@ -1270,7 +1287,8 @@ fn a_statefulset_whose_new_revision_is_not_ready_is_pointed_out() {
     let tells = |ready: &str| {
         let pod = |number: usize, status: &str| {
             let metadata = format!(
-                "name: db-{number}, labels: {{controller-revision-hash: r{number}}}, ownerReferences: [{{kind: StatefulSet, name: db, controller: true}}]"
+                "name: db-{number}, labels: {{controller-revision-hash: r{number}}}, \
+                 ownerReferences: [{{kind: StatefulSet, name: db, controller: true}}]"
             );
             made_pod(
                 &metadata,

@@ -79,7 +79,8 @@ fn a_claim_cannot_have_a_volume_that_another_claim_has_or_had() {
 fn a_class_that_makes_volumes_also_uses_those_that_are_reserved_or_free() {
     let in_a = class(
         "fast",
-        "allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [a]}]}]",
+        "allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: \
+         [a]}]}]",
     );
     let with = |disk: &str| zones(&[&in_a, &claim("", "storageClassName: fast"), disk]);
     assert_eq!(with(""), [true, false]);

@@ -1,9 +1,12 @@
-//! The model of `benches/check.yaml` under stateright: nodes in a ring gossip the highest bid over links that keep their order.
+//! The model of `benches/check.yaml` under stateright: nodes in a ring gossip the highest bid over
+//! links that keep their order.
 //!
-//! `stateright-rival THREADS` prints the number of unique states and the seconds that they took, as one line of JSON.
+//! `stateright-rival THREADS` prints the number of unique states and the seconds that they took, as
+//! one line of JSON.
 //!
-//! Huddle explores events that commute in one order only, and drops messages without effect. stateright does neither, so this model
-//! has far too many states there, and the search stops early. Only states per second can be compared.
+//! Huddle explores events that commute in one order only, and drops messages without effect.
+//! stateright does neither, so this model has far too many states there, and the search stops
+//! early. Only states per second can be compared.
 
 use std::borrow::Cow;
 use std::time::Instant;

@@ -6,11 +6,13 @@
 //! entry ── Outcome ──▶ every node    back the same way
 //! ```
 //!
-//! This is an echo wave: E. J. H. Chang, "Echo algorithms: depth parallel operations on general graphs", IEEE Transactions on Software
-//! Engineering 8(4), 1982. With n nodes and m links it takes 2m messages, and n − 1 for the outcome.
+//! This is an echo wave: E. J. H. Chang, "Echo algorithms: depth parallel operations on general
+//! graphs", IEEE Transactions on Software Engineering 8(4), 1982. With n nodes and m links it takes
+//! 2m messages, and n − 1 for the outcome.
 //!
-//! Bids are merged on the way by the rules of `coalition`, but without its ceilings: a node in the middle does not know the partners that
-//! others will offer, so it cannot know which totals are out of reach. The entry decides as any node of `coalition` does.
+//! Bids are merged on the way by the rules of `coalition`, but without its ceilings: a node in the
+//! middle does not know the partners that others will offer, so it cannot know which totals are out
+//! of reach. The entry decides as any node of `coalition` does.
 
 use std::sync::Arc;
 
@@ -140,7 +142,8 @@ impl AskAll {
         agent.outcome = Some(outcome);
     }
 
-    /// The bids that a node decides by. Nodes do not hold the empty set themselves: threads would compete for its reference count.
+    /// The bids that a node decides by. Nodes do not hold the empty set themselves: threads would
+    /// compete for its reference count.
     fn view<'a>(&'a self, agent: &'a Asked) -> &'a Retained {
         agent
             .outcome

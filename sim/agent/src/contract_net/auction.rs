@@ -1,20 +1,25 @@
 //! Asks all nodes in reach of an entry for bids, and knows when all have answered.
 //!
-//! Every node has a *level* in an auction: the hops that were left when it heard of the job, the most if it heard several times. The entry
-//! has the level `reach`. A node asks its neighbours with its level − 1, and waits for their answers before it answers the neighbour that it
-//! heard from, its *parent*.
+//! Every node has a *level* in an auction: the hops that were left when it heard of the job, the
+//! most if it heard several times. The entry has the level `reach`. A node asks its neighbours with
+//! its level − 1, and waits for their answers before it answers the neighbour that it heard from,
+//! its *parent*.
 //!
-//! - A node that hears of the job with more hops left than before asks again, with the new level, and has a new parent. It lets the old one go.
-//!   Without this rule, a message that arrives early after many hops would keep nodes within reach from being asked.
-//! - Two neighbours that ask each other at the same time need no answers, unless one of them has a much higher level: the other one will then
-//!   ask again.
+//! - A node that hears of the job with more hops left than before asks again, with the new level,
+//!   and has a new parent. It lets the old one go. Without this rule, a message that arrives early
+//!   after many hops would keep nodes within reach from being asked.
+//! - Two neighbours that ask each other at the same time need no answers, unless one of them has a
+//!   much higher level: the other one will then ask again.
 //! - Whoever is asked and has nothing new to ask answers at once.
 //!
-//! A node waits only for nodes with a lower level than its own, so no circle of nodes can wait for each other.
+//! A node waits only for nodes with a lower level than its own, so no circle of nodes can wait for
+//! each other.
 //!
-//! On an unreliable network, a node repeats its questions, and answers repeated ones in the same way. A neighbour that answers none of several counts as gone:
-//! nodes still ask it, but do not wait for it until they hear from it again. A node with a higher level waits longer, since the others may have to
-//! wait for their own neighbours. If messages get lost, a node that still waits says so when it is asked again.
+//! On an unreliable network, a node repeats its questions, and answers repeated ones in the same
+//! way. A neighbour that answers none of several counts as gone: nodes still ask it, but do not
+//! wait for it until they hear from it again. A node with a higher level waits longer, since the
+//! others may have to wait for their own neighbours. If messages get lost, a node that still waits
+//! says so when it is asked again.
 
 use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, draw};
@@ -26,8 +31,9 @@ use super::coordinator::keep_best_of_places;
 use super::neighbour::Neighbour;
 use super::{Alarm, AuctionId, Bid, Message, Node, Ring, Step, Table};
 
-/// For so long a node remembers an auction, unless it knows more about the network. An announcement that arrives later makes it ask its
-/// neighbours again. That costs messages, and a neighbour that still waits for this node may never answer it.
+/// For so long a node remembers an auction, unless it knows more about the network. An announcement
+/// that arrives later makes it ask its neighbours again. That costs messages, and a neighbour that
+/// still waits for this node may never answer it.
 pub const MEMORY: Nanos = 2 * SECOND;
 
 /// The auctions that a node takes part in.
@@ -44,7 +50,8 @@ pub struct Auctions {
 #[derive(Clone, Hash, Serialize, Deserialize)]
 struct Auction {
     level: u8,
-    /// The position of the neighbour that gets the answer; `None` at the entry, or when it has the answer.
+    /// The position of the neighbour that gets the answer; `None` at the entry, or when it has the
+    /// answer.
     parent: Option<u16>,
     /// The neighbour that got the answer.
     answered: Option<u16>,
@@ -107,7 +114,8 @@ pub enum Outlook {
 }
 
 impl Outlook {
-    /// The outlook without the answer of a neighbour. Where nothing fails, neighbours are not watched, and are surely there.
+    /// The outlook without the answer of a neighbour. Where nothing fails, neighbours are not
+    /// watched, and are surely there.
     fn without(self, watched: Option<&Neighbour>) -> Self {
         if watched.is_some_and(Neighbour::is_lost) {
             self
@@ -124,7 +132,8 @@ impl Step<'_> {
         self.ask(position, None, self.net.reach);
     }
 
-    /// Takes part in an auction, with bids of its own. Returns its position among the auctions of the node.
+    /// Takes part in an auction, with bids of its own. Returns its position among the auctions of
+    /// the node.
     fn join(&mut self, id: AuctionId) -> usize {
         let own = if self.net.has_outages() {
             self.node.held.get(&id.job)
@@ -140,7 +149,8 @@ impl Step<'_> {
             }
             None => self.net.own_bids(self.node, id.job),
         };
-        // Even a node that bids may have too little room for all tasks, or be ruled out by other jobs.
+        // Even a node that bids may have too little room for all tasks, or be ruled out by other
+        // jobs.
         let outlook = if self.may_get_room() {
             Outlook::MoreRoom
         } else {
@@ -161,7 +171,8 @@ impl Step<'_> {
         auctions.all.push(self.now, id, auction)
     }
 
-    /// Whether there may be more room here later, since a job ends or does not start after all. Only jobs that wait for room need to know.
+    /// Whether there may be more room here later, since a job ends or does not start after all.
+    /// Only jobs that wait for room need to know.
     fn may_get_room(&self) -> bool {
         self.net.has_waiting_jobs()
             && self.node.tenancies.iter().any(|(job, tenancy)| {
@@ -256,7 +267,8 @@ impl Step<'_> {
             .enumerate()
             .filter(|(_, link)| link.is_asked)
         {
-            // `attempts` is chosen for the worst link, and can be in the hundreds. A neighbour that was silent for a lease needs only two.
+            // `attempts` is chosen for the worst link, and can be in the hundreds. A neighbour that
+            // was silent for a lease needs only two.
             let is_lost = tries >= 2 && neighbours.get(neighbour).is_some_and(Neighbour::is_lost);
             if (is_over || is_lost) && !std::mem::take(&mut link.is_waiting) {
                 link.is_asked = false;
@@ -303,7 +315,8 @@ impl Step<'_> {
             return self.ask(position, Some(from), hops);
         }
         if hops == auction.level && auction.parent == Some(from) {
-            // A repeated question. The answer follows when it is complete. Losses on a long way add up, and may take longer than the parent waits.
+            // A repeated question. The answer follows when it is complete. Losses on a long way add
+            // up, and may take longer than the parent waits.
             if self
                 .net
                 .reliability
@@ -338,7 +351,8 @@ impl Step<'_> {
                 },
             );
         }
-        // Both ask each other. The neighbour has the level hops + 1; it will ask again if this node's question has more hops left.
+        // Both ask each other. The neighbour has the level hops + 1; it will ask again if this
+        // node's question has more hops left.
         if auction.level <= hops + 2 {
             link.is_asked = false;
             auction.waiting -= 1;

@@ -33,7 +33,8 @@ pub struct Bid {
     pub room: Option<Arc<Room>>,
 }
 
-/// The bids that a node has in an auction. Most nodes are the last on their way, and have only their own.
+/// The bids that a node has in an auction. Most nodes are the last on their way, and have only
+/// their own.
 pub(super) type Bids = SmallVec<[Bid; 1]>;
 
 impl Bid {
@@ -57,12 +58,15 @@ pub(super) struct Lot {
     pub is_for_ties: bool,
 }
 
-/// Keeps the bids that the best placement may need. Let R be the number of items: others can take at most R − 1 nodes away, so the R best bids
-/// on an item are enough; of items that a condition relates by an attribute the R best in each of its values, and of those with `nshare` alone the R
-/// best in each of the R best values. One more is kept, for the case that a node refuses. Where the node itself counts, all are kept.
+/// Keeps the bids that the best placement may need. Let R be the number of items: others can take
+/// at most R − 1 nodes away, so the R best bids on an item are enough; of items that a condition
+/// relates by an attribute the R best in each of its values, and of those with `nshare` alone the R
+/// best in each of the R best values. One more is kept, for the case that a node refuses. Where the
+/// node itself counts, all are kept.
 ///
-/// With a `lot`, chance decides which bids are kept, as in K. Ousterhout et al., "Sparrow: distributed, low latency
-/// scheduling", SOSP 2013. Those for which other jobs would have to leave still come last.
+/// With a `lot`, chance decides which bids are kept, as in K. Ousterhout et al., "Sparrow:
+/// distributed, low latency scheduling", SOSP 2013. Those for which other jobs would have to leave
+/// still come last.
 pub(super) fn keep_best(
     bids: &mut Bids,
     kind: &Kind,
@@ -121,8 +125,8 @@ pub(super) fn rank(bids: &mut Bids, lot: Option<Lot>) {
     }
 }
 
-/// The attributes by which conditions relate an item to others, and whether all of them ask for different values. `None` if it matters which
-/// node it is.
+/// The attributes by which conditions relate an item to others, and whether all of them ask for
+/// different values. `None` if it matters which node it is.
 fn grouping<'k>(kind: &'k Kind, tasks: &[u16]) -> Option<(Vec<&'k str>, bool)> {
     let mut attributes = Vec::new();
     let mut is_apart = true;

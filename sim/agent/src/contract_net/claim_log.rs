@@ -1,8 +1,10 @@
 //! Who holds which job, as far as nodes have told each other.
 //!
-//! Every job has one *holder*: the node that runs it, or where it waits for room. Most jobs keep their first one, and only its neighbours know
-//! it. A job enters the log when somebody *claims* it, since its holder seems to be gone. Each node has a copy of the log. Of two claims to a
-//! job the greater one stays, so it does not matter in which order they come, or how often: copies that have heard the same are equal.
+//! Every job has one *holder*: the node that runs it, or where it waits for room. Most jobs keep
+//! their first one, and only its neighbours know it. A job enters the log when somebody *claims*
+//! it, since its holder seems to be gone. Each node has a copy of the log. Of two claims to a job
+//! the greater one stays, so it does not matter in which order they come, or how often: copies that
+//! have heard the same are equal.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -65,8 +67,9 @@ impl Claim {
 
 /// All claims that a node knows.
 ///
-/// After a partition, every node knows thousands, and each hello repeats those that are not confirmed. So they lie in one list, in the
-/// order in which hellos read them. With trees, the GPU cluster with a partition took several times as long.
+/// After a partition, every node knows thousands, and each hello repeats those that are not
+/// confirmed. So they lie in one list, in the order in which hellos read them. With trees, the GPU
+/// cluster with a partition took several times as long.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct ClaimLog {
     /// The oldest first. Void ones are dropped when the list is full.
@@ -146,7 +149,8 @@ impl ClaimLog {
         self.last
     }
 
-    /// Enters a claim unless a greater one is known. Returns whether it was news. `now` must not fall from one call to the next.
+    /// Enters a claim unless a greater one is known. Returns whether it was news. `now` must not
+    /// fall from one call to the next.
     pub fn enter(&mut self, job: u32, claim: Claim, from: Option<u16>, now: Nanos) -> bool {
         let is_news = self.get(job).is_none_or(|known| claim.is_news_to(known));
         if is_news {
@@ -209,8 +213,8 @@ impl ClaimLog {
         }
     }
 
-    /// Claims of others to jobs that are not done, which have not changed since a moment. Whoever holds them may be gone, with all that knew it.
-    /// They are in the order of the jobs.
+    /// Claims of others to jobs that are not done, which have not changed since a moment. Whoever
+    /// holds them may be gone, with all that knew it. They are in the order of the jobs.
     pub fn unchanged_since(&self, moment: Nanos, own: ContainerId) -> Vec<(u32, Claim)> {
         let old = &self.entries[..self.entries.partition_point(|entry| entry.changed < moment)];
         let silent = valid(old)
@@ -240,7 +244,8 @@ impl ClaimLog {
 #[derive(Clone, Default, Hash, Serialize, Deserialize)]
 pub struct Finished {
     jobs: Table<u32, ()>,
-    /// The same jobs by the time at which it heard so. Each beat looks for old ones; searching all took a sixth of a long run.
+    /// The same jobs by the time at which it heard so. Each beat looks for old ones; searching all
+    /// took a sixth of a long run.
     by_time: BTreeSet<(Nanos, u32)>,
 }
 

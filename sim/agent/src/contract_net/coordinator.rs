@@ -1,12 +1,16 @@
-//! Jobs whose nodes depend on each other's: replicas that spread over zones, or a cache that runs where its application does.
+//! Jobs whose nodes depend on each other's: replicas that spread over zones, or a cache that runs
+//! where its application does.
 //!
-//! All jobs of such a *group* arrive at one node, their coordinator. It places them one after the other, so that it knows where the others run. Were
-//! they placed at the same time, two could each find a zone without the other.
+//! All jobs of such a *group* arrive at one node, their coordinator. It places them one after the
+//! other, so that it knows where the others run. Were they placed at the same time, two could each
+//! find a zone without the other.
 //!
-//! With outages, coordinating is a job itself. It needs no room, and is always in the claim log, so that everybody knows the coordinator. If its node
-//! is lost, another one claims it, and all nodes tell which jobs of the group they hold. After a cut, both sides have a coordinator; the older
-//! one stays. If two running jobs then exclude each other, it looks for another place for the younger one. Jobs that have run side by side
-//! rightly stay, even if a condition would now keep one of them from starting there.
+//! With outages, coordinating is a job itself. It needs no room, and is always in the claim log, so
+//! that everybody knows the coordinator. If its node is lost, another one claims it, and all nodes
+//! tell which jobs of the group they hold. After a cut, both sides have a coordinator; the older
+//! one stays. If two running jobs then exclude each other, it looks for another place for the
+//! younger one. Jobs that have run side by side rightly stay, even if a condition would now keep
+//! one of them from starting there.
 //!
 //! Jobs that run already when the run starts are here, too.
 
@@ -32,7 +36,8 @@ use super::{Bid, ContractNet, Node, Reliability, Rule, Step};
 /// The number of the job that coordinates the first group. Other jobs have lower ones.
 pub(super) const FIRST: u32 = 1 << 28;
 
-/// Jobs whose holders nobody has mentioned for so many leases are asked for: the holder and all of its neighbours may be gone.
+/// Jobs whose holders nobody has mentioned for so many leases are asked for: the holder and all of
+/// its neighbours may be gone.
 const SILENT_LEASES: u64 = 30;
 
 /// What a coordinator knows of its group.
@@ -43,7 +48,8 @@ pub struct Group {
     /// Those that wait for their turn, as (why, since when, job).
     queue: BTreeSet<(Urgency, Nanos, u32)>,
     members: BTreeMap<u32, Member>,
-    /// The running jobs that are known not to exclude each other, each with the `born` and the holder of its claim.
+    /// The running jobs that are known not to exclude each other, each with the `born` and the
+    /// holder of its claim.
     accepted: BTreeSet<(u32, u32, ContainerId)>,
     /// A running job that an older one excludes, and when to look for another place for it.
     misplaced: Option<(u32, Nanos)>,
@@ -58,7 +64,8 @@ pub(super) enum Urgency {
 }
 
 impl Group {
-    /// Forgets a job that ended long ago. It would otherwise be asked for, like one whose holder is gone.
+    /// Forgets a job that ended long ago. It would otherwise be asked for, like one whose holder is
+    /// gone.
     pub(super) fn forget(&mut self, job: u32) {
         self.members.remove(&job);
     }
@@ -88,8 +95,8 @@ impl ContractNet {
         }
     }
 
-    /// Jobs with the same number take turns: those of a group, and copies that arrive together. Without turns, all copies would go to the node that
-    /// is best for the first one.
+    /// Jobs with the same number take turns: those of a group, and copies that arrive together.
+    /// Without turns, all copies would go to the node that is best for the first one.
     fn turns(&self, job: u32) -> Option<u32> {
         let kind = self.job(job).kind;
         let is_copy = self.workload.kinds[kind as usize].replicas > 1;
@@ -140,7 +147,8 @@ impl ContractNet {
         known
     }
 
-    /// Jobs that run when the run starts have their room, their guards and their permits, as if they had been placed before.
+    /// Jobs that run when the run starts have their room, their guards and their permits, as if
+    /// they had been placed before.
     pub(super) fn settle(&self, node: &mut Node) {
         for job in self
             .known_at_start
@@ -180,7 +188,8 @@ impl ContractNet {
     }
 }
 
-/// Keeps the two best bids in each combination of places, and of those without room one. With a `lot`, chance decides which.
+/// Keeps the two best bids in each combination of places, and of those without room one. With a
+/// `lot`, chance decides which.
 pub(super) fn keep_best_of_places(
     bids: &mut Bids,
     kind: usize,
@@ -204,7 +213,8 @@ pub(super) fn keep_best_of_places(
 }
 
 impl Step<'_> {
-    /// The first job of a group has arrived here, so this node coordinates them, unless another one does since this node was lost.
+    /// The first job of a group has arrived here, so this node coordinates them, unless another one
+    /// does since this node was lost.
     pub(super) fn found_group(&mut self, job: u32) {
         let Some(group) = self.net.group(job) else {
             return;
@@ -227,8 +237,9 @@ impl Step<'_> {
         }
     }
 
-    /// Claims to coordinate the group of a job if nobody is known to, and returns whether it did. The node at which the group arrived may
-    /// have been down, or lost before anybody heard of it. If there is a coordinator after all, it objects.
+    /// Claims to coordinate the group of a job if nobody is known to, and returns whether it did.
+    /// The node at which the group arrived may have been down, or lost before anybody heard of it.
+    /// If there is a coordinator after all, it objects.
     pub(super) fn claim_group(&mut self, job: u32) -> bool {
         let Some(group) = self
             .net
@@ -282,7 +293,8 @@ impl Step<'_> {
         has_turn
     }
 
-    /// Lets the next job of each group have its turn where the last one has a place, or finds none for now.
+    /// Lets the next job of each group have its turn where the last one has a place, or finds none
+    /// for now.
     pub(super) fn next_turns(&mut self) {
         if self.node.groups.is_empty() {
             return;
@@ -370,8 +382,9 @@ impl Step<'_> {
         }
     }
 
-    /// A job has started. Those that must run near it might otherwise pause until it has ended. Only the first of each kind is woken, since they
-    /// may lack something else. If that one starts, it wakes the next.
+    /// A job has started. Those that must run near it might otherwise pause until it has ended.
+    /// Only the first of each kind is woken, since they may lack something else. If that one
+    /// starts, it wakes the next.
     fn wake_dependants(&mut self, job: u32, group: u32) {
         let net = self.net;
         let started = self.net.job(job).kind;
@@ -438,7 +451,8 @@ impl Step<'_> {
                 learn(*other, &holding.claim);
             }
         }
-        // A job that waits for permits starts as soon as it has them, without asking the coordinator again.
+        // A job that waits for permits starts as soon as it has them, without asking the
+        // coordinator again.
         let has_place = |claim: &Claim| matches!(claim.phase, Phase::Asks | Phase::Runs);
         places.retain(|other, claim| has_place(claim) && !self.node.over.contains(other));
         places
@@ -472,7 +486,8 @@ impl Step<'_> {
         !others.is_empty() && self.is_excluded(job, self.node.id, &others)
     }
 
-    /// The coordinator of a group has changed, or asks: it must know where all jobs of the group are.
+    /// The coordinator of a group has changed, or asks: it must know where all jobs of the group
+    /// are.
     pub(super) fn publish_members(&mut self, coordinator: u32) {
         let group = Some(coordinator - FIRST);
         let members = self
@@ -493,7 +508,8 @@ impl Step<'_> {
             .get_mut(&(coordinator - FIRST))
             .filter(|_| !is_here)
         {
-            // If the new coordinator has moved some, their later claims stand. Others may be known to nobody else.
+            // If the new coordinator has moved some, their later claims stand. Others may be known
+            // to nobody else.
             let now = self.now;
             let placed = std::mem::take(&mut known.members).into_iter();
             let running = placed.filter(|(_, member)| member.ends.is_none_or(|ends| ends > now));
@@ -516,7 +532,8 @@ impl Step<'_> {
         accepted.extend(is_right.then_some((job, claim.born, claim.holder)));
     }
 
-    /// A running job that an older one of its group excludes, since both sides of a cut have placed one.
+    /// A running job that an older one of its group excludes, since both sides of a cut have placed
+    /// one.
     fn misplaced(
         &self,
         places: &[(u32, Claim)],
@@ -539,14 +556,16 @@ impl Step<'_> {
                 && !is_excluded_by(&is_accepted)
                 && !is_excluded_by(&is_settled)
         };
-        // Among jobs that are all accepted, none is misplaced. In a quiet group, that is all of them.
+        // Among jobs that are all accepted, none is misplaced. In a quiet group, that is all of
+        // them.
         let first = places.iter().position(|it| !is_accepted(it))?;
         (first..places.len())
             .find(is_misplaced)
             .map(|position| places[position].0)
     }
 
-    /// Whether other jobs keep a job away from a node. Conditions that bring jobs together count only when one is placed.
+    /// Whether other jobs keep a job away from a node. Conditions that bring jobs together count
+    /// only when one is placed.
     fn is_excluded(&self, job: u32, node: ContainerId, others: &[(u32, ContainerId)]) -> bool {
         let kind = self.net.job(job).kind as usize;
         self.net
@@ -581,7 +600,8 @@ impl Step<'_> {
         }
     }
 
-    /// All nodes have answered for a job that runs where it should not. It moves if there is a better place.
+    /// All nodes have answered for a job that runs where it should not. It moves if there is a
+    /// better place.
     pub(super) fn move_misplaced(&mut self, job: u32, bids: &[Bid]) {
         let Some(group) = self.net.group(job) else {
             return;
@@ -600,7 +620,8 @@ impl Step<'_> {
         }
     }
 
-    /// Takes over jobs of its groups that wait elsewhere, and separates those that exclude each other.
+    /// Takes over jobs of its groups that wait elsewhere, and separates those that exclude each
+    /// other.
     pub(super) fn coordinate(&mut self) {
         if self.node.held.range(FIRST..).next().is_none() {
             return;
@@ -630,7 +651,8 @@ impl Step<'_> {
         }
     }
 
-    /// Asks for jobs whose holders may be gone together with all that knew them, and claims those for which nobody answers.
+    /// Asks for jobs whose holders may be gone together with all that knew them, and claims those
+    /// for which nobody answers.
     pub(super) fn ask_for_silent_holders(&mut self, reliability: &Reliability) {
         let now = self.now;
         let id = self.node.id;

@@ -1,4 +1,5 @@
-//! What the holder of a job does: it looks for the best nodes among those that bid, and hands the job over to them, or runs it itself.
+//! What the holder of a job does: it looks for the best nodes among those that bid, and hands the
+//! job over to them, or runs it itself.
 //!
 //! ```text
 //!  claimed, or evicted       arrives
@@ -10,7 +11,8 @@
 //!          ╰──────────────── Awards ──▶ the new holder: Asks, Reserves ──▶ Runs ──▶ the end
 //! ```
 //!
-//! A holder forgets the job only when the next one has enough guards, or when claims show that another node runs it.
+//! A holder forgets the job only when the next one has enough guards, or when claims show that
+//! another node runs it.
 
 mod placing;
 mod running;
@@ -56,7 +58,8 @@ pub struct Holding {
     workers: SmallVec<[Worker; 1]>,
     /// The version with which they reserved room.
     reserved: u32,
-    /// Who handed it over and waits for the news that it is safe, and the list of jobs that first had it.
+    /// Who handed it over and waits for the news that it is safe, and the list of jobs that first
+    /// had it.
     giver: Option<(ContainerId, Route, u32)>,
     ends: Option<Nanos>,
     /// Whether somebody ever claimed it.
@@ -169,7 +172,8 @@ impl Holding {
         matches!(self.state, State::Runs | State::Ends)
     }
 
-    /// Whether it runs, and this is its last moment. If that has passed, this node was paused meanwhile.
+    /// Whether it runs, and this is its last moment. If that has passed, this node was paused
+    /// meanwhile.
     pub(super) fn ends_at(&self, now: Nanos) -> bool {
         self.state == State::Runs && self.ends == Some(now)
     }
@@ -250,7 +254,8 @@ impl Step<'_> {
         }
     }
 
-    /// Enters a claim in the log if somebody ever claimed this job. Otherwise only neighbours need to know it.
+    /// Enters a claim in the log if somebody ever claimed this job. Otherwise only neighbours need
+    /// to know it.
     fn publish_if_known(&mut self, job: u32, claim: Claim) {
         let is_claimed = self
             .node
@@ -305,8 +310,8 @@ impl Step<'_> {
         !has_any(self.node.problem) && (0..self.node.problem).any(has_any)
     }
 
-    /// A drained node may soon go down, and its neighbours with it. So it tells all nodes of the jobs that have not left it within `patience`.
-    /// Returns when to look again.
+    /// A drained node may soon go down, and its neighbours with it. So it tells all nodes of the
+    /// jobs that have not left it within `patience`. Returns when to look again.
     pub(super) fn publish_if_drained(&mut self, patience: Nanos) -> Nanos {
         if self.node.held.values().all(Holding::runs) || !self.is_drained() {
             return Nanos::MAX;
@@ -335,7 +340,8 @@ impl Step<'_> {
         next
     }
 
-    /// Long after the last fault, a job still lacks something that other nodes must give. It stops trying, so that the run can end.
+    /// Long after the last fault, a job still lacks something that other nodes must give. It stops
+    /// trying, so that the run can end.
     pub(super) fn wait_for_ever(&mut self, job: u32) {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
@@ -424,7 +430,8 @@ impl Step<'_> {
         }
     }
 
-    /// The framework whose host this is gives it back. A host that looks for a place must first find one.
+    /// The framework whose host this is gives it back. A host that looks for a place must first
+    /// find one.
     pub(super) fn give_back_host(&mut self, job: u32) {
         if self.node.held.get(&job).is_some_and(Holding::runs) {
             self.finish(job);
@@ -480,7 +487,8 @@ impl Step<'_> {
                 continue;
             };
             let ends = holding.ends.map(|ends| ends.saturating_sub(self.now));
-            // If it still waits for permits, its coordinator will hear from the log that it has started.
+            // If it still waits for permits, its coordinator will hear from the log that it has
+            // started.
             holding.is_claimed |= !holding.runs() && self.net.group(job).is_some();
             let claim = holding.claim;
             let reserved = holding.reserved;
@@ -577,7 +585,8 @@ impl Step<'_> {
             }
             return;
         };
-        // A waiting job goes to whom it was given, and if it belongs to a group, to the coordinator.
+        // A waiting job goes to whom it was given, and if it belongs to a group, to the
+        // coordinator.
         let is_given = holding.state == State::Awards
             && holding
                 .workers
@@ -585,7 +594,8 @@ impl Step<'_> {
                 .is_some_and(|worker| worker.node == claim.holder)
             && claim.version > holding.claim.version;
         let is_wanted = is_given || !holding.runs() && self.coordinator(job) == Some(claim.holder);
-        // With permits, no other copy can run now, whatever the claims say. Long after the last fault, they are not renewed any more.
+        // With permits, no other copy can run now, whatever the claims say. Long after the last
+        // fault, they are not renewed any more.
         let is_permitted = self.net.is_once(job) && holding.runs() && !self.is_late();
         let is_older = holding.claim.rank() < claim.rank() && self.net.follows(Rule::Object);
         let stays = claim.holder == id || is_permitted || is_older && !is_wanted;
@@ -613,7 +623,8 @@ impl Step<'_> {
         }
         self.stop_all();
         for (job, holding) in std::mem::take(&mut *self.node.held) {
-            // Its tasks here had ended before the pause. After a short one, the other nodes still know whether theirs lasted.
+            // Its tasks here had ended before the pause. After a short one, the other nodes still
+            // know whether theirs lasted.
             if holding.state == State::Ends && self.now < holding.since + self.net.lease / 2 {
                 self.node.held.insert(job, holding);
             } else {

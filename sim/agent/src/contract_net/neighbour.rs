@@ -1,12 +1,14 @@
 //! What neighbours know of each other, so that the jobs of a node that falls silent are not lost.
 //!
-//! Every quarter of a lease a node says *hello* to each neighbour, with the jobs that it holds and the claims that the neighbour lacks. A neighbour
-//! that is silent for a lease is lost, and so are the jobs of one that returns without memory. Each of its neighbours then claims them, after a
+//! Every quarter of a lease a node says *hello* to each neighbour, with the jobs that it holds and
+//! the claims that the neighbour lacks. A neighbour that is silent for a lease is lost, and so are
+//! the jobs of one that returns without memory. Each of its neighbours then claims them, after a
 //! random time, unless another one was first.
 //!
-//! Neighbours are the *guards* of a job. A job is safe when enough of them have confirmed that they know it, one of them in another
-//! zone. Nodes have a *depth*: 0 with neighbours in another zone, otherwise one more than their shallowest neighbour. Lists of jobs are
-//! passed on from deeper nodes to shallower ones, so that they leave the zone.
+//! Neighbours are the *guards* of a job. A job is safe when enough of them have confirmed that they
+//! know it, one of them in another zone. Nodes have a *depth*: 0 with neighbours in another zone,
+//! otherwise one more than their shallowest neighbour. Lists of jobs are passed on from deeper
+//! nodes to shallower ones, so that they leave the zone.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash, Hasher};
@@ -27,14 +29,16 @@ use super::{Alarm, Message, Node, Reliability, Rule, Step};
 /// So many neighbours must know a job before somebody else may forget it.
 pub const GUARDS: usize = 2;
 
-/// The least limit of depths, and the greatest. Without a limit, nodes that are cut off from other zones would count up for ever.
+/// The least limit of depths, and the greatest. Without a limit, nodes that are cut off from other
+/// zones would count up for ever.
 const DEEPEST: RangeInclusive<u8> = 9..=250;
 
 /// For how many leases a node remembers that a job is over. No cut may last longer.
 const LEASES_REMEMBERED: u64 = 360;
 
-/// Unconfirmed hellos that a node remembers for each neighbour: the oldest and the newest. If it forgot the oldest, no answer would ever
-/// confirm anything on a link with a long queue, and the repeated hellos would keep the queue long.
+/// Unconfirmed hellos that a node remembers for each neighbour: the oldest and the newest. If it
+/// forgot the oldest, no answer would ever confirm anything on a link with a long queue, and the
+/// repeated hellos would keep the queue long.
 const MAX_UNCONFIRMED: usize = 32;
 
 /// What neighbours tell each other.
@@ -44,7 +48,8 @@ pub struct Hello {
     pub incarnation: u16,
     /// Rises with each hello on this link.
     pub number: u32,
-    /// The incarnation of the receiver, and the number of its last hello that the sender has heard and passed on.
+    /// The incarnation of the receiver, and the number of its last hello that the sender has heard
+    /// and passed on.
     pub confirms: Option<(u16, u32)>,
     /// Whether the receiver should answer at once.
     pub wants_answer: bool,
@@ -52,7 +57,8 @@ pub struct Hello {
     pub leaves: bool,
     /// How far the sender is from another zone.
     pub depth: u8,
-    /// The jobs that the sender and deeper nodes behind it hold; `None` if they are those that the receiver has confirmed.
+    /// The jobs that the sender and deeper nodes behind it hold; `None` if they are those that the
+    /// receiver has confirmed.
     pub held: Option<Vec<(u32, Claim)>>,
     /// Claims that the receiver may lack.
     pub claims: Vec<(u32, Claim)>,
@@ -131,8 +137,8 @@ struct Told {
     claims: u32,
 }
 
-/// Hellos never end, and nodes say them in any order. So their numbers count only as far as something is unconfirmed. What is left out here
-/// belongs in [`Node::hello_numbers`].
+/// Hellos never end, and nodes say them in any order. So their numbers count only as far as
+/// something is unconfirmed. What is left out here belongs in [`Node::hello_numbers`].
 impl Hash for Neighbour {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (
@@ -236,7 +242,8 @@ impl Neighbour {
 }
 
 impl Node {
-    /// Numbers its lists of jobs and its claims anew, without gaps. Only their order matters, so nodes that differ in nothing else become equal.
+    /// Numbers its lists of jobs and its claims anew, without gaps. Only their order matters, so
+    /// nodes that differ in nothing else become equal.
     pub fn renumber(&mut self) {
         let mut lists: Numbers = smallvec![&mut self.list, &mut self.deeper_since];
         // Shared parts are borrowed for a change only where needed, since that copies them.
@@ -259,7 +266,8 @@ impl Node {
         }
     }
 
-    /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that are equal in both hashes behave alike in every way.
+    /// A hash of the numbers of its hellos, which its [`Hash`] leaves out. Nodes that are equal in
+    /// both hashes behave alike in every way.
     pub fn hello_numbers(&self) -> u64 {
         let mut state = FxHasher::default();
         for neighbour in &self.neighbours {
@@ -280,7 +288,8 @@ impl Node {
         matches!(message, Message::Hello(hello) if self.neighbours[usize::from(neighbour)].has_heard(hello))
     }
 
-    /// Whether a message tells this node more than that its neighbour is there. If not, it does not matter when it arrives.
+    /// Whether a message tells this node more than that its neighbour is there. If not, it does not
+    /// matter when it arrives.
     pub fn learns(&self, neighbour: u16, message: &Message) -> bool {
         match message {
             Message::Hello(hello) => self.neighbours[usize::from(neighbour)].has_news(hello),
@@ -292,7 +301,8 @@ impl Node {
 /// Numbers that are given anew after every step of a check.
 type Numbers<'a> = SmallVec<[&'a mut u32; 32]>;
 
-/// Replaces numbers by smaller ones in the same order. What is zero stays so. Returns whether any has changed.
+/// Replaces numbers by smaller ones in the same order. What is zero stays so. Returns whether any
+/// has changed.
 fn close_gaps(mut numbers: Numbers) -> bool {
     // Numbers without a gap fill the lowest bits of a word, and need no sorting.
     let used = numbers
@@ -311,7 +321,8 @@ fn close_gaps(mut numbers: Numbers) -> bool {
     before != rank
 }
 
-/// The limit of depths in a container whose nodes are in these zones. It leaves room for ways that faults make up to twice as long.
+/// The limit of depths in a container whose nodes are in these zones. It leaves room for ways that
+/// faults make up to twice as long.
 pub(super) fn deepest(container: &Container, zones: &[u32]) -> u8 {
     let is_at_edge = |node: &ContainerId| {
         let neighbours = container.neighbours(*node);
@@ -377,8 +388,9 @@ impl Step<'_> {
         self.node.neighbours.iter().any(Neighbour::is_up)
     }
 
-    /// How far it is to a node with enough neighbours, one of them in another zone. What a neighbour hears leaves out the way through itself.
-    /// Otherwise, two nodes that are cut off would go on believing that the other one knows a way.
+    /// How far it is to a node with enough neighbours, one of them in another zone. What a
+    /// neighbour hears leaves out the way through itself. Otherwise, two nodes that are cut off
+    /// would go on believing that the other one knows a way.
     fn depth(&self, listener: Option<usize>) -> u8 {
         let deepest = self.net.deepest;
         let up = self
@@ -404,7 +416,8 @@ impl Step<'_> {
         }
     }
 
-    /// Whether its depth has fallen, and it has neighbours in its zone. They must hear so soon: until then, their lists do not leave the zone.
+    /// Whether its depth has fallen, and it has neighbours in its zone. They must hear so soon:
+    /// until then, their lists do not leave the zone.
     fn is_nearer_to_edge(&self) -> bool {
         let has_neighbour_inside =
             || (0..self.node.neighbours.len()).any(|other| !self.is_outside(other));
@@ -417,8 +430,9 @@ impl Step<'_> {
         zones[self.id_of(neighbour).index()] != zones[self.node.id.index()]
     }
 
-    /// Whether enough neighbours have confirmed this list of jobs, one of them on the way out of the zone. Those that were not heard yet
-    /// count until they are lost. Otherwise a node that has just started would need no guard at all.
+    /// Whether enough neighbours have confirmed this list of jobs, one of them on the way out of
+    /// the zone. Those that were not heard yet count until they are lost. Otherwise a node that has
+    /// just started would need no guard at all.
     pub(super) fn is_guarded(&self, list: u32, guards: usize, but: Option<usize>) -> bool {
         let depth = self.depth(None);
         let list = list.max(self.node.deeper_since);
@@ -517,7 +531,8 @@ impl Step<'_> {
         if hello.wants_answer {
             self.hello(position, false, false);
         }
-        // Deeper neighbours need not ask again, which would cost a pause for each hop to the edge of the zone.
+        // Deeper neighbours need not ask again, which would cost a pause for each hop to the edge
+        // of the zone.
         let depth = self.depth(None);
         for other in 0..self.node.neighbours.len() {
             if self.node.neighbours[other].is_put_off && self.has_passed_on(other, depth) {
@@ -527,7 +542,8 @@ impl Step<'_> {
         self.confirm_awards();
     }
 
-    /// Whether this node, at this depth, has done its part for the jobs of a neighbour. A deeper one relies on it to tell others of them.
+    /// Whether this node, at this depth, has done its part for the jobs of a neighbour. A deeper
+    /// one relies on it to tell others of them.
     fn has_passed_on(&self, position: usize, depth: u8) -> bool {
         let neighbour = &self.node.neighbours[position];
         neighbour.depth <= depth
@@ -661,7 +677,8 @@ impl Step<'_> {
         }
     }
 
-    /// What this node knows has changed. Neighbours hear it soon, so that several changes share a hello.
+    /// What this node knows has changed. Neighbours hear it soon, so that several changes share a
+    /// hello.
     pub(super) fn hello_soon(&mut self) {
         let Some(reliability) = self
             .net
@@ -746,7 +763,8 @@ impl Step<'_> {
             if is_behind {
                 next = next.min(neighbour.said.1 + reliability.retry());
             }
-            // Whoever is silent for half a lease is asked from then on, not only from the next regular hello on.
+            // Whoever is silent for half a lease is asked from then on, not only from the next
+            // regular hello on.
             let silent_at = neighbour.heard + reliability.lease / 2 + 1;
             if watches && !neighbour.is_lost && silent_at > now {
                 next = next.min(silent_at);

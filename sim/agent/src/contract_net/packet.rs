@@ -1,7 +1,9 @@
-//! Messages between nodes that are not neighbours. They go the way on which a bid came, and their answers go back.
+//! Messages between nodes that are not neighbours. They go the way on which a bid came, and their
+//! answers go back.
 //!
-//! Only the sender repeats a packet. So the chance that it gets through falls exponentially with the hops. On a long way, each node
-//! therefore sends several copies, and the next one passes on the first that arrives.
+//! Only the sender repeats a packet. So the chance that it gets through falls exponentially with
+//! the hops. On a long way, each node therefore sends several copies, and the next one passes on
+//! the first that arrives.
 
 use huddle_problem::event::MessageKind;
 use huddle_problem::model::ContainerId;
@@ -14,17 +16,20 @@ use super::claim_log::Claim;
 use super::worker::Worker;
 use super::{Message, Step};
 
-/// The way to a node: at each node on it, the position of the next one among its neighbours. The first step is last.
+/// The way to a node: at each node on it, the position of the next one among its neighbours. The
+/// first step is last.
 pub type Route = SmallVec<[u16; 6]>;
 
 /// What all copies of a message have in common: the node that made them, and a number.
 pub type Serial = (ContainerId, u32);
 
-/// The most copies of a packet that go over one link. With more, a link that loses nearly all would carry little else.
+/// The most copies of a packet that go over one link. With more, a link that loses nearly all would
+/// carry little else.
 const MAX_COPIES: usize = 8;
 
-/// How many copies should cross a link that loses this share of all messages, on a way of so many hops. It is the number with which an answer
-/// costs the fewest messages, if all links are like this one.
+/// How many copies should cross a link that loses this share of all messages, on a way of so many
+/// hops. It is the number with which an answer costs the fewest messages, if all links are like
+/// this one.
 fn copies(loss: f64, hops: usize) -> usize {
     let cost = |copies: usize| {
         let gets_there_and_back =
@@ -33,7 +38,8 @@ fn copies(loss: f64, hops: usize) -> usize {
     };
     let mut best = (1, cost(1));
     for copies in 2..=MAX_COPIES {
-        // No answer costs less than its copies. Stopping here saves a tenth of the time of runs with losses.
+        // No answer costs less than its copies. Stopping here saves a tenth of the time of runs
+        // with losses.
         if copies as f64 >= best.1 {
             break;
         }
@@ -72,17 +78,20 @@ impl Packet {
 pub enum Content {
     /// The receiver should run the job, and look after it from now on.
     Award(Box<Award>),
-    /// The sender looks after the job now, and its neighbours know. Also says for how long the job still runs.
+    /// The sender looks after the job now, and its neighbours know. Also says for how long the job
+    /// still runs.
     Accepted(Claim, Option<Nanos>),
     /// This node has no room for the job, or not any more.
     Refused(ContainerId),
-    /// The holder of a job that must never run twice asks what the receiver's clock shows, so that it can say until when a lease lasts.
+    /// The holder of a job that must never run twice asks what the receiver's clock shows, so that
+    /// it can say until when a lease lasts.
     AskTime,
     /// What the sender's clock shows.
     Time(Nanos),
     /// The holder of the job asks for room for some of its tasks, or renews the lease.
     Reserve(Reserve),
-    /// Gives room to the tasks, with the units that each got. Also tells the time, if the lease counts from one.
+    /// Gives room to the tasks, with the units that each got. Also tells the time, if the lease
+    /// counts from one.
     Reserved(SmallVec<[Held; 1]>, Option<Nanos>),
     /// Gives back all that the job has on the receiver.
     GiveBack,
@@ -101,7 +110,8 @@ pub enum Content {
     Done(Claim),
     /// The job must leave this node, since one that excludes it was there before.
     Move,
-    /// The job had to leave for one of a higher priority. The receiver, which coordinates its group, places it again.
+    /// The job had to leave for one of a higher priority. The receiver, which coordinates its
+    /// group, places it again.
     TakeBack,
 }
 
@@ -112,7 +122,8 @@ pub struct Award {
     pub incarnation: u16,
     /// Whether the job is in the claim log.
     pub is_claimed: bool,
-    /// The nodes for all tasks, in ascending order; the first one is the receiver. Ways begin at the sender.
+    /// The nodes for all tasks, in ascending order; the first one is the receiver. Ways begin at
+    /// the sender.
     pub workers: SmallVec<[Worker; 1]>,
 }
 
@@ -125,7 +136,8 @@ pub struct Reserve {
     pub incarnation: u16,
     /// For how long, if the lease is not renewed.
     pub lease: Nanos,
-    /// From when the lease counts, by the receiver's clock; `None` if it counts from the arrival of this message.
+    /// From when the lease counts, by the receiver's clock; `None` if it counts from the arrival of
+    /// this message.
     pub counts_from: Option<Nanos>,
     /// Whether jobs of lower priorities must make room.
     pub preempts: bool,
@@ -201,7 +213,8 @@ impl Content {
 }
 
 impl Step<'_> {
-    /// Sends a packet to a node: on this way, or on all ways at once. One to the node itself is read at once.
+    /// Sends a packet to a node: on this way, or on all ways at once. One to the node itself is
+    /// read at once.
     pub(super) fn post(
         &mut self,
         to: ContainerId,
@@ -271,7 +284,8 @@ impl Step<'_> {
     ) {
         packet.back.push(from);
         if to == self.node.id {
-            // Every copy is answered, since answers can get lost. But a job must be placed again only once.
+            // Every copy is answered, since answers can get lost. But a job must be placed again
+            // only once.
             if !matches!(packet.content, Content::TakeBack) || self.is_new(serial) {
                 self.read(*packet);
             }
@@ -280,7 +294,8 @@ impl Step<'_> {
         }
     }
 
-    /// Sends a search to all neighbours but the one that it came from. They share the copies, since the node may lie behind any of them.
+    /// Sends a search to all neighbours but the one that it came from. They share the copies, since
+    /// the node may lie behind any of them.
     fn spread(&mut self, to: ContainerId, serial: Serial, packet: Box<Packet>) {
         let from = packet.back.last().copied();
         let hops = packet.back.len() + 1;
@@ -296,7 +311,8 @@ impl Step<'_> {
         }
     }
 
-    /// How many copies of a packet a neighbour must get, on a way of so many hops. A link that is busy has no time for more than one.
+    /// How many copies of a packet a neighbour must get, on a way of so many hops. A link that is
+    /// busy has no time for more than one.
     fn copies(&self, neighbour: u16, hops: usize) -> usize {
         let loss = self.world.loss(neighbour);
         if loss > 0.0 && self.world.busy_until(neighbour) <= self.now {
@@ -320,7 +336,8 @@ impl Step<'_> {
 
     /// Whether this is the first message with this serial that arrives here.
     pub(super) fn is_new(&mut self, serial: Serial) -> bool {
-        // Where nothing fails, only evictions have serials, and nothing makes the lease fit the network.
+        // Where nothing fails, only evictions have serials, and nothing makes the lease fit the
+        // network.
         let span = if self.net.reliability.is_some() {
             self.net.recalls_for(1)
         } else {

@@ -1,11 +1,12 @@
 //! Permits for jobs that must never run twice.
 //!
-//! Three *voters* are fixed with the job: the node where it arrives, and its first two neighbours. A node runs the job only with permits of most
-//! of them, and stops it when they run out. A voter permits one node at a time, for a lease. So where it reaches fewer than two, the job stands
+//! Three *voters* are fixed with the job: the node where it arrives, and its first two neighbours.
+//! A node runs the job only with permits of most of them, and stops it when they run out. A voter
+//! permits one node at a time, for a lease. So where it reaches fewer than two, the job stands
 //! still. When it has finished, voters are told, and permit it no more.
 //!
-//! Long after the last fault, permits are not renewed any more, so that a run can end. A job still needs them to start: a cut may last for
-//! ever, and the job may run on its other side.
+//! Long after the last fault, permits are not renewed any more, so that a run can end. A job still
+//! needs them to start: a cut may last for ever, and the job may run on its other side.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -26,8 +27,9 @@ use super::{ContractNet, Rule, Step};
 pub struct Permits {
     /// For each voter, until when its permit counts, and the way to it.
     by_voter: BTreeMap<ContainerId, (Nanos, Route)>,
-    /// The attempt to run the job for which they count. A job of several tasks needs new permits whenever its holder starts over, since
-    /// other nodes may run its tasks until the old ones end. Other jobs have only attempt 0.
+    /// The attempt to run the job for which they count. A job of several tasks needs new permits
+    /// whenever its holder starts over, since other nodes may run its tasks until the old ones end.
+    /// Other jobs have only attempt 0.
     attempt: u32,
 }
 
@@ -72,7 +74,8 @@ impl ContractNet {
         }
     }
 
-    /// For how long a node counts on a permit. Clocks differ, so it is less than the lease that the voter counts.
+    /// For how long a node counts on a permit. Clocks differ, so it is less than the lease that the
+    /// voter counts.
     fn permit(&self) -> Nanos {
         self.lease / 20 * 17
     }
@@ -94,8 +97,8 @@ impl Step<'_> {
         Some(holding.permits.valid_until(self.net.voters(job).len()))
     }
 
-    /// When to ask the voters again. Shortly before the permits run out, that is often. A job without permits asks less and less often,
-    /// since each search for a voter reaches all nodes.
+    /// When to ask the voters again. Shortly before the permits run out, that is often. A job
+    /// without permits asks less and less often, since each search for a voter reaches all nodes.
     pub(super) fn next_question(&self, job: u32) -> Nanos {
         let net = self.net;
         let now = self.now;
@@ -171,7 +174,8 @@ impl Step<'_> {
                 .held
                 .get(&job)
                 .and_then(|holding| holding.permits.by_voter.get(&voter));
-            // A voter that has not answered for some time must be searched for, unless the others are enough.
+            // A voter that has not answered for some time must be searched for, unless the others
+            // are enough.
             let way = known
                 .filter(|(until, _)| *until > now + net.permit() / 4)
                 .map(|it| it.1.clone());
@@ -217,8 +221,9 @@ impl Step<'_> {
         }
     }
 
-    /// A job has no room here any more, and must go elsewhere. The next node need not wait until these permits end, unless the job has several
-    /// tasks: some of them may keep their room until then.
+    /// A job has no room here any more, and must go elsewhere. The next node need not wait until
+    /// these permits end, unless the job has several tasks: some of them may keep their room until
+    /// then.
     pub(super) fn waive_permits(&mut self, job: u32) {
         let net = self.net;
         let now = self.now;
@@ -240,7 +245,8 @@ impl Step<'_> {
         }
     }
 
-    /// A job has finished here. A node that has claimed it beyond a cut might otherwise get permits before it hears of that.
+    /// A job has finished here. A node that has claimed it beyond a cut might otherwise get permits
+    /// before it hears of that.
     pub(super) fn tell_voters_of_end(&mut self, job: u32, claim: Claim) {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
@@ -252,7 +258,8 @@ impl Step<'_> {
         }
     }
 
-    /// A job that this node has permitted has finished. Other nodes only need to know that if the job is in the log.
+    /// A job that this node has permitted has finished. Other nodes only need to know that if the
+    /// job is in the log.
     pub(super) fn told_of_end(&mut self, job: u32, claim: Claim) {
         if self.node.claims.get(job).is_some() {
             return self.hear(job, claim, None);
@@ -317,7 +324,8 @@ impl Step<'_> {
         }
         let after = holding.permits.valid_until(voters);
         if holding.runs() && before < after && before < now + net.lease / 8 * 3 {
-            // The nodes that run its other tasks have them only until the old permits end, which may be before the next regular renewal.
+            // The nodes that run its other tasks have them only until the old permits end, which
+            // may be before the next regular renewal.
             return self.renew_leases(job);
         }
         if after > now {

@@ -10,7 +10,8 @@ use huddle_problem::random::mix;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
 
-/// A hash table that can be hashed itself: equal tables have equal hashes, in whatever order they were filled.
+/// A hash table that can be hashed itself: equal tables have equal hashes, in whatever order they
+/// were filled.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(bound(deserialize = "K: Deserialize<'de> + Hash + Eq, V: Deserialize<'de>"))]
 pub struct Table<K, V>(FxHashMap<K, V>);
@@ -37,7 +38,8 @@ impl<K, V> DerefMut for Table<K, V> {
 
 impl<K: Hash, V: Hash> Hash for Table<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // This hash is nearly linear. Without mixing, the sum could stay the same when two keys swap their values.
+        // This hash is nearly linear. Without mixing, the sum could stay the same when two keys
+        // swap their values.
         let entries = self
             .0
             .iter()
@@ -46,8 +48,8 @@ impl<K: Hash, V: Hash> Hash for Table<K, V> {
     }
 }
 
-/// So many of the newest entries of a [`Ring`] are searched one by one. Most rings have no more, and their hash table would only cause
-/// cache misses.
+/// So many of the newest entries of a [`Ring`] are searched one by one. Most rings have no more,
+/// and their hash table would only cause cache misses.
 const NEWEST: usize = 16;
 
 /// Entries in the order in which they came, so that the oldest can be forgotten.
@@ -130,7 +132,8 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         }
     }
 
-    /// Remembers something, and forgets what is older than `span`. A known key gets the new value, but keeps its age. Returns whether it is new.
+    /// Remembers something, and forgets what is older than `span`. A known key gets the new value,
+    /// but keeps its age. Returns whether it is new.
     pub fn insert(&mut self, now: Nanos, span: Nanos, key: K, value: V) -> bool {
         self.forget(now, span, |_| false);
         let Some(known) = self.position(&key) else {

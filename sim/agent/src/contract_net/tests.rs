@@ -67,7 +67,8 @@ fn no_job_is_lost_whatever_fails() {
     settled.sort_by(f64::total_cmp);
     let at = |share: f64| settled[((settled.len() - 1) as f64 * share) as usize];
     println!(
-        "{schedules} schedules in {:.0} s, {} broken; settled within {:.1} leases (half), {:.1} (99%), {:.1} (all)",
+        "{schedules} schedules in {:.0} s, {} broken; settled within {:.1} leases (half), {:.1} \
+         (99%), {:.1} (all)",
         begun.elapsed().as_secs_f64(),
         broken.len(),
         at(0.5),
@@ -88,8 +89,8 @@ fn no_job_is_lost_whatever_fails() {
     );
 }
 
-/// Rules, the schedules that need them, and a seed near which one was found. That a claim first listens for objections is argued in
-/// docs/design/jobs.md, but no schedule shows it.
+/// Rules, the schedules that need them, and a seed near which one was found. That a claim first
+/// listens for objections is argued in docs/design/jobs.md, but no schedule shows it.
 const RULES: [(Rule, &[Mode], u64); 9] = [
     (Rule::Object, &[Mode::Cuts], 0),
     (Rule::Remember, &[Mode::Mixed, Mode::Early], 3_000),

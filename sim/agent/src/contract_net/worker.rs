@@ -1,10 +1,13 @@
-//! Room for the tasks of a job, seen from both sides: the holder of the job reserves it, and the nodes that give it note what they gave.
+//! Room for the tasks of a job, seen from both sides: the holder of the job reserves it, and the
+//! nodes that give it note what they gave.
 //!
-//! The holder runs the first tasks itself. Nodes that run the others lease their room: the holder renews the lease, and they have their room back
-//! if it falls silent. If one of them is lost, the job has stopped, and its holder looks for new nodes.
+//! The holder runs the first tasks itself. Nodes that run the others lease their room: the holder
+//! renews the lease, and they have their room back if it falls silent. If one of them is lost, the
+//! job has stopped, and its holder looks for new nodes.
 //!
-//! All holders ask nodes in ascending order. In any other order, two jobs could refuse each other until both give up. Only if that takes
-//! so long that leases could run out, a holder asks all remaining nodes at once.
+//! All holders ask nodes in ascending order. In any other order, two jobs could refuse each other
+//! until both give up. Only if that takes so long that leases could run out, a holder asks all
+//! remaining nodes at once.
 
 use std::cmp::Reverse;
 
@@ -38,7 +41,8 @@ pub struct Worker {
     pub way: Option<Route>,
     /// The positions of the tasks.
     pub tasks: SmallVec<[u16; 1]>,
-    /// Whether other jobs may have to leave for them. Otherwise the node refuses if the room that it bid with is gone.
+    /// Whether other jobs may have to leave for them. Otherwise the node refuses if the room that
+    /// it bid with is gone.
     pub preempts: bool,
     /// The units that each task got.
     pub held: SmallVec<[Held; 1]>,
@@ -64,7 +68,8 @@ pub struct Tenancy {
     version: u32,
     until: Nanos,
     is_running: bool,
-    /// Until then, the other tasks of its job may fail to get room, and this room is given back. 0 for a job of one task.
+    /// Until then, the other tasks of its job may fail to get room, and this room is given back. 0
+    /// for a job of one task.
     pub unsure_until: Nanos,
 }
 
@@ -100,8 +105,9 @@ impl ContractNet {
         self.kind(job).preempts && self.kind(job).priority > self.lowest_priority
     }
 
-    /// The jobs of lower priorities that must leave a node so that it can take a job of one task. `None` if there is room, or if that is no help.
-    /// A node does not know how many jobs of a kind run elsewhere, and takes it that all `replicas` do, or else only those that it runs itself.
+    /// The jobs of lower priorities that must leave a node so that it can take a job of one task.
+    /// `None` if there is room, or if that is no help. A node does not know how many jobs of a kind
+    /// run elsewhere, and takes it that all `replicas` do, or else only those that it runs itself.
     pub(super) fn victims(&self, node: &Node, job: u32) -> Option<Victims> {
         let kind = self.kind(job);
         let has_place = || {
@@ -142,8 +148,9 @@ impl ContractNet {
         })
     }
 
-    /// A bid for which jobs must leave. It is lower than all others, and the lower the more is lost: one step for each of their number, more for
-    /// their highest priority, and most for those that their kind would miss.
+    /// A bid for which jobs must leave. It is lower than all others, and the lower the more is
+    /// lost: one step for each of their number, more for their highest priority, and most for those
+    /// that their kind would miss.
     pub(super) fn last_resort(&self, victims: &Victims) -> Credits {
         let (missed, highest, _, jobs) = victims.cost(|job| self.kind(job).priority);
         let highest = highest
@@ -214,7 +221,8 @@ impl Step<'_> {
             .get(&job)
             .is_none_or(|tenancy| tenancy.holder.0 != holder)
         {
-            // After a cut, two holders can want the same room. The first one must not believe that it still has it.
+            // After a cut, two holders can want the same room. The first one must not believe that
+            // it still has it.
             self.post(holder, Some(way), job, version, Content::Refused(id));
         }
     }
@@ -285,7 +293,8 @@ impl Step<'_> {
         self.world.tell(job, JobEvent::Reserved(tasks.clone()));
         let held = tasks.iter().map(|(_, held)| held.clone()).collect();
         let holder = (from, back.clone());
-        // The holder may give this room back after it has asked the nodes of all other tasks, one after the other.
+        // The holder may give this room back after it has asked the nodes of all other tasks, one
+        // after the other.
         let count = self.net.kind(job).demands.len() as u64;
         let unsure_for = self
             .net
@@ -336,8 +345,8 @@ impl Step<'_> {
         }
     }
 
-    /// A job of another holder is about to lose its room here. If a late copy of the first question got the room again, the job would seem
-    /// never to have lost it.
+    /// A job of another holder is about to lose its room here. If a late copy of the first question
+    /// got the room again, the job would seem never to have lost it.
     fn note_loss(&mut self, job: u32) {
         let Some(&Tenancy {
             holder: (holder, _),
@@ -352,8 +361,8 @@ impl Step<'_> {
         }
     }
 
-    /// Remembers with which version a holder's room was given back or denied, and whether the job had it until then. An earlier entry is
-    /// replaced, and its time starts again.
+    /// Remembers with which version a holder's room was given back or denied, and whether the job
+    /// had it until then. An earlier entry is replaced, and its time starts again.
     fn note_return(&mut self, key: (u32, ContainerId), value: (u32, bool)) {
         let now = self.now;
         let span = self.net.recalls_for(2);
@@ -436,7 +445,8 @@ impl Step<'_> {
         }
     }
 
-    /// Stops a job for one of a higher priority. It must then be evicted: returns its holder and its version.
+    /// Stops a job for one of a higher priority. It must then be evicted: returns its holder and
+    /// its version.
     fn stop(&mut self, job: u32) -> Option<(u32, (ContainerId, Route), u32)> {
         let tenancy = self.node.tenancies.get(&job)?;
         let stopped = (job, tenancy.holder.clone(), tenancy.version);
@@ -540,7 +550,8 @@ impl Step<'_> {
         else {
             return;
         };
-        // While nodes watch each other, leases end by themselves. Later, only a node that is gone for good stays silent for long.
+        // While nodes watch each other, leases end by themselves. Later, only a node that is gone
+        // for good stays silent for long.
         let patience = reliability.lease * if self.is_watched() { 2 } else { 30 };
         let since = if reliability.has_outages {
             self.now.saturating_sub(patience)
@@ -555,7 +566,8 @@ impl Step<'_> {
             .iter_mut()
             .filter(|it| it.quiet_until <= self.now)
         {
-            // A node that stays silent is probably down. So the pauses grow, up to those between two searches.
+            // A node that stays silent is probably down. So the pauses grow, up to those between
+            // two searches.
             let pause = (self.now.saturating_sub(one.since) / 8).min(reliability.within(None));
             if reliability.has_outages && pause > 2 * reliability.round_trip {
                 one.quiet_until = self.now + pause;

@@ -1,11 +1,15 @@
-//! The servers of a control plane: they keep the list of all jobs, and the one that leads chooses nodes.
+//! The servers of a control plane: they keep the list of all jobs, and the one that leads chooses
+//! nodes.
 //!
-//! With several servers, a change counts once most of them know it, as in etcd; until then the leader tells no node. A leader that hears from too few
-//! others steps down. Who has not heard from a leader for some time asks for votes, and gets them only from servers that know no more than it does
-//! (after Raft: Ongaro and Ousterhout, "In search of an understandable consensus algorithm", 2014).
+//! With several servers, a change counts once most of them know it, as in etcd; until then the
+//! leader tells no node. A leader that hears from too few others steps down. Who has not heard from
+//! a leader for some time asks for votes, and gets them only from servers that know no more than it
+//! does (after Raft: Ongaro and Ousterhout, "In search of an understandable consensus algorithm",
+//! 2014).
 //!
-//! A server that restarts without memory has lost its disk. If it was the only one, all jobs are forgotten. Otherwise it may have been one of the few
-//! that knew a change. So until a leader has told it all jobs again, its vote counts only if all servers agree.
+//! A server that restarts without memory has lost its disk. If it was the only one, all jobs are
+//! forgotten. Otherwise it may have been one of the few that knew a change. So until a leader has
+//! told it all jobs again, its vote counts only if all servers agree.
 
 mod placing;
 
@@ -27,16 +31,20 @@ use placing::Cache;
 /// The leader looks this often for nodes that are silent (`node-monitor-period` of Kubernetes).
 pub const MONITOR: Nanos = 5 * SECOND;
 
-/// Servers look after each other this often (`leader-elect-retry-period`). A leader speaks at least twice before others would replace it.
+/// Servers look after each other this often (`leader-elect-retry-period`). A leader speaks at least
+/// twice before others would replace it.
 const WATCH: Nanos = 2 * SECOND;
 
-/// A leader that most servers have not answered for this long steps down (`leader-elect-renew-deadline`).
+/// A leader that most servers have not answered for this long steps down
+/// (`leader-elect-renew-deadline`).
 const RENEW: Nanos = 10 * SECOND;
 
-/// A server that lacks more changes than this gets them again only when it has answered, or after [`REPEAT`].
+/// A server that lacks more changes than this gets them again only when it has answered, or after
+/// [`REPEAT`].
 const MAX_UNCONFIRMED: u32 = 64;
 
-/// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus its position.
+/// Each server has terms of its own, so that no two ask for the same one: a multiple of this, plus
+/// its position.
 const TERMS_PER_ROUND: u32 = 8;
 
 /// The nodes that count as lost, and since when.
@@ -80,7 +88,8 @@ struct View {
     /// What there is to tell it, and what it may be told because most servers know it.
     latest: Mark,
     agreed: Option<Mark>,
-    /// An earlier `latest` that will be agreed next. If changes never pause, `latest` itself never is.
+    /// An earlier `latest` that will be agreed next. If changes never pause, `latest` itself never
+    /// is.
     next: Option<Mark>,
     /// What was sent last, and when.
     sent: (Mark, Nanos),
@@ -127,17 +136,20 @@ pub struct Server {
     leads: bool,
     /// When it last began to lead.
     leads_since: Nanos,
-    /// The last term in which it wanted to lead, who voted for it, and which of those have their list of jobs.
+    /// The last term in which it wanted to lead, who voted for it, and which of those have their
+    /// list of jobs.
     wanted: u32,
     votes: u8,
     informed_votes: u8,
-    /// Until when it counts on the last leader, and until when on the last election in which it took part.
+    /// Until when it counts on the last leader, and until when on the last election in which it
+    /// took part.
     trusts_until: Nanos,
     waits_until: Nanos,
     /// The nodes that the last leader has found to be lost.
     lost: LostNodes,
     records: BTreeMap<u32, Record>,
-    /// For each version since it began to lead, the job that changed. So it need not search all records for what others lack.
+    /// For each version since it began to lead, the job that changed. So it need not search all
+    /// records for what others lack.
     changed: Vec<u32>,
     /// The term and the version of the last change that it knows.
     last: (u32, u32),
@@ -260,7 +272,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
             self.net.reliability.is_some() && server.spare > 0 && server.has_open_orders();
         if !is_pending && (is_watchful || may_be_lost || server.holds_back(now)) {
             server.spare -= u32::from(!is_watchful);
-            // If servers only asked for votes at the same regular times, they would split the votes.
+            // If servers only asked for votes at the same regular times, they would split the
+            // votes.
             let next = if server.leads {
                 now + WATCH.min(self.net.times.takeover / 2)
             } else {
@@ -282,7 +295,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.spread_beacon(None, (own, term, number));
     }
 
-    /// Another server is back without its disk. It needs the way to this one, and all jobs, before the next server goes down.
+    /// Another server is back without its disk. It needs the way to this one, and all jobs, before
+    /// the next server goes down.
     pub(super) fn welcome(&mut self, other: u8) {
         self.send_beacon();
         let Some(server) = self.node.server.as_mut().filter(|server| server.leads) else {
@@ -296,8 +310,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.append(false);
     }
 
-    /// The way to another server, or back from it, is known at last. Earlier messages may have been dropped, and without faults no timer
-    /// would send them again.
+    /// The way to another server, or back from it, is known at last. Earlier messages may have been
+    /// dropped, and without faults no timer would send them again.
     pub(super) fn meet(&mut self, other: usize) {
         if let Some(server) = self.node.server.as_mut().filter(|server| server.leads) {
             server.peers[other].asked = None;
@@ -384,7 +398,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         let own = server.own;
         if !server.leads {
             if is_watchful && now >= server.asks_next() {
-                // Rounds follow the clock, so that terms still rise if all servers have lost their disks.
+                // Rounds follow the clock, so that terms still rise if all servers have lost their
+                // disks.
                 let seconds = (now / SECOND).min(u64::from(u32::MAX / 2 / TERMS_PER_ROUND)) as u32;
                 let round = seconds.max(server.wanted.max(server.term) / TERMS_PER_ROUND + 1);
                 server.wanted = round * TERMS_PER_ROUND + u32::from(own);
@@ -392,7 +407,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                     (1 << own, u8::from(server.is_informed()) << own);
                 server.waits_until = now + self.net.times.takeover;
             }
-            // It asks until it is elected or hears of another one, since messages get lost, and servers return.
+            // It asks until it is elected or hears of another one, since messages get lost, and
+            // servers return.
             if is_watchful && server.wanted > server.term && now >= server.trusts_until {
                 let term = server.wanted;
                 let last = server.last;
@@ -415,7 +431,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         self.expect_watch();
     }
 
-    /// A leader tells the others that it ceases to lead, so that they need not wait for it (`ReleaseOnCancel` of kube-scheduler).
+    /// A leader tells the others that it ceases to lead, so that they need not wait for it
+    /// (`ReleaseOnCancel` of kube-scheduler).
     pub(super) fn resign(&mut self) {
         if self.node.server.as_ref().is_some_and(|server| server.leads) {
             self.append(true);
@@ -588,7 +605,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
                 term,
                 last,
             } => {
-                // A server without a list of jobs need not wait for a leader: its vote counts only if all servers agree.
+                // A server without a list of jobs need not wait for a leader: its vote counts only
+                // if all servers agree.
                 let has_no_leader =
                     !server.leads && (now >= server.trusts_until || !server.is_informed());
                 if term >= server.term && last >= server.last && has_no_leader {
@@ -659,8 +677,9 @@ impl<W: JobWorld<Message>> Step<'_, W> {
 
     /// Tells other servers what they do not know yet, and that this one leads or `resigns`.
     ///
-    /// As in etcd, a server that is silent gets no changes until it answers again, unless it is needed for a majority. Otherwise one that is
-    /// down would be sent all that it has missed with every change.
+    /// As in etcd, a server that is silent gets no changes until it answers again, unless it is
+    /// needed for a majority. Otherwise one that is down would be sent all that it has missed with
+    /// every change.
     fn append(&mut self, resigns: bool) {
         let now = self.now;
         let Some(server) = &mut self.node.server else {
@@ -865,7 +884,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         while self.go_through_queue() {}
     }
 
-    /// Tries each waiting job once. Returns whether one that found no place depends on a later one that did.
+    /// Tries each waiting job once. Returns whether one that found no place depends on a later one
+    /// that did.
     fn go_through_queue(&mut self) -> bool {
         let net = self.net;
         let Some(server) = self
@@ -878,7 +898,8 @@ impl<W: JobWorld<Message>> Step<'_, W> {
         };
         let mut is_stuck = vec![false; net.workload.kinds.len()];
         let mut may_fit_now = false;
-        // The next job of each kind, by priority and then first come first. A long queue has few kinds.
+        // The next job of each kind, by priority and then first come first. A long queue has few
+        // kinds.
         let turn = |&(_, job): &(u32, u32)| (Reverse(net.kind(job).priority), job);
         let next_kind = |(kind, _): &&(u32, u32)| server.waiting.range((kind + 1, 0)..).next();
         let mut next: BTreeSet<_> = std::iter::successors(server.waiting.first(), next_kind)
@@ -1005,7 +1026,8 @@ impl View {
         self.is_ready() && self.latest.version > self.carried_out
     }
 
-    /// Whether there is nothing to send until this view changes, or the version that most servers know falls.
+    /// Whether there is nothing to send until this view changes, or the version that most servers
+    /// know falls.
     fn is_idle(&self) -> bool {
         !(self.next.is_some() || self.has_open_orders() || self.is_ready() && self.waits)
     }
@@ -1078,7 +1100,8 @@ impl Server {
         self.trusts_until.max(self.waits_until) + SECOND * u64::from(self.own)
     }
 
-    /// Call this when a node is lost or found. The next leader should know the list, so that it sends no jobs to these nodes.
+    /// Call this when a node is lost or found. The next leader should know the list, so that it
+    /// sends no jobs to these nodes.
     fn list_lost(&mut self) {
         let views = self.views.iter().enumerate();
         self.lost = views
@@ -1086,7 +1109,8 @@ impl Server {
             .collect();
     }
 
-    /// Takes over what the leader says about jobs. Returns those that it may have begun or ceased to [hold](Self::holds).
+    /// Takes over what the leader says about jobs. Returns those that it may have begun or ceased
+    /// to [hold](Self::holds).
     fn copy(&mut self, changes: Vec<Change>, is_complete: bool) -> Vec<u32> {
         let mut before = if is_complete {
             std::mem::take(&mut self.records)
@@ -1120,7 +1144,8 @@ impl Server {
         self.last.0 > 0
     }
 
-    /// Whether jobs wait because it has just begun to lead, and some nodes have not reported yet. They would all go to the nearest ones.
+    /// Whether jobs wait because it has just begun to lead, and some nodes have not reported yet.
+    /// They would all go to the nearest ones.
     fn holds_back(&self, now: Nanos) -> bool {
         let is_missing = |view: &View| view.reported == 0 && view.lost.is_none();
         now < self.leads_since + WATCH

@@ -1,14 +1,16 @@
 //! A list that notes which of its items may have changed.
 //!
-//! After each report, the leader looks for nodes that need orders. Most need none, and have not changed since it last looked. Leaving
-//! them out saves about half of the time of a run on 5,000 nodes.
+//! After each report, the leader looks for nodes that need orders. Most need none, and have not
+//! changed since it last looked. Leaving them out saves about half of the time of a run on 5,000
+//! nodes.
 
 use std::collections::BTreeSet;
 use std::ops::{Deref, Index, IndexMut};
 
 use serde::{Deserialize, Serialize};
 
-/// An item is *open* at first, and whenever it has been borrowed for a change. Only [`Tracked::visit_open`] closes it.
+/// An item is *open* at first, and whenever it has been borrowed for a change. Only
+/// [`Tracked::visit_open`] closes it.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Tracked<T> {
     items: Vec<T>,

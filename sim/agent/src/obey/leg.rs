@@ -1,7 +1,7 @@
 //! A straight leg of a way, and the times on it at which one node is nearer than another.
 //!
-//! The square of the distance to a node is a polynomial of second degree in the time, and so is everything that is compared here. So
-//! hand-offs come at exact times, however long a leg is.
+//! The square of the distance to a node is a polynomial of second degree in the time, and so is
+//! everything that is compared here. So hand-offs come at exact times, however long a leg is.
 
 use huddle_problem::mobility::{Point, Signal};
 use huddle_problem::order::Order;
@@ -44,11 +44,13 @@ pub enum Lead {
 impl Lead {
     /// The lead that a hysteresis asks for, in metres or dB.
     ///
-    /// A signal loses 10·n·log10(d) dB on a distance d, so H dB are a factor 10^(H/10n) of distance.
+    /// A signal loses 10·n·log10(d) dB on a distance d, so H dB are a factor 10^(H/10n) of
+    /// distance.
     pub fn of(signal: Signal, hysteresis: f64) -> Self {
         match signal {
             Signal::Distance => Self::Metres(hysteresis),
-            // No distances differ by more than the bound, and a larger ratio could overflow when it is squared.
+            // No distances differ by more than the bound, and a larger ratio could overflow when it
+            // is squared.
             Signal::PathLoss(exponent) => {
                 Self::Ratio(libm::pow(10.0, 2.0 * hysteresis / (10.0 * exponent)).min(1e60))
             }
@@ -133,7 +135,8 @@ impl Curve {
             }
             .above_zero(seconds),
             Lead::Metres(metres) => {
-                // other > self + m, in squares: other² − self² − m² > 2m·self. The left side is a line.
+                // other > self + m, in squares: other² − self² − m² > 2m·self. The left side is a
+                // line.
                 let line = Self {
                     square: 0.0,
                     slope: other.slope - self.slope,

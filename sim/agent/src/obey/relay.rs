@@ -1,4 +1,5 @@
-//! Entities that pass on what they hear: one that hears no cluster obeys the leader of another entity that is near.
+//! Entities that pass on what they hear: one that hears no cluster obeys the leader of another
+//! entity that is near.
 
 use huddle_problem::mobility::{Entity, Point, Term, WayPoint};
 use huddle_problem::order::Order;
@@ -6,8 +7,8 @@ use huddle_problem::plan::Nanos;
 
 use super::leg::{Leg, nanos};
 
-/// Adds terms to those that entities have by themselves. Two entities are linked up to a distance in metres; what an entity hears from
-/// another one it does not pass on.
+/// Adds terms to those that entities have by themselves. Two entities are linked up to a distance
+/// in metres; what an entity hears from another one it does not pass on.
 pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Term>> {
     let with_relays = |(number, (entity, terms)): (usize, (&Entity, &Vec<Term>))| {
         let mut all = terms.clone();
@@ -23,7 +24,8 @@ pub fn relay(entities: &[Entity], own: &[Vec<Term>], metres: f64) -> Vec<Vec<Ter
             heard.order_by_key(|term| (term.from, term.leader));
             let mut now = gap.0;
             let mut rest = &heard[..];
-            // An entity keeps a link as long as it lasts; then it takes the one that will last longest.
+            // An entity keeps a link as long as it lasts; then it takes the one that will last
+            // longest.
             while let Some(first) = rest.iter().find(|term| term.to > now) {
                 let begun;
                 (begun, rest) =

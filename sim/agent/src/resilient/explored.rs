@@ -2,11 +2,12 @@
 //!
 //! The check explores orders of events, not durations. It replaces time-outs by their effects:
 //!
-//! - A time-out that fires too early only duplicates a message, and duplicates are dropped. So a node only sends again what was
-//!   lost, or whose acknowledgement was lost. Everything else counts as acknowledged when it is sent
-//!   ([`ResilientAgent::settle`]).
-//! - A neighbour is given up at any moment after it has crashed. If it stays away, that happens again whenever a late packet has made it
-//!   look alive. A living one is given up when the check says so, and probes later.
+//! - A time-out that fires too early only duplicates a message, and duplicates are dropped. So a
+//!   node only sends again what was lost, or whose acknowledgement was lost. Everything else counts
+//!   as acknowledged when it is sent ([`ResilientAgent::settle`]).
+//! - A neighbour is given up at any moment after it has crashed. If it stays away, that happens
+//!   again whenever a late packet has made it look alive. A living one is given up when the check
+//!   says so, and probes later.
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
@@ -39,7 +40,8 @@ impl<S: Inspect> ResilientAgent<S> {
         self.tick_at = None;
     }
 
-    /// Sends a packet again that was lost, or whose acknowledgement was lost, unless its tag is out of date.
+    /// Sends a packet again that was lost, or whose acknowledgement was lost, unless its tag is out
+    /// of date.
     pub fn time_out<W: World<Packet<S::Message>>>(
         &mut self,
         resilient: &Resilient<S>,
@@ -73,8 +75,8 @@ impl<S: Inspect> ResilientAgent<S> {
             }
             .lose(neighbour);
         } else {
-            // A node that has not started has sent nothing that would have to be repeated. It starts now, because nobody else may
-            // be left to wake it.
+            // A node that has not started has sent nothing that would have to be repeated. It
+            // starts now, because nobody else may be left to wake it.
             self.lines[neighbour].usable = false;
             resilient.step(self, Input::Start, 0, world);
         }
@@ -133,8 +135,8 @@ impl<S: Inspect> ResilientAgent<S> {
         pending.map(|(number, _)| Timer(*number)).min()
     }
 
-    /// Whether an answer would tell a neighbour nothing new. A node that restarts or raises its tag announces this to all
-    /// neighbours that are not lost, and repeats it until it is acknowledged.
+    /// Whether an answer would tell a neighbour nothing new. A node that restarts or raises its tag
+    /// announces this to all neighbours that are not lost, and repeats it until it is acknowledged.
     pub fn answer_is_idle(&self, neighbour: usize) -> bool {
         self.started && self.lines[neighbour].usable
     }
@@ -151,7 +153,8 @@ impl<S: Inspect> ResilientAgent<S> {
             return true;
         }
         if packet.heard_incarnation < self.incarnation {
-            // Sent to this node before it restarted. The restart is announced anyway, unless the neighbour was given up.
+            // Sent to this node before it restarted. The restart is announced anyway, unless the
+            // neighbour was given up.
             return line.usable && packet.incarnation == line.incarnation;
         }
         let is_known = self.answer_is_idle(neighbour) && packet.incarnation == line.incarnation;
@@ -186,8 +189,8 @@ impl<S: Inspect> ResilientAgent<S> {
             || !self.lines[neighbour].usable
     }
 
-    /// Whether a probe must take the place of a lost packet that is not sent again. After a restart at either end, the neighbour may
-    /// have waited for it to find this node.
+    /// Whether a probe must take the place of a lost packet that is not sent again. After a restart
+    /// at either end, the neighbour may have waited for it to find this node.
     pub fn must_probe(&self, neighbour: usize, packet: &Packet<S::Message>) -> bool {
         let has_restarted = self.incarnation > 0 || self.lines[neighbour].incarnation > 0;
         has_restarted && packet.incarnation == self.incarnation && self.is_moot(neighbour, packet)
@@ -198,7 +201,8 @@ impl<S: Inspect> ResilientAgent<S> {
         !self.lines[neighbour].usable || self.lines[neighbour].incarnation > incarnation
     }
 
-    /// Writes down everything that can influence the agent in a run without time. Everything sent must be settled.
+    /// Writes down everything that can influence the agent in a run without time. Everything sent
+    /// must be settled.
     pub fn describe(
         &self,
         resilient: &Resilient<S>,
@@ -220,7 +224,8 @@ impl<S: Inspect> ResilientAgent<S> {
             ]);
             let here = (node, self.incarnation);
             let there = (neighbours[position], line.incarnation);
-            // A received number matters only while a copy of that message is, or may still be, in flight.
+            // A received number matters only while a copy of that message is, or may still be, in
+            // flight.
             let numbers = numbers_on(there, here, self.tag);
             state.aside(u64::from(line.sent));
             for number in line.received.numbers() {
@@ -234,7 +239,8 @@ impl<S: Inspect> ResilientAgent<S> {
             .describe(node, &self.inner, state)
     }
 
-    /// Writes down the effect that a packet in flight from `sender` to `node`, this agent's node, can still have.
+    /// Writes down the effect that a packet in flight from `sender` to `node`, this agent's node,
+    /// can still have.
     pub fn describe_packet(
         &self,
         resilient: &Resilient<S>,
@@ -254,8 +260,8 @@ impl<S: Inspect> ResilientAgent<S> {
         let sender_is_gone =
             !line.usable && packet.incarnation == line.incarnation && packet.tag <= self.tag;
         if sender_is_gone || packet.incarnation < line.incarnation {
-            // The message neither reaches the strategy nor is sent again. One of the sender's next incarnation can: another may make this
-            // node find it before.
+            // The message neither reaches the strategy nor is sent again. One of the sender's next
+            // incarnation can: another may make this node find it before.
             return;
         }
         let strategy = resilient.strategy(packet.tag.problem);

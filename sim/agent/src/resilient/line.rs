@@ -1,4 +1,5 @@
-//! One end of a link: messages sent but not acknowledged, messages received, and whether the neighbour is alive.
+//! One end of a link: messages sent but not acknowledged, messages received, and whether the
+//! neighbour is alive.
 
 use std::collections::VecDeque;
 
@@ -108,7 +109,8 @@ impl<M: Clone> ReliableLine<M> {
         if !self.usable || !(is_silent || is_deaf) {
             return false;
         }
-        // Its answer may only wait behind a long message. That would be sent again in each new epoch, so the patience must grow.
+        // Its answer may only wait behind a long message. That would be sent again in each new
+        // epoch, so the patience must grow.
         if is_deaf {
             self.attempts_most = self.attempts_most.saturating_mul(2);
         }
@@ -116,8 +118,9 @@ impl<M: Clone> ReliableLine<M> {
         true
     }
 
-    /// Whether to send a probe at the time for one. A neighbour hears what is still leaving, so a probe behind that would be of no use. But a
-    /// lost neighbour gets it later, after the regular ones.
+    /// Whether to send a probe at the time for one. A neighbour hears what is still leaving, so a
+    /// probe behind that would be of no use. But a lost neighbour gets it later, after the regular
+    /// ones.
     pub fn probe(&mut self, is_regular: bool, is_busy: bool) -> bool {
         let is_late = !is_regular && !is_busy && self.owes_probes();
         self.put_off =
@@ -177,8 +180,8 @@ impl<M: Clone> ReliableLine<M> {
         self.due = self.due.or(asks.then_some(now + self.retry_after));
     }
 
-    /// If it is time to send again: backs off, and returns the bodies of the packets, oldest first. It waits until everything
-    /// sent so far has left, and could be answered.
+    /// If it is time to send again: backs off, and returns the bodies of the packets, oldest first.
+    /// It waits until everything sent so far has left, and could be answered.
     pub fn retry(
         &mut self,
         timing: &Timing,
@@ -195,7 +198,8 @@ impl<M: Clone> ReliableLine<M> {
             return Vec::new();
         }
         self.attempts += 1;
-        // A neighbour that has answered none of all these attempts is all but certainly gone, however long the detector waits.
+        // A neighbour that has answered none of all these attempts is all but certainly gone,
+        // however long the detector waits.
         let is_gone = timing.probe_until > 0 && self.attempts > self.attempts_most;
         let longest = if is_gone {
             timing.retry_most.max(timing.probe_interval)

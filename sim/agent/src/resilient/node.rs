@@ -1,4 +1,5 @@
-//! The resilient agent of one node: the strategy's agent for the current tag, and one [`ReliableLine`] per neighbour.
+//! The resilient agent of one node: the strategy's agent for the current tag, and one
+//! [`ReliableLine`] per neighbour.
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, Credits};
@@ -43,7 +44,8 @@ impl<S: Strategy> Clone for ResilientAgent<S> {
     }
 }
 
-/// Keeps the versions of this node's bids rising, although each new inner agent counts from the start.
+/// Keeps the versions of this node's bids rising, although each new inner agent counts from the
+/// start.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Versions {
     base: u32,
@@ -52,7 +54,8 @@ struct Versions {
 
 impl<S: Inspect> ResilientAgent<S> {
     pub(super) fn new(resilient: &Resilient<S>, node: ContainerId, incarnation: u16) -> Self {
-        // A neighbour that is silent at the start has not started yet. A node that restarts must announce itself.
+        // A neighbour that is silent at the start has not started yet. A node that restarts must
+        // announce itself.
         let line = ReliableLine::new(&resilient.timing, incarnation == 0);
         Self {
             node,
@@ -141,7 +144,8 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
                 // The news may reach this node alone, so it cannot wait for a neighbour to wake it.
                 self.begin();
             }
-            // It says goodbye and nothing more. If it returns with its memory, it trusts its neighbours again.
+            // It says goodbye and nothing more. If it returns with its memory, it trusts its
+            // neighbours again.
             Input::Disturbed(Disturbance::Leaving) => {
                 for neighbour in 0..self.agent.lines.len() {
                     let packet = self
@@ -199,7 +203,8 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
         if restarted || line.usable != was_usable {
             return self.renew(self.agent.tag.max(packet.tag).next());
         }
-        // If it was sent to this node before it restarted, the answer tells the sender about the restart.
+        // If it was sent to this node before it restarted, the answer tells the sender about the
+        // restart.
         if packet.heard_incarnation < self.agent.incarnation || packet.tag < self.agent.tag {
             return;
         }
@@ -364,7 +369,8 @@ impl<S: Inspect, W: World<Packet<S::Message>>> AgentStep<'_, S, W> {
     }
 }
 
-/// The world as the inner agent sees it. Its messages and timers are collected until its step is over.
+/// The world as the inner agent sees it. Its messages and timers are collected until its step is
+/// over.
 struct InnerWorld<'a, M, W> {
     world: &'a mut W,
     versions: &'a mut Versions,

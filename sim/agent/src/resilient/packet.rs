@@ -1,8 +1,10 @@
-//! Packets between resilient agents: a header with acknowledgements, and at most one message of the strategy.
+//! Packets between resilient agents: a header with acknowledgements, and at most one message of the
+//! strategy.
 
 use serde::{Deserialize, Serialize};
 
-/// Identifies a run of the inner protocol. Tags are ordered by problem, then by epoch; the latest one wins.
+/// Identifies a run of the inner protocol. Tags are ordered by problem, then by epoch; the latest
+/// one wins.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
@@ -49,7 +51,8 @@ impl Received {
         (1..=self.through).chain(beyond)
     }
 
-    /// Records a number. Returns `false` if it arrived before, or is too far ahead to be recorded and will be sent again.
+    /// Records a number. Returns `false` if it arrived before, or is too far ahead to be recorded
+    /// and will be sent again.
     pub fn insert(&mut self, number: u32) -> bool {
         if self.contains(number) || number - self.through > 65 {
             return false;

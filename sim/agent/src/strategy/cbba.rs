@@ -1,13 +1,13 @@
 //! `cbba`: the consensus-based bundle algorithm, the published method to compare with.
 //!
-//! H.-L. Choi, L. Brunet, J. P. How, "Consensus-Based Decentralized Auctions for Robust Task Allocation", IEEE
-//! Transactions on Robotics 25(4), 2009. Agents are the container nodes, and tasks are the request nodes. The score of
-//! a task is the node's base credits, whatever else the node holds. So marginal gains never rise, as the paper
-//! requires.
+//! H.-L. Choi, L. Brunet, J. P. How, "Consensus-Based Decentralized Auctions for Robust Task
+//! Allocation", IEEE Transactions on Robotics 25(4), 2009. Agents are the container nodes, and
+//! tasks are the request nodes. The score of a task is the node's base credits, whatever else the
+//! node holds. So marginal gains never rise, as the paper requires.
 //!
-//! Each node takes tasks into its *bundle*, best first, as long as it has room (L_t in the paper) and outbids the
-//! winner it knows. Then it sends its winners and winning bids to its neighbours. On a path A - B - C with room for one
-//! task each:
+//! Each node takes tasks into its *bundle*, best first, as long as it has room (L_t in the paper)
+//! and outbids the winner it knows. Then it sends its winners and winning bids to its neighbours.
+//! On a path A - B - C with room for one task each:
 //!
 //! ```text
 //!        A  B  C
@@ -15,28 +15,30 @@
 //! y bids    6  5     C learns of B's 6 and gives y up.
 //! ```
 //!
-//! The result is that of a sequential greedy assignment: at least half of the highest possible welfare if no credits
-//! are negative (section V).
+//! The result is that of a sequential greedy assignment: at least half of the highest possible
+//! welfare if no credits are negative (section V).
 //!
 //! - `belief` holds the winning bids (y) and winners (z) that a node knows. Its view is z.
 //! - `table` decides between a node's belief and a neighbour's (Table I).
-//! - `gossip` is the agent, with its bundle (algorithm 3), messages and time stamps (s). Its head proves that the algorithm
-//!   terminates.
+//! - `gossip` is the agent, with its bundle (algorithm 3), messages and time stamps (s). Its head
+//!   proves that the algorithm terminates.
 //!
 //! Five points are left open by the paper or needed in an asynchronous network:
 //!
-//! - *Time stamps are counts.* In the paper, s is the time when a message was received, which is also when it was sent,
-//!   because all agents send at once. Here messages take time, so a stamp is the number of times that the bidder has
-//!   sent. It dates the information, not its arrival. A message is ignored if a later one on the same link, or later
-//!   news of its sender by another way, has overtaken it.
-//! - *Silence.* The paper's agents send in every iteration. Here a node sends only if its neighbour may hold something
-//!   else.
-//! - *A bid of 0 or less is a bid.* A task without a winner loses to any bid, because in this simulator no request node
-//!   is left out to gain welfare.
-//! - *Tasks may need different amounts.* The paper limits their number. Here a node stops at the first task for which it has
-//!   no room, even if a later one would fit. Otherwise it might have to give up that one when it loses another, and its
-//!   claims could change for ever.
-//! - *Compositions are not part of the model.* They are ignored with a notice, so the stitching may break them.
+//! - *Time stamps are counts.* In the paper, s is the time when a message was received, which is
+//!   also when it was sent, because all agents send at once. Here messages take time, so a stamp is
+//!   the number of times that the bidder has sent. It dates the information, not its arrival. A
+//!   message is ignored if a later one on the same link, or later news of its sender by another
+//!   way, has overtaken it.
+//! - *Silence.* The paper's agents send in every iteration. Here a node sends only if its neighbour
+//!   may hold something else.
+//! - *A bid of 0 or less is a bid.* A task without a winner loses to any bid, because in this
+//!   simulator no request node is left out to gain welfare.
+//! - *Tasks may need different amounts.* The paper limits their number. Here a node stops at the
+//!   first task for which it has no room, even if a later one would fit. Otherwise it might have to
+//!   give up that one when it loses another, and its claims could change for ever.
+//! - *Compositions are not part of the model.* They are ignored with a notice, so the stitching may
+//!   break them.
 
 mod belief;
 mod gossip;
@@ -77,8 +79,8 @@ pub struct Cbba {
 impl Cbba {
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
-        let summary = "the consensus-based bundle algorithm of Choi, Brunet and How; it ignores compositions, \
-                       and its messages grow with the container";
+        let summary = "the consensus-based bundle algorithm of Choi, Brunet and How; it ignores \
+                       compositions, and its messages grow with the container";
         let name = "cbba".to_owned();
         let summary = summary.to_owned();
         StrategySpec {

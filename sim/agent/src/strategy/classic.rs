@@ -1,15 +1,17 @@
-//! `classic`: graph_stitcher's published bidding rule in an asynchronous network. `classic_sync` is the rule with its
-//! original synchronous walk.
+//! `classic`: graph_stitcher's published bidding rule in an asynchronous network. `classic_sync` is
+//! the rule with its original synchronous walk.
 //!
-//! Each node knows the newest bid of every bidder, and who claims which request node. Whenever it learns something, it
-//! computes its bids again and claims what they win. Bids and claims of others can raise its own bids: with `diff` over
-//! `x` and `y`, a node's bid of 4 on `x` rises to 5 if another node bids on `y`, and to 6 if another node holds `y`. So
-//! bids can chase each other. The rule does not guarantee stability, which is what the simulator is meant to show.
+//! Each node knows the newest bid of every bidder, and who claims which request node. Whenever it
+//! learns something, it computes its bids again and claims what they win. Bids and claims of others
+//! can raise its own bids: with `diff` over `x` and `y`, a node's bid of 4 on `x` rises to 5 if
+//! another node bids on `y`, and to 6 if another node holds `y`. So bids can chase each other. The
+//! rule does not guarantee stability, which is what the simulator is meant to show.
 //!
 //! - `rule` computes a node's bids.
-//! - `knowledge` stores and merges bids and claims. It grows with the container, so this strategy is for up to some
-//!   thousand nodes.
-//! - `bidder` connects both: it learns, bids and claims. `gossip` (`classic`) and `walk` (`classic_sync`) use it.
+//! - `knowledge` stores and merges bids and claims. It grows with the container, so this strategy
+//!   is for up to some thousand nodes.
+//! - `bidder` connects both: it learns, bids and claims. `gossip` (`classic`) and `walk`
+//!   (`classic_sync`) use it.
 //! - `inspect` describes states, so that runs that never end are detected.
 
 mod bidder;

@@ -1,7 +1,8 @@
 //! `coalition`: the default strategy. Every message order ends in the same, best stitching.
 //!
-//! Nodes gossip a *retained set*: the few bids of their part that can still matter. Once all nodes hold the same set,
-//! each one decides from it by the same exact search. For example, let `x` and `y` exclude each other's node (`diff`):
+//! Nodes gossip a *retained set*: the few bids of their part that can still matter. Once all nodes
+//! hold the same set, each one decides from it by the same exact search. For example, let `x` and
+//! `y` exclude each other's node (`diff`):
 //!
 //! ```text
 //!        A  B  C  D
@@ -13,17 +14,20 @@
 //!
 //! # The path of a bid
 //!
-//! 1. `problem` compiles the request: `same` joins request nodes into *items*, `share` joins items into *bundles*, and
-//!    `diff` and `nshare` become *ties*. It also numbers every bid that can be made, best first.
-//! 2. `gossip` is the agent. On its first `step`, it adds the node's own bids to its retained set. When a gossip
-//!    interval ends, `flush` merges the sets of neighbours into it and sends the result on.
-//! 3. `retain` selects the bids to keep at each merge. For bundles of several items it computes a `ceiling`, which the
-//!    bundle reaches whatever ties take away. Bids that cannot reach it are dropped.
-//! 4. `decide` turns the set into a stitching. `choice` is the exact search behind it, and `totals` uses the same
-//!    search for the best total of one bundle.
+//! 1. `problem` compiles the request: `same` joins request nodes into *items*, `share` joins items
+//!    into *bundles*, and `diff` and `nshare` become *ties*. It also numbers every bid that can be
+//!    made, best first.
+//! 2. `gossip` is the agent. On its first `step`, it adds the node's own bids to its retained set.
+//!    When a gossip interval ends, `flush` merges the sets of neighbours into it and sends the
+//!    result on.
+//! 3. `retain` selects the bids to keep at each merge. For bundles of several items it computes a
+//!    `ceiling`, which the bundle reaches whatever ties take away. Bids that cannot reach it are
+//!    dropped.
+//! 4. `decide` turns the set into a stitching. `choice` is the exact search behind it, and `totals`
+//!    uses the same search for the best total of one bundle.
 //!
-//! Conditions that are no ties, such as `spread` and all soft compositions, judge many bids together. With one of them, more bids are
-//! kept, and `further` decides.
+//! Conditions that are no ties, such as `spread` and all soft compositions, judge many bids
+//! together. With one of them, more bids are kept, and `further` decides.
 
 mod ceiling;
 mod choice;
@@ -59,8 +63,8 @@ const BID_VERSION: u32 = 1;
 pub struct Coalition {
     problem: Problem,
     gossip: GossipSettings,
-    /// The extra delay before gossip, in gossip intervals, for a node with one link; it is divided by the number of
-    /// links.
+    /// The extra delay before gossip, in gossip intervals, for a node with one link; it is divided
+    /// by the number of links.
     hold_back: u64,
     clock: Option<DutchClock>,
     /// Most search steps of one decision.
@@ -70,12 +74,13 @@ pub struct Coalition {
 impl Coalition {
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
-        let summary = "gossips the few bids that can still matter; every message order ends in the same, best stitching";
+        let summary = "gossips the few bids that can still matter; every message order ends in \
+                       the same, best stitching";
         let cap = "most bids retained per item (request nodes joined by `same`)";
         let ceiling = "most search steps for the least worth of request nodes joined by `share`; \
                        if they do not suffice, more of their bids are kept";
-        let hold_back = "extra delay before a node passes on news, in gossip intervals, \
-                         divided by the node's links; 0 turns it off";
+        let hold_back = "extra delay before a node passes on news, in gossip intervals, divided \
+                         by the node's links; 0 turns it off";
         let integer = |name, summary, least, most, default: i64| {
             ParameterSpec::new(name, ParameterKind::Integer(least, most), summary).or(default)
         };
@@ -99,7 +104,8 @@ impl Coalition {
         }
     }
 
-    /// The rules for bids that are gathered once, where no node can offer a bid again that others dropped. All bids are made at once.
+    /// The rules for bids that are gathered once, where no node can offer a bid again that others
+    /// dropped. All bids are made at once.
     pub(crate) fn without_ceilings(instance: &Arc<Instance>, bidding: &Bidding) -> Self {
         let mut strategy = Self::new(
             instance,
@@ -168,8 +174,9 @@ impl Coalition {
 
     /// How long a node with this many links collects news before it gossips.
     ///
-    /// With `hold_back`, hubs wait longest before their first message, because their many neighbours have news for
-    /// them. Later, nodes with few links wait longest, because hubs have already told most of their neighbours.
+    /// With `hold_back`, hubs wait longest before their first message, because their many
+    /// neighbours have news for them. Later, nodes with few links wait longest, because hubs have
+    /// already told most of their neighbours.
     fn gossip_delay(&self, links: usize, has_gossiped: bool) -> Nanos {
         let links = links.max(1) as u64;
         let interval = self.gossip.interval;
@@ -184,7 +191,8 @@ impl Coalition {
         gossip_delay.min(Nanos::MAX / 4)
     }
 
-    /// The set that every node of a part must hold when the run is at rest: what is retained of all the part's bids.
+    /// The set that every node of a part must hold when the run is at rest: what is retained of all
+    /// the part's bids.
     pub fn retained_of_part(&self, part: usize) -> Retained {
         let nodes = &self.problem.instance().container.components()[part];
         Retained::select(

@@ -14,7 +14,8 @@ pub const FLUSH: Timer = Timer(0);
 /// The timer of the Dutch clock.
 pub const CLOCK: Timer = Timer(1);
 
-/// Whether a composition is one of the four in the published rule: a hard `same`, `diff`, `share` or `nshare`.
+/// Whether a composition is one of the four in the published rule: a hard `same`, `diff`, `share`
+/// or `nshare`.
 pub fn is_basic(condition: &CompositionCondition) -> bool {
     use Composition::{Diff, Nshare, Same, Share};
     condition.enforce == Enforce::Hard
@@ -37,8 +38,9 @@ impl GossipSettings {
         }
     }
 
-    /// A link on which nothing was sent yet. `nothing` is the fingerprint of a node that knows of no bid. If all nodes start
-    /// by themselves, that is what silence means. Otherwise neighbours must be woken.
+    /// A link on which nothing was sent yet. `nothing` is the fingerprint of a node that knows of
+    /// no bid. If all nodes start by themselves, that is what silence means. Otherwise neighbours
+    /// must be woken.
     pub fn link(&self, nothing: u64) -> Link {
         Link::new((!self.wakes_others).then_some(nothing), nothing)
     }

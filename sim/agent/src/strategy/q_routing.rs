@@ -1,13 +1,14 @@
 //! `q_routing`: every node learns which neighbour to go to next, on the way to a goal.
 //!
-//! After Boyan and Littman, "Packet routing in dynamically changing networks: a reinforcement learning approach" (NIPS 1994), with the
-//! rule of Watkins' Q-learning: `Q(node, next) = reward + discount * max Q(next, ...)`. Each node keeps its own row of Q, one entry for
-//! each neighbour. Gossip brings it the rows of others, and it learns whenever that of a neighbour changes. The reward is 1 at the goal
-//! and 0 elsewhere, and the way ends there.
+//! After Boyan and Littman, "Packet routing in dynamically changing networks: a reinforcement
+//! learning approach" (NIPS 1994), with the rule of Watkins' Q-learning: `Q(node, next) = reward +
+//! discount * max Q(next, ...)`. Each node keeps its own row of Q, one entry for each neighbour.
+//! Gossip brings it the rows of others, and it learns whenever that of a neighbour changes. The
+//! reward is 1 at the goal and 0 elsewhere, and the way ends there.
 //!
-//! A request node stands for a step: that to the container node of the same name. Nodes bid what the step is worth to them, so the
-//! recorded bids are the rows as they settle. The stitching is the way from the start that follows the best entries; of several, the
-//! lowest node.
+//! A request node stands for a step: that to the container node of the same name. Nodes bid what
+//! the step is worth to them, so the recorded bids are the rows as they settle. The stitching is
+//! the way from the start that follows the best entries; of several, the lowest node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,7 +24,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Decision, Footprint, Input, Inspect, Strategy, World};
 
-/// What a node expects of each next step, in the order of its neighbours. Credits would be too coarse: 60 steps from the goal, all would be equal.
+/// What a node expects of each next step, in the order of its neighbours. Credits would be too
+/// coarse: 60 steps from the goal, all would be equal.
 type Row = Vec<f64>;
 
 /// The rows that a node knows, each with its version.
@@ -48,11 +50,13 @@ pub struct QRouting {
 pub struct RoutingAgent {
     node: ContainerId,
     rows: Arc<Rows>,
-    /// For each neighbour, whether a message of it has come. A step to any other is worth nothing: it or the link may be down.
+    /// For each neighbour, whether a message of it has come. A step to any other is worth nothing:
+    /// it or the link may be down.
     heard: Vec<bool>,
 }
 
-/// The value of an action by the rule of Q-learning: its reward, and what the best next action is worth, discounted.
+/// The value of an action by the rule of Q-learning: its reward, and what the best next action is
+/// worth, discounted.
 pub fn learned(reward: f64, discount: f64, next: impl IntoIterator<Item = f64>) -> f64 {
     reward + discount * next.into_iter().reduce(f64::max).unwrap_or(0.0)
 }
@@ -61,7 +65,8 @@ impl QRouting {
     /// Its name in scenarios.
     pub const NAME: &str = "q_routing";
 
-    /// Whether a plan under this strategy needs a request node: of all steps, only that to the goal must be taken. If there is no such step, all count.
+    /// Whether a plan under this strategy needs a request node: of all steps, only that to the goal
+    /// must be taken. If there is no such step, all count.
     pub fn needs(instance: &Instance, bidding: &Bidding, step: RequestId) -> bool {
         let goal = instance
             .container
@@ -88,12 +93,17 @@ impl QRouting {
         let discount = "what a reward is worth one step earlier, as a share";
         StrategySpec {
             name: Self::NAME.to_owned(),
-            summary: "nodes learn the way to a goal; a request node is a step, named after the node to which it leads"
+            summary: "nodes learn the way to a goal; a request node is a step, named after the \
+                      node to which it leads"
                 .to_owned(),
             parameters: vec![
-                node("start", "where the way begins; by default at the first node"),
+                node(
+                    "start",
+                    "where the way begins; by default at the first node",
+                ),
                 node("goal", "where it ends; by default at the last node"),
-                ParameterSpec::new("discount", ParameterKind::Number(0.0, 0.999), discount).or(DISCOUNT),
+                ParameterSpec::new("discount", ParameterKind::Number(0.0, 0.999), discount)
+                    .or(DISCOUNT),
             ],
             one_outcome: true,
             takes: Takes::Request,
@@ -127,7 +137,8 @@ impl QRouting {
         self.instance.container.neighbours(node).iter().copied()
     }
 
-    /// The row of a node, by the rows of others that it knows. Nobody leaves the goal, and no way takes a shortcut of an overlay.
+    /// The row of a node, by the rows of others that it knows. Nobody leaves the goal, and no way
+    /// takes a shortcut of an overlay.
     fn row(
         &self,
         &RoutingAgent {
@@ -278,7 +289,8 @@ impl Inspect for QRouting {}
 mod tests {
     use super::*;
 
-    /// One slot. Each tick a job worth 1 or 4 arrives, with even odds, and holds the slot for 3 ticks.
+    /// One slot. Each tick a job worth 1 or 4 arrives, with even odds, and holds the slot for 3
+    /// ticks.
     #[test]
     fn refusing_small_jobs_is_worth_more_where_a_job_keeps_the_only_slot_from_better_ones() {
         const DISCOUNT: f64 = 0.95;

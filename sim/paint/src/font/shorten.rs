@@ -1,7 +1,8 @@
 //! Shortens names that are too wide for their place, and keeps them distinguishable.
 //!
-//! Host names often differ only in a few letters in the middle (`worker-07.fra1.example.net`). So a name loses the domain that it
-//! shares with others, or its middle, or another part if the rest would also match another name.
+//! Host names often differ only in a few letters in the middle (`worker-07.fra1.example.net`). So a
+//! name loses the domain that it shares with others, or its middle, or another part if the rest
+//! would also match another name.
 
 use super::{Face, clean, visible};
 
@@ -11,7 +12,8 @@ const MIN_LETTERS: usize = 3;
 const MAX_OTHERS: usize = 500;
 
 impl Face {
-    /// As [`Face::shorten`], for a name among others. The shortened name differs from all others, if the width allows it.
+    /// As [`Face::shorten`], for a name among others. The shortened name differs from all others,
+    /// if the width allows it.
     pub fn shorten_among(self, name: &str, others: &[impl AsRef<str>], width: f64) -> String {
         let shown = visible(name);
         if self.width(&shown) <= width {
@@ -52,7 +54,8 @@ struct LongName {
 type Halves<'a> = (&'a [char], &'a [char]);
 
 impl LongName {
-    /// Keeps as many letters of the beginning and the end as fit, or a part that no other name has. Empty if not even a letter fits.
+    /// Keeps as many letters of the beginning and the end as fit, or a part that no other name has.
+    /// Empty if not even a letter fits.
     fn shortened(&self, width: f64, ellipsis: f64) -> String {
         let mut splits = self.splits(width - ellipsis);
         splits
@@ -128,8 +131,8 @@ impl LongName {
             .collect()
     }
 
-    /// A part from the middle that no other name has. It is as wide as possible, and ends or begins with the first or the last letter
-    /// in which the name differs from the most similar ones.
+    /// A part from the middle that no other name has. It is as wide as possible, and ends or begins
+    /// with the first or the last letter in which the name differs from the most similar ones.
     fn middle(&self, room: f64) -> Option<&[char]> {
         let letters = &self.letters;
         let ends = &self.ends;

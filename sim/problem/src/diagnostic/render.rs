@@ -4,7 +4,8 @@ use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet}
 
 use crate::diagnostic::{Finding, TextPosition, escaped};
 
-/// The number of characters to show before and after the place. Lines of data can be megabytes long.
+/// The number of characters to show before and after the place. Lines of data can be megabytes
+/// long.
 const SURROUNDINGS: usize = 60;
 
 /// Replaces the start of a shortened line.

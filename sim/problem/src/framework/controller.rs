@@ -43,10 +43,12 @@ pub struct Queue {
 ///
 /// Hosts are only taken while jobs wait, unless it [holds idle hosts](Self::holds_idle_hosts).
 pub trait Controller: Debug + Send + Sync {
-    /// How many hosts to hold from now on. `memory` is empty at the first step, and comes back as it was left.
+    /// How many hosts to hold from now on. `memory` is empty at the first step, and comes back as
+    /// it was left.
     fn hosts(&self, queue: &Queue, memory: &mut Vec<f64>) -> u32;
 
-    /// The time between two steps. Without one, the controller is asked whenever the queue changes, and must not use its memory.
+    /// The time between two steps. Without one, the controller is asked whenever the queue changes,
+    /// and must not use its memory.
     fn interval(&self) -> Option<Nanos> {
         None
     }
@@ -104,14 +106,16 @@ named! {
         /// While its output is beyond a limit, and the error would move it further out.
         #[default]
         Outward = "outward",
-        /// Once the number of hosts has left the range between 0 and the maximum, until it is back, whatever the error is. This is the published
-        /// rule. If the sum is too small by then, no error is large enough to bring it back.
+        /// Once the number of hosts has left the range between 0 and the maximum, until it is back,
+        /// whatever the error is. This is the published rule. If the sum is too small by then, no
+        /// error is large enough to bring it back.
         Always = "always",
     }
 }
 
-/// A proportional-integral-derivative controller. With the error e = target − ratio it holds ⌊P·e + I·Σe + D·Δe⌋ hosts. The sum includes the
-/// present error, and Δe compares it with the last one. With nothing pending, the error is 0.
+/// A proportional-integral-derivative controller. With the error e = target − ratio it holds ⌊P·e +
+/// I·Σe + D·Δe⌋ hosts. The sum includes the present error, and Δe compares it with the last one.
+/// With nothing pending, the error is 0.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Pid {
     /// The ratio that it tries to reach.
@@ -129,7 +133,8 @@ pub struct Pid {
 }
 
 impl Default for Pid {
-    /// The settings of "Controlling a Mesos framework", except that the integral does not stop for ever.
+    /// The settings of "Controlling a Mesos framework", except that the integral does not stop for
+    /// ever.
     fn default() -> Self {
         let (ratio, windup) = Default::default();
         Self {
@@ -147,8 +152,8 @@ impl Pid {
     /// One step: the output for an error, before it is rounded and limited.
     pub fn step(&self, error: f64, memory: &mut Vec<f64>) -> f64 {
         memory.resize(3, 0.0);
-        // The sum of errors and the last one. The range is 1 if the last step gave more than 0 and fewer than the most hosts, −1 if only an
-        // earlier one did, and 0 if none did so far.
+        // The sum of errors and the last one. The range is 1 if the last step gave more than 0 and
+        // fewer than the most hosts, −1 if only an earlier one did, and 0 if none did so far.
         let [sum, last, range] = memory.first_chunk_mut().expect("there are three numbers");
         let [p, i, d] = self.gains;
         let most = f64::from(self.maximum);
@@ -214,7 +219,8 @@ impl Controller for Proportional {
     }
 }
 
-/// Takes as many hosts as waiting jobs need, but at most `maximum` − busy hosts, as KEDA does for jobs in Kubernetes.
+/// Takes as many hosts as waiting jobs need, but at most `maximum` − busy hosts, as KEDA does for
+/// jobs in Kubernetes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Backlog {
     /// The most hosts that it holds.

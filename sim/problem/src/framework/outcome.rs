@@ -47,7 +47,8 @@ pub struct Moment {
     pub wanted: u32,
     /// The ratio of running jobs; `None` if nothing was pending.
     pub ratio: Option<f64>,
-    /// In a time series, the means of `waiting`, `running`, `held` and `wanted` until the next moment.
+    /// In a time series, the means of `waiting`, `running`, `held` and `wanted` until the next
+    /// moment.
     pub means: [f64; 4],
     /// The same for `ratio`, over the time in which something was pending.
     pub mean_ratio: Option<f64>,
@@ -80,7 +81,8 @@ pub struct RatioSeries {
     pub late: Option<f64>,
     /// The highest ratio that lasted for some time, if it reached the target.
     pub highest: Option<f64>,
-    /// The last time at which it was not within [`RatioSeries::BAND`] of the target; `None` without a target.
+    /// The last time at which it was not within [`RatioSeries::BAND`] of the target; `None` without
+    /// a target.
     pub last_outside: Option<Nanos>,
     /// Whether it was there at the end.
     pub has_settled: bool,

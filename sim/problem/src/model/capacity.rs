@@ -14,7 +14,8 @@ pub enum Capacity {
 impl Capacity {
     /// The capacity of a container node; `None` without a limit.
     ///
-    /// A value that [`Capacity::read`] refuses is no limit; scenario checks report it before any run.
+    /// A value that [`Capacity::read`] refuses is no limit; scenario checks report it before any
+    /// run.
     pub fn of(&self, container: &Container, node: ContainerId) -> Option<u32> {
         match self {
             Self::Uniform(most) => Some(*most),
@@ -22,7 +23,8 @@ impl Capacity {
         }
     }
 
-    /// An attribute value as a capacity: a whole number from 0 (1.0 counts as 1), at most 2³² − 1; `None` for any other value.
+    /// An attribute value as a capacity: a whole number from 0 (1.0 counts as 1), at most 2³² − 1;
+    /// `None` for any other value.
     pub fn read(value: &Value) -> Option<u32> {
         let whole = value.whole()?;
         (whole >= 0).then(|| u32::try_from(whole).unwrap_or(u32::MAX))

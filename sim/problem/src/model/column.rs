@@ -4,7 +4,8 @@ use rustc_hash::FxHashMap;
 
 use super::{ContainerId, Value};
 
-/// One attribute of all nodes; `None` for a node that lacks it. Values that nodes share are stored once.
+/// One attribute of all nodes; `None` for a node that lacks it. Values that nodes share are stored
+/// once.
 #[derive(Clone, Debug)]
 pub struct Column {
     values: Vec<Value>,
@@ -47,7 +48,8 @@ impl Column {
         self.positions.push(LACKING);
     }
 
-    /// The same values in less memory. Floats are not shared, because 1 and 1.0 are equal, but must keep their spelling.
+    /// The same values in less memory. Floats are not shared, because 1 and 1.0 are equal, but must
+    /// keep their spelling.
     pub(super) fn compact(&self) -> Self {
         let mut compact = Self::lacking(self.positions.len());
         let mut first_with = FxHashMap::default();

@@ -1,7 +1,8 @@
 //! Conditions on the container nodes of request nodes.
 //!
-//! An attribute condition restricts the container node of one request node. A composition condition relates the container
-//! nodes of several request nodes. The rules are in `docs/scenario-format.md`, under "conditions".
+//! An attribute condition restricts the container node of one request node. A composition condition
+//! relates the container nodes of several request nodes. The rules are in
+//! `docs/scenario-format.md`, under "conditions".
 
 use std::fmt;
 use std::sync::Arc;
@@ -34,8 +35,8 @@ pub enum Enforce {
     /// What does not meet it is ruled out.
     #[default]
     Hard,
-    /// It rules nothing out. To meet an attribute condition is worth these credits; each breach of a composition costs them
-    /// ([`Composition::breaches`]).
+    /// It rules nothing out. To meet an attribute condition is worth these credits; each breach of
+    /// a composition costs them ([`Composition::breaches`]).
     Soft(Credits),
 }
 
@@ -46,7 +47,8 @@ pub enum Test {
     Eq(Value),
     /// Not equal to the value. Also passes if the attribute is missing.
     Neq(Value),
-    /// An ordered comparison with a number. Its term changes the credits, whether it is hard or soft.
+    /// An ordered comparison with a number. Its term changes the credits, whether it is hard or
+    /// soft.
     Compare {
         /// The operator.
         ordering: Ordering,
@@ -84,8 +86,9 @@ impl AttributeCondition {
         self.enforce != Enforce::Hard || self.test.passes(value)
     }
 
-    /// The credits that the condition adds to a bid. Ordered comparisons add value − threshold (`gt` and `gte`) or threshold −
-    /// value (`lt` and `lte`), other tests nothing; a soft condition that is met also adds its weight.
+    /// The credits that the condition adds to a bid. Ordered comparisons add value − threshold
+    /// (`gt` and `gte`) or threshold − value (`lt` and `lte`), other tests nothing; a soft
+    /// condition that is met also adds its weight.
     pub fn term(&self, value: Option<&Value>) -> f64 {
         let difference = match (&self.test, value.and_then(Value::number)) {
             (
@@ -199,31 +202,36 @@ pub enum Composition {
     Same,
     /// All on different container nodes. Some may be unstitched.
     Diff,
-    /// All on container nodes with the same value of this attribute. Either all are stitched or none.
+    /// All on container nodes with the same value of this attribute. Either all are stitched or
+    /// none.
     Share(String),
     /// All on container nodes with different values of this attribute. Some may be unstitched.
     Nshare(String),
-    /// At most `count` on container nodes with one value of the attribute or, without an attribute, on one container node.
+    /// At most `count` on container nodes with one value of the attribute or, without an attribute,
+    /// on one container node.
     AtMost {
         /// The attribute.
         attribute: Option<String>,
         /// The largest number.
         count: u32,
     },
-    /// No value of the attribute has many more of them than another one. Without an attribute, no container node has.
+    /// No value of the attribute has many more of them than another one. Without an attribute, no
+    /// container node has.
     Spread {
         /// The attribute.
         attribute: Option<String>,
         /// The largest difference.
         skew: u32,
-        /// The values that count. If empty, those of container nodes that the request nodes may be on.
+        /// The values that count. If empty, those of container nodes that the request nodes may be
+        /// on.
         values: Vec<Value>,
         /// What counts in this container; [`Condition::find_places`] finds it.
         among: Places,
     },
     /// Wherever they are, all are stitched or none.
     Together,
-    /// Any two of them on container nodes with at most this latency between them ([`Container::latency`]).
+    /// Any two of them on container nodes with at most this latency between them
+    /// ([`Container::latency`]).
     Near(Nanos),
 }
 
@@ -234,9 +242,11 @@ pub struct Places {
     pub nodes: Arc<[ContainerId]>,
     /// The number of different values among which request nodes are spread, or of container nodes.
     pub count: usize,
-    /// Whether a node without the attribute is as good as one with an empty value. Only for a soft condition of jobs.
+    /// Whether a node without the attribute is as good as one with an empty value. Only for a soft
+    /// condition of jobs.
     pub anywhere: bool,
-    /// Whether nodes also count while they are down, as in Kubernetes until they are deleted. Only questions use this.
+    /// Whether nodes also count while they are down, as in Kubernetes until they are deleted. Only
+    /// questions use this.
     pub while_down: bool,
 }
 
@@ -298,7 +308,8 @@ impl Composition {
         matches!(self, Self::Same | Self::Share(_) | Self::Together)
     }
 
-    /// Whether request nodes that break it still do so when more are stitched. Only `spread` can be mended that way.
+    /// Whether request nodes that break it still do so when more are stitched. Only `spread` can be
+    /// mended that way.
     pub fn stays_broken(&self) -> bool {
         !matches!(self, Self::Spread { .. })
     }
@@ -306,7 +317,8 @@ impl Composition {
     /// How often request nodes on these container nodes break it. Each of these is one breach:
     ///
     /// - `same`, `share`: a container node, or value, in use beyond the first one;
-    /// - `diff`, `nshare`, `at_most`: a request node beyond the largest number on one container node, or value;
+    /// - `diff`, `nshare`, `at_most`: a request node beyond the largest number on one container
+    ///   node, or value;
     /// - `spread`: a request node beyond the smallest number on any value plus `skew`;
     /// - latency: two request nodes that are too far from each other;
     /// - a request node on a container node without the attribute.
@@ -424,7 +436,8 @@ pub struct CompositionCondition {
 }
 
 impl CompositionCondition {
-    /// Why a stitching breaks this condition, without names of nodes; `None` if it does not. A soft one is never broken.
+    /// Why a stitching breaks this condition, without names of nodes; `None` if it does not. A soft
+    /// one is never broken.
     pub fn broken_by(&self, stitching: &Stitching, container: &Container) -> Option<String> {
         let held = self.held(stitching);
         if held.is_empty() || self.enforce != Enforce::Hard {
@@ -489,8 +502,9 @@ impl Condition {
         }
     }
 
-    /// Finds where each `spread` counts: on container nodes with one of its values or, without a list of them, on those that one of
-    /// its request nodes fits, by type and by the hard attribute conditions on it, whatever room they have.
+    /// Finds where each `spread` counts: on container nodes with one of its values or, without a
+    /// list of them, on those that one of its request nodes fits, by type and by the hard attribute
+    /// conditions on it, whatever room they have.
     pub fn find_places(
         conditions: &mut [Self],
         container: &Container,
@@ -541,8 +555,9 @@ impl Condition {
         }
     }
 
-    /// The base credits for a request node, as a function of a container node and its score: that score, and the terms of the
-    /// conditions on its attributes. The function fails with the position of the first condition that the node does not meet.
+    /// The base credits for a request node, as a function of a container node and its score: that
+    /// score, and the terms of the conditions on its attributes. The function fails with the
+    /// position of the first condition that the node does not meet.
     pub fn base_credits<'a>(
         conditions: &'a [Self],
         container: &'a Container,

@@ -1,4 +1,5 @@
-//! The container graph: the nodes that bid, their attributes, and the links along which they gossip.
+//! The container graph: the nodes that bid, their attributes, and the links along which they
+//! gossip.
 //!
 //! ```
 //! use huddle_problem::model::ContainerBuilder;
@@ -12,7 +13,8 @@
 //! assert_eq!(container.components(), [vec![a, b], vec![c]]); // two connected components
 //! ```
 //!
-//! Attributes are stored in columns and links in flat arrays, so that a million nodes fit into memory.
+//! Attributes are stored in columns and links in flat arrays, so that a million nodes fit into
+//! memory.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -32,7 +34,8 @@ use crate::plan::Nanos;
 /// The attribute with a node's type.
 pub const TYPE_ATTRIBUTE: &str = "type";
 
-/// Position of a directed gossip link. The link to the k-th neighbour of a node is `links(node).start + k`.
+/// Position of a directed gossip link. The link to the k-th neighbour of a node is
+/// `links(node).start + k`.
 pub type LinkId = u32;
 
 /// An edge of the scenario or graph file. Parallel edges and self-loops are allowed.
@@ -101,8 +104,9 @@ struct Latencies {
     from: Box<[OnceLock<Box<[Nanos]>>]>,
 }
 
-/// Problems are compared by a [fingerprint](crate::random::fingerprint) of this text. So it is short, and leaves out what follows from the
-/// rest, such as links and the latencies that were asked for.
+/// Problems are compared by a [fingerprint](crate::random::fingerprint) of this text. So it is
+/// short, and leaves out what follows from the rest, such as links and the latencies that were
+/// asked for.
 impl fmt::Debug for Container {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         // All fields are named, so that a new one cannot be forgotten here.
@@ -276,8 +280,8 @@ impl Container {
             .filter(|(from, to)| from < to)
     }
 
-    /// The same graph with additional gossip links. Shortcuts are not edges, so they change neither components nor incoming edges.
-    /// Pairs that already have a link are ignored.
+    /// The same graph with additional gossip links. Shortcuts are not edges, so they change neither
+    /// components nor incoming edges. Pairs that already have a link are ignored.
     ///
     /// # Panics
     /// When a pair belongs to different components.
@@ -344,13 +348,14 @@ impl Container {
         self.components = Components::new(components, self.nodes());
     }
 
-    /// The same graph without what was lost for good: only these components are left, and nodes in none of them take nothing.
+    /// The same graph without what was lost for good: only these components are left, and nodes in
+    /// none of them take nothing.
     pub fn reduced_to(self, components: Components) -> Self {
         Self { components, ..self }
     }
 
-    /// Sets how long each directed link takes, for [`Container::latency`]; of the two directions, the longer one counts. Shortcuts take
-    /// part in no way.
+    /// Sets how long each directed link takes, for [`Container::latency`]; of the two directions,
+    /// the longer one counts. Shortcuts take part in no way.
     pub fn set_latencies(&mut self, of_link: impl Fn(LinkId) -> Nanos) {
         let links = 0..self.directed_links() as LinkId;
         let longer = |link| of_link(link).max(of_link(self.reverse(link)));
@@ -379,8 +384,8 @@ impl Container {
         self.latencies = Some(Arc::new(Latencies { links, from }));
     }
 
-    /// The time that the fastest way along edges takes between two nodes; `None` if there is no way, or if latencies were
-    /// not set.
+    /// The time that the fastest way along edges takes between two nodes; `None` if there is no
+    /// way, or if latencies were not set.
     pub fn latency(&self, from: ContainerId, to: ContainerId) -> Option<Nanos> {
         if from == to {
             return Some(0);
@@ -413,7 +418,8 @@ impl Container {
         least
     }
 
-    /// The connected components, each with its nodes in ascending order; components are ordered by their lowest node.
+    /// The connected components, each with its nodes in ascending order; components are ordered by
+    /// their lowest node.
     pub fn components(&self) -> &[Vec<ContainerId>] {
         self.components.all()
     }
@@ -423,12 +429,14 @@ impl Container {
         &self.components
     }
 
-    /// The component of a node: an index into [`Container::components`]; `None` if the node was lost.
+    /// The component of a node: an index into [`Container::components`]; `None` if the node was
+    /// lost.
     pub fn component_of(&self, node: ContainerId) -> Option<usize> {
         self.components.of(node)
     }
 
-    /// The nodes that can be reached from one over links that are open, each with its number of hops; the nearest first.
+    /// The nodes that can be reached from one over links that are open, each with its number of
+    /// hops; the nearest first.
     pub fn by_hops(
         &self,
         from: ContainerId,
@@ -451,8 +459,8 @@ impl Container {
         })
     }
 
-    /// Number of incoming edges of a node, without stitches: directed edges that end there, and undirected edges. A self-loop
-    /// counts once.
+    /// Number of incoming edges of a node, without stitches: directed edges that end there, and
+    /// undirected edges. A self-loop counts once.
     pub fn incoming(&self, node: ContainerId) -> u32 {
         self.incoming[node.index()]
     }
@@ -504,7 +512,8 @@ impl ContainerBuilder {
     }
 }
 
-/// The nodes, attributes and edges added so far. There are no links and no components yet: asking for those of a node panics.
+/// The nodes, attributes and edges added so far. There are no links and no components yet: asking
+/// for those of a node panics.
 impl Deref for ContainerBuilder {
     type Target = Container;
 

@@ -1,4 +1,5 @@
-//! Credits: what a container node bids for a request node. Fixed point, so that sums do not depend on their order.
+//! Credits: what a container node bids for a request node. Fixed point, so that sums do not depend
+//! on their order.
 
 use std::fmt;
 use std::iter::Sum;
@@ -15,7 +16,8 @@ use serde::{Deserialize, Serialize};
 /// assert_eq!((third + third).to_string(), "0.666666");
 /// ```
 ///
-/// Sums are exact. They saturate at the range of 64 bits, which takes more than 9,000 bids at [`Credits::LIMIT`].
+/// Sums are exact. They saturate at the range of 64 bits, which takes more than 9,000 bids at
+/// [`Credits::LIMIT`].
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
@@ -39,7 +41,8 @@ impl Credits {
         self.0
     }
 
-    /// From a number of credits, rounded to the nearest millionth; `None` if it is not finite or exceeds [`Credits::LIMIT`].
+    /// From a number of credits, rounded to the nearest millionth; `None` if it is not finite or
+    /// exceeds [`Credits::LIMIT`].
     pub fn from_f64(credits: f64) -> Option<Self> {
         let micros = (credits * 1e6).round();
         (micros.abs() <= Self::LIMIT.0 as f64).then_some(Self(micros as i64))

@@ -1,6 +1,8 @@
-//! The `credits` expression of a scenario: replaces the base credits of bids by a formula over the node's attributes.
+//! The `credits` expression of a scenario: replaces the base credits of bids by a formula over the
+//! node's attributes.
 //!
-//! [`syntax`] turns the text into instructions and locates mistakes; [`operation`] has the operators and functions.
+//! [`syntax`] turns the text into instructions and locates mistakes; [`operation`] has the
+//! operators and functions.
 
 mod operation;
 mod syntax;
@@ -16,14 +18,16 @@ use super::{Container, ContainerId, Value};
 
 /// A parsed credits expression.
 ///
-/// `base` is the base credits that the expression replaces. Other names are attributes of the container node; names with other
-/// characters are written in braces, such as `{free space}`. Operators are + − * / % and comparisons, which give 1 or 0.
-/// Functions are `abs`, `ceil`, `exp`, `floor`, `ln`, `log2`, `log10`, `round`, `sqrt`, `pow(x, y)`, `min` and `max` of two or
-/// more, and `if(condition, x, y)`.
+/// `base` is the base credits that the expression replaces. Other names are attributes of the
+/// container node; names with other characters are written in braces, such as `{free space}`.
+/// Operators are + − * / % and comparisons, which give 1 or 0. Functions are `abs`, `ceil`, `exp`,
+/// `floor`, `ln`, `log2`, `log10`, `round`, `sqrt`, `pow(x, y)`, `min` and `max` of two or more,
+/// and `if(condition, x, y)`.
 ///
-/// If an attribute is missing or not a number, so is the result, and the node does not bid. `or(x, y)` (or `coalesce`) gives a
-/// default. If a result is not finite, for example after a division by zero, the node does not bid either, and the user gets a
-/// notice. The branch that `if` does not choose may be infinite.
+/// If an attribute is missing or not a number, so is the result, and the node does not bid.
+/// `or(x, y)` (or `coalesce`) gives a default. If a result is not finite, for example after a
+/// division by zero, the node does not bid either, and the user gets a notice. The branch that `if`
+/// does not choose may be infinite.
 ///
 /// ```
 /// use huddle_problem::model::{ContainerBuilder, Expression};
@@ -70,8 +74,8 @@ impl Expression {
     /// Parses an expression over `base` and container attributes.
     ///
     /// # Errors
-    /// When the text is not an expression, calls an unknown function, is longer than 4,096 bytes, or has more than 64 nested
-    /// parentheses.
+    /// When the text is not an expression, calls an unknown function, is longer than 4,096 bytes,
+    /// or has more than 64 nested parentheses.
     pub fn parse(source: &str) -> Result<Self, ExpressionError> {
         syntax::parse(source)
     }
@@ -93,7 +97,8 @@ impl Expression {
             .any(|instruction| matches!(instruction, Instruction::Base))
     }
 
-    /// Its value for a container node, in credits; `None` if a necessary attribute is missing or not a number.
+    /// Its value for a container node, in credits; `None` if a necessary attribute is missing or
+    /// not a number.
     ///
     /// The value may be infinite or NaN, for example after a division by zero.
     pub fn evaluate(&self, container: &Container, node: ContainerId, base: f64) -> Option<f64> {
@@ -102,7 +107,8 @@ impl Expression {
         })
     }
 
-    /// The value of the formula, where `value` says what each name stands for. `None` as in [`evaluate`](Self::evaluate).
+    /// The value of the formula, where `value` says what each name stands for. `None` as in
+    /// [`evaluate`](Self::evaluate).
     pub fn evaluate_with(&self, base: f64, value: impl Fn(&str) -> Option<f64>) -> Option<f64> {
         // The values of the attributes stay at the bottom.
         let mut stack: SmallVec<[Option<f64>; 16]> =

@@ -79,7 +79,8 @@ impl Instance {
             .filter_map(|(position, it)| Some((position, it.as_composition()?)))
     }
 
-    /// Finds where each `spread` counts ([`Condition::find_places`]). To be called when the container or the conditions change.
+    /// Finds where each `spread` counts ([`Condition::find_places`]). To be called when the
+    /// container or the conditions change.
     pub fn find_places(&mut self) {
         let Self {
             container,
@@ -92,19 +93,21 @@ impl Instance {
         });
     }
 
-    /// What a container node bids on a request node: its score, or 1 credit without one, plus the term of each ordered comparison
-    /// ([`AttributeCondition::term`]). The credits expression, if there is one, replaces this sum.
+    /// What a container node bids on a request node: its score, or 1 credit without one, plus the
+    /// term of each ordered comparison ([`AttributeCondition::term`]). The credits expression, if
+    /// there is one, replaces this sum.
     ///
     /// Composition conditions do not matter here.
     ///
     /// # Errors
-    /// The first reason not to bid, in this order: type, attribute conditions, resources, capacity, promoted validators,
-    /// expression, range.
+    /// The first reason not to bid, in this order: type, attribute conditions, resources, capacity,
+    /// promoted validators, expression, range.
     pub fn base_credits(&self, node: ContainerId, request: RequestId) -> Result<Credits, NoBid> {
         self.base_credits_for(request)(node)
     }
 
-    /// [`base_credits`](Self::base_credits) as a function of the container node. It looks up attributes by their names only once.
+    /// [`base_credits`](Self::base_credits) as a function of the container node. It looks up
+    /// attributes by their names only once.
     pub fn base_credits_for(
         &self,
         request: RequestId,
@@ -120,7 +123,8 @@ impl Instance {
                 .map_err(NoBid::Condition)?;
             let resources = self.resources.iter().zip(&wanted.demand);
             let mut lacks = resources.map(|(resource, wanted)| {
-                // What a node has comes in whole units, so this also tells whether it has a unit of which a part is wanted.
+                // What a node has comes in whole units, so this also tells whether it has a unit of
+                // which a part is wanted.
                 *wanted > 0 && *wanted > amount(&self.container, node, &resource.name)
             });
             if let Some(position) = lacks.position(|lacks| lacks) {
@@ -139,8 +143,9 @@ impl Instance {
         }
     }
 
-    /// What a container node has room for: its amount of each resource, and then as many request nodes as its capacity and the
-    /// promoted validators allow, like one more resource of which each request node takes 1.
+    /// What a container node has room for: its amount of each resource, and then as many request
+    /// nodes as its capacity and the promoted validators allow, like one more resource of which
+    /// each request node takes 1.
     pub fn room(&self, node: ContainerId) -> Room {
         let mut room = Room::of(&self.resources, &self.container, node);
         room.push(
@@ -167,8 +172,8 @@ impl Instance {
         self.room(node).holds(demands.iter())
     }
 
-    /// The number of request nodes that a container node may hold by its capacity and the promoted validators; `None` without
-    /// a limit.
+    /// The number of request nodes that a container node may hold by its capacity and the promoted
+    /// validators; `None` without a limit.
     pub fn slots(&self, node: ContainerId) -> Option<u32> {
         self.capacity_of(node)
             .into_iter()
@@ -187,8 +192,8 @@ impl Instance {
             .min()
     }
 
-    /// Whether any container node may be unable to hold all request nodes: because of a promoted validator, a capacity below
-    /// their number, or a resource of which it has too little.
+    /// Whether any container node may be unable to hold all request nodes: because of a promoted
+    /// validator, a capacity below their number, or a resource of which it has too little.
     pub fn has_room_limits(&self) -> bool {
         let capacity = self.capacity.as_ref();
         let is_wanted = |request: &RequestNode| request.demand.iter().any(|wanted| *wanted > 0);
@@ -201,7 +206,8 @@ impl Instance {
                     .any(|node| !self.holds(node, self.request.ids()))
     }
 
-    /// The sum of the base credits of all stitches, less what breaches of soft compositions cost. Stitches without a bid count 0.
+    /// The sum of the base credits of all stitches, less what breaches of soft compositions cost.
+    /// Stitches without a bid count 0.
     pub fn welfare(&self, stitching: &Stitching) -> Credits {
         let bids = stitching
             .stitches()
@@ -212,7 +218,8 @@ impl Instance {
         bids.sum::<Credits>() - costs.sum()
     }
 
-    /// The rules that a stitching breaks: stitches without a bid, then compositions, then hard limits. Empty if it is valid.
+    /// The rules that a stitching breaks: stitches without a bid, then compositions, then hard
+    /// limits. Empty if it is valid.
     pub fn violations(&self, stitching: &Stitching) -> Vec<Violation> {
         let without_bid = stitching
             .stitches()

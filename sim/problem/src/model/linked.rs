@@ -1,4 +1,5 @@
-//! An order in which a search places request nodes, so that it seldom has to take back an early choice.
+//! An order in which a search places request nodes, so that it seldom has to take back an early
+//! choice.
 //!
 //! ```text
 //! listed    smf0 smf1 upf0 upf1     each smf near its upf, the upfs in different zones
@@ -12,8 +13,10 @@ use crate::order::Ordered;
 
 /// Orders `count` items, which are groups of request nodes that go to one container node.
 ///
-/// Next comes the item that most hard conditions keep close to earlier ones. This is maximum cardinality search (R. E. Tarjan, M. Yannakakis,
-/// SIAM J. Comput. 13(3), 1984). Of equal items, that one comes first which most conditions keep apart from others, and then the largest by `size`.
+/// Next comes the item that most hard conditions keep close to earlier ones. This is maximum
+/// cardinality search (R. E. Tarjan, M. Yannakakis, SIAM J. Comput. 13(3), 1984). Of equal items,
+/// that one comes first which most conditions keep apart from others, and then the largest by
+/// `size`.
 pub fn linked_order<'c, K: Ord>(
     count: usize,
     item_of: impl Fn(RequestId) -> usize,

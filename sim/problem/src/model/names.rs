@@ -11,7 +11,8 @@ pub struct NodeNames {
     text: String,
     /// The end of each name in `text`.
     ends: Vec<usize>,
-    /// All nodes in the order of their names. It is made at the first look-up: scenarios over a million generated nodes seldom name any.
+    /// All nodes in the order of their names. It is made at the first look-up: scenarios over a
+    /// million generated nodes seldom name any.
     sorted: OnceLock<Vec<ContainerId>>,
 }
 

@@ -18,8 +18,8 @@ pub struct OutOfRange {
 impl Instance {
     /// The request nodes on which some of the first `looked_at` container nodes bid out of range.
     ///
-    /// Computes bids only for request nodes where that is possible: with a credits expression, or with large numbers in scores or
-    /// ordered comparisons.
+    /// Computes bids only for request nodes where that is possible: with a credits expression, or
+    /// with large numbers in scores or ordered comparisons.
     pub fn out_of_range(&self, looked_at: usize) -> Vec<OutOfRange> {
         let scores = self
             .request

@@ -12,12 +12,13 @@ pub struct RequestNode {
     pub name: Arc<str>,
     /// Its type, which the scenario maps to container types.
     pub kind: Value,
-    /// The container types that fit it. Empty while it is not requested: before an event adds it, or after one removes it.
+    /// The container types that fit it. Empty while it is not requested: before an event adds it,
+    /// or after one removes it.
     pub fits: Vec<Value>,
     /// What it is worth to a container node, in credits, instead of the usual 1.
     pub scores: BTreeMap<ContainerId, f64>,
-    /// What it takes of each of [`Instance::resources`](super::Instance::resources). Parts of jobs have theirs in
-    /// [`Kind::demands`](crate::workload::Kind::demands).
+    /// What it takes of each of [`Instance::resources`](super::Instance::resources). Parts of jobs
+    /// have theirs in [`Kind::demands`](crate::workload::Kind::demands).
     pub demand: Demand,
 }
 
@@ -33,7 +34,8 @@ impl RequestNode {
 pub struct Request {
     /// The nodes, in the order of the scenario.
     pub nodes: Vec<RequestNode>,
-    /// The edges. Charts show them; a limit on the latency of one is a condition ([`Composition::Near`](super::Composition)).
+    /// The edges. Charts show them; a limit on the latency of one is a condition
+    /// ([`Composition::Near`](super::Composition)).
     pub edges: Vec<(RequestId, RequestId)>,
 }
 
@@ -71,7 +73,8 @@ impl Request {
         self.nodes[request.index()].fits_type(container.kind(node))
     }
 
-    /// Like [`fits`](Self::fits), for the task of a job: one that names no type may run on any node.
+    /// Like [`fits`](Self::fits), for the task of a job: one that names no type may run on any
+    /// node.
     pub fn fits_task(&self, container: &Container, node: ContainerId, task: RequestId) -> bool {
         self.nodes[task.index()].fits.is_empty() || self.fits(container, node, task)
     }

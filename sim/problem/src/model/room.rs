@@ -16,17 +16,19 @@ use crate::order::Ordered;
 /// One of anything. Amounts are whole millionths, so that sums are exact.
 pub const WHOLE: u64 = 1_000_000;
 
-/// Something that a container node has a limited amount of. The amount is the node's attribute of that name; without the attribute it
-/// is 0.
+/// Something that a container node has a limited amount of. The amount is the node's attribute of
+/// that name; without the attribute it is 0.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Resource {
     /// Its name.
     pub name: Arc<str>,
-    /// Whether it comes in units, as GPUs do. A demand is then a part of one unit, or a number of free units.
+    /// Whether it comes in units, as GPUs do. A demand is then a part of one unit, or a number of
+    /// free units.
     pub in_units: bool,
 }
 
-/// An amount of each resource, in millionths, in the order of the resources. What is missing at the end is 0.
+/// An amount of each resource, in millionths, in the order of the resources. What is missing at the
+/// end is 0.
 pub type Demand = SmallVec<[u64; 4]>;
 
 /// The free amount of one resource.
@@ -42,7 +44,8 @@ pub enum Free {
 #[derive(PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Room(SmallVec<[Free; 2]>);
 
-/// Backfilling copies all rooms for each event. Compared with the derived copy, this saves two fifths of its time on 3,000 nodes.
+/// Backfilling copies all rooms for each event. Compared with the derived copy, this saves two
+/// fifths of its time on 3,000 nodes.
 impl Clone for Room {
     #[inline]
     fn clone(&self) -> Self {
@@ -59,7 +62,8 @@ impl Clone for Room {
 /// The units that a task got: positions of a resource and of one of its units.
 pub type Held = SmallVec<[(u8, u16); 1]>;
 
-/// The amount of a resource that a node has, in millionths. Values that are no amounts count as 0; scenarios are checked for them.
+/// The amount of a resource that a node has, in millionths. Values that are no amounts count as 0;
+/// scenarios are checked for them.
 pub(crate) fn amount(container: &Container, node: ContainerId, resource: &str) -> u64 {
     let amount = container
         .attribute(node, resource)
@@ -123,7 +127,8 @@ impl Room {
         slots.min().unwrap_or(u64::MAX)
     }
 
-    /// How much is missing of a resource for one task that wants so much, in millionths. A part of a unit must come from one unit.
+    /// How much is missing of a resource for one task that wants so much, in millionths. A part of
+    /// a unit must come from one unit.
     pub fn shortage(&self, resource: usize, wanted: u64) -> u64 {
         wanted.saturating_sub(match &self.0[resource] {
             Free::Amount(amount) => *amount,
@@ -142,8 +147,8 @@ impl Room {
         self.0.push(Free::Amount(amount));
     }
 
-    /// The positions of the resources of which there is too little for all these demands together, in whatever order they come. Parts of
-    /// a unit may share it.
+    /// The positions of the resources of which there is too little for all these demands together,
+    /// in whatever order they come. Parts of a unit may share it.
     pub fn lacking<'a>(
         &'a self,
         demands: impl Iterator<Item = &'a Demand> + Clone + 'a,
@@ -169,8 +174,8 @@ impl Room {
         self.lacking(demands).next().is_none()
     }
 
-    /// Takes what several tasks need together, and says what each holds; `None` if there is too little for all of them, in whatever order
-    /// they come.
+    /// Takes what several tasks need together, and says what each holds; `None` if there is too
+    /// little for all of them, in whatever order they come.
     pub fn take_together(&mut self, demands: &[&Demand]) -> Option<Vec<Held>> {
         if !self.holds(demands.iter().copied()) {
             return None;
@@ -189,8 +194,8 @@ impl Room {
         Some(held)
     }
 
-    /// Takes what a task needs; the room must fit it. A part of a unit comes from the fullest one that fits, unless `preferred` names
-    /// its resource and another unit.
+    /// Takes what a task needs; the room must fit it. A part of a unit comes from the fullest one
+    /// that fits, unless `preferred` names its resource and another unit.
     pub fn take(&mut self, demand: &Demand, preferred: Option<(usize, u16)>) -> Held {
         let mut held = Held::new();
         for (resource, (free, wanted)) in self.0.iter_mut().zip(demand).enumerate() {
@@ -226,7 +231,8 @@ impl Room {
         held
     }
 
-    /// Takes what several tasks hold if there is enough for all of them, and returns whether there was.
+    /// Takes what several tasks hold if there is enough for all of them, and returns whether there
+    /// was.
     pub fn keep<'d>(&mut self, tasks: impl Iterator<Item = (&'d Demand, &'d Held)>) -> bool {
         let mut rest = self.clone();
         for (demand, held) in tasks {
@@ -249,8 +255,9 @@ impl Room {
         true
     }
 
-    /// Fills the empty room of a node that has changed with its jobs, each with its priority and its tasks, in the order of their arrival.
-    /// Returns those for which it is too small: the jobs of the lowest priority, and of these the ones that arrived last.
+    /// Fills the empty room of a node that has changed with its jobs, each with its priority and
+    /// its tasks, in the order of their arrival. Returns those for which it is too small: the jobs
+    /// of the lowest priority, and of these the ones that arrived last.
     pub fn refill<'d, J, T>(&mut self, jobs: impl Iterator<Item = (J, i64, T)>) -> Vec<J>
     where
         T: Iterator<Item = (&'d Demand, &'d Held)>,

@@ -47,8 +47,9 @@ impl Stitching {
             .filter_map(|(position, node)| Some((RequestId::at(position), (*node)?)))
     }
 
-    /// A key by which the best stitching is the *smallest*: most request nodes stitched, then most welfare, then the lowest
-    /// container positions in the order of request nodes, where unstitched counts as highest.
+    /// A key by which the best stitching is the *smallest*: most request nodes stitched, then most
+    /// welfare, then the lowest container positions in the order of request nodes, where unstitched
+    /// counts as highest.
     pub fn rank(
         &self,
         welfare: Credits,

@@ -1,18 +1,20 @@
-//! Validators: limits on incoming edges. They judge the final stitching, or, if promoted, already restrict bids.
+//! Validators: limits on incoming edges. They judge the final stitching, or, if promoted, already
+//! restrict bids.
 
 use super::{Container, ContainerId, Stitching, Value};
 
 /// A limit on incoming edges for container nodes of one type.
 ///
-/// A container node's incoming edges are its stitches and its [incoming edges in the container](Container::incoming).
+/// A container node's incoming edges are its stitches and its [incoming edges in the
+/// container](Container::incoming).
 #[derive(Clone, Debug, PartialEq)]
 pub struct Validator {
     /// The type of container nodes that it limits.
     pub kind: Value,
     /// The most incoming edges.
     pub edges: u32,
-    /// Limits only nodes whose attribute `rank` is at least this (`max_incoming_rank`); without it, all nodes of the type
-    /// (`max_incoming_edges`).
+    /// Limits only nodes whose attribute `rank` is at least this (`max_incoming_rank`); without it,
+    /// all nodes of the type (`max_incoming_edges`).
     pub rank: Option<f64>,
     /// Whether it is promoted to a hard limit on bids.
     pub promote: bool,
@@ -44,7 +46,8 @@ impl Validator {
             .then(|| self.edges.saturating_sub(container.incoming(node)))
     }
 
-    /// The first container node over its limit, in a sentence; `None` if the stitching passes. Nodes that are gone for good do not count.
+    /// The first container node over its limit, in a sentence; `None` if the stitching passes.
+    /// Nodes that are gone for good do not count.
     pub fn broken_by(&self, stitching: &Stitching, container: &Container) -> Option<String> {
         let mut incoming: Vec<u32> = container
             .nodes()

@@ -64,7 +64,8 @@ impl Value {
         }
     }
 
-    /// The whole number that the value equals, such as 1 for `1` and `1.0`; `None` if it equals none.
+    /// The whole number that the value equals, such as 1 for `1` and `1.0`; `None` if it equals
+    /// none.
     pub(super) fn whole(&self) -> Option<i64> {
         match self {
             Self::Integer(number) => Some(*number),

@@ -36,7 +36,8 @@ impl Expectations {
     }
 }
 
-/// The expected container node of some request nodes; `None` for unstitched. Other request nodes are not checked.
+/// The expected container node of some request nodes; `None` for unstitched. Other request nodes
+/// are not checked.
 pub type ExpectedStitching = BTreeMap<RequestId, Option<ContainerId>>;
 
 /// Expects exactly this stitching.
@@ -101,7 +102,8 @@ pub enum Quota {
     /// All of them.
     #[default]
     All,
-    /// At least this share, in millionths. Whole numbers avoid rounding: 95% of 20 runs are exactly 19.
+    /// At least this share, in millionths. Whole numbers avoid rounding: 95% of 20 runs are exactly
+    /// 19.
     Share(u32),
 }
 

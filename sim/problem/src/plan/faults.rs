@@ -1,4 +1,5 @@
-//! What can go wrong during a run: the `events` of a scenario, and the unreliable side of its `network`.
+//! What can go wrong during a run: the `events` of a scenario, and the unreliable side of its
+//! `network`.
 //!
 //! The runtime draws times and targets from the seed of each run.
 
@@ -107,7 +108,8 @@ pub struct Faults {
 }
 
 impl Faults {
-    /// The nodes that are not there at the start, since their first listed event is to join after time 0.
+    /// The nodes that are not there at the start, since their first listed event is to join after
+    /// time 0.
     pub fn absent(&self) -> BTreeSet<ContainerId> {
         use Fault::{Crash, Join, Leave, Pause, Restart};
         let mut first = BTreeMap::new();
@@ -163,8 +165,8 @@ pub struct FaultEvent {
     pub at: Nanos,
     /// The event.
     pub fault: Fault,
-    /// The time after which it is undone: a crashed node restarts without memory, a node that left joins, a drained one takes jobs
-    /// again, a link or partition is repaired. Never if absent.
+    /// The time after which it is undone: a crashed node restarts without memory, a node that left
+    /// joins, a drained one takes jobs again, a link or partition is repaired. Never if absent.
     pub lasts: Option<Nanos>,
 }
 
@@ -184,7 +186,8 @@ pub enum Fault {
     },
     /// A node says goodbye to its neighbours and stops.
     Leave(ContainerId),
-    /// A stopped node starts again without memory. If this is its first event, the node is absent until then.
+    /// A stopped node starts again without memory. If this is its first event, the node is absent
+    /// until then.
     Join(ContainerId),
     /// A node gives nothing to jobs any more: those that run there are placed again. It stays up.
     Drain(ContainerId),
@@ -203,8 +206,8 @@ pub enum Fault {
         /// The new values; `None` removes the attribute.
         values: BTreeMap<String, Option<Value>>,
     },
-    /// The request changes, and every node is notified. Request nodes keep their positions: those added later exist from the
-    /// start, but are not requested.
+    /// The request changes, and every node is notified. Request nodes keep their positions: those
+    /// added later exist from the start, but are not requested.
     Request(Arc<RequestChange>),
 }
 
@@ -230,7 +233,8 @@ pub struct Churn {
     pub kind: ChurnKind,
     /// The time after which each event is undone; never if absent.
     pub lasts: Option<Distribution>,
-    /// The nodes that can be hit, or one end of the links that can; all if empty. All are equally likely.
+    /// The nodes that can be hit, or one end of the links that can; all if empty. All are equally
+    /// likely.
     pub nodes: Vec<ContainerId>,
 }
 

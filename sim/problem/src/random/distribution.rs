@@ -1,8 +1,9 @@
 //! Turns 64 random bits into a number of a distribution.
 //!
-//! All functions invert the cumulative distribution (Devroye: "Non-Uniform Random Variate Generation", 1986, chapter II.2), so
-//! larger bits give larger numbers. Results do not depend on the machine: logarithms and exponentials come from `libm`, and all
-//! other operations are exact or correctly rounded in IEEE 754.
+//! All functions invert the cumulative distribution (Devroye: "Non-Uniform Random Variate
+//! Generation", 1986, chapter II.2), so larger bits give larger numbers. Results do not depend on
+//! the machine: logarithms and exponentials come from `libm`, and all other operations are exact or
+//! correctly rounded in IEEE 754.
 
 use super::unit;
 use crate::plan::{Distribution, Nanos};
@@ -12,8 +13,8 @@ const LONGEST: Nanos = 1 << 62;
 
 /// A number uniform in `0..bound`, from 64 random bits; 0 when `bound` is 0.
 ///
-/// Source: Lemire, "Fast random integer generation in an interval", ACM TOMACS 29(1), 2019, without the rejection step; the bias
-/// is below `bound` / 2^64.
+/// Source: Lemire, "Fast random integer generation in an interval", ACM TOMACS 29(1), 2019, without
+/// the rejection step; the bias is below `bound` / 2^64.
 pub fn below(bound: u64, bits: u64) -> u64 {
     ((u128::from(bits) * u128::from(bound)) >> 64) as u64
 }
@@ -30,10 +31,11 @@ pub fn exponential(bits: u64) -> f64 {
     -libm::log1p(-unit(bits))
 }
 
-/// A normal number of mean 0 and standard deviation 1, from 64 random bits: the quantile at [`unit()`].
+/// A normal number of mean 0 and standard deviation 1, from 64 random bits: the quantile at
+/// [`unit()`].
 ///
-/// Algorithm AS 241, routine PPND16 (Wichura: "The percentage points of the normal distribution", Applied
-/// Statistics 37(3), 1988); its relative error is about 1e-16.
+/// Algorithm AS 241, routine PPND16 (Wichura: "The percentage points of the normal distribution",
+/// Applied Statistics 37(3), 1988); its relative error is about 1e-16.
 pub fn standard_normal(bits: u64) -> f64 {
     normal_quantile(unit(bits))
 }
@@ -96,7 +98,8 @@ const TAIL: Coefficients = [
     (2.010_334_399_292_288_1e-7, 2.044_263_103_389_939_8e-15),
 ];
 
-/// A duration from a distribution, in whole nanoseconds, from 64 random bits. At most about 146 years.
+/// A duration from a distribution, in whole nanoseconds, from 64 random bits. At most about 146
+/// years.
 pub fn sample_distribution(distribution: &Distribution, bits: u64) -> Nanos {
     match *distribution {
         Distribution::Constant(duration) => duration,

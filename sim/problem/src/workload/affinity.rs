@@ -1,7 +1,8 @@
 //! Finds the node for a job that depends on where others run.
 //!
-//! [`Affinities`] has the conditions of all kinds, prepared for one container: what a condition looks at on each node is a number, its *place*.
-//! A [`Tally`] says how many jobs each condition of a kind counts in each place. Whoever places jobs keeps it up to date, or counts anew.
+//! [`Affinities`] has the conditions of all kinds, prepared for one container: what a condition
+//! looks at on each node is a number, its *place*. A [`Tally`] says how many jobs each condition of
+//! a kind counts in each place. Whoever places jobs keeps it up to date, or counts anew.
 //!
 //! ```text
 //! running jobs ──▶ tally ──▶ view (what each place has, and may have) ──▶ open nodes ──▶ credits ──▶ the best node
@@ -30,7 +31,8 @@ pub type Tally = Vec<FxHashMap<u32, u32>>;
 /// The conditions between jobs, and wishes, of all kinds.
 pub struct Affinities {
     kinds: Vec<Vec<Affinity>>,
-    /// For each kind, the conditions that count its jobs: the kind that has them, and their positions there.
+    /// For each kind, the conditions that count its jobs: the kind that has them, and their
+    /// positions there.
     watching: Vec<Vec<(u32, u32)>>,
     /// For each kind, what it wishes for on each node. Only where credits are points.
     wishes: Vec<Option<Arc<[Wish]>>>,
@@ -66,7 +68,8 @@ struct Affinity {
     needs_place: bool,
     /// Whether the job to be placed counts for the next one.
     counts_itself: bool,
-    /// The first of the conditions that ask for the same jobs nearby: a job is the first of its like only if none of them counts any.
+    /// The first of the conditions that ask for the same jobs nearby: a job is the first of its
+    /// like only if none of them counts any.
     alike: usize,
 }
 
@@ -108,7 +111,8 @@ impl Sort {
 }
 
 impl Affinities {
-    /// Prepares the conditions. `may_run` says which nodes a kind may run on, however full they are; `None` for all.
+    /// Prepares the conditions. `may_run` says which nodes a kind may run on, however full they
+    /// are; `None` for all.
     pub(super) fn new(
         workload: &Workload,
         container: &Container,
@@ -237,7 +241,8 @@ impl Affinities {
             .collect()
     }
 
-    /// Counts a job that starts on a node, or no longer one that leaves it, in the tallies of all kinds.
+    /// Counts a job that starts on a node, or no longer one that leaves it, in the tallies of all
+    /// kinds.
     pub fn count(&self, tallies: &mut [Tally], kind: usize, node: ContainerId, starts: bool) {
         for (watcher, position) in &self.watching[kind] {
             let watcher = *watcher as usize;
@@ -291,7 +296,8 @@ impl Affinities {
         )
     }
 
-    /// For each `spread` of a kind, whether it counts the place of a node. That node need not be one that may run its jobs.
+    /// For each `spread` of a kind, whether it counts the place of a node. That node need not be
+    /// one that may run its jobs.
     pub fn spreads_over(&self, kind: usize, node: ContainerId) -> impl Iterator<Item = bool> {
         let spreads = self.kinds[kind]
             .iter()
@@ -304,7 +310,8 @@ impl Affinities {
         })
     }
 
-    /// Of so many nodes that may run a job, the best one is taken. In large clusters, the scheduler of Kubernetes looks at no others.
+    /// Of so many nodes that may run a job, the best one is taken. In large clusters, the scheduler
+    /// of Kubernetes looks at no others.
     pub fn most_compared(&self, nodes: usize) -> usize {
         if self.has_points {
             points::most_compared(nodes)
@@ -313,8 +320,8 @@ impl Affinities {
         }
     }
 
-    /// The best node for a job of one task, given the bids of nodes that are [open](View::is_open) to it. `is_there` leaves out nodes that are
-    /// gone, which count for no `spread`.
+    /// The best node for a job of one task, given the bids of nodes that are [open](View::is_open)
+    /// to it. `is_there` leaves out nodes that are gone, which count for no `spread`.
     pub fn best(
         &self,
         kind: usize,
@@ -330,7 +337,8 @@ impl Affinities {
             .max_by_key(|node| ties.rank(*node))
     }
 
-    /// Adds to the bids of the nodes that may take a job what its soft conditions make them worth. Drops those that are then out of range.
+    /// Adds to the bids of the nodes that may take a job what its soft conditions make them worth.
+    /// Drops those that are then out of range.
     pub fn add_wishes(
         &self,
         kind: usize,
@@ -437,8 +445,9 @@ impl View<'_> {
             .unwrap_or(0)
     }
 
-    /// What soft conditions add to the bid of a node. For `spread`, only what a place has more than the emptiest one counts, so that a node
-    /// without the attribute is worse than places that all have the same.
+    /// What soft conditions add to the bid of a node. For `spread`, only what a place has more than
+    /// the emptiest one counts, so that a node without the attribute is worse than places that all
+    /// have the same.
     fn worth(&self, is_there: impl Fn(ContainerId) -> bool) -> impl Fn(ContainerId) -> f64 {
         let soft = self
             .affinities

@@ -1,4 +1,5 @@
-//! Remembers what nodes bid for jobs of one task. Nodes in the same state bid the same: of each state, only one node is asked.
+//! Remembers what nodes bid for jobs of one task. Nodes in the same state bid the same: of each
+//! state, only one node is asked.
 
 use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
@@ -12,8 +13,8 @@ use super::{Room, Scorer};
 use crate::model::{ContainerId, Credits};
 use crate::random::below;
 
-/// The bids of all nodes, for a central scheduler. It must report each change of a room, and [`forget`](Self::forget) the bids when it
-/// gets another scorer.
+/// The bids of all nodes, for a central scheduler. It must report each change of a room, and
+/// [`forget`](Self::forget) the bids when it gets another scorer.
 #[derive(Clone)]
 pub struct Bids {
     /// For each node, its class: see [`Scorer::classes`].
@@ -26,7 +27,8 @@ pub struct Bids {
     nodes: BTreeMap<u32, BTreeSet<ContainerId>>,
     /// For each state, what is the same for all kinds.
     shared: Vec<Option<f64>>,
-    /// For the first of all kinds that get the same bids: what nodes bid, by state; `None` until one is asked.
+    /// For the first of all kinds that get the same bids: what nodes bid, by state; `None` until
+    /// one is asked.
     known: Vec<Vec<Option<Option<Credits>>>>,
     /// How many entries `known` has room for.
     entries: usize,
@@ -37,7 +39,8 @@ pub struct Bids {
 /// All is forgotten once there are so many more states than nodes.
 const MAX_FORMER_STATES: usize = 20_000;
 
-/// Or once there are so many entries, and [`ENTRIES_PER_NODE`] more for each node. In a measured trace, each job can be a kind of its own.
+/// Or once there are so many entries, and [`ENTRIES_PER_NODE`] more for each node. In a measured
+/// trace, each job can be a kind of its own.
 const MAX_ENTRIES: usize = 4_000_000;
 const ENTRIES_PER_NODE: usize = 64;
 
@@ -92,8 +95,8 @@ impl Bids {
         self.nodes.entry(state).or_default().insert(node);
     }
 
-    /// The best node that is up for the only task of a job; `None` if none takes it. `tally` is that of its kind. At most `most` bids are
-    /// compared.
+    /// The best node that is up for the only task of a job; `None` if none takes it. `tally` is
+    /// that of its kind. At most `most` bids are compared.
     pub fn best(
         &mut self,
         scorer: &Scorer,
@@ -136,7 +139,8 @@ impl Bids {
         self.shared.resize(self.numbers.len(), None);
     }
 
-    /// The first `most` bids for the only task of a job, from nodes that are up and open to it. It goes on where the last call stopped.
+    /// The first `most` bids for the only task of a job, from nodes that are up and open to it. It
+    /// goes on where the last call stopped.
     fn in_turn(
         &mut self,
         scorer: &Scorer,
@@ -186,7 +190,8 @@ impl Bids {
     ) -> Option<ContainerId> {
         let known = &mut self.known[scorer.alike(kind)];
         let mut best = None;
-        // Ranking all nodes of a state would take too long, so the first from here on stands for them.
+        // Ranking all nodes of a state would take too long, so the first from here on stands for
+        // them.
         let from = ContainerId::at(
             ties.0
                 .map_or(0, |bits| below(self.states.len() as u64, bits) as usize),

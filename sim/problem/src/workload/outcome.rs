@@ -50,8 +50,9 @@ pub struct JobRecord {
     pub state: JobState,
     /// When it started to run, for the last time.
     pub started: Option<Nanos>,
-    /// The position of that start among all starts of the run. It tells which job came first within a moment. If the job ended in that same
-    /// moment, the range also covers the jobs that started before it ended.
+    /// The position of that start among all starts of the run. It tells which job came first within
+    /// a moment. If the job ended in that same moment, the range also covers the jobs that started
+    /// before it ended.
     pub turns: std::ops::Range<u32>,
     /// When it left, or was refused.
     pub ended: Option<Nanos>,
@@ -68,11 +69,13 @@ pub struct Stay {
     pub started: Nanos,
     /// When it was interrupted.
     pub ended: Nanos,
-    /// Its own [turn](JobRecord::turns), and those of the jobs that started before it was interrupted.
+    /// Its own [turn](JobRecord::turns), and those of the jobs that started before it was
+    /// interrupted.
     pub turns: std::ops::Range<u32>,
     /// Where each task ran.
     pub places: Vec<Place>,
-    /// When it ran again, or was given up; `None` if it still waited at the end, or nobody looked for a place any more.
+    /// When it ran again, or was given up; `None` if it still waited at the end, or nobody looked
+    /// for a place any more.
     pub settled: Option<Nanos>,
     /// Messages about it between `ended` and `settled`.
     pub messages: u64,
@@ -191,11 +194,13 @@ pub struct JobsOutcome {
     pub interrupted: Vec<Stay>,
     /// Jobs that waited on a node when it lost its memory, each with that node and the time.
     pub forgotten: Vec<(u32, ContainerId, Nanos)>,
-    /// The first job that started once more after it had finished, and when. Its record does not show that.
+    /// The first job that started once more after it had finished, and when. Its record does not
+    /// show that.
     pub started_again: Option<(u32, Nanos)>,
     /// All reservations, in runs with faults.
     pub reservations: Vec<Reservation>,
-    /// The amounts that nodes have from a moment on, by resource in millionths, where events change them.
+    /// The amounts that nodes have from a moment on, by resource in millionths, where events change
+    /// them.
     pub amounts: Vec<(Nanos, ContainerId, Demand)>,
     /// The time series of the run: at most [`JobsOutcome::MAX_LOADS`] moments, and the last one.
     pub time_series: Vec<Load>,
@@ -213,10 +218,11 @@ pub struct JobsOutcome {
     pub mobility: Option<MobilityOutcome>,
     /// What became of each framework; then the jobs above are its hosts.
     pub frameworks: Vec<FrameworkOutcome>,
-    /// The auctions of up to [`JobsOutcome::AUCTIONS`] jobs, evenly over all that arrive, if nodes hold auctions.
+    /// The auctions of up to [`JobsOutcome::AUCTIONS`] jobs, evenly over all that arrive, if nodes
+    /// hold auctions.
     pub auctions: Vec<Auction>,
-    /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at the end, or what was wrong when one
-    /// of them was refused.
+    /// For each kind, why no node took its jobs; `None` if all of them ran. It is what is wrong at
+    /// the end, or what was wrong when one of them was refused.
     pub refusals: Vec<Option<Refusal>>,
     /// The link with the most traffic, if there was any.
     pub busiest_link: Option<LinkTraffic>,
@@ -252,7 +258,8 @@ impl JobsOutcome {
         most
     }
 
-    /// Whether some job that ran has a run time. Then the mean over time tells how full nodes were, and otherwise the end does.
+    /// Whether some job that ran has a run time. Then the mean over time tells how full nodes were,
+    /// and otherwise the end does.
     pub fn has_run_times(&self) -> bool {
         let interrupted = self
             .interrupted
@@ -349,7 +356,8 @@ impl JobsOutcome {
         if all > 0.0 { earned / all } else { 0.0 }
     }
 
-    /// When all was over. After the last change of a job, nodes may still return, and watch each other.
+    /// When all was over. After the last change of a job, nodes may still return, and watch each
+    /// other.
     pub fn quiet_at(&self) -> Nanos {
         self.ended_at.max(self.last_message_at)
     }

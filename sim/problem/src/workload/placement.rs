@@ -1,11 +1,14 @@
 //! Finds the best nodes for a job of several tasks.
 //!
-//! Tasks that must run on one node (`same`) are one *item*. The credit of an item on a node is that of taking it alone; the best placement
-//! has the largest sum of credits, meets all conditions, and has room for every task.
+//! Tasks that must run on one node (`same`) are one *item*. The credit of an item on a node is that
+//! of taking it alone; the best placement has the largest sum of credits, meets all conditions, and
+//! has room for every task.
 //!
-//! Equal items without conditions, or with one hard `diff` over all of them, take the best nodes in turn. For other jobs, a search tries all
-//! placements that may be better than the best so far. With many tasks or many nodes, it gives up. Then the items also choose one by one,
-//! those with the fewest nodes first; if that fails, in the order of [`linked_order`]. That may miss the best placement, or the only one.
+//! Equal items without conditions, or with one hard `diff` over all of them, take the best nodes in
+//! turn. For other jobs, a search tries all placements that may be better than the best so far.
+//! With many tasks or many nodes, it gives up. Then the items also choose one by one, those with
+//! the fewest nodes first; if that fails, in the order of [`linked_order`]. That may miss the best
+//! placement, or the only one.
 
 use std::cmp::Reverse;
 
@@ -23,10 +26,12 @@ use crate::order::{Order, Ordered};
 /// How many nodes a search tries before it gives up.
 const MAX_TRIES: usize = 50_000;
 
-/// Each try takes longer with more items. So beyond this number, the search of all placements gets fewer tries, unless nothing else finds one.
+/// Each try takes longer with more items. So beyond this number, the search of all placements gets
+/// fewer tries, unless nothing else finds one.
 const FEW_ITEMS: usize = 16;
 
-/// The search of all placements calls itself for each item. It gives up at this depth, so that the stack is enough.
+/// The search of all placements calls itself for each item. It gives up at this depth, so that the
+/// stack is enough.
 const MAX_ITEMS: usize = 1_000;
 
 /// Tasks that must run on one node.
@@ -39,7 +44,8 @@ pub struct Shape {
     pub items: Vec<Item>,
     /// For each item, the first one that needs the same and is bound by the same conditions.
     pub alike: Vec<usize>,
-    /// Whether all items are alike, and no condition relates them but `diff`. The best candidates are then the best placement.
+    /// Whether all items are alike, and no condition relates them but `diff`. The best candidates
+    /// are then the best placement.
     pub is_plain: bool,
 }
 
@@ -143,7 +149,8 @@ fn is_diff(condition: &CompositionCondition) -> bool {
     condition.composition == Composition::Diff && condition.enforce == Enforce::Hard
 }
 
-/// Whether one job of each of these kinds needs more of some resource than all rooms have together. A search takes much longer than this sum.
+/// Whether one job of each of these kinds needs more of some resource than all rooms have together.
+/// A search takes much longer than this sum.
 pub fn is_too_much(kinds: &[&Kind], rooms: &[Room]) -> bool {
     (0..kinds.first().map_or(0, |kind| kind.demands[0].len())).any(|resource| {
         let needed = kinds
@@ -158,8 +165,8 @@ pub fn is_too_much(kinds: &[&Kind], rooms: &[Room]) -> bool {
     })
 }
 
-/// Finds the best placement of a job, given with its kind and its shape, among the bids of all nodes that are up. `rooms` and `is_up` have an entry
-/// for each node.
+/// Finds the best placement of a job, given with its kind and its shape, among the bids of all
+/// nodes that are up. `rooms` and `is_up` have an entry for each node.
 pub fn best_of_all(
     (job, kind, shape): (usize, usize, &Shape),
     scorer: &Scorer,
@@ -201,8 +208,8 @@ pub fn best_of_all(
     })
 }
 
-/// Finds the best placement of a job of a kind. `candidates` has the nodes that can take each item, best first. `room` says what a node has
-/// free.
+/// Finds the best placement of a job of a kind. `candidates` has the nodes that can take each item,
+/// best first. `room` says what a node has free.
 pub fn best<'r>(
     (kind_number, shape): (usize, &Shape),
     scorer: &Scorer,
@@ -241,7 +248,8 @@ pub fn best<'r>(
         }
     };
     let items = 0..shape.items.len();
-    // Each set of equal items must fit by itself. This is quick to see, and spares most searches that would find nothing.
+    // Each set of equal items must fit by itself. This is quick to see, and spares most searches
+    // that would find nothing.
     for first in items.clone().filter(|item| shape.alike[*item] == *item) {
         let equal = items
             .clone()
@@ -330,7 +338,8 @@ struct PlacementSearch<'a, F> {
 type Looks<'a> = (SmallVec<[Option<&'a Value>; 2]>, Option<ContainerId>);
 
 impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
-    /// Gives each of some equal items the best node that is left. Of their conditions, only `diff` counts.
+    /// Gives each of some equal items the best node that is left. Of their conditions, only `diff`
+    /// counts.
     fn in_turn(&mut self) -> Option<Vec<Place>> {
         let first = RequestId(self.items[0][0].into());
         let is_apart = self
@@ -353,7 +362,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
             self.keep_if_best(sum);
             return false;
         }
-        // Of two items that are alike, the later one takes no better candidate: the other order was tried.
+        // Of two items that are alike, the later one takes no better candidate: the other order was
+        // tried.
         let earlier = (0..item)
             .rev()
             .find(|other| self.alike[*other] == self.alike[item]);
@@ -383,8 +393,9 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         false
     }
 
-    /// Lets each item take the node that suits it best at its turn. Where that fails or breaks soft conditions, the first one begins again
-    /// on a node that looks different, such as one in another rack.
+    /// Lets each item take the node that suits it best at its turn. Where that fails or breaks soft
+    /// conditions, the first one begins again on a node that looks different, such as one in
+    /// another rack.
     fn one_by_one(&mut self) {
         let mut begun = Vec::new();
         for (first, candidate) in self.candidates[0].iter().enumerate() {
@@ -423,8 +434,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         }
     }
 
-    /// The candidate with which the next item breaks hard conditions least, and then gains most. Those that no item like it can take any more
-    /// are noted in `is_closed`.
+    /// The candidate with which the next item breaks hard conditions least, and then gains most.
+    /// Those that no item like it can take any more are noted in `is_closed`.
     fn best_next(&mut self, is_closed: &mut [bool]) -> Option<usize> {
         let mut best = None;
         let mut seen = Vec::new();
@@ -555,7 +566,8 @@ impl<'a, 'r, F: Fn(ContainerId) -> &'r Room> PlacementSearch<'a, F> {
         Some(held.collect())
     }
 
-    /// Whether the item placed last meets its conditions, as far as further items cannot mend that. After the last of all, all conditions count.
+    /// Whether the item placed last meets its conditions, as far as further items cannot mend that.
+    /// After the last of all, all conditions count.
     fn keeps_conditions(&self) -> bool {
         let last = self.chosen.len() - 1;
         let is_complete = self.chosen.len() == self.items.len();

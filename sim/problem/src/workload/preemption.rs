@@ -1,4 +1,5 @@
-//! Which jobs leave a node for one of a higher priority, as in `DefaultPreemption` of the Kubernetes scheduler.
+//! Which jobs leave a node for one of a higher priority, as in `DefaultPreemption` of the
+//! Kubernetes scheduler.
 //!
 //! A scheduler that sees all nodes and a node that bids for itself decide by the same rules.
 
@@ -24,13 +25,14 @@ pub struct Victims {
     pub missed: usize,
 }
 
-/// What is lost if jobs leave: how many are missed, the highest priority, the sum of all (where every job counts, even with a negative
-/// priority), and their number. The least is best.
+/// What is lost if jobs leave: how many are missed, the highest priority, the sum of all (where
+/// every job counts, even with a negative priority), and their number. The least is best.
 pub type Cost = (usize, Option<i64>, i128, usize);
 
 impl Victims {
-    /// The fewest and least important jobs that must leave. `lower` are those that may, by position and kind, with the most important one first;
-    /// `copies` says how many of a kind run everywhere. `None` if it is no help when all of them leave.
+    /// The fewest and least important jobs that must leave. `lower` are those that may, by position
+    /// and kind, with the most important one first; `copies` says how many of a kind run
+    /// everywhere. `None` if it is no help when all of them leave.
     ///
     /// Afterwards the node looks as it did before.
     pub fn among(
@@ -120,8 +122,8 @@ mod tests {
         }
     }
 
-    /// The jobs that leave a full node for one that needs so many cores. Each of them is of a kind of its own; `kept` says which kinds must keep
-    /// their only job.
+    /// The jobs that leave a full node for one that needs so many cores. Each of them is of a kind
+    /// of its own; `kept` says which kinds must keep their only job.
     fn leaving(jobs: [u64; 3], needed: u64, kept: [u32; 3]) -> Option<(Vec<u32>, usize)> {
         let kind = |available| Kind {
             available,

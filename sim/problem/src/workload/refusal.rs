@@ -1,4 +1,5 @@
-//! Why no node takes a job: every node counts under the first check that it fails, in the order of the Kubernetes scheduler.
+//! Why no node takes a job: every node counts under the first check that it fails, in the order of
+//! the Kubernetes scheduler.
 //!
 //! ```text
 //! up? ──▶ attributes? ──▶ room? ──▶ volumes? ──▶ other jobs?
@@ -17,13 +18,15 @@ use crate::model::{
 };
 use crate::order::{Order, Ordered};
 
-/// The beginning of attributes that stand for volumes. Conditions on them are checked after those on resources.
+/// The beginning of attributes that stand for volumes. Conditions on them are checked after those
+/// on resources.
 pub const VOLUMES: &str = "volume:";
 
 /// The beginning of attributes that stand for taints.
 pub const TAINT: &str = "taint:";
 
-/// The beginnings of attributes that only nodes have which a certain kind allows, with what is wrong with the others.
+/// The beginnings of attributes that only nodes have which a certain kind allows, with what is
+/// wrong with the others.
 const ALLOWED: [(&str, &str); 4] = [
     (VOLUMES, "that cannot use its volumes"),
     ("fits:", "that its node affinity rules out"),
@@ -97,7 +100,8 @@ impl Refusal {
     /// How many of the nearest nodes are named.
     pub const MAX_MISSES: usize = 3;
 
-    /// Finds out why no node takes a job of a kind; of several tasks, for the one that fits the fewest nodes.
+    /// Finds out why no node takes a job of a kind; of several tasks, for the one that fits the
+    /// fewest nodes.
     pub fn new(
         workload: &Workload,
         scorer: &Scorer,
@@ -198,7 +202,8 @@ impl Refusal {
         }
     }
 
-    /// The same with other words for the nodes that pass all checks, where it is known why they took no job.
+    /// The same with other words for the nodes that pass all checks, where it is known why they
+    /// took no job.
     #[must_use]
     pub fn with_open_nodes(mut self, what: &str) -> Self {
         let nearest = self.nearest.iter_mut().map(|miss| &mut miss.obstacle);
@@ -215,7 +220,8 @@ impl Refusal {
 }
 
 impl std::fmt::Display for Refusal {
-    /// As `kubectl describe pod` says it: `0 of 5 nodes: 3 without the label disktype=nvme, 2 with a taint`.
+    /// As `kubectl describe pod` says it: `0 of 5 nodes: 3 without the label disktype=nvme, 2 with
+    /// a taint`.
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         if let Some(held) = &self.held {
             return formatter.write_str(held);

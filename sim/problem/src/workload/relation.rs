@@ -1,8 +1,10 @@
-//! Conditions between a job and others that run: replicas spread over zones, a cache on the node of its application.
+//! Conditions between a job and others that run: replicas spread over zones, a cache on the node of
+//! its application.
 //!
-//! The rules are those of the [Kubernetes scheduler](https://kubernetes.io/docs/concepts/scheduling-eviction/) for affinity between pods and for
-//! topology spread constraints. A condition looks at the jobs of some kinds, and at the *place* of each: its container node, or the value that this
-//! node has of an attribute.
+//! The rules are those of the [Kubernetes
+//! scheduler](https://kubernetes.io/docs/concepts/scheduling-eviction/) for affinity between pods
+//! and for topology spread constraints. A condition looks at the jobs of some kinds, and at the
+//! *place* of each: its container node, or the value that this node has of an attribute.
 //!
 //! | condition | a job may run |
 //! |---|---|
@@ -13,11 +15,14 @@
 //!
 //! The job itself counts only if it is of one of the kinds that the condition names.
 //!
-//! Of several conditions that ask for the same jobs nearby, a job is the first of its like only if none of them sees another one.
+//! Of several conditions that ask for the same jobs nearby, a job is the first of its like only if
+//! none of them sees another one.
 //!
-//! A soft condition rules nothing out. A place with `n` of the others, where the fullest one has `most`, is worth `weight · n / most` credits more
-//! (`same`, `share`) or less (all others). For `spread`, `n` is what the place has more than the emptiest one, and `most` for a node without the
-//! attribute. Where credits are those of Kubernetes, so are soft conditions ([`Affinities`](super::Affinities)).
+//! A soft condition rules nothing out. A place with `n` of the others, where the fullest one has
+//! `most`, is worth `weight · n / most` credits more (`same`, `share`) or less (all others). For
+//! `spread`, `n` is what the place has more than the emptiest one, and `most` for a node without
+//! the attribute. Where credits are those of Kubernetes, so are soft conditions
+//! ([`Affinities`](super::Affinities)).
 
 use super::{Job, Kind, Room, Scorer, Workload, placement};
 use crate::model::{Composition, Container, ContainerId, Enforce};
@@ -34,8 +39,9 @@ pub struct Relation {
     pub enforce: Enforce,
 }
 
-/// The jobs that run when the run starts, by position, and where: the first ones of each kind, on the nodes that the kind names. No condition keeps
-/// them from there, since they started under other circumstances. A job for which its node has no room is placed like any other.
+/// The jobs that run when the run starts, by position, and where: the first ones of each kind, on
+/// the nodes that the kind names. No condition keeps them from there, since they started under
+/// other circumstances. A job for which its node has no room is placed like any other.
 pub fn settled(
     workload: &Workload,
     jobs: &[Job],
@@ -72,7 +78,8 @@ pub fn settled(
     settled.into_iter()
 }
 
-/// For each kind, the first one of its group: kinds that conditions relate to each other. `None` for kinds that none relates.
+/// For each kind, the first one of its group: kinds that conditions relate to each other. `None`
+/// for kinds that none relates.
 pub(super) fn groups(kinds: &[Kind]) -> Vec<Option<u32>> {
     let mut groups: Vec<Option<u32>> = vec![None; kinds.len()];
     for (number, kind) in kinds.iter().enumerate() {

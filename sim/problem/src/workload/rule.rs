@@ -34,7 +34,8 @@ use crate::random::{Purpose, draw, unit};
 pub enum Rule {
     /// A random number for each job and node.
     Random,
-    /// The sum over all resources of what is left free, as a share of the largest amount on any node; negative.
+    /// The sum over all resources of what is left free, as a share of the largest amount on any
+    /// node; negative.
     #[default]
     BestFit,
     /// The mean over all resources of the share of the node's amount that is left free.
@@ -112,9 +113,11 @@ pub struct Scorer {
     seed: u64,
     /// For each kind and task, which nodes it may run on; `None` for all.
     may_run: Vec<Vec<Option<Arc<[bool]>>>>,
-    /// For each kind and task, what each node is worth by soft conditions; `None` if there are none.
+    /// For each kind and task, what each node is worth by soft conditions; `None` if there are
+    /// none.
     worth: Vec<Vec<Option<Arc<[f64]>>>>,
-    /// For each kind, the first kind to whose single task all nodes bid the same, wherever they bid for both.
+    /// For each kind, the first kind to whose single task all nodes bid the same, wherever they bid
+    /// for both.
     alike: Vec<usize>,
     /// The largest amount of each resource on any node.
     largest: Vec<f64>,
@@ -211,12 +214,14 @@ impl Scorer {
         &self.affinities
     }
 
-    /// The first kind for whose single task every node bids as much as for that of `kind`, if it may run both.
+    /// The first kind for whose single task every node bids as much as for that of `kind`, if it
+    /// may run both.
     pub fn alike(&self, kind: usize) -> usize {
         self.alike[kind]
     }
 
-    /// For each node, the number of its class. Nodes of one class bid the same if they have the same room.
+    /// For each node, the number of its class. Nodes of one class bid the same if they have the
+    /// same room.
     pub fn classes(&self) -> Vec<u32> {
         // Kinds of one group have the same lists: see `Sharing`.
         let sets = Vec::from_iter(
@@ -280,7 +285,8 @@ impl Scorer {
         matches!(self.workload.rule, Rule::Random)
     }
 
-    /// Whether the only task of a job fits into this room, and a formula or a learned table would give a bid there.
+    /// Whether the only task of a job fits into this room, and a formula or a learned table would
+    /// give a bid there.
     pub fn has_place(&self, kind: usize, node: ContainerId, room: &Room) -> bool {
         if self.workload.rule.may_decline() {
             self.bid(0, kind, &[0], node, room).is_some()
@@ -289,7 +295,8 @@ impl Scorer {
         }
     }
 
-    /// What a node bids for tasks that must run together, if there is room for all of them. Does not ask whether it may run them.
+    /// What a node bids for tasks that must run together, if there is room for all of them. Does
+    /// not ask whether it may run them.
     pub fn bid(
         &self,
         job: usize,
@@ -301,8 +308,8 @@ impl Scorer {
         self.bid_again(job, kind, tasks, (node, &mut None), room)
     }
 
-    /// As [`bid`](Self::bid), where the node's room may not have changed since an earlier bid: that leaves in `known` what it need not compute
-    /// again.
+    /// As [`bid`](Self::bid), where the node's room may not have changed since an earlier bid: that
+    /// leaves in `known` what it need not compute again.
     pub fn bid_again(
         &self,
         job: usize,
@@ -397,8 +404,8 @@ impl Scorer {
         Some(self.valuer.as_ref()?.worth(node, room))
     }
 
-    /// The jobs for which a node would no longer have room if it took the only task of a job of this kind, with what that costs. Empty unless
-    /// credits come from a learned table.
+    /// The jobs for which a node would no longer have room if it took the only task of a job of
+    /// this kind, with what that costs. Empty unless credits come from a learned table.
     pub fn losses(&self, kind: usize, node: ContainerId, room: &Room) -> Vec<Loss> {
         let mut after = room.clone();
         self.take(kind, 0, node, &mut after);
@@ -408,8 +415,9 @@ impl Scorer {
             .unwrap_or_default()
     }
 
-    /// Takes what several tasks need from a node, each from the unit that suits the rule best. If that leaves too little for one of them, they
-    /// share units in another way. `None` if there is none.
+    /// Takes what several tasks need from a node, each from the unit that suits the rule best. If
+    /// that leaves too little for one of them, they share units in another way. `None` if there is
+    /// none.
     pub fn take_all(
         &self,
         kind: usize,
@@ -437,7 +445,8 @@ impl Scorer {
         room.take_together(&tasks.iter().map(demand).collect::<Vec<_>>())
     }
 
-    /// Takes what a task needs from a node, from the unit that suits the rule best. There must be room.
+    /// Takes what a task needs from a node, from the unit that suits the rule best. There must be
+    /// room.
     pub fn take(&self, kind: usize, task: u16, node: ContainerId, room: &mut Room) -> Held {
         let demand = &self.workload.kinds[kind].demands[usize::from(task)];
         let preferred = match (&self.fragments, &self.valuer) {
@@ -484,7 +493,8 @@ impl Scorer {
 
 /// Groups the kinds that ask the same of the types and attributes of nodes.
 ///
-/// Thousands of kinds fall into a few groups. Looking at all nodes once for each group saves about half the work of `ask pending` on 5,000 nodes.
+/// Thousands of kinds fall into a few groups. Looking at all nodes once for each group saves about
+/// half the work of `ask pending` on 5,000 nodes.
 pub(super) struct Sharing<'k> {
     /// The first kind of each group.
     firsts: Vec<&'k super::Kind>,
@@ -545,7 +555,8 @@ fn may_run(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[bool]>>
     kind.request.ids().map(of_task).collect()
 }
 
-/// For each task of a kind, the weights of the soft conditions that each node meets; `None` if there are none.
+/// For each task of a kind, the weights of the soft conditions that each node meets; `None` if
+/// there are none.
 fn worth(kind: &super::Kind, container: &Container) -> Vec<Option<Arc<[f64]>>> {
     let of_task = |task: RequestId| {
         let own = kind
@@ -587,8 +598,8 @@ fn alike(workload: &Workload, worth: &[Vec<Option<Arc<[f64]>>>]) -> Vec<usize> {
         .collect()
 }
 
-/// The most that a room can be worth after it has taken a task, and the unit from which the task then takes its part of the `divided`
-/// resource; of several, the fullest. There must be room.
+/// The most that a room can be worth after it has taken a task, and the unit from which the task
+/// then takes its part of the `divided` resource; of several, the fullest. There must be room.
 fn best_unit(
     room: &Room,
     demand: &Demand,

@@ -1,7 +1,8 @@
 //! Reads the events of a run back, row by row.
 //!
-//! A damaged Parquet file may claim anything. So columns are found by name and their types are checked, counts in the file only limit
-//! loops, and a page that claims too many values is refused before it is decoded.
+//! A damaged Parquet file may claim anything. So columns are found by name and their types are
+//! checked, counts in the file only limit loops, and a page that claims too many values is refused
+//! before it is decoded.
 
 use std::fs::File;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -25,8 +26,8 @@ use crate::parquet::check_seal;
 /// Rows decoded at a time.
 const BATCH_ROWS: usize = 8192;
 
-/// Maximum number of dictionary values, more than there are kinds of events. Limits the memory that a damaged page header
-/// can claim.
+/// Maximum number of dictionary values, more than there are kinds of events. Limits the memory that
+/// a damaged page header can claim.
 const MAX_DICTIONARY_VALUES: u32 = 1024;
 
 /// Maximum number of values in one page.
@@ -69,8 +70,8 @@ pub struct EventRow {
 /// Receives each row, and may refuse it.
 type Receiver<'a> = &'a mut dyn FnMut(&EventRow) -> Result<(), Damage>;
 
-/// Passes all events in a run's folder on, in file order. Returns their file, if events were recorded. If there are two
-/// files, the Parquet file is read.
+/// Passes all events in a run's folder on, in file order. Returns their file, if events were
+/// recorded. If there are two files, the Parquet file is read.
 ///
 /// # Errors
 /// When the file is damaged or cut off, or belongs to another run.

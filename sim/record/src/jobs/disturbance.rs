@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What all events and preemptions of a run did to jobs. An *outage* of a job is the time from the loss of its node until it runs again.
+/// What all events and preemptions of a run did to jobs. An *outage* of a job is the time from the
+/// loss of its node until it runs again.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Disturbed {
     /// How often a job lost its node.
@@ -17,7 +18,8 @@ pub struct Disturbed {
     pub waiting: u64,
     /// Half of the outages were at most so long, in milliseconds; `null` if no job ran again.
     pub median_outage_ms: Option<f64>,
-    /// The longest outage in milliseconds. One that lasts until the end of the run counts with its length so far.
+    /// The longest outage in milliseconds. One that lasts until the end of the run counts with its
+    /// length so far.
     pub longest_outage_ms: Option<f64>,
     /// How many jobs ran on two nodes at once, as can happen beyond a partition.
     pub doubled: u64,
@@ -27,7 +29,8 @@ pub struct Disturbed {
     pub repeated: u64,
     /// Messages about these jobs during their outages.
     pub messages: u64,
-    /// The events that took something away, by time. If there are too many, those that hit the most jobs.
+    /// The events that took something away, by time. If there are too many, those that hit the most
+    /// jobs.
     pub events: Vec<DisturbanceSummary>,
     /// How many there were.
     pub events_total: usize,

@@ -1,4 +1,5 @@
-//! What the page of a run of jobs shows, moment by moment: `replay.json`. All times are in microseconds.
+//! What the page of a run of jobs shows, moment by moment: `replay.json`. All times are in
+//! microseconds.
 //!
 //! ```text
 //! Stage  the nodes, and what events do to them: known before the run, so that a live page has it from the start
@@ -9,13 +10,14 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The nodes of a run of jobs, and what events do to them. A tile is a node or, in a very large container, several neighbours in the order of
-/// the container.
+/// The nodes of a run of jobs, and what events do to them. A tile is a node or, in a very large
+/// container, several neighbours in the order of the container.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Stage {
     /// The names of the resources.
     pub resources: Vec<String>,
-    /// The first resource that comes in whole units, such as GPUs; none if tiles have several nodes.
+    /// The first resource that comes in whole units, such as GPUs; none if tiles have several
+    /// nodes.
     pub divided: Option<usize>,
     /// The number of nodes of a tile.
     pub each: usize,
@@ -35,7 +37,8 @@ pub struct Stage {
     pub news: Vec<Incident>,
     /// How many later ones are left out.
     pub more_news: usize,
-    /// When a tile changes: its state from then on (`u` up, `d` down, `c` closed, as it is drained), and what it has.
+    /// When a tile changes: its state from then on (`u` up, `d` down, `c` closed, as it is
+    /// drained), and what it has.
     pub turns: Vec<(u64, u32, char, Vec<f64>)>,
 }
 
@@ -68,11 +71,12 @@ impl Stage {
     pub const MAX_TILES: usize = 20_000;
 }
 
-/// Where a job ran: from when, until when (`None` if it still does), and for each of its parts the tile, and the units that it had of the
-/// divided resource.
+/// Where a job ran: from when, until when (`None` if it still does), and for each of its parts the
+/// tile, and the units that it had of the divided resource.
 pub type StayLine = (u64, Option<u64>, Vec<(u32, Vec<u16>)>);
 
-/// A job: its kind, the tile where it arrived, when, its state at the end as a position in `JobState::ALL`, and where it ran.
+/// A job: its kind, the tile where it arrived, when, its state at the end as a position in
+/// `JobState::ALL`, and where it ran.
 pub type JobLine = (u32, u32, u64, u8, Vec<StayLine>);
 
 /// Where every job ran, and when.
@@ -84,17 +88,20 @@ pub struct Replay {
     pub jobs: Vec<JobLine>,
     /// For jobs that waited and were then refused or lost: when that happened, by their position.
     pub refused_at: BTreeMap<usize, u64>,
-    /// Copies that ran on after their job had started again elsewhere, each with the position of that job.
+    /// Copies that ran on after their job had started again elsewhere, each with the position of
+    /// that job.
     pub copies: Vec<(u32, StayLine)>,
-    /// If there are no jobs above: moments from the start to the end, and for each resource a letter for each tile, which says how much of it
-    /// is in use.
+    /// If there are no jobs above: moments from the start to the end, and for each resource a
+    /// letter for each tile, which says how much of it is in use.
     pub levels: Vec<(u64, Vec<String>)>,
-    /// If there are no jobs above: moments at which jobs lost their node, each with how often they had by then.
+    /// If there are no jobs above: moments at which jobs lost their node, each with how often they
+    /// had by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outages: Vec<(u64, u64)>,
     /// How many jobs had been refused of those that had arrived by each moment of `load.csv`.
     pub refused: Vec<u64>,
-    /// If `jobs` is empty, how many jobs had been refused by each of these moments. Those that still waited do not count.
+    /// If `jobs` is empty, how many jobs had been refused by each of these moments. Those that
+    /// still waited do not count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub given_up: Vec<u64>,
     /// Moments from which another number of jobs ran on two nodes at once, each with that number.

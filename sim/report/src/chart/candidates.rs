@@ -1,7 +1,9 @@
-//! The charts of the candidates that the solver `exhaustive` lists: `candidates`, a grid of stitched graphs with their verdicts,
-//! and `layers`, the request graph above the container graph with the stitches of the best candidate.
+//! The charts of the candidates that the solver `exhaustive` lists: `candidates`, a grid of
+//! stitched graphs with their verdicts, and `layers`, the request graph above the container graph
+//! with the stitches of the best candidate.
 //!
-//! In the grid, the container nodes are at the same places in each graph, and request nodes are beside their holders.
+//! In the grid, the container nodes are at the same places in each graph, and request nodes are
+//! beside their holders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,8 +44,8 @@ const LAYOUT_SEED: u64 = 0;
 /// The grid; `None` without candidates.
 pub fn compose(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     let candidates = listed(summary)?;
-    let reading = "Each graph is a candidate: every request node stitched to a container node of a fitting type. \
-                   Squares: request nodes.";
+    let reading = "Each graph is a candidate: every request node stitched to a container node of \
+                   a fitting type. Squares: request nodes.";
     let mut scene = heading::begin(&title(candidates), &which(summary), reading);
     let shown: Vec<_> = candidates
         .shown
@@ -98,8 +100,11 @@ pub fn compose(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     drawing.draw_legend(&mut scene);
     let excerpt = (drawing.nodes.len() < graph.container.len()).then(|| {
         let drawn = count(drawing.nodes.len());
-let all = counted(graph.container.len(), "container node");
-        format!("An excerpt of {drawn} of {all}: the holders in the candidates shown, and some of their neighbours.")
+        let all = counted(graph.container.len(), "container node");
+        format!(
+            "An excerpt of {drawn} of {all}: the holders in the candidates shown, and some of \
+             their neighbours."
+        )
     });
     Some(heading::end(
         scene,
@@ -107,7 +112,8 @@ let all = counted(graph.container.len(), "container node");
     ))
 }
 
-/// The layers of the best candidate, or, if none is valid, of the one with the highest welfare; `None` without candidates.
+/// The layers of the best candidate, or, if none is valid, of the one with the highest welfare;
+/// `None` without candidates.
 pub fn layers(summary: &StudySummary, graph: &GraphRecord) -> Option<Scene> {
     let candidates = listed(summary)?;
     let best = &candidates.shown[0];
@@ -273,7 +279,8 @@ fn write_verdict(scene: &mut Scene, cell: Area, candidate: &CandidateSummary) {
     }
 }
 
-/// Draws a graph of the grid. A request node is a label of its holder: a square on the side of the holder, and its name.
+/// Draws a graph of the grid. A request node is a label of its holder: a square on the side of the
+/// holder, and its name.
 fn draw_stitched(
     scene: &mut Scene,
     graph: &GraphRecord,
@@ -358,7 +365,8 @@ fn notes(candidates: &CandidatesSummary) -> Vec<String> {
     if candidates.judged < candidates.all {
         let first = count(candidates.judged);
         notes.push(format!(
-            "Only the first {first} candidates were judged; the solver `exact` finds the best of all."
+            "Only the first {first} candidates were judged; the solver `exact` finds the best of \
+             all."
         ));
     }
     notes

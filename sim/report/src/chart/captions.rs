@@ -1,5 +1,5 @@
-//! What the curves of a run show. The `convergence` chart, `report.html` and `comparison.html` draw the same curves, each in
-//! its own way, and share these texts.
+//! What the curves of a run show. The `convergence` chart, `report.html` and `comparison.html` draw
+//! the same curves, each in its own way, and share these texts.
 
 use huddle_record::Summary;
 use serde::Serialize;
@@ -29,7 +29,8 @@ impl Captions {
             0 => "at each sample; there may be more in between",
             exact if exact == runs.len() => "maximum since the previous sample",
             _ => {
-                "at each sample; in virtual runs of up to 256 nodes, maximum since the previous sample"
+                "at each sample; in virtual runs of up to 256 nodes, maximum since the previous \
+                 sample"
             }
         };
         Self {

@@ -1,5 +1,5 @@
-//! The `convergence` chart: agreement, welfare and messages in flight over time. Dashed lines mark when the run converged and
-//! when it fell silent.
+//! The `convergence` chart: agreement, welfare and messages in flight over time. Dashed lines mark
+//! when the run converged and when it fell silent.
 
 use huddle_problem::wording::percent;
 use huddle_record::{Recording, Summary, TimeSeriesRecord};
@@ -146,13 +146,15 @@ fn notes(summary: &Summary) -> Vec<String> {
     let mut notes = Vec::from_iter(disturbances::note(summary));
     if summary.request().sampling_interval_ms > 0.0 {
         notes.push(format!(
-            "Sampled at most every {}; agreement and welfare are drawn as constant between samples.",
+            "Sampled at most every {}; agreement and welfare are drawn as constant between \
+             samples.",
             time(summary.request().sampling_interval_ms)
         ));
     }
     if let Some(nodes) = summary.request().sampled_nodes {
         notes.push(format!(
-            "The curves cover {} nodes, chosen at random: shares are accurate to about {:.1} percentage points.",
+            "The curves cover {} nodes, chosen at random: shares are accurate to about {:.1} \
+             percentage points.",
             count(nodes),
             // Twice the standard error of a share of one half.
             100.0 / (nodes as f64).sqrt()
@@ -160,15 +162,16 @@ fn notes(summary: &Summary) -> Vec<String> {
     }
     if summary.components > 1 {
         notes.push(format!(
-            "The container ends with {} components. Agreement is measured within each; welfare is that of the view that most nodes hold.",
+            "The container ends with {} components. Agreement is measured within each; welfare is \
+             that of the view that most nodes hold.",
             count(summary.components)
         ));
     }
     notes
 }
 
-/// Draws a bar from each sample to the next. Its height is the most messages that were in flight in between.
-/// Bars narrower than a point are merged, with the greatest height.
+/// Draws a bar from each sample to the next. Its height is the most messages that were in flight in
+/// between. Bars narrower than a point are merged, with the greatest height.
 fn draw_in_flight(scene: &mut Scene, plot: &Plot, time_series: &TimeSeriesRecord) {
     let mut bars = vec![plot.between((0.0, 0.0), (0.0, 0.0))];
     for (at, messages) in time_series
@@ -230,8 +233,8 @@ fn moments(summary: &Summary) -> Vec<Moment> {
         .collect()
 }
 
-/// Marks each moment by a dashed line through the plots, but not through their headings. The labels above are in separate rows,
-/// in an order in which no line crosses a label.
+/// Marks each moment by a dashed line through the plots, but not through their headings. The labels
+/// above are in separate rows, in an order in which no line crosses a label.
 fn mark_moments(scene: &mut Scene, plots: &[Plot], moments: &[Moment], labels: Area) {
     let leftwards = moments
         .iter()

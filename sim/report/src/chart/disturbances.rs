@@ -14,7 +14,8 @@ use crate::wording::{count, time};
 /// The most disturbances that a note names.
 const MAX_NAMED: usize = 6;
 
-/// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if it returns.
+/// Draws a vertical line through a plot for each disturbance: solid if something is lost, dashed if
+/// it returns.
 pub fn mark(scene: &mut Scene, plot: &Plot, disturbances: &[Disturbance]) {
     for is_loss in [true, false] {
         let places = disturbances

@@ -1,5 +1,6 @@
-//! The `ecdf` chart: the share of all runs that converged within a time, and within a number of messages. A curve stays below
-//! 100% if some runs never converge. A single curve also has its confidence band.
+//! The `ecdf` chart: the share of all runs that converged within a time, and within a number of
+//! messages. A curve stays below 100% if some runs never converge. A single curve also has its
+//! confidence band.
 
 use itertools::Itertools;
 use plotters::style::Color as _;
@@ -17,7 +18,8 @@ const NAME_WIDTH: f64 = 220.0;
 /// ln(2 / 0.05), of the inequality behind [`Distribution::reach`].
 const LOGARITHM: f64 = 3.688_879_454_113_936;
 /// Explains the band.
-const BAND: &str = "Band: with 95% confidence it contains the whole curve over all seeds (Dvoretzky, Kiefer and Wolfowitz; Massart 1990).";
+const BAND: &str = "Band: with 95% confidence it contains the whole curve over all seeds \
+                    (Dvoretzky, Kiefer and Wolfowitz; Massart 1990).";
 
 /// The runs of one curve.
 #[derive(Clone, PartialEq, Debug)]
@@ -30,9 +32,11 @@ pub struct Curve {
     pub converged: Vec<(f64, f64)>,
 }
 
-/// The chart of at most [`style::MAX_SERIES`] curves. `title` is the result, and `which` says which runs these are.
+/// The chart of at most [`style::MAX_SERIES`] curves. `title` is the result, and `which` says which
+/// runs these are.
 pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -> Scene {
-    let reading = "Each curve is the share of all runs that converged within a time, or within a number of messages.";
+    let reading = "Each curve is the share of all runs that converged within a time, or within a \
+                   number of messages.";
     let mut scene = heading::begin(title, which, reading);
     let names: Vec<&str> = curves.iter().map(|curve| curve.name.as_str()).collect();
     let labels = curves.iter().map(|curve| {
@@ -93,7 +97,8 @@ pub fn compose(title: &str, which: &str, curves: &[Curve], notes: Vec<String>) -
     )
 }
 
-/// Draws the curves of one panel. If there are several, each has the mark of its series on its rise.
+/// Draws the curves of one panel. If there are several, each has the mark of its series on its
+/// rise.
 fn draw(
     scene: &mut Scene,
     plot: &Plot,
@@ -118,7 +123,8 @@ fn draw(
             let label = format!("{}% within {}", share * 100.0, in_words(value));
             let at = plot.at(value, share);
             scene.disc(at, 3.5, style::BLUE);
-            // A label is below and right of the curve, or above and left of it, so that the curve does not cross it.
+            // A label is below and right of the curve, or above and left of it, so that the curve
+            // does not cross it.
             if at.x + 10.0 + LABEL.width(&label) <= plot.area.right {
                 scene.text(&label, at + point(8.0, 11.0), LABEL);
             } else {
@@ -172,8 +178,9 @@ impl Distribution {
         self.values.get(runs - 1).copied()
     }
 
-    /// Half the height of the band that contains the distribution over all seeds with 95% confidence (the inequality of Dvoretzky,
-    /// Kiefer and Wolfowitz with the constant of Massart, 1990). `None` if there are too few runs, or all have the same value.
+    /// Half the height of the band that contains the distribution over all seeds with 95%
+    /// confidence (the inequality of Dvoretzky, Kiefer and Wolfowitz with the constant of Massart,
+    /// 1990). `None` if there are too few runs, or all have the same value.
     fn reach(&self) -> Option<f64> {
         let is_one = self.values.len() == self.runs && self.values.first() == self.values.last();
         let reach = (LOGARITHM / (2.0 * self.runs as f64)).sqrt();
@@ -210,7 +217,8 @@ mod tests {
             let area = Area::new(0.0, -100.0, 64.0, 0.0);
             let plot = Plot { area, across: Axis::over([0.0, 64.0]), upwards: Axis::shares() };
             let corners = plot.steps(curve.steps(0.0), f64::INFINITY);
-            // The last corner that is not right of the place has the height that the step has there.
+            // The last corner that is not right of the place has the height that the step has
+            // there.
             let drawn = corners.iter().rev().find(|corner| corner.x <= asked).map_or(0.0, |corner| -corner.y);
             let counted = values.iter().filter(|value| **value <= asked).count() as f64 / runs as f64;
             prop_assert!((drawn - counted * 100.0).abs() < 1e-9, "{drawn} at {asked}, counted {counted}");

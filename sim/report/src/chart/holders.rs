@@ -18,7 +18,8 @@ pub struct Band<'a> {
     pub end_ms: f64,
 }
 
-/// The bands of a request node in time order, up to the end of the run. A holder keeps it until the next sample.
+/// The bands of a request node in time order, up to the end of the run. A holder keeps it until the
+/// next sample.
 pub fn bands<'a>(request: &'a RequestSeries, time_ms: &[f64], end_ms: f64) -> Vec<Band<'a>> {
     let mut bands = Vec::<Band<'a>>::new();
     let mut latest = 0.0_f64;
@@ -43,7 +44,8 @@ pub fn bands<'a>(request: &'a RequestSeries, time_ms: &[f64], end_ms: f64) -> Ve
     bands
 }
 
-/// Each holder's share of the time that bands cover between two moments, the largest first. `None` is the time without a holder.
+/// Each holder's share of the time that bands cover between two moments, the largest first. `None`
+/// is the time without a holder.
 pub fn shares<'a, 'b: 'a>(
     bands: impl IntoIterator<Item = &'a Band<'b>>,
     (start_ms, end_ms): (f64, f64),
@@ -71,7 +73,8 @@ pub fn is_reassigned(request: &RequestSeries, sample: usize) -> bool {
     holder(sample - 1).is_some() && holder(sample) != holder(sample - 1)
 }
 
-/// The reassignments that the samples do not show: how many there were between each sample and the next.
+/// The reassignments that the samples do not show: how many there were between each sample and the
+/// next.
 pub fn unseen_reassignments(request: &RequestSeries) -> impl Iterator<Item = u64> {
     request
         .reassignments

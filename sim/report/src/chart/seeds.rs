@@ -1,5 +1,5 @@
-//! The `seeds` chart of a repetition: a small panel for each of the first seeds, with agreement over time and a tick for each
-//! reassignment. All panels have the same axes.
+//! The `seeds` chart of a repetition: a small panel for each of the first seeds, with agreement
+//! over time and a tick for each reassignment. All panels have the same axes.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,8 @@ pub const MAX_PANELS: usize = 12;
 const COLUMNS: usize = 3;
 /// The height of the strip of ticks below a curve, with the space above it.
 const STRIP: f64 = 13.0;
-/// If some run continues without converging, time is cut off at this multiple of the longest time to converge.
+/// If some run continues without converging, time is cut off at this multiple of the longest time
+/// to converge.
 const TIMES_LONGEST: f64 = 2.0;
 
 /// A run and its samples.
@@ -59,8 +60,8 @@ pub fn compose(results: &Results, all_series: &BTreeMap<u64, TimeSeriesRecord>) 
     let end_ms = Some(greatest(needed))
         .filter(|needed| *needed > 0.0)
         .map_or(longest_ms, |end| end.min(longest_ms));
-    let reading = "Each panel is a seed. Curve: agreement, the share of live nodes that hold what their component settles on. \
-                   Ticks: changes of holder.";
+    let reading = "Each panel is a seed. Curve: agreement, the share of live nodes that hold what \
+                   their component settles on. Ticks: changes of holder.";
     let mut scene = heading::begin(&title(results), &which(&results.summary), reading);
     scene.grid(
         &seeds,
@@ -84,7 +85,8 @@ pub fn compose(results: &Results, all_series: &BTreeMap<u64, TimeSeriesRecord>) 
     }
     if longest_ms > end_ms {
         notes.push(format!(
-            "The time axis ends at {}. Panels that name a later time have runs that continued without converging.",
+            "The time axis ends at {}. Panels that name a later time have runs that continued \
+             without converging.",
             time(end_ms)
         ));
     }

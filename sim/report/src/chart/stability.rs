@@ -1,4 +1,5 @@
-//! The `stability` chart: the holder of each request node over time, and the number of reassignments.
+//! The `stability` chart: the holder of each request node over time, and the number of
+//! reassignments.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -22,7 +23,8 @@ use crate::wording::{count, counted, number, time};
 const MAX_ROWS: usize = 40;
 /// Maximum number of holders in the legend.
 const MAX_IN_LEGEND: usize = 21;
-/// A row with more bands than this is drawn in slices, as its bands would be only a few points wide.
+/// A row with more bands than this is drawn in slices, as its bands would be only a few points
+/// wide.
 const MAX_BANDS: usize = 150;
 /// Number of slices in such a row.
 const SLICES: usize = 96;
@@ -43,7 +45,8 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
         .filter(|time_series| !time_series.time_ms.is_empty())?;
     let summary = &recording.summary;
     let end_ms = time_series.end_ms(summary.ended_at_ms);
-    let reading = "Each band is a request node, coloured by the container node that most nodes name as its holder.";
+    let reading = "Each band is a request node, coloured by the container node that most nodes \
+                   name as its holder.";
     let mut scene = heading::begin_run(summary, &title(summary, time_series), reading);
     let rows = rows(time_series, end_ms);
     // The position of a holder is that of its colour.
@@ -137,13 +140,16 @@ fn notes(time_series: &TimeSeriesRecord, summary: &Summary, rows: &[Row<'_>]) ->
     let left_out = format!(
         "{MAX_ROWS} of {all} drawn: those with the most reassignments. The bars below count all."
     );
-    let sliced = "If holders change too fast to be drawn one by one, the height of a colour is the holder's share of \
-                  the time, as sampled.";
-    let unseen = "Underlined: there were more reassignments between samples than the band shows. The bars count all.";
+    let sliced = "If holders change too fast to be drawn one by one, the height of a colour is \
+                  the holder's share of the time, as sampled.";
+    let unseen = "Underlined: there were more reassignments between samples than the band shows. \
+                  The bars count all.";
     let never_placed =
         "There was never a full placement, so the bars count the reassignments between samples.";
-    let placed = "Reassignments are counted after the first full placement, when every request node had a holder.";
-    let apart = "The container ends with several components. Each has its own holders; the bands show those that most nodes name.";
+    let placed = "Reassignments are counted after the first full placement, when every request \
+                  node had a holder.";
+    let apart = "The container ends with several components. Each has its own holders; the bands \
+                 show those that most nodes name.";
     let notes = [
         (summary.components > 1, apart),
         (time_series.requests.len() > MAX_ROWS, left_out.as_str()),
@@ -240,7 +246,8 @@ impl Row<'_> {
         );
     }
 
-    /// Draws equal slices of time. In each, holders are stacked in the order of the legend, as high as their shares.
+    /// Draws equal slices of time. In each, holders are stacked in the order of the legend, as high
+    /// as their shares.
     fn draw_slices(&self, scene: &mut Scene, plot: &Plot, holders: &[&str]) {
         let start_ms = self.bands[0].start_ms;
         let end_ms = self.bands[self.bands.len() - 1].end_ms;
@@ -343,7 +350,8 @@ fn hatch(scene: &mut Scene, area: Area) {
     }
 }
 
-/// Times and numbers of reassignments: as recorded or, if there was never a full placement, those between samples.
+/// Times and numbers of reassignments: as recorded or, if there was never a full placement, those
+/// between samples.
 fn changes(time_series: &TimeSeriesRecord, summary: &Summary) -> impl Iterator<Item = (f64, u64)> {
     let samples = time_series
         .time_ms

@@ -1,5 +1,6 @@
-//! The `stitching` chart: the container graph, laid out as a map or by forces, the request nodes in rows above it, and dotted
-//! stitches between them. Nodes are coloured by `rank` or another number, and shaped by type.
+//! The `stitching` chart: the container graph, laid out as a map or by forces, the request nodes in
+//! rows above it, and dotted stitches between them. Nodes are coloured by `rank` or another number,
+//! and shaped by type.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -97,8 +98,9 @@ pub fn compose(recording: &Recording) -> Option<Scene> {
     Some(heading::end(scene, notes))
 }
 
-/// Draws both graphs, the stitches and the legend. `stopped` names container nodes that are down, and `withdrawn` has the positions of
-/// request nodes that are no longer requested. Returns notes on what is left out.
+/// Draws both graphs, the stitches and the legend. `stopped` names container nodes that are down,
+/// and `withdrawn` has the positions of request nodes that are no longer requested. Returns notes
+/// on what is left out.
 pub fn draw(
     scene: &mut Scene,
     graph: &GraphRecord,
@@ -130,8 +132,8 @@ pub fn draw(
     let edges = count(drawing.edges.len());
     if drawing.nodes.len() < graph.container.len() {
         notes.push(format!(
-            "An excerpt of {nodes} of {} and {edges} of {all_edges}: the holders, some of their neighbours, paths between them, \
-             and a sample of the rest.",
+            "An excerpt of {nodes} of {} and {edges} of {all_edges}: the holders, some of their \
+             neighbours, paths between them, and a sample of the rest.",
             counted(graph.container.len(), "node"),
         ));
     } else if drawing.lacks_edges {

@@ -1,6 +1,7 @@
-//! Relaxing a drawing by forces: edges pull by the square of their length, all nodes push each other away by the
-//! inverse of their distance (Fruchterman and Reingold, "Graph drawing by force-directed placement", Software:
-//! Practice and Experience 21(11), 1991), far nodes by groups (Barnes and Hut, Nature 324, 1986).
+//! Relaxing a drawing by forces: edges pull by the square of their length, all nodes push each
+//! other away by the inverse of their distance (Fruchterman and Reingold, "Graph drawing by
+//! force-directed placement", Software: Practice and Experience 21(11), 1991), far nodes by groups
+//! (Barnes and Hut, Nature 324, 1986).
 
 use huddle_problem::random::{Purpose, draw, unit};
 
@@ -12,10 +13,12 @@ const MAX_STEPS: usize = 300;
 const MIN_STEPS: usize = 70;
 /// A group is distant if the side of its square, divided by its distance, is less than this.
 const FAR: f64 = 0.9;
-/// Squares are not divided below this side, which also ends the division of nodes at the same place.
+/// Squares are not divided below this side, which also ends the division of nodes at the same
+/// place.
 const MIN_SIDE: f64 = 1e-6;
 
-/// Moves the nodes of a connected graph to a balance of forces. Edges then have a length of about 1.
+/// Moves the nodes of a connected graph to a balance of forces. Edges then have a length of about
+/// 1.
 pub fn relax(graph: &Adjacency, mut places: Vec<Point>, seed: u64) -> Vec<Point> {
     // Each node moves slightly, so that no two are at the same place.
     for (node, place) in places.iter_mut().enumerate() {

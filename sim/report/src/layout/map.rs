@@ -6,7 +6,8 @@ use itertools::Itertools;
 use super::Layout;
 use crate::geometry::{Area, Point, point};
 
-/// The attributes that hold coordinates: to the right, and upwards. Degrees come after the first pair.
+/// The attributes that hold coordinates: to the right, and upwards. Degrees come after the first
+/// pair.
 const COORDINATES: [[&str; 2]; 4] = [
     ["x", "y"],
     ["Longitude", "Latitude"],
@@ -18,8 +19,8 @@ const MIN_DISTANCE: f64 = 0.5;
 /// The most rounds in which close nodes are pushed apart.
 const ROUNDS: usize = 60;
 
-/// The attributes with the coordinates of all nodes, and these places; `None` if some node has none, or most share their place with
-/// others.
+/// The attributes with the coordinates of all nodes, and these places; `None` if some node has
+/// none, or most share their place with others.
 pub fn coordinates(nodes: &[&GraphNode]) -> Option<([&'static str; 2], Vec<Point>)> {
     COORDINATES.into_iter().find_map(|names| {
         let place = |node: &&GraphNode| {

@@ -9,8 +9,8 @@ const PIVOTS: usize = 40;
 /// Rounds of the power iteration.
 const ROUNDS: usize = 60;
 
-/// Places the nodes of a connected graph so that their distances resemble those in the graph. Edges have a length of about 1. Nodes
-/// with the same distances to all others are at the same place.
+/// Places the nodes of a connected graph so that their distances resemble those in the graph. Edges
+/// have a length of about 1. Nodes with the same distances to all others are at the same place.
 pub fn embed(graph: &Adjacency) -> Vec<Point> {
     let columns = centred(squared_distances(graph));
     let products: Vec<Vec<f64>> = columns
@@ -47,7 +47,8 @@ pub fn embed(graph: &Adjacency) -> Vec<Point> {
         .collect()
 }
 
-/// Per pivot, the squared distance of every node to it; each pivot is the node farthest from those before.
+/// Per pivot, the squared distance of every node to it; each pivot is the node farthest from those
+/// before.
 fn squared_distances(graph: &Adjacency) -> Vec<Vec<f64>> {
     let nodes = graph.0.len();
     let mut columns = Vec::new();
@@ -92,7 +93,8 @@ fn centred(mut columns: Vec<Vec<f64>>) -> Vec<Vec<f64>> {
     columns
 }
 
-/// The leading eigenvector of a matrix that is orthogonal to `other`, which may be empty, by power iteration.
+/// The leading eigenvector of a matrix that is orthogonal to `other`, which may be empty, by power
+/// iteration.
 fn eigenvector(matrix: &[Vec<f64>], other: &[f64]) -> Vec<f64> {
     // Any start works unless a symmetry makes it orthogonal to the result.
     let mut vector: Vec<f64> = (0..matrix.len())

@@ -1,4 +1,5 @@
-//! A page with the answer to a question about a cluster: how full its nodes are before and after, and which pods matter.
+//! A page with the answer to a question about a cluster: how full its nodes are before and after,
+//! and which pods matter.
 
 use huddle_results::question::{Answer, Map};
 use serde::Serialize;
@@ -25,8 +26,8 @@ struct Data<'a> {
     colors: Vec<String>,
 }
 
-/// The page as an HTML document. `maps` has the nodes before and after each case, `changes` say what differs from an earlier answer, and
-/// `notes` how sure this one is.
+/// The page as an HTML document. `maps` has the nodes before and after each case, `changes` say
+/// what differs from an earlier answer, and `notes` how sure this one is.
 pub fn html(answer: &Answer, maps: &[[Map; 2]], changes: &[String], notes: &[String]) -> String {
     let colors = style::sequential_steps(STEPS).map(style::css).collect();
     composed(

@@ -38,7 +38,8 @@ pub struct Compared {
     pub recording: Recording,
 }
 
-/// The page as an HTML document. `settings` are those that differ, or `None` if a scenario is missing.
+/// The page as an HTML document. `settings` are those that differ, or `None` if a scenario is
+/// missing.
 ///
 /// # Panics
 /// When there are no runs.

@@ -30,7 +30,8 @@ const ASPECT: f64 = 1.9;
 pub(super) struct Graph<'r> {
     #[serde(flatten)]
     picture: Value,
-    /// Container nodes that the page names, each with its place. Other data refers to them by position.
+    /// Container nodes that the page names, each with its place. Other data refers to them by
+    /// position.
     #[serde(with = "indexmap::map::serde_seq")]
     named: IndexMap<&'r str, u32>,
     #[serde(skip)]
@@ -124,7 +125,8 @@ impl<'r> Graph<'r> {
         shown
     }
 
-    /// The position of a container node among the named ones, to which it is added; `None` if the graph has no such node.
+    /// The position of a container node among the named ones, to which it is added; `None` if the
+    /// graph has no such node.
     pub(super) fn named(&mut self, name: &str) -> Option<usize> {
         let (name, position) = self.positions.get_key_value(name)?;
         Some(self.named.insert_full(name, self.place_of[*position]).0)
@@ -136,8 +138,8 @@ impl<'r> Graph<'r> {
     }
 }
 
-/// The attributes of a node without its type, `rank` first. They are text as in conditions, since JavaScript numbers are not exact
-/// enough.
+/// The attributes of a node without its type, `rank` first. They are text as in conditions, since
+/// JavaScript numbers are not exact enough.
 fn attributes(node: &GraphNode) -> Vec<(String, String)> {
     let rank = node
         .rank
@@ -162,7 +164,8 @@ fn value_text(value: &Value) -> String {
     }
 }
 
-/// The attributes of groups: the mean of each one whose values are all numbers, and the most common value of the others.
+/// The attributes of groups: the mean of each one whose values are all numbers, and the most common
+/// value of the others.
 fn joined_attributes(
     nodes: &[GraphNode],
     place_of: &[u32],

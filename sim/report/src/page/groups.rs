@@ -1,7 +1,8 @@
 //! Divides a container that is too large to be shown node by node into groups.
 //!
-//! Central nodes are spread over the container, starting with the holders. Every other node joins the nearest central node, or the
-//! first of several. So each group is connected, and distant nodes are in different groups.
+//! Central nodes are spread over the container, starting with the holders. Every other node joins
+//! the nearest central node, or the first of several. So each group is connected, and distant nodes
+//! are in different groups.
 
 use std::collections::BTreeSet;
 

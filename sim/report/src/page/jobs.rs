@@ -1,4 +1,5 @@
-//! What the page shows of jobs, frameworks and entities. Times are in microseconds since the start of the run.
+//! What the page shows of jobs, frameworks and entities. Times are in microseconds since the start
+//! of the run.
 
 use std::collections::HashMap;
 
@@ -74,8 +75,9 @@ impl<'r> Data<'r> {
                         .then(one.waiting.total_cmp(&other.waiting))
                 })
         };
-        // A run is best seen at the end if jobs run on or wait. Otherwise it is when nodes are fullest, but not before jobs lost their nodes.
-        // Of equally full moments, the one with the longest queue counts, and then the last.
+        // A run is best seen at the end if jobs run on or wait. Otherwise it is when nodes are
+        // fullest, but not before jobs lost their nodes. Of equally full moments, the one with the
+        // longest queue counts, and then the last.
         let shown_ms = match (&jobs.mobility, scarcest.and_then(fullest)) {
             (Some(moved), _) if !summary.has_jobs() => moved.map.at_ms,
             (_, Some(load)) if summary.counts.running + summary.counts.waiting == 0 => load.at_ms,

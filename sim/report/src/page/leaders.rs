@@ -1,4 +1,5 @@
-//! Colours of the leaders that entities obey. There are more leaders than colours that all can tell apart, so far ones can share one.
+//! Colours of the leaders that entities obey. There are more leaders than colours that all can tell
+//! apart, so far ones can share one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,8 +8,9 @@ use itertools::Itertools;
 
 use crate::style;
 
-/// The colour of each node as a leader. Leaders get different colours if entities go from one to the other, or if their clusters are
-/// linked. Those that are obeyed for the longest time come first.
+/// The colour of each node as a leader. Leaders get different colours if entities go from one to
+/// the other, or if their clusters are linked. Those that are obeyed for the longest time come
+/// first.
 pub(super) fn colors(MobilityRecording { terms, map }: &MobilityRecording) -> Vec<String> {
     let mut led: Vec<BTreeSet<&str>> = vec![BTreeSet::new(); map.nodes.len()];
     for (_, node, leader) in &map.leaders {

@@ -1,7 +1,9 @@
-//! Heat map and flame graph of a profile, or of two that are compared: a page of its own, and part of `report.html`.
+//! Heat map and flame graph of a profile, or of two that are compared: a page of its own, and part
+//! of `report.html`.
 //!
-//! A heat map has one column per second with [`ROWS`] cells. Simulated runs are often over within a second, so their columns can be shorter.
-//! If a run repeats itself for ever, a column is one period: all columns look alike then. Very long profiles have longer columns.
+//! A heat map has one column per second with [`ROWS`] cells. Simulated runs are often over within a
+//! second, so their columns can be shorter. If a run repeats itself for ever, a column is one
+//! period: all columns look alike then. Very long profiles have longer columns.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -28,13 +30,15 @@ const MIN_COLUMNS: Nanos = 12;
 /// The most columns, beyond which they become longer.
 const MAX_COLUMNS: Nanos = 2_000;
 
-/// The most stacks in a page: those with the most weight. Samples of others count for their callers.
+/// The most stacks in a page: those with the most weight. Samples of others count for their
+/// callers.
 const MAX_STACKS: usize = 20_000;
 
 /// The most pairs of a cell and a stack in a page, which limit its size to a few megabytes.
 const MAX_ENTRIES: usize = 400_000;
 
-/// The most characters of a frame's name in a page. Names that a compiler made of types can be endless.
+/// The most characters of a frame's name in a page. Names that a compiler made of types can be
+/// endless.
 const MAX_NAME: usize = 1_000;
 
 /// The most other kinds of events that are listed.
@@ -47,7 +51,8 @@ pub struct Shown<'a> {
     pub name: String,
     /// Its samples.
     pub profile: &'a Profile,
-    /// What its weights count: `deliveries` of messages in simulated time, `samples`, or a kind of events such as `cycles`.
+    /// What its weights count: `deliveries` of messages in simulated time, `samples`, or a kind of
+    /// events such as `cycles`.
     pub unit: String,
     /// Whether the samples are deliveries in simulated time.
     pub is_run: bool,
@@ -301,7 +306,8 @@ impl View {
     }
 }
 
-/// The stacks with the most weight, the heaviest first. Each comes after its callers, which weigh at least as much.
+/// The stacks with the most weight, the heaviest first. Each comes after its callers, which weigh
+/// at least as much.
 fn heaviest(profile: &Profile) -> Vec<u32> {
     let stacks = profile.stacks();
     let mut weights = vec![0_u128; stacks.len()];
@@ -319,8 +325,9 @@ fn heaviest(profile: &Profile) -> Vec<u32> {
         .collect()
 }
 
-/// Weights of samples by cell and stack, in that order. Samples of stacks that are not kept count for the nearest caller that is.
-/// `None` if there are more than [`MAX_ENTRIES`], and fewer stacks could be kept.
+/// Weights of samples by cell and stack, in that order. Samples of stacks that are not kept count
+/// for the nearest caller that is. `None` if there are more than [`MAX_ENTRIES`], and fewer stacks
+/// could be kept.
 fn entries(
     profile: &Profile,
     kept: &BTreeMap<u32, u32>,

@@ -48,8 +48,8 @@ pub(super) fn data(recording: &Recording) -> Value {
     })
 }
 
-/// Every request node with its holder, in request order, or, if the graph was not recorded, with stitched ones first. This is a list
-/// because JavaScript objects sort keys that are numbers.
+/// Every request node with its holder, in request order, or, if the graph was not recorded, with
+/// stitched ones first. This is a list because JavaScript objects sort keys that are numbers.
 pub(super) fn stitching(recording: &Recording) -> Vec<(&String, Option<&String>)> {
     let summary = recording.summary.request();
     let held = summary
@@ -80,8 +80,9 @@ pub(super) fn time_series(recording: &Recording) -> Option<Value> {
     }))
 }
 
-/// The reassignments of a request node, and the number of those that no sample shows. Each has its time and the new holder: a
-/// position among the named nodes, a name that the graph does not have, or `null`.
+/// The reassignments of a request node, and the number of those that no sample shows. Each has its
+/// time and the new holder: a position among the named nodes, a name that the graph does not have,
+/// or `null`.
 fn holders(request: &RequestSeries, time_ms: &[f64], mut graph: Option<&mut Graph<'_>>) -> Value {
     let held = bands(request, time_ms, f64::INFINITY)
         .into_iter()

@@ -1,5 +1,6 @@
-//! The events on a page: bids, messages, state changes, starts and stops. They are columns of numbers, with times as differences
-//! from the previous one, so that a page with many thousand events stays small.
+//! The events on a page: bids, messages, state changes, starts and stops. They are columns of
+//! numbers, with times as differences from the previous one, so that a page with many thousand
+//! events stays small.
 
 use huddle_problem::plan::Nanos;
 use huddle_record::{FlightEnd, Recording, TrafficRecord};
@@ -9,7 +10,8 @@ use super::graph::Graph;
 
 const NANOS_PER_MICRO: u64 = 1_000;
 
-/// The events of a recording; `None` if they were not recorded. If only bids were read back, it has nothing else.
+/// The events of a recording; `None` if they were not recorded. If only bids were read back, it has
+/// nothing else.
 pub(super) fn data(recording: &Recording, graph: &mut Graph<'_>) -> Option<Value> {
     let bids = recording.bids.as_ref()?;
     // Bidders are positions among the named nodes. A withdrawal has no credits.
@@ -40,8 +42,8 @@ pub(super) fn data(recording: &Recording, graph: &mut Graph<'_>) -> Option<Value
     )
 }
 
-/// The messages between places; those `within` a group are only counted. Each `took` its delay d; -1 - d if it was lost; `null` if it
-/// was still in flight at the end.
+/// The messages between places; those `within` a group are only counted. Each `took` its delay d;
+/// -1 - d if it was lost; `null` if it was still in flight at the end.
 fn messages(traffic: &TrafficRecord, graph: &Graph<'_>) -> Value {
     let flights = traffic.flights.iter().filter_map(|flight| {
         let until = |at: Nanos| (at.saturating_sub(flight.sent) / NANOS_PER_MICRO) as i64;

@@ -29,9 +29,11 @@ pub struct Grid {
 pub struct HeatMap {
     /// What is measured, with its unit.
     pub name: String,
-    /// Whether it is a share of runs, with colours from 0 to 100%. Other maps have a scale of their own.
+    /// Whether it is a share of runs, with colours from 0 to 100%. Other maps have a scale of their
+    /// own.
     pub is_share: bool,
-    /// The cells of the grid, row by row from the bottom, each from left to right; `None` without a measurement.
+    /// The cells of the grid, row by row from the bottom, each from left to right; `None` without a
+    /// measurement.
     pub cells: Vec<Option<f64>>,
 }
 
@@ -85,7 +87,8 @@ impl StudyChart for HeatMaps {
 }
 
 impl HeatMap {
-    /// The lowest and the highest value of the scale. They differ by at least a tenth, so that values that are nearly equal look so.
+    /// The lowest and the highest value of the scale. They differ by at least a tenth, so that
+    /// values that are nearly equal look so.
     fn range(&self) -> Option<(f64, f64)> {
         let (low, high) = if self.is_share {
             (0.0, 1.0)
@@ -122,7 +125,8 @@ impl HeatMap {
         below_heading(scene, cell, &self.name).top
     }
 
-    /// Draws the cells and their values. If there is little room, only every second cell of every second row has one.
+    /// Draws the cells and their values. If there is little room, only every second cell of every
+    /// second row has one.
     fn draw_cells(&self, scene: &mut Scene, plot: &Plot, columns: usize) {
         let range = self.range().unwrap_or_default();
         let mut values = Vec::new();
@@ -135,7 +139,8 @@ impl HeatMap {
                 Some(value) => (style::sequential(value, range), self.text(value)),
                 None => (style::GRID, "–".to_owned()),
             };
-            // Reaches slightly under the cells drawn next, as viewers that smooth edges would otherwise show seams.
+            // Reaches slightly under the cells drawn next, as viewers that smooth edges would
+            // otherwise show seams.
             scene.fill(
                 Area {
                     right: cell.right + 0.5,

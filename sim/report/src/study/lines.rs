@@ -1,4 +1,5 @@
-//! Measures over one parameter: a panel for each measure, with a line and its 95% band for each series.
+//! Measures over one parameter: a panel for each measure, with a line and its 95% band for each
+//! series.
 
 use plotters::style::Color as _;
 
@@ -85,7 +86,8 @@ impl StudyChart for Lines {
 }
 
 impl Lines {
-    /// Draws a panel with its labels into an area, and the parameter below it. Names of series have at most this width.
+    /// Draws a panel with its labels into an area, and the parameter below it. Names of series have
+    /// at most this width.
     pub(super) fn draw_panel(&self, scene: &mut Scene, panel: &Panel, area: Area, name_width: f64) {
         let all: Vec<&String> = panel.series.iter().map(|series| &series.name).collect();
         let names: Vec<String> = all
@@ -187,7 +189,8 @@ impl Panel {
 /// A place across, and the measurement there.
 type Placed = (f64, Option<Point>);
 
-/// Draws the intervals of a series: a band through neighbours that are joined, and an error bar for each other one.
+/// Draws the intervals of a series: a band through neighbours that are joined, and an error bar for
+/// each other one.
 fn draw_intervals(scene: &mut Scene, plot: &Plot, series: &[Placed], kind: usize, is_joined: bool) {
     let interval = |(x, found): &Placed| Some((*x, found.as_ref()?.interval?));
     for stretch in

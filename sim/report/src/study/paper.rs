@@ -1,4 +1,5 @@
-//! One panel or one table of a study, for papers: letters have the size asked for at the width asked for.
+//! One panel or one table of a study, for papers: letters have the size asked for at the width
+//! asked for.
 
 use std::collections::HashMap;
 
@@ -35,12 +36,14 @@ pub enum PaperError {
     UnknownName(String, String),
     /// Lines need one or two fields.
     #[error(
-        "a figure shows one field, or two of which one has at most {MAX_SERIES} values; write a table instead"
+        "a figure shows one field, or two of which one has at most {MAX_SERIES} values; write a \
+         table instead"
     )]
     Fields,
     /// Lines need all combinations of values.
     #[error(
-        "a figure needs every combination of values, and this study has other variants; write a table instead"
+        "a figure needs every combination of values, and this study has other variants; write a \
+         table instead"
     )]
     NoGrid,
     /// The file lists only the first variants.
@@ -81,7 +84,8 @@ struct StudyFile {
 }
 
 impl Paper {
-    /// Reads `study.json`. Fields, values and metrics get other `names`, which are written as `OLD=NEW`.
+    /// Reads `study.json`. Fields, values and metrics get other `names`, which are written as
+    /// `OLD=NEW`.
     ///
     /// # Errors
     /// When it is no study, or lacks something that should be renamed.
@@ -173,7 +177,8 @@ impl Paper {
         })
     }
 
-    /// What a panel shows if no metric is asked for: the messages, unless only other main metrics differ between variants.
+    /// What a panel shows if no metric is asked for: the messages, unless only other main metrics
+    /// differ between variants.
     pub fn usual_metric(&self) -> &str {
         self.telling()
             .map(|column| column.key)
@@ -193,10 +198,12 @@ impl Paper {
             })
     }
 
-    /// One panel as an SVG document of this width in millimetres, with letters of this size in points.
+    /// One panel as an SVG document of this width in millimetres, with letters of this size in
+    /// points.
     ///
     /// # Errors
-    /// When no variant has the metric, the variants are no grid, or more fields vary than lines can show.
+    /// When no variant has the metric, the variants are no grid, or more fields vary than lines can
+    /// show.
     pub fn svg(&self, metric: &str, width_mm: f64, letters: f64) -> Result<String, PaperError> {
         let column = self.column(metric)?;
         let Results { study, summary, .. } = &self.results;
@@ -244,8 +251,9 @@ impl Paper {
         Ok(charts::svg(&scene, "figure")?.replacen(&own, &asked, 1))
     }
 
-    /// What the caption of a panel or a table of these metrics must say: which runs are missing, cut short or invalid, which means are lower
-    /// bounds or leave out runs, and where a search reached its limit.
+    /// What the caption of a panel or a table of these metrics must say: which runs are missing,
+    /// cut short or invalid, which means are lower bounds or leave out runs, and where a search
+    /// reached its limit.
     pub fn caveat(&self, metrics: &[String]) -> Option<String> {
         let summary = &self.results.summary;
         let caveats = caveats(&self.chosen(metrics).ok()?, summary);
@@ -255,7 +263,8 @@ impl Paper {
             .reduce(|all, next| format!("{all} {next}"))
     }
 
-    /// The columns of these metrics; without any, those of the main ones that differ between variants.
+    /// The columns of these metrics; without any, those of the main ones that differ between
+    /// variants.
     fn chosen(&self, metrics: &[String]) -> Result<Vec<Column<'_>>, PaperError> {
         match metrics {
             [] => Ok(self.telling().collect()),
@@ -263,7 +272,8 @@ impl Paper {
         }
     }
 
-    /// A table with a row for each variant. Without metrics, it has the main ones that differ between variants.
+    /// A table with a row for each variant. Without metrics, it has the main ones that differ
+    /// between variants.
     ///
     /// # Errors
     /// When no variant has one of the metrics.
@@ -300,7 +310,8 @@ impl Paper {
     }
 }
 
-/// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different halves: `90 [70–97]`.
+/// The mean with half of its interval: `89.4 ± 3.8`. The interval of a share of runs has different
+/// halves: `90 [70–97]`.
 fn cell(variant: &VariantSummary, column: &Column<'_>, all: &[VariantSummary]) -> String {
     let Some(found) = variant.metrics.get(column.key) else {
         return "–".to_owned();
@@ -357,7 +368,8 @@ fn latex(rows: &[Vec<String>], names: usize) -> String {
         body += &row(cells, alike);
     }
     format!(
-        "\\begin{{tabular}}{{{columns}}}\n\\toprule\n{head}\\midrule\n{body}\\bottomrule\n\\end{{tabular}}\n"
+        "\\begin{{tabular}}{{{columns}}}\n\\toprule\n{head}\\midrule\n{body}\\bottomrule\n\\\
+         end{{tabular}}\n"
     )
 }
 

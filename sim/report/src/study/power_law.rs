@@ -10,8 +10,8 @@ pub struct PowerLaw {
 }
 
 impl PowerLaw {
-    /// The straight line through log y over log x with the least squares (Legendre, 1805). Ignores points that are not positive.
-    /// `None` if there are fewer than two different x.
+    /// The straight line through log y over log x with the least squares (Legendre, 1805). Ignores
+    /// points that are not positive. `None` if there are fewer than two different x.
     pub fn fit(points: impl IntoIterator<Item = (f64, f64)>) -> Option<Self> {
         let positive = |value: f64| value > 0.0 && value.is_finite();
         let points = points
@@ -57,7 +57,8 @@ mod tests {
             (found.slope - 1.25).abs() < 1e-9 && (found.factor / 3e-7 - 1.0).abs() < 1e-9,
             "{found:?}"
         );
-        // A factor of two up at both ends and four down in the middle leaves slope and factor as they were.
+        // A factor of two up at both ends and four down in the middle leaves slope and factor as
+        // they were.
         let scattered = [(1e4, 2.0), (1e5, 0.25), (1e6, 2.0)].map(|(x, by)| (x, law.at(x) * by));
         let found = PowerLaw::fit(scattered).unwrap();
         assert!(

@@ -22,9 +22,10 @@ use crate::wording::{count, counted, time_unit};
 /// Maximum number of variants in a chart.
 const MAX_VARIANTS: u64 = 10_000;
 
-/// Draws `study.svg` and `study.png`: lines if one field varies, or a second one with few values, and heat maps if two fields with numbers vary.
-/// Also draws `ecdf.svg` and `ecdf.png`, the share of runs that converged within a time, if there are few variants. Returns the files written:
-/// none if more fields vary, or if variants were chosen at random.
+/// Draws `study.svg` and `study.png`: lines if one field varies, or a second one with few values,
+/// and heat maps if two fields with numbers vary. Also draws `ecdf.svg` and `ecdf.png`, the share
+/// of runs that converged within a time, if there are few variants. Returns the files written: none
+/// if more fields vary, or if variants were chosen at random.
 ///
 /// # Errors
 /// When a file cannot be written.
@@ -39,7 +40,8 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
                 &each.iter().map(String::as_str).chain([reading]).join(" "),
             );
             if results.summary.drawn && results.study.runs_each() > 1 {
-                let intervals = "Bands and bars: 95% intervals, after Wilson for shares of runs and after Student for means.";
+                let intervals = "Bands and bars: 95% intervals, after Wilson for shares of runs \
+                                 and after Student for means.";
                 words.notes.insert(0, intervals.to_owned());
             }
             let letters = letters(&results.study.factors);
@@ -79,7 +81,8 @@ pub fn draw_study(results: &Results, folder: &Path) -> Result<Vec<PathBuf>, Char
     .concat())
 }
 
-/// Draws the candidates of the solver `exhaustive`: `candidates.svg`, a grid of them, and `layers.svg`, the best one. Returns the files written.
+/// Draws the candidates of the solver `exhaustive`: `candidates.svg`, a grid of them, and
+/// `layers.svg`, the best one. Returns the files written.
 ///
 /// # Errors
 /// When a file cannot be written.
@@ -225,8 +228,8 @@ fn values(factor: &Factor) -> (Vec<usize>, Vec<String>) {
     values.into_iter().unzip()
 }
 
-/// A metric as charts and tables show it: in a unit that suits all variants, and of shares that are better if higher, what is missing, since
-/// small gaps are then easy to see.
+/// A metric as charts and tables show it: in a unit that suits all variants, and of shares that are
+/// better if higher, what is missing, since small gaps are then easy to see.
 pub(super) struct Column<'a> {
     pub key: &'a str,
     pub metric: &'static Metric,
@@ -358,7 +361,8 @@ fn with_unit(name: &str, unit: &str) -> String {
 /// The most panels of a chart. Each framework adds several.
 const MAX_PANELS: usize = 18;
 
-/// The metrics that differ between variants, and the texts of their chart, with a note for each of the others.
+/// The metrics that differ between variants, and the texts of their chart, with a note for each of
+/// the others.
 fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words) {
     let summary = &results.summary;
     let variants = &results.summary.variants;
@@ -420,7 +424,8 @@ fn differing<'a>(results: &'a Results, reading: &str) -> (Vec<Column<'a>>, Words
     )
 }
 
-/// Which runs are missing, cut short or invalid, and which means are lower bounds or leave out runs.
+/// Which runs are missing, cut short or invalid, and which means are lower bounds or leave out
+/// runs.
 pub(super) fn caveats(columns: &[Column<'_>], summary: &StudySummary) -> Vec<String> {
     let named = |is_meant: &dyn Fn(&&VariantSummary) -> bool| {
         let names = summary
@@ -475,8 +480,8 @@ fn notes(results: &Results) -> Vec<String> {
         .collect()
 }
 
-/// A panel for each metric, with lines along the field `along`, one for each value of the field `series`. It has no texts around it. `name`
-/// says what fields and values are called.
+/// A panel for each metric, with lines along the field `along`, one for each value of the field
+/// `series`. It has no texts around it. `name` says what fields and values are called.
 pub(super) fn lines(
     results: &Results,
     (along, series): (usize, Option<usize>),
@@ -552,7 +557,8 @@ pub(super) fn unnamed_field(results: &Results, series: Option<usize>) -> Option<
     (!["contender", "bidding.strategy"].contains(&field)).then_some(field)
 }
 
-/// Letters that stand for long values, if a field has one that could not be recognised when it is cut to fit.
+/// Letters that stand for long values, if a field has one that could not be recognised when it is
+/// cut to fit.
 fn letters(factors: &[Factor]) -> IndexMap<String, char> {
     let long = factors.iter().flat_map(|factor| {
         let (_, all) = values(factor);
@@ -570,8 +576,8 @@ fn letters(factors: &[Factor]) -> IndexMap<String, char> {
     }
 }
 
-/// The key of a value such as `{fixed: 40}` if no other has it, or the settings of a contender if all have the same strategy: the whole name
-/// would not fit below a panel.
+/// The key of a value such as `{fixed: 40}` if no other has it, or the settings of a contender if
+/// all have the same strategy: the whole name would not fit below a panel.
 fn short(name: &str, all: &[String]) -> String {
     fn head(name: &str) -> &str {
         name.trim_start_matches('{')

@@ -1,4 +1,5 @@
-//! Recordings for tests, from a small deterministic simulation that gossips the best bids over a graph.
+//! Recordings for tests, from a small deterministic simulation that gossips the best bids over a
+//! graph.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -478,8 +479,8 @@ impl LocalName for roxmltree::Node<'_, '_> {
     }
 }
 
-/// The results of a study of these contenders, with so many seeds. Every `lost`th run does not converge (0: all do), and each takes the time that
-/// `time_ms` says.
+/// The results of a study of these contenders, with so many seeds. Every `lost`th run does not
+/// converge (0: all do), and each takes the time that `time_ms` says.
 pub fn results(
     contenders: &[&str],
     seeds: u64,

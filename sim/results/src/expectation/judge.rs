@@ -15,10 +15,12 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::experiment::OptimumSummary;
 
-/// The steps after which the exact solver gives up. Unlike a time limit, this gives the same result on every machine.
+/// The steps after which the exact solver gives up. Unlike a time limit, this gives the same result
+/// on every machine.
 const MAX_STEPS: u64 = 200_000;
 
-/// Checks runs of one plan against its expectations. All runs share the optimum, which is solved when first needed.
+/// Checks runs of one plan against its expectations. All runs share the optimum, which is solved
+/// when first needed.
 #[derive(Debug)]
 pub struct Judge {
     problem: Arc<Instance>,
@@ -42,16 +44,19 @@ impl Judge {
         Self { cancelled, ..self }
     }
 
-    /// Whether some verdicts for this plan may lack the optimum only because its search was cancelled.
+    /// Whether some verdicts for this plan may lack the optimum only because its search was
+    /// cancelled.
     pub fn is_cut_short(&self, plan: &Plan) -> bool {
         self.cancelled.load(Ordering::Relaxed)
             && needs_optimum(plan)
             && self.optimum.get().is_none_or(Option::is_none)
     }
 
-    /// One verdict per expectation, in the order of the scenario reference. `summary` summarises `outcome`.
+    /// One verdict per expectation, in the order of the scenario reference. `summary` summarises
+    /// `outcome`.
     ///
-    /// A number that a run does not have is outside all bounds: a run that never placed every request node has no `reassignments`.
+    /// A number that a run does not have is outside all bounds: a run that never placed every
+    /// request node has no `reassignments`.
     pub fn judge(
         &self,
         plan: &Plan,
@@ -163,10 +168,12 @@ impl OptimumSummary {
         })
     }
 
-    /// Adds `optimal` and `optimality` to the summary of a run. Welfare is compared in whole millionths of a credit.
+    /// Adds `optimal` and `optimality` to the summary of a run. Welfare is compared in whole
+    /// millionths of a credit.
     ///
-    /// The first is `null` for a valid stitching below an unproven bound: it may still be optimal. The second is `null` unless both
-    /// stitch equally many request nodes and the optimum's welfare is positive.
+    /// The first is `null` for a valid stitching below an unproven bound: it may still be optimal.
+    /// The second is `null` unless both stitch equally many request nodes and the optimum's welfare
+    /// is positive.
     pub(crate) fn judge(&self, summary: &mut Json) {
         let found = summary["welfare"].as_f64().unwrap_or_default();
         let [found, best] = [found, self.welfare].map(|credits| (credits * 1e6).round());
@@ -211,8 +218,8 @@ fn one_of(
     }
 }
 
-/// Compares each choice on the request nodes that it names, and reports the holders of all request nodes that any choice
-/// names; `null` means unstitched.
+/// Compares each choice on the request nodes that it names, and reports the holders of all request
+/// nodes that any choice names; `null` means unstitched.
 fn stitched(
     problem: &Instance,
     choices: &[ExpectedStitching],

@@ -1,9 +1,11 @@
-//! Corrects the `expect` section of a scenario with the smallest change after which all runs meet it.
+//! Corrects the `expect` section of a scenario with the smallest change after which all runs meet
+//! it.
 //!
-//! Expectations that are met stay as written. A wrong value is replaced, a bound moves to the value found, a list of
-//! choices gains the value found, and request nodes that were not named stay unnamed. A scenario without expectations
-//! gets those that do not depend on timing: verdict, completeness, validity, stitching and welfare. One with a workload gets the verdict,
-//! how many jobs were refused or lost, and how much was allocated.
+//! Expectations that are met stay as written. A wrong value is replaced, a bound moves to the value
+//! found, a list of choices gains the value found, and request nodes that were not named stay
+//! unnamed. A scenario without expectations gets those that do not depend on timing: verdict,
+//! completeness, validity, stitching and welfare. One with a workload gets the verdict, how many
+//! jobs were refused or lost, and how much was allocated.
 
 use huddle_problem::metric;
 use huddle_problem::plan::Plan;
@@ -20,12 +22,14 @@ const MAX_CHOICES: usize = 8;
 /// Why the expectations of a scenario cannot be corrected.
 #[derive(Debug, Error)]
 pub enum BlessError {
-    /// Runs differ where an expectation has one value for all of them; one sentence per expectation.
+    /// Runs differ where an expectation has one value for all of them; one sentence per
+    /// expectation.
     #[error("{}", .0.join("; "))]
     RunsDiffer(Vec<String>),
     /// A run did not keep a property that holds whatever a scenario expects.
     #[error(
-        "a run breaks `{0}`, which must always hold, so its results are not to be expected; this is a bug in huddle"
+        "a run breaks `{0}`, which must always hold, so its results are not to be expected; this \
+         is a bug in huddle"
     )]
     Broken(String),
     /// The text cannot be changed in place.
@@ -163,8 +167,8 @@ fn bounds(name: &str, found: &Found, runs: u64) -> Revision {
     }
 }
 
-/// The expectations for a scenario that has none. The stitching of a run that did not settle is left out: it is a snapshot
-/// that depends on timing.
+/// The expectations for a scenario that has none. The stitching of a run that did not settle is
+/// left out: it is a snapshot that depends on timing.
 fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let mut entries = Vec::new();
     let mut add = |name: &str, value: Written| entries.push((name.to_owned(), value));
@@ -193,7 +197,8 @@ fn all(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     entries
 }
 
-/// The expectations for a scenario with jobs that has none. Shares are rounded down to a tenth of a percent.
+/// The expectations for a scenario with jobs that has none. Shares are rounded down to a tenth of a
+/// percent.
 fn of_jobs(plan: &Plan, tally: &Tally) -> Vec<(String, Written)> {
     let bounds = |name: &str| tally.whole.get(name).and_then(|found| found.bounds);
     let verdict = tally

@@ -25,7 +25,8 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// Adds a run that was not interrupted. It meets the expectations only if it also keeps all properties.
+    /// Adds a run that was not interrupted. It meets the expectations only if it also keeps all
+    /// properties.
     pub fn add(&mut self, summary: &Summary) {
         self.runs += 1;
         self.met += u64::from(summary.is_as_it_should());

@@ -1,4 +1,5 @@
-//! Counts the candidate stitchings of the solver `exhaustive`, and lists the best valid and invalid ones.
+//! Counts the candidate stitchings of the solver `exhaustive`, and lists the best valid and invalid
+//! ones.
 
 use huddle_problem::model::Instance;
 use huddle_record::{ValidatorSummary, ViolationSummary};
@@ -11,10 +12,12 @@ use crate::summarise::{by_name, validators, violations};
 /// The most candidates to judge.
 const MAX_JUDGED: usize = 100_000;
 
-/// The most stitches that they may have together. Those of a large request would take too long otherwise.
+/// The most stitches that they may have together. Those of a large request would take too long
+/// otherwise.
 const MAX_STITCHES: usize = 1_000_000;
 
-/// The candidates of a problem: all ways to stitch every request node to container nodes of fitting types in one part.
+/// The candidates of a problem: all ways to stitch every request node to container nodes of fitting
+/// types in one part.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CandidatesSummary {
     /// Number of candidates (2⁶⁴ − 1 if there are more).
@@ -57,13 +60,15 @@ impl CandidateSummary {
 impl CandidatesSummary {
     /// Judges the candidates of a problem, and keeps `shown` of them, those with most welfare.
     ///
-    /// A third of the places goes to candidates that break a condition or fail a validator, more if too few pass.
+    /// A third of the places goes to candidates that break a condition or fail a validator, more if
+    /// too few pass.
     pub fn of(instance: &Instance, shown: usize) -> Self {
         let all = u64::try_from(count_candidates(instance)).unwrap_or(u64::MAX);
         let mut judged = 0;
         let mut valid = 0;
         let mut passing = 0;
-        // The failing and the passing ones with most welfare, the best first; of equal ones, the earlier first.
+        // The failing and the passing ones with most welfare, the best first; of equal ones, the
+        // earlier first.
         let mut best = [Vec::new(), Vec::new()];
         for candidate in
             candidates(instance).take(MAX_JUDGED.min(MAX_STITCHES / instance.request.len().max(1)))

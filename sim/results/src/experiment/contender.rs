@@ -13,7 +13,8 @@ use super::factor::{Levels, StudyError, refuse, split};
 /// The most contenders that one range of numbers stands for.
 const MAX_IN_RANGE: u32 = 100;
 
-/// A strategy or a solver with its settings. If a strategy and a solver have the same name, it is the strategy.
+/// A strategy or a solver with its settings. If a strategy and a solver have the same name, it is
+/// the strategy.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Contender {
     /// The name of the strategy or solver.
@@ -23,9 +24,9 @@ pub struct Contender {
 }
 
 impl Contender {
-    /// Reads a list such as `evolutionary:population=50:mutation=0.2,classic`. Values of settings are YAML, and may contain
-    /// commas and colons in brackets and quotes. `reach=1..4` stands for a contender with each whole number from 1 to 4.
-    /// [`Contender::check`] checks the settings.
+    /// Reads a list such as `evolutionary:population=50:mutation=0.2,classic`. Values of settings
+    /// are YAML, and may contain commas and colons in brackets and quotes. `reach=1..4` stands for
+    /// a contender with each whole number from 1 to 4. [`Contender::check`] checks the settings.
     ///
     /// # Errors
     /// When a name is unknown, a setting is malformed, or a contender is listed twice.
@@ -112,10 +113,12 @@ impl Contender {
         all.iter().find(|spec| spec.name == self.base)
     }
 
-    /// Checks its settings against the parameters of the strategy or solver, and against the container of a plan. Returns the bidding
-    /// section with which the plan is run, and the solver if it is one.
+    /// Checks its settings against the parameters of the strategy or solver, and against the
+    /// container of a plan. Returns the bidding section with which the plan is run, and the solver
+    /// if it is one.
     ///
-    /// Its own settings override the scenario's parameters, which apply only to the strategy that the scenario names.
+    /// Its own settings override the scenario's parameters, which apply only to the strategy that
+    /// the scenario names.
     ///
     /// # Errors
     /// One finding for each setting that does not fit.
@@ -247,7 +250,8 @@ mod tests {
 
     #[test]
     fn commas_and_colons_in_brackets_and_quotes_belong_to_a_value() {
-        let text = "classic:auction={dutch: {duration: 2s, start: 9}}:bid_boost=2,exact, coalition:start=\"a,b:c\"";
+        let text = "classic:auction={dutch: {duration: 2s, start: 9}}:bid_boost=2,exact, \
+                    coalition:start=\"a,b:c\"";
         let found = contenders(text);
         let bases: Vec<&str> = found.iter().map(|one| one.base.as_str()).collect();
         assert_eq!(bases, ["classic", "exact", "coalition"]);
@@ -298,7 +302,8 @@ mod tests {
         plan.bidding
             .parameters
             .insert("assigned_boost".to_owned(), Value::Float(3.0));
-        let text = "classic:bid_boost=2:gossip_interval=7ms:auction={dutch: {duration: 2s}},coalition:retention_cap=5";
+        let text = "classic:bid_boost=2:gossip_interval=7ms:auction={dutch: {duration: \
+                    2s}},coalition:retention_cap=5";
         let bidding: Vec<Bidding> = contenders(text)
             .iter()
             .map(|contender| contender.check(&plan, &registry).unwrap().0)

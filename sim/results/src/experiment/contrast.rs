@@ -1,11 +1,13 @@
-//! How variants differ: pairs of runs in which everything but one field is equal, also the problem and the seed.
+//! How variants differ: pairs of runs in which everything but one field is equal, also the problem
+//! and the seed.
 //!
 //! ```text
 //! runs ──▶ pairs ──▶ differences by problem or seed ──▶ test ──▶ corrected p-value ──▶ sentence
 //! ```
 //!
-//! What makes a problem hard for all variants, and what other fields change, is then no noise. Only valid stitchings are compared with each
-//! other, except for how often they are valid. A sentence states what a test has shown, or that there is no difference.
+//! What makes a problem hard for all variants, and what other fields change, is then no noise. Only
+//! valid stitchings are compared with each other, except for how often they are valid. A sentence
+//! states what a test has shown, or that there is no difference.
 
 use std::collections::HashSet;
 
@@ -33,7 +35,8 @@ const FIRST_OF_JOBS: [&str; 6] = [
     "allocated.",
 ];
 
-/// Whether a metric is only compared because runs spend it whether their result is valid or not. To spend less on invalid results is no merit.
+/// Whether a metric is only compared because runs spend it whether their result is valid or not. To
+/// spend less on invalid results is no merit.
 fn is_only_spent(key: &str, valid_pairs: Option<u64>) -> bool {
     valid_pairs == Some(0) && SPENT.contains(&key)
 }
@@ -54,7 +57,8 @@ pub struct Contrast {
     pub pairs: u64,
     /// Number of pairs in which both stitchings are valid; `null` for jobs.
     pub valid_pairs: Option<u64>,
-    /// Number of pairs in which a run stopped at a limit, unless both did after the same number of jobs.
+    /// Number of pairs in which a run stopped at a limit, unless both did after the same number of
+    /// jobs.
     pub cut_pairs: u64,
     /// The other fields that vary among the valid pairs. All figures are means over their values.
     #[serde(skip)]
@@ -78,13 +82,17 @@ pub struct MetricContrast {
     /// The second minus the first, with its test.
     #[serde(flatten)]
     pub difference: Difference,
-    /// The p-value, corrected after Holm for all metrics in tables and charts together; `null` for other metrics.
+    /// The p-value, corrected after Holm for all metrics in tables and charts together; `null` for
+    /// other metrics.
     pub p_corrected: Option<f64>,
-    /// The difference in units of the standard deviation of runs that have all fields in common (Hedges' g).
+    /// The difference in units of the standard deviation of runs that have all fields in common
+    /// (Hedges' g).
     pub effect: Option<f64>,
-    /// The least and the greatest such effect at any combination of the other fields, if others vary.
+    /// The least and the greatest such effect at any combination of the other fields, if others
+    /// vary.
     pub effect_range: Option<(f64, f64)>,
-    /// Whether it is a time of waiting, and some jobs still wait at the end of a run. The true difference can then be another.
+    /// Whether it is a time of waiting, and some jobs still wait at the end of a run. The true
+    /// difference can then be another.
     pub has_waiting: bool,
     /// Whether the runs of some pair differ. The means can still be equal.
     #[serde(skip)]
@@ -110,8 +118,8 @@ impl MetricContrast {
     }
 }
 
-/// Compares each value of a field with the first one, or only the farthest if they are numbers. Empty unless all combinations
-/// of values ran, and if there are too many runs to keep them.
+/// Compares each value of a field with the first one, or only the farthest if they are numbers.
+/// Empty unless all combinations of values ran, and if there are too many runs to keep them.
 pub fn contrasts(study: &Study, runs: &[Run]) -> Vec<Contrast> {
     if study.design != Design::Grid || runs.is_empty() {
         return Vec::new();
@@ -170,7 +178,8 @@ fn contrast(study: &Study, names: [&String; 3], pairs: &[(&Run, &Run)]) -> Contr
         })
     };
     let valid_pairs = valid.map(|_| pairs.iter().filter(are_valid).count() as u64);
-    // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are drawn can only be equal by chance.
+    // All runs of jobs count as drawn, also those that cannot differ. Runs of requests that are
+    // drawn can only be equal by chance.
     let is_sample = (valid.is_some()
         && pairs
             .iter()
@@ -339,7 +348,8 @@ impl Contrast {
         (name(&self.to), name(&self.from))
     }
 
-    /// What tests have shown, in one sentence: `b instead of a: messages +105 ± 6; no difference shown in time to converge (p = 0.26)`.
+    /// What tests have shown, in one sentence: `b instead of a: messages +105 ± 6; no difference
+    /// shown in time to converge (p = 0.26)`.
     pub fn sentence(&self) -> String {
         let (to, from) = self.names();
         if self.pairs == 0 {
@@ -470,8 +480,9 @@ fn of_runs(some: u64, all: u64) -> String {
     format!("{} of {}", count(some), counted(all, "run"))
 }
 
-/// A difference with half of its interval, to two digits of that: `+105 ± 6`, `−3.7 ± 1.2 ms`. The interval of a difference between
-/// shares of runs has different halves, so its ends are given: `−100 [−100, −59] points`.
+/// A difference with half of its interval, to two digits of that: `+105 ± 6`, `−3.7 ± 1.2 ms`. The
+/// interval of a difference between shares of runs has different halves, so its ends are given:
+/// `−100 [−100, −59] points`.
 pub fn change(unit: Unit, difference: &Difference) -> String {
     let Estimate {
         mean, low, high, ..
@@ -520,7 +531,8 @@ pub fn change(unit: Unit, difference: &Difference) -> String {
 }
 
 impl StudySummary {
-    /// The most important thing that tests have shown, for the title of a chart; with `keys` only about these metrics.
+    /// The most important thing that tests have shown, for the title of a chart; with `keys` only
+    /// about these metrics.
     pub fn headline(&self, keys: &[&str]) -> String {
         let is_asked = |key: &str| keys.is_empty() || keys.contains(&key);
         let shown = self.contrasts.iter().flat_map(|contrast| {
@@ -623,7 +635,8 @@ impl StudySummary {
             ""
         };
         Some(format!(
-            "Pairs with the same problem and seed, and with all other fields equal. {tests}{but}; p-values corrected after Holm."
+            "Pairs with the same problem and seed, and with all other fields equal. {tests}{but}; \
+             p-values corrected after Holm."
         ))
     }
 }

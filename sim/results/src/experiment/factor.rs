@@ -38,7 +38,8 @@ pub struct Factor {
 pub enum Levels {
     /// These values, as YAML.
     List(Vec<String>),
-    /// Any number in a range, both ends included. Only whole numbers if both ends are written without a decimal point.
+    /// Any number in a range, both ends included. Only whole numbers if both ends are written
+    /// without a decimal point.
     Between {
         /// The lowest number.
         low: Decimal,
@@ -68,8 +69,9 @@ impl Factor {
         self.field.rsplit('.').next() == Some("seed")
     }
 
-    /// The values as numbers on an axis, with its unit: plain numbers, durations in milliseconds, or bandwidths in kB/s. `None` for other values, for a
-    /// range to draw from, and for seeds: a higher seed is not more of anything.
+    /// The values as numbers on an axis, with its unit: plain numbers, durations in milliseconds,
+    /// or bandwidths in kB/s. `None` for other values, for a range to draw from, and for seeds: a
+    /// higher seed is not more of anything.
     pub fn quantities(&self) -> Option<(Vec<f64>, &'static str)> {
         let values = self.levels.absolute().filter(|_| !self.is_seed())?;
         let milliseconds = |value: &String| Some(parse_duration(value).ok()? as f64 / 1e6);
@@ -126,7 +128,8 @@ impl Levels {
         let list = split(text, ',').map(str::to_owned).collect_vec();
         if list.iter().any(String::is_empty) {
             return refuse(format!(
-                "`{text}` has an empty value; write a list `a,b,c`, a range with steps `1.0..2.0/0.1`, or a range to draw from `1..2`"
+                "`{text}` has an empty value; write a list `a,b,c`, a range with steps \
+                 `1.0..2.0/0.1`, or a range to draw from `1..2`"
             ));
         }
         Self::list(list)
@@ -135,13 +138,15 @@ impl Levels {
     /// A list of values as YAML.
     ///
     /// # Errors
-    /// When a value is repeated, or a negative one stands beside one that adds, as if it subtracted.
+    /// When a value is repeated, or a negative one stands beside one that adds, as if it
+    /// subtracted.
     pub fn list(values: Vec<String>) -> Result<Self, StudyError> {
         let [sets, adds] =
             ['-', '+'].map(|sign| values.iter().find(|value| value.starts_with(sign)));
         if let Some((sets, adds)) = sets.zip(adds) {
             return refuse(format!(
-                "`{adds}` adds to the value in the scenario, but `{sets}` replaces it; list the values themselves, without `+`"
+                "`{adds}` adds to the value in the scenario, but `{sets}` replaces it; list the \
+                 values themselves, without `+`"
             ));
         }
         match values.iter().duplicates().min() {
@@ -153,11 +158,13 @@ impl Levels {
     /// A range with steps, or to draw from if there is no step.
     ///
     /// # Errors
-    /// When the ends or the step are not numbers of the same unit, or the range is empty or too long.
+    /// When the ends or the step are not numbers of the same unit, or the range is empty or too
+    /// long.
     pub fn range(low: &str, high: &str, step: Option<&str>) -> Result<Self, StudyError> {
         if low.trim_start().starts_with('+') {
             return refuse(
-                "a range cannot add to the value in the scenario; list what to add, as in `+0,+5,+10`",
+                "a range cannot add to the value in the scenario; list what to add, as in \
+                 `+0,+5,+10`",
             );
         }
         let (low, unit) = quantity(low)?;
@@ -213,7 +220,8 @@ impl Levels {
         self.len() == Some(0)
     }
 
-    /// The value at a share of the way from the first to the last; `share` is at least 0 and below 1.
+    /// The value at a share of the way from the first to the last; `share` is at least 0 and below
+    /// 1.
     pub fn along(&self, share: f64) -> String {
         match self {
             Self::List(all) => {
@@ -235,7 +243,8 @@ impl Levels {
         }
     }
 
-    /// The listed values, unless one of them adds to the value in the scenario: `+1` is not the number 1.
+    /// The listed values, unless one of them adds to the value in the scenario: `+1` is not the
+    /// number 1.
     fn absolute(&self) -> Option<&[String]> {
         self.listed()
             .filter(|values| !values.iter().any(|value| value.starts_with('+')))
@@ -304,7 +313,8 @@ fn written(mantissa: i128, digits: u32) -> String {
         .to_owned()
 }
 
-/// Splits a text at a separator, except inside brackets, parentheses and quotes. The pieces are trimmed.
+/// Splits a text at a separator, except inside brackets, parentheses and quotes. The pieces are
+/// trimmed.
 pub(super) fn split(text: &str, separator: char) -> impl Iterator<Item = &str> {
     let mut depth = 0_usize;
     let mut quote = None;

@@ -37,18 +37,23 @@ const FILE: Form = declare! {
         "name" = Name("the study").such_as(&["boosts"]),
         /// one line for readers
         "description" = Text.or("\"\""),
-        /// the scenario file, relative to this file; a list for several, each with a problem of its own
+        /// the scenario file, relative to this file; a list for several, each with a problem of its
+        /// own
         "scenario" = Any(&[Text, List(&Text, 1)]).required().such_as(&["../scenarios/triangle.yaml"]),
         /// fields to change in all runs, as for `--set`
         "set" = Map(&by(PATHS, Anything, 0)).such_as(&["{network.latency: {uniform: [1ms, 20ms]}}"]),
-        /// the fields that vary, with their values; `contender` is a strategy or a solver with its settings, as for `huddle compare --with`
+        /// the fields that vary, with their values; `contender` is a strategy or a solver with its
+        /// settings, as for `huddle compare --with`
         "vary" = Map(&by(PATHS, Any(&[List(&Anything, 1), LEVELS]), 1)).required()
             .such_as(&["{network.latency: [1ms, 5ms], network.loss: {between: [0.0, 0.5]}}"]),
-        /// `grid`: every combination, where the last field varies fastest; or a number of random points
+        /// `grid`: every combination, where the last field varies fastest; or a number of random
+        /// points
         "design" = Any(&[Word(&["grid"]), DESIGN]).or("grid").such_as(&["{latin_hypercube: 200}"]),
-        /// number of runs of each combination on each problem, with seeds from the scenario's `run.seed` on
+        /// number of runs of each combination on each problem, with seeds from the scenario's
+        /// `run.seed` on
         "seeds" = Whole(1, MAX_RUNS as i128).or("1"),
-        /// number of random problems that are drawn from the scenario; by default it is one problem for all runs
+        /// number of random problems that are drawn from the scenario; by default it is one problem
+        /// for all runs
         "problems" = Whole(1, MAX_RUNS as i128).such_as(&["50"]),
         /// the fields that have a new seed for each problem, besides `run.seed`
         "draw" = Any(&[Text, List(&Text, 0)]).or("[container.seed]").such_as(&["[entities.taxi.walk.seed]"]),
@@ -71,8 +76,8 @@ const DESIGN: Form = declare! {
 };
 
 const LEVELS: Form = declare! {
-    /// A range with decimal steps, or a range to draw from. Only whole numbers are drawn if both ends are written without
-    /// a decimal point. Numbers may have a unit, the same for all.
+    /// A range with decimal steps, or a range to draw from. Only whole numbers are drawn if both
+    /// ends are written without a decimal point. Numbers may have a unit, the same for all.
     ("vary") {
         /// the first value
         "from" = QUANTITY.such_as(&["1.0", "1ms"]),
@@ -105,7 +110,8 @@ pub fn read_study(path: &Path) -> Result<Study, Diagnostics> {
     parse_study(&text, path)
 }
 
-/// Reads a study from its text; `path` names it in messages, and the scenario is relative to its folder.
+/// Reads a study from its text; `path` names it in messages, and the scenario is relative to its
+/// folder.
 ///
 /// # Errors
 /// All findings in it.

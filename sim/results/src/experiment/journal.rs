@@ -6,11 +6,12 @@
 //! 9910ac55 2,3,converged,true,...
 //! ```
 //!
-//! A line is written by a single system call, as soon as the run ends, and starts with the checksum of the rest. A process
-//! that is killed leaves at worst an incomplete last line, which the next process removes. So only unfinished runs are lost.
+//! A line is written by a single system call, as soon as the run ends, and starts with the checksum
+//! of the rest. A process that is killed leaves at worst an incomplete last line, which the next
+//! process removes. So only unfinished runs are lost.
 //!
-//! Lines are in the order in which runs end, and [`InOrder`] reads them in the order of run numbers. It keeps only a few rows
-//! in memory, because runs start in order.
+//! Lines are in the order in which runs end, and [`InOrder`] reads them in the order of run
+//! numbers. It keeps only a few rows in memory, because runs start in order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, TryLockError};
@@ -47,7 +48,8 @@ impl Shard {
     }
 }
 
-/// The first line of a journal. Journals can be merged if their headings are equal except for the shard.
+/// The first line of a journal. Journals can be merged if their headings are equal except for the
+/// shard.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Heading {
     pub(super) huddle_sweep: u32,
@@ -59,7 +61,8 @@ pub struct Heading {
     pub about: About,
     /// Checksum of the files that the scenarios name.
     pub problem: u64,
-    /// Time limit of the exact solver per problem in milliseconds, if runs are compared with the optimum.
+    /// Time limit of the exact solver per problem in milliseconds, if runs are compared with the
+    /// optimum.
     pub exact_limit_ms: Option<u64>,
     /// The runs in this journal.
     pub shard: Shard,
@@ -192,8 +195,9 @@ impl Journal {
     /// Opens or creates the journal in a folder, and finds the runs that are missing.
     ///
     /// # Errors
-    /// When it belongs to another study (`InvalidInput`), is damaged before its last line (`InvalidData`), is in use by another
-    /// process (`ResourceBusy`), or cannot be read or written. The error names the file.
+    /// When it belongs to another study (`InvalidInput`), is damaged before its last line
+    /// (`InvalidData`), is in use by another process (`ResourceBusy`), or cannot be read or
+    /// written. The error names the file.
     pub fn open(folder: &Path, heading: &Heading) -> io::Result<(Self, Todo)> {
         Self::lock(folder.join(Self::FILE_NAME))?.resume(heading)
     }
@@ -228,7 +232,8 @@ impl Journal {
         }
     }
 
-    /// Reads the journal, removes an incomplete last line, and writes the heading if the journal is empty.
+    /// Reads the journal, removes an incomplete last line, and writes the heading if the journal is
+    /// empty.
     fn resume(mut self, heading: &Heading) -> io::Result<(Self, Todo)> {
         let reading = self.file.rewind().and_then(|()| self.file.try_clone());
         let mut lines = Lines::new(reading, &self.path)?;
@@ -241,7 +246,8 @@ impl Journal {
                     return self.add_seeds(lines, seeds, heading)?.resume(heading);
                 }
                 return refuse(format!(
-                    "{path} has this study with {seeds} seeds; use --seeds {seeds} to go on, or --name or --fresh to start again"
+                    "{path} has this study with {seeds} seeds; use --seeds {seeds} to go on, or \
+                     --name or --fresh to start again"
                 ));
             }
             Some(found) if found != *heading => {
@@ -261,7 +267,8 @@ impl Journal {
         Ok((self, todo))
     }
 
-    /// Numbers the runs of a journal with fewer seeds anew. The new journal replaces the old one in one step.
+    /// Numbers the runs of a journal with fewer seeds anew. The new journal replaces the old one in
+    /// one step.
     fn add_seeds(self, mut lines: Lines, fewer: u64, heading: &Heading) -> io::Result<Self> {
         // Locked before it has its name, so that no other process can come first.
         let mut journal = Self::lock(self.path.with_extension("renumbered"))?;
@@ -353,7 +360,8 @@ impl Lines {
         })
     }
 
-    /// Reads the next line, which should be `what`; `None` if only an incomplete line is left, or nothing.
+    /// Reads the next line, which should be `what`; `None` if only an incomplete line is left, or
+    /// nothing.
     fn next<T>(&mut self, what: &str, parse: impl Fn(&[u8]) -> Option<T>) -> io::Result<Option<T>> {
         let mut line = Vec::new();
         let unread = |error| located("read", &self.path, error);
@@ -406,7 +414,8 @@ impl InOrder {
     /// Opens the journals of all shards, in any order.
     ///
     /// # Errors
-    /// When journals belong to different studies, or one is missing or given twice (`InvalidInput`), or cannot be read.
+    /// When journals belong to different studies, or one is missing or given twice
+    /// (`InvalidInput`), or cannot be read.
     pub fn open(journals: &[PathBuf]) -> io::Result<Self> {
         let mut first: Option<(&PathBuf, Heading)> = None;
         let mut shards: BTreeMap<u32, Lines> = BTreeMap::new();

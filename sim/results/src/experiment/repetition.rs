@@ -1,4 +1,5 @@
-//! Runs of one plan with different seeds, as `huddle run --repeat` makes them: a study with a single variant.
+//! Runs of one plan with different seeds, as `huddle run --repeat` makes them: a study with a
+//! single variant.
 
 use std::io;
 use std::path::Path;

@@ -1,4 +1,5 @@
-//! The results of a study: statistics of each variant, and how variants differ. `study.json`, `variants.csv` and `runs.csv`.
+//! The results of a study: statistics of each variant, and how variants differ. `study.json`,
+//! `variants.csv` and `runs.csv`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -27,9 +28,10 @@ const MAX_RUNS_KEPT: u64 = 200_000;
 /// The most variants that `study.json` and the screen list. `variants.csv` has all.
 const MAX_VARIANTS_LISTED: usize = 10_000;
 
-const ALL_EQUAL: &str = "all runs of a variant came out equal, so there are no intervals. Either nothing depends on the seed, or too few seeds \
-                         were tried. For random latencies, use `--set network.latency=\"{uniform: [1ms, 10ms]}\"`; for other graphs \
-                         or walks, `compare --problems`";
+const ALL_EQUAL: &str = "all runs of a variant came out equal, so there are no intervals. Either \
+                         nothing depends on the seed, or too few seeds were tried. For random \
+                         latencies, use `--set network.latency=\"{uniform: [1ms, 10ms]}\"`; for \
+                         other graphs or walks, `compare --problems`";
 
 /// The results of a study.
 #[derive(Clone, Debug)]
@@ -94,7 +96,8 @@ pub struct StudySummary {
     /// Whether a run has broken a property, also one of a variant that is not listed.
     #[serde(skip)]
     pub is_broken: bool,
-    /// What each value of a field changes, compared with the first one, where everything else is equal.
+    /// What each value of a field changes, compared with the first one, where everything else is
+    /// equal.
     pub contrasts: Vec<Contrast>,
     /// The different stitchings of repeated runs, the most frequent first; at most 1,000.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -105,7 +108,8 @@ pub struct StudySummary {
     /// What is known of the problem, if all runs have the same and it was solved.
     #[serde(flatten)]
     pub problem: Option<ProblemSummary>,
-    /// Wall-clock seconds per run, by variant. Other runs may have used the machine at the same time.
+    /// Wall-clock seconds per run, by variant. Other runs may have used the machine at the same
+    /// time.
     pub measured: IndexMap<String, Spread>,
 }
 
@@ -135,7 +139,8 @@ pub struct VariantSummary {
 /// A metric over some runs.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct MetricSummary {
-    /// The mean with its interval. If there are several problems, these are the sample: more runs on one problem are much alike.
+    /// The mean with its interval. If there are several problems, these are the sample: more runs
+    /// on one problem are much alike.
     #[serde(flatten)]
     pub estimate: Estimate,
     /// The distribution over all runs.
@@ -185,7 +190,8 @@ impl StudySummary {
     /// Name of its file.
     pub const FILE_NAME: &str = "study.json";
 
-    /// In how many runs, and of which variants, a search reached its limit, as a sentence; `None` if none did.
+    /// In how many runs, and of which variants, a search reached its limit, as a sentence; `None`
+    /// if none did.
     pub fn limits_reached(&self) -> Option<String> {
         let limited = self
             .variants
@@ -205,7 +211,8 @@ impl StudySummary {
             many => format!(" of {many} variants"),
         };
         Some(format!(
-            "A search reached its limit, such as `decision_budget`, in {runs}{which}. Results may be worse than without it."
+            "A search reached its limit, such as `decision_budget`, in {runs}{which}. Results may \
+             be worse than without it."
         ))
     }
 
@@ -272,8 +279,8 @@ impl About {
 }
 
 impl Results {
-    /// Reads all runs once, in the order of their numbers. With a folder, also writes `runs.csv`, `runs.parquet` and `variants.csv`. `known`
-    /// has what is known beside the runs.
+    /// Reads all runs once, in the order of their numbers. With a folder, also writes `runs.csv`,
+    /// `runs.parquet` and `variants.csv`. `known` has what is known beside the runs.
     ///
     /// # Errors
     /// What reading a run or writing a file refuses.
@@ -338,7 +345,8 @@ impl Results {
         if study.runs() > MAX_RUNS_KEPT {
             let most = count(MAX_RUNS_KEPT);
             let notice = format!(
-                "with more than {most} runs, no differences are tested and no `ecdf` is drawn; runs.parquet has all runs"
+                "with more than {most} runs, no differences are tested and no `ecdf` is drawn; \
+                 runs.parquet has all runs"
             );
             summary.about.notices.push(notice);
         }
@@ -360,8 +368,8 @@ impl Results {
 }
 
 impl VariantSummary {
-    /// How many runs have a metric: `2 of 12`. `None` if all do, or none. A run that does not converge has no time to converge, so the mean is
-    /// that of the others.
+    /// How many runs have a metric: `2 of 12`. `None` if all do, or none. A run that does not
+    /// converge has no time to converge, so the mean is that of the others.
     pub fn part_with(&self, key: &str) -> Option<String> {
         let missing = self.metrics.get(key)?.missing;
         (missing > 0).then(|| {
@@ -373,7 +381,8 @@ impl VariantSummary {
         })
     }
 
-    /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would have become longer.
+    /// Whether a metric is a time for which jobs have waited, and some still wait, so that it would
+    /// have become longer.
     pub fn has_waiting(&self, key: &str) -> bool {
         let waits = |jobs| {
             self.metrics
@@ -422,7 +431,8 @@ impl VariantSummary {
     }
 }
 
-/// A metric over the runs that have it. A share says nothing if some run lacks it, because the others would be a biased sample.
+/// A metric over the runs that have it. A share says nothing if some run lacks it, because the
+/// others would be a biased sample.
 fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSummary> {
     let metric = metric::find(&study.metrics[position])?;
     let valid = study.position("valid").filter(|_| metric.is_of_valid);
@@ -447,8 +457,9 @@ fn metric_of(study: &Study, runs: &[Run], position: usize) -> Option<MetricSumma
     })
 }
 
-/// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs, and a strategy may have random numbers of its
-/// own. With one run of each variant nothing can differ, so the answer is whether any run is drawn. Several problems are always a sample.
+/// Whether the runs of a variant differ. The plan cannot tell: jobs from a file give equal runs,
+/// and a strategy may have random numbers of its own. With one run of each variant nothing can
+/// differ, so the answer is whether any run is drawn. Several problems are always a sample.
 pub(super) fn do_seeds_matter<'r>(study: &Study, mut runs: impl Iterator<Item = &'r Run>) -> bool {
     let mut first = BTreeMap::new();
     let mut count = 0;

@@ -20,7 +20,8 @@ pub struct Run {
     pub outcome: Option<u32>,
     /// Whether all expectations of the scenario were met; empty if there is none.
     pub expectations_met: Option<bool>,
-    /// Whether a search reached its limit, so that there may be a better stitching or fewer messages.
+    /// Whether a search reached its limit, so that there may be a better stitching or fewer
+    /// messages.
     pub limit_reached: bool,
     /// The properties that it did not keep, separated by spaces.
     pub broken: String,
@@ -33,7 +34,8 @@ pub struct Run {
 }
 
 impl Run {
-    /// The row of a run, from the contents of its `summary.json`. `metrics` are the keys of the values.
+    /// The row of a run, from the contents of its `summary.json`. `metrics` are the keys of the
+    /// values.
     pub fn of(summary: &Json, metrics: &[String]) -> Self {
         let found = metric::read(summary);
         let list = |key: &str| {
@@ -60,7 +62,8 @@ impl Run {
             .sorted()
             .collect();
         let expectations = list("expectations");
-        // Where nothing disturbed jobs, none was lost or down. Only the median of their outages is missing.
+        // Where nothing disturbed jobs, none was lost or down. Only the median of their outages is
+        // missing.
         let interrupted = summary["disturbed"]["interrupted"].as_u64().unwrap_or(0);
         let is_calm = summary["jobs"].is_object() && interrupted == 0;
         let is_zero = |key: &str| {

@@ -70,7 +70,8 @@ pub struct Runner<'a> {
     exact: Option<Limits>,
     /// The plan of the first variant.
     pub first: Plan,
-    /// Of the plans that were checked, the one that limits parallel runs most: a live one, or else the largest.
+    /// Of the plans that were checked, the one that limits parallel runs most: a live one, or else
+    /// the largest.
     pub heaviest: Plan,
     /// The seed of the first problem, if there are several.
     first_seed: Option<u64>,
@@ -92,10 +93,11 @@ struct Task {
 }
 
 impl<'a> Runner<'a> {
-    /// Reads the scenarios, and checks them with the values of the first variant, and with each value of each field.
+    /// Reads the scenarios, and checks them with the values of the first variant, and with each
+    /// value of each field.
     ///
-    /// `varied_by` is the option or key that lists the fields, for findings. With limits for the exact solver, runs are
-    /// compared with the optimum.
+    /// `varied_by` is the option or key that lists the fields, for findings. With limits for the
+    /// exact solver, runs are compared with the optimum.
     ///
     /// # Errors
     /// The findings for the first values with which a scenario is not valid.
@@ -138,7 +140,8 @@ impl<'a> Runner<'a> {
         Ok(runner)
     }
 
-    /// A checksum of the files that the scenarios name, in all variants that were checked. Ask for it before the first run.
+    /// A checksum of the files that the scenarios name, in all variants that were checked. Ask for
+    /// it before the first run.
     pub fn checksum(&self) -> u64 {
         fingerprint(
             &self
@@ -150,7 +153,8 @@ impl<'a> Runner<'a> {
         )
     }
 
-    /// Refuses a file that has changed since it was first read. Some runs would have other data than the rest.
+    /// Refuses a file that has changed since it was first read. Some runs would have other data
+    /// than the rest.
     fn refuse_changed(&self, path: &Path) -> Result<(), Diagnostics> {
         let refusal = |message: &str| {
             self.refusal(
@@ -176,7 +180,8 @@ impl<'a> Runner<'a> {
         Ok(())
     }
 
-    /// Checks every scenario and the values of every field, and enters the keys of all metrics into the study.
+    /// Checks every scenario and the values of every field, and enters the keys of all metrics into
+    /// the study.
     fn check(&mut self) -> Result<(), Diagnostics> {
         let study = &self.study;
         let mut metrics = Vec::new();
@@ -209,7 +214,8 @@ impl<'a> Runner<'a> {
         let has_seeds = study.runs_each() > 1 || study.design != Design::Grid;
         let varied_seed = study.factors.iter().find(|it| it.field == "run.seed");
         if has_seeds && varied_seed.is_some_and(|it| it.levels.len() != Some(1)) {
-            let message = "varies, but each combination already runs with several seeds: some runs would count twice";
+            let message = "varies, but each combination already runs with several seeds: some \
+                           runs would count twice";
             let hint = "leave out `run.seed`, and say with `seeds` how many seeds to run";
             return Err(self.refusal("run.seed", message, hint));
         }
@@ -243,8 +249,8 @@ impl<'a> Runner<'a> {
         Ok(())
     }
 
-    /// The variants and problems that are checked: the first variant in each scenario, and others in the first one of each folder,
-    /// since they may name files beside the scenario.
+    /// The variants and problems that are checked: the first variant in each scenario, and others
+    /// in the first one of each folder, since they may name files beside the scenario.
     fn checked_tasks(&self) -> impl Iterator<Item = (u64, u64)> {
         let each = self.study.problems.unwrap_or(1);
         let scenarios =
@@ -259,7 +265,8 @@ impl<'a> Runner<'a> {
         scenarios.chain(others.map(move |((_, scenario), variant)| (variant, scenario * each)))
     }
 
-    /// The other variants that are checked. Of a large grid, those that differ from the first in a single field.
+    /// The other variants that are checked. Of a large grid, those that differ from the first in a
+    /// single field.
     fn checked_variants(&self) -> Vec<u64> {
         let Study {
             design, factors, ..
@@ -294,8 +301,9 @@ impl<'a> Runner<'a> {
                 .all(|other| drawn(other).is_ok_and(|other| other == first))
             {
                 let message = "nothing in `container` is random, so all problems would be the same";
-                let hint = "use `container.generate` or random attributes, name what else has a seed (`draw` in a study file, --draw of \
-                            `compare`), or compare several scenarios with --problems 1";
+                let hint = "use `container.generate` or random attributes, name what else has a \
+                            seed (`draw` in a study file, --draw of `compare`), or compare \
+                            several scenarios with --problems 1";
                 return Err(self.refusal("", &format!("{}: {message}", path.display()), hint));
             }
         }
@@ -384,7 +392,8 @@ impl<'a> Runner<'a> {
             .map_err(|error| self.refusal(CONTENDER, &error.0, "see `huddle compare --help`"))
     }
 
-    /// Gives each contender a variant of its own. One value can stand for several, as `contract_net:reach=1..3` does.
+    /// Gives each contender a variant of its own. One value can stand for several, as
+    /// `contract_net:reach=1..3` does.
     fn list_contenders(&mut self) -> Result<(), Diagnostics> {
         let Some(at) = self
             .study
@@ -448,7 +457,8 @@ impl<'a> Runner<'a> {
     /// Carries out a run; `None` if it was interrupted.
     ///
     /// # Errors
-    /// When a scenario is not valid with the values of its variant, or the run cannot be carried out.
+    /// When a scenario is not valid with the values of its variant, or the run cannot be carried
+    /// out.
     pub fn run(&self, number: u64, control: &Control) -> Result<Option<Run>, RunError> {
         let index @ RunIndex {
             variant, problem, ..
@@ -469,7 +479,8 @@ impl<'a> Runner<'a> {
         let exact = has_optimum
             .then(|| self.exact(&task, seed, control))
             .transpose()?;
-        // The search for the optimum may have been cut short. The run would then be judged by a weak bound.
+        // The search for the optimum may have been cut short. The run would then be judged by a
+        // weak bound.
         if control.is_cancelled() {
             return Ok(None);
         }
@@ -559,8 +570,9 @@ impl<'a> Runner<'a> {
         })
     }
 
-    /// What is known of the problem if all runs have the same: the optimum, why no stitching is complete, and, if the solver `exhaustive` takes
-    /// part, its candidates, of which `shown` are listed.
+    /// What is known of the problem if all runs have the same: the optimum, why no stitching is
+    /// complete, and, if the solver `exhaustive` takes part, its candidates, of which `shown` are
+    /// listed.
     ///
     /// # Errors
     /// When the events leave no node to judge.
@@ -630,8 +642,9 @@ impl<'a> Runner<'a> {
     }
 }
 
-/// The problem with which a run ends. Events may change it, and some changes are drawn from the seed. Container nodes and links that are
-/// lost for good are no part of it. Fails if no node is left.
+/// The problem with which a run ends. Events may change it, and some changes are drawn from the
+/// seed. Container nodes and links that are lost for good are no part of it. Fails if no node is
+/// left.
 fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     if plan.faults.is_empty() {
         Ok(Arc::clone(&plan.instance))
@@ -640,7 +653,8 @@ fn final_problem(plan: &Plan, seed: u64) -> io::Result<Arc<Instance>> {
     }
 }
 
-/// The last `most` results of something that takes long. Whoever asks first computes a result, and others wait for it.
+/// The last `most` results of something that takes long. Whoever asks first computes a result, and
+/// others wait for it.
 struct Cache<K, V> {
     most: usize,
     kept: Mutex<VecDeque<(K, Arc<OnceLock<V>>)>>,
@@ -663,16 +677,19 @@ impl<K: PartialEq, V: Clone> Cache<K, V> {
     }
 }
 
-const FIXED_SEEDS: &str = "A seed varies like any other field, so the differences hold for these values of it only. To learn what holds for \
-                           all seeds, leave that field out and use `--seeds` or `--problems`.";
+const FIXED_SEEDS: &str = "A seed varies like any other field, so the differences hold for these \
+                           values of it only. To learn what holds for all seeds, leave that field \
+                           out and use `--seeds` or `--problems`.";
 
-const ACKNOWLEDGED: &str = "Part of the differences in messages and bytes is no effect of what varies: nodes acknowledge what they receive only where \
-                            messages can be lost, or nodes and links can fail, however rarely.";
+const ACKNOWLEDGED: &str = "Part of the differences in messages and bytes is no effect of what \
+                            varies: nodes acknowledge what they receive only where messages can \
+                            be lost, or nodes and links can fail, however rarely.";
 
-const BOUND_ONLY: &str = "the exact solver reached its limit: the optimum is an upper bound, gaps may be smaller, and the bound depends on \
-                          the machine";
+const BOUND_ONLY: &str = "the exact solver reached its limit: the optimum is an upper bound, gaps \
+                          may be smaller, and the bound depends on the machine";
 
-const NOT_TRIED: &str = "`exhaustive` did not search, because there are too many stitchings; it counts as having stitched nothing";
+const NOT_TRIED: &str = "`exhaustive` did not search, because there are too many stitchings; it \
+                         counts as having stitched nothing";
 
 fn timed(solve: impl FnOnce() -> Solved) -> (Solved, f64) {
     let started = Instant::now();

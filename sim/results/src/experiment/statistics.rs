@@ -5,8 +5,8 @@
 //! | numbers | mean, interval after Student | t-test |
 //! | yes or no | share, interval after Wilson | exact test after McNemar, interval after Bonett and Price |
 //!
-//! Several tests together are corrected after [Holm](holm). Special functions come from the crate `special`, which computes alike on every
-//! machine. Tests compare everything with SciPy.
+//! Several tests together are corrected after [Holm](holm). Special functions come from the crate
+//! `special`, which computes alike on every machine. Tests compare everything with SciPy.
 
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -30,7 +30,8 @@ pub struct Estimate {
     pub runs: u64,
     /// The mean, or the share of runs.
     pub mean: f64,
-    /// Lower end of the 95% interval; `null` for a single run, or if runs do not depend on their seeds.
+    /// Lower end of the 95% interval; `null` for a single run, or if runs do not depend on their
+    /// seeds.
     pub low: Option<f64>,
     /// Upper end of the interval.
     pub high: Option<f64>,
@@ -52,9 +53,10 @@ impl Estimate {
         })
     }
 
-    /// The share with the score interval of Wilson ("Probable inference, the law of succession, and statistical inference", JASA 22,
-    /// 1927), which is also right for small samples and for shares of 0 and 1. `None` without runs. If a unit of the sample has several
-    /// runs, its share of them goes into `count`, and the interval is rather too wide.
+    /// The share with the score interval of Wilson ("Probable inference, the law of succession, and
+    /// statistical inference", JASA 22, 1927), which is also right for small samples and for shares
+    /// of 0 and 1. `None` without runs. If a unit of the sample has several runs, its share of them
+    /// goes into `count`, and the interval is rather too wide.
     pub fn share(count: f64, runs: u64, is_sample: bool) -> Option<Self> {
         let share = count / runs as f64;
         let size = runs as f64;
@@ -84,7 +86,8 @@ impl Estimate {
     }
 }
 
-/// The distribution of a number over runs. Deciles are by nearest rank, so that they are numbers of actual runs.
+/// The distribution of a number over runs. Deciles are by nearest rank, so that they are numbers of
+/// actual runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
     /// The smallest one.
@@ -121,7 +124,8 @@ pub struct Difference {
     /// The mean difference of all pairs with its interval.
     #[serde(flatten)]
     pub estimate: Estimate,
-    /// The chance of a difference at least as large if there is none; `null` if there is nothing to test, as with a single pair.
+    /// The chance of a difference at least as large if there is none; `null` if there is nothing to
+    /// test, as with a single pair.
     pub p: Option<f64>,
     /// The test.
     pub test: Test,
@@ -165,9 +169,10 @@ impl Difference {
         Some(Self { estimate, p, test })
     }
 
-    /// Of a property that only the second of a pair has in `gained` pairs, and only the first in `lost` of them. The interval is after
-    /// Bonett and Price ("Adjusted Wald confidence interval for a difference of binomial proportions based on paired data", Journal of
-    /// Educational and Behavioral Statistics 37, 2012).
+    /// Of a property that only the second of a pair has in `gained` pairs, and only the first in
+    /// `lost` of them. The interval is after Bonett and Price ("Adjusted Wald confidence interval
+    /// for a difference of binomial proportions based on paired data", Journal of Educational and
+    /// Behavioral Statistics 37, 2012).
     pub fn of_property(gained: u64, lost: u64, pairs: u64, is_sample: bool) -> Option<Self> {
         let mean = (gained as f64 - lost as f64) / pairs as f64;
         let share = |count: u64| (count as f64 + 1.0) / (pairs as f64 + 2.0);
@@ -191,16 +196,19 @@ impl Difference {
         (pairs > 0).then_some(Self { estimate, p, test })
     }
 
-    /// Whether it may be claimed, by its corrected p-value. Without a sample there is nothing uncertain about it.
+    /// Whether it may be claimed, by its corrected p-value. Without a sample there is nothing
+    /// uncertain about it.
     pub fn is_certain(&self) -> bool {
         self.estimate.mean != 0.0
             && (self.test == Test::None || self.p.is_some_and(|p| p < SIGNIFICANCE))
     }
 }
 
-/// Corrects p-values of tests that are told together, so that a wrong one among them is as rare as in a single test.
+/// Corrects p-values of tests that are told together, so that a wrong one among them is as rare as
+/// in a single test.
 ///
-/// Source: S. Holm, "A simple sequentially rejective multiple test procedure", Scandinavian Journal of Statistics 6 (1979).
+/// Source: S. Holm, "A simple sequentially rejective multiple test procedure", Scandinavian Journal
+/// of Statistics 6 (1979).
 pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
     let values = values.sorted_by(|one, other| one.total_cmp(other));
     let count = values.len();
@@ -211,11 +219,12 @@ pub fn holm<'p>(values: impl Iterator<Item = &'p mut f64>) {
     }
 }
 
-/// Hedges' g: the mean difference between two groups in units of the standard deviation within groups. Several pairs of groups have one standard
-/// deviation in common, so that what differs between pairs does not count as spread. `None` if no group varies.
+/// Hedges' g: the mean difference between two groups in units of the standard deviation within
+/// groups. Several pairs of groups have one standard deviation in common, so that what differs
+/// between pairs does not count as spread. `None` if no group varies.
 ///
-/// Source: L. V. Hedges, "Distribution theory for Glass's estimator of effect size and related estimators", Journal of Educational
-/// Statistics 6 (1981).
+/// Source: L. V. Hedges, "Distribution theory for Glass's estimator of effect size and related
+/// estimators", Journal of Educational Statistics 6 (1981).
 pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option<f64> {
     let mut sum = 0.0;
     let mut runs = 0.0;
@@ -237,7 +246,8 @@ pub fn hedges<'g>(pairs: impl Iterator<Item = (&'g [f64], &'g [f64])>) -> Option
         .then(|| (1.0 - 3.0 / (4.0 * freedom - 1.0)) * sum / runs / spread)
 }
 
-/// The mean and its standard error, which a single figure does not have. Equal figures have exactly their mean, and no error.
+/// The mean and its standard error, which a single figure does not have. Equal figures have exactly
+/// their mean, and no error.
 fn mean_and_error(figures: &[f64]) -> Option<(f64, Option<f64>)> {
     let first = *figures.first()?;
     let size = figures.len() as f64;
@@ -368,7 +378,8 @@ mod tests {
 
     #[test]
     fn the_interval_of_paired_shares_is_the_one_computed_by_hand() {
-        // Of 56 pairs, 14 have the property only in the second run and 7 only in the first: with one more of each, 15/58 less 8/58.
+        // Of 56 pairs, 14 have the property only in the second run and 7 only in the first: with
+        // one more of each, 15/58 less 8/58.
         let found = Difference::of_property(14, 7, 56, true).unwrap().estimate;
         let centre = 7.0 / 58.0;
         let half = 1.959_963_985 * ((23.0 / 58.0 - centre * centre) / 58.0_f64).sqrt();

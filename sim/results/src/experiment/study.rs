@@ -23,8 +23,8 @@ pub const CONTAINER_SEED: &str = "container.seed";
 /// Fields that an experiment does not read. Their values would give the same runs again.
 const UNREAD: [&str; 4] = ["name", "description", "run.repeat", "expect.runs"];
 
-/// The fields of scenarios that vary, and how often each variant runs. Run number `(variant × problems + problem) × seeds + k` is the k-th
-/// run of a variant on a problem.
+/// The fields of scenarios that vary, and how often each variant runs. Run number
+/// `(variant × problems + problem) × seeds + k` is the k-th run of a variant on a problem.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Study {
     /// Its name, and that of its folder.
@@ -50,8 +50,8 @@ pub struct Study {
     /// The keys of all metrics that some run may have. They are found out from the plans.
     #[serde(default)]
     pub metrics: Vec<String>,
-    /// Whether some runs have no share of the optimum: their stitching is of fewer request nodes, or the optimum is not above 0. This is known
-    /// once they are done.
+    /// Whether some runs have no share of the optimum: their stitching is of fewer request nodes,
+    /// or the optimum is not above 0. This is known once they are done.
     #[serde(skip)]
     pub lacks_optimality: bool,
 }
@@ -117,8 +117,9 @@ impl Study {
         }
     }
 
-    /// What to add to the seed of a problem for a run. All combinations of a grid have the same seeds. Random ones may have the same values by
-    /// chance, so each has seeds of its own: otherwise the same run could count twice.
+    /// What to add to the seed of a problem for a run. All combinations of a grid have the same
+    /// seeds. Random ones may have the same values by chance, so each has seeds of its own:
+    /// otherwise the same run could count twice.
     pub fn seed_offset(&self, place: RunIndex) -> u64 {
         let offset = place.repetition * self.all_problems();
         if self.design == Design::Grid {
@@ -150,7 +151,8 @@ impl Study {
         all.filter(|(.., metric)| self.is_main(metric))
     }
 
-    /// Whether tables, charts and sentences show a metric. They show welfare, too, unless its share of the optimum says the same.
+    /// Whether tables, charts and sentences show a metric. They show welfare, too, unless its share
+    /// of the optimum says the same.
     pub fn is_main(&self, metric: &Metric) -> bool {
         let is_contest = |factor: &Factor| factor.field == CONTENDER;
         let has_share = || {
@@ -176,7 +178,8 @@ impl Study {
     /// Checks the fields together.
     ///
     /// # Errors
-    /// When a scenario is given twice, a field varies twice, is replaced or changes nothing, a grid has a range without steps, or there are too many runs.
+    /// When a scenario is given twice, a field varies twice, is replaced or changes nothing, a grid
+    /// has a range without steps, or there are too many runs.
     pub fn check(&self) -> Result<(), StudyError> {
         if let Some(path) = self
             .scenarios
@@ -242,7 +245,8 @@ impl Study {
                 ));
             } else if contenders.is_some() && field == "bidding.strategy" {
                 return refuse(format!(
-                    "the contenders would replace the values of `{field}`; list these strategies among them"
+                    "the contenders would replace the values of `{field}`; list these strategies \
+                     among them"
                 ));
             } else if let Some(contender) = settings.find(sets) {
                 return refuse(format!(
@@ -265,14 +269,14 @@ impl Study {
             });
             if UNREAD.iter().any(|unread| is_within(unread)) || is_within("solvers") && !is_used {
                 return refuse(format!(
-                    "`{field}` changes nothing in an experiment, so every value would give the same runs; `seeds` is the number of runs \
-                     of each combination"
+                    "`{field}` changes nothing in an experiment, so every value would give the \
+                     same runs; `seeds` is the number of runs of each combination"
                 ));
             }
             if self.design == Design::Grid && levels.listed().is_none() {
                 return refuse(format!(
-                    "`{field}` has a range without steps, which a grid cannot cover; add a step, or use a random or latin \
-                     hypercube design"
+                    "`{field}` has a range without steps, which a grid cannot cover; add a step, \
+                     or use a random or latin hypercube design"
                 ));
             }
         }
@@ -292,7 +296,8 @@ impl Study {
     }
 }
 
-/// The keys of all metrics that a run of this plan may have. With frameworks, the metrics of jobs would be about hosts.
+/// The keys of all metrics that a run of this plan may have. With frameworks, the metrics of jobs
+/// would be about hosts.
 pub fn metrics_of(plan: &Plan, has_optimum: bool) -> Vec<String> {
     let jobs = plan
         .workload()

@@ -1,4 +1,5 @@
-//! The tables of a study: `runs.csv` and `runs.parquet` with a row for each run, `variants.csv` with one for each variant.
+//! The tables of a study: `runs.csv` and `runs.parquet` with a row for each run, `variants.csv`
+//! with one for each variant.
 
 use std::io;
 use std::path::Path;
@@ -54,7 +55,8 @@ pub fn runs<'s>(folder: &Path, study: &'s Study) -> io::Result<Table<'s, Run>> {
     columns.csv_and_parquet(folder, "runs")
 }
 
-/// Creates the table of numbered variants in a folder: the mean of each metric with the ends of its interval.
+/// Creates the table of numbered variants in a folder: the mean of each metric with the ends of its
+/// interval.
 pub fn variants<'s>(
     folder: &Path,
     study: &'s Study,

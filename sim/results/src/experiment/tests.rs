@@ -50,7 +50,8 @@ fn read(place: &Path) -> Result<Study, String> {
 #[test]
 fn a_broken_property_counts_also_in_a_variant_that_is_not_listed() {
     let place = place(
-        "{version: 1, name: many, scenario: pair.yaml, vary: {run.seed: {from: 0, to: 10000, step: 1}}, seeds: 1}",
+        "{version: 1, name: many, scenario: pair.yaml, vary: {run.seed: {from: 0, to: 10000, \
+         step: 1}}, seeds: 1}",
     );
     let study = read(place.path()).unwrap();
     let broken = |run| if run == 10_000 { "agreement" } else { "" }.to_owned();
@@ -438,7 +439,8 @@ fn no_run_counts_for_two_combinations() {
         .render(false);
     assert!(found.contains("some runs would count twice"), "{found}");
     // Two values for 20 random variants: most have the same values as others.
-    let random = "version: 1\nscenario: pair.yaml\nvary: {bidding.strategy: [coalition, classic]}\ndesign: {random: 20}\nseeds: 2\n";
+    let random = "version: 1\nscenario: pair.yaml\nvary: {bidding.strategy: [coalition, \
+                  classic]}\ndesign: {random: 20}\nseeds: 2\n";
     let runner = swept(random.to_owned()).unwrap_or_else(|found| panic!("{}", found.render(false)));
     let seeds = (0..40).map(|run| runner.run(run, &Control::default()).unwrap().unwrap().seed);
     assert_eq!(seeds.collect::<std::collections::BTreeSet<_>>().len(), 40);
@@ -595,7 +597,8 @@ fn nothing_is_compared_if_no_run_is_valid_with_both() {
     let contrast = &found.summary.contrasts[0];
     assert_eq!(
         contrast.sentence(),
-        "cbba is valid in none of 5 runs, coalition in 5 of 5 runs: there is no run in which both are, so nothing else is compared"
+        "cbba is valid in none of 5 runs, coalition in 5 of 5 runs: there is no run in which both \
+         are, so nothing else is compared"
     );
     assert_eq!(
         contrast.metrics.keys().collect::<Vec<_>>(),
@@ -640,7 +643,8 @@ fn what_another_field_changes_is_no_noise() {
         field: "network.loss".to_owned(),
         levels: Levels::List(losses),
     });
-    // The loss adds thousands of messages, the strategy takes away about 80, with a standard deviation of about 3.
+    // The loss adds thousands of messages, the strategy takes away about 80, with a standard
+    // deviation of about 3.
     let found = results(&study, |variant, seed| {
         let strategy = variant / 3;
         let loss = variant % 3;
@@ -811,8 +815,8 @@ fn variants_without_a_common_seed_are_not_called_equal() {
 #[test]
 fn a_study_stops_if_a_file_changes_between_its_runs() {
     let folder = tempfile::tempdir().unwrap();
-    let scenario =
-        "{version: 1, name: it, container: {file: it.edgelist, attributes: {type: {cycle: [host]}}},
+    let scenario = "{version: 1, name: it, container: {file: it.edgelist, attributes: {type: \
+                    {cycle: [host]}}},
         request: {nodes: {r: {type: job}}}, mapping: {job: host}}";
     let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
     write("it.yaml", scenario);

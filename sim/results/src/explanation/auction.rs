@@ -88,8 +88,8 @@ pub fn boosts(plan: &Plan) -> Vec<(&'static str, f64)> {
     boosts.collect()
 }
 
-/// The factor between the base credits and the last bid, with the fewest boosts that make it up. `None` if there was no bid, or it
-/// equals the base credits.
+/// The factor between the base credits and the last bid, with the fewest boosts that make it up.
+/// `None` if there was no bid, or it equals the base credits.
 pub fn boost(boosts: &[(&str, f64)], credits: f64, bids: &[Bid]) -> Option<String> {
     let factor = bids.iter().rev().find_map(|bid| bid.credits)? / credits;
     let is = |product: f64| (factor - product).abs() <= 1e-5 * product;

@@ -7,8 +7,8 @@ use itertools::Itertools;
 
 type Requests = BTreeSet<RequestId>;
 
-/// The first reason why a node cannot take a request node and those that must be on the same node; `None` if it can.
-/// Reasons do not name the node, so that many nodes can share one.
+/// The first reason why a node cannot take a request node and those that must be on the same node;
+/// `None` if it can. Reasons do not name the node, so that many nodes can share one.
 pub fn of(instance: &Instance, node: ContainerId, request: RequestId) -> Option<String> {
     if let Err(reason) = instance.base_credits(node, request) {
         return Some(describe(instance, node, request, &reason));
@@ -55,8 +55,8 @@ pub fn tied(instance: &Instance, mut tied: Requests, ties: fn(&Composition) -> b
     tied
 }
 
-/// The first attribute that a composition over the request node needs and the container node lacks, with the key of the
-/// condition.
+/// The first attribute that a composition over the request node needs and the container node lacks,
+/// with the key of the condition.
 fn missing_value(
     instance: &Instance,
     node: ContainerId,

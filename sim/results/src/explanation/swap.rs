@@ -1,4 +1,5 @@
-//! Moves one request node to another container node, and compares the result with the stitching before.
+//! Moves one request node to another container node, and compares the result with the stitching
+//! before.
 
 use huddle_problem::model::*;
 
@@ -72,7 +73,8 @@ pub fn of(
     }
 }
 
-/// Distinguishes violations without a condition: by their rule and, for limits of one container node, by that node.
+/// Distinguishes violations without a condition: by their rule and, for limits of one container
+/// node, by that node.
 fn demand<'v>(violation: &'v Violation, stitching: &Stitching) -> (&'v str, Option<ContainerId>) {
     let limited = violation
         .nodes

@@ -475,8 +475,10 @@ fn nodes_that_were_lost_neither_complete_a_stitching_nor_compete_for_it() {
 #[test]
 fn a_reason_names_the_request_nodes_that_would_move_too() {
     let plan = of_text(
-        "version: 1\nname: same\ncontainer: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, B]]}\nmapping: {t: h}
-request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}, y: {type: t, scores: {A: 10, B: 1}}}}\nconditions: [{same: {nodes: [x, y]}}]",
+        "version: 1\nname: same\ncontainer: {nodes: {A: {type: h}, B: {type: h}}, edges: [[A, \
+         B]]}\nmapping: {t: h}
+request: {nodes: {x: {type: t, scores: {A: 1, B: 5}}, y: {type: t, scores: {A: 10, B: \
+         1}}}}\nconditions: [{same: {nodes: [x, y]}}]",
     );
     let recording = run(&plan, 1);
     let explainer =

@@ -14,8 +14,8 @@ const NOT_BEST: &str = "this stitching is not the best";
 const NOT_VALID: &str = "this stitching is not valid";
 
 impl Explainer<'_> {
-    /// The effect of moving the request node to this node. If that is not valid, also the value of the best stitching in
-    /// which the node holds it.
+    /// The effect of moving the request node to this node. If that is not valid, also the value of
+    /// the best stitching in which the node holds it.
     pub(super) fn why(
         &self,
         request: RequestId,
@@ -103,7 +103,8 @@ impl Explainer<'_> {
             _ if !self.is_valid => {
                 let all = self.instance.request.requested().count();
                 format!(
-                    "{with_it} is valid, stitches {stitched} of {all} and is worth {welfare}: {NOT_VALID}"
+                    "{with_it} is valid, stitches {stitched} of {all} and is worth {welfare}: \
+                     {NOT_VALID}"
                 )
             }
             (Less, _) => format!("{with_it} leaves {} more unstitched", before - stitched),

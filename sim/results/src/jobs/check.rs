@@ -1,4 +1,5 @@
-//! What must hold in every run of jobs. Looks only at the records of the run and at what nodes have, and shares no code with what places jobs.
+//! What must hold in every run of jobs. Looks only at the records of the run and at what nodes
+//! have, and shares no code with what places jobs.
 //!
 //! | property | what holds |
 //! |---|---|
@@ -35,8 +36,8 @@ use crate::frameworks::jobs_on_own_hosts;
 /// A node and a resource; for one unit its position, too.
 type Supply = (ContainerId, usize, Option<u16>);
 
-/// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is at rest. `quiet_for` is how long
-/// after its end nothing is known to have happened to jobs.
+/// What must hold in every run of jobs, and whether it does. Leaks can only be judged if the run is
+/// at rest. `quiet_for` is how long after its end nothing is known to have happened to jobs.
 pub fn properties(
     plan: &Plan,
     seed: u64,
@@ -45,7 +46,8 @@ pub fn properties(
 ) -> Vec<PropertySummary> {
     let workload = super::workload(plan);
     let network = Network::new(plan, seed);
-    // Messages about room may still be on their way, and a node that is cut off keeps room until its lease ends.
+    // Messages about room may still be on their way, and a node that is cut off keeps room until
+    // its lease ends.
     let is_at_rest = quiet_for >= SECOND + network.patience;
     let checker = Checker {
         plan,
@@ -91,7 +93,8 @@ fn ms(time: Nanos) -> u64 {
     time / 1_000_000
 }
 
-/// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the reservations, in time order.
+/// Whether a job of a higher priority got room on a node of a stay when that ended. `all` are the
+/// reservations, in time order.
 fn is_overruled(
     workload: &Workload,
     outcome: &JobsOutcome,
@@ -251,7 +254,8 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Whether a job started with this room, and the run ends with the node out of reach of where the job started last.
+    /// Whether a job started with this room, and the run ends with the node out of reach of where
+    /// the job started last.
     fn is_copy_beyond_cut(&self, &Reservation { job, node, .. }: &Reservation) -> bool {
         let mut stays = self
             .outcome
@@ -312,9 +316,11 @@ impl Checker<'_> {
     /// Room that is not given back is known to stay taken until `end`.
     fn never_twice(&self, end: Nanos) -> Result<(), String> {
         let has_losses = self.plan.network.impairment.worst_loss() > 0.0;
-        // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear of that for long.
+        // Lost heartbeats can make a scheduler evict a job at any time, and its node may not hear
+        // of that for long.
         let misses_heartbeats = self.has_servers() && has_losses;
-        // With priorities, nodes watch each other, too. A job whose end they do not confirm runs again.
+        // With priorities, nodes watch each other, too. A job whose end they do not confirm runs
+        // again.
         let has_events =
             |schedule: &FaultTimeline| schedule.has_outages() || schedule.problems().len() > 1;
         let may_repeat = self.network.schedule.as_ref().is_some_and(has_events)
@@ -393,8 +399,9 @@ impl Checker<'_> {
                 .filter(|it| !nodes.contains(&it.node));
             let has_copy =
                 elsewhere.any(|it| it.from <= ended && it.to.is_none_or(|to| to >= since));
-            // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each other need others, who may be out of reach.
-            // So does every job under a scheduler on a node, which evicts what it does not hear of.
+            // Hosts of frameworks, tasks on several nodes, permits, and jobs that exclude each
+            // other need others, who may be out of reach. So does every job under a scheduler on a
+            // node, which evicts what it does not hear of.
             let is_host = !self.plan.frameworks().is_empty();
             let has_leases = is_host || kind.demands.len() > 1 || kind.at_most_once;
             let needs_others = has_leases || self.has_servers() || !kind.relations.is_empty();
@@ -416,8 +423,8 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Whether a stay has ended where other jobs keep it away, after an outage in which they may have come together. It ends only when there is
-    /// room elsewhere, which may be much later.
+    /// Whether a stay has ended where other jobs keep it away, after an outage in which they may
+    /// have come together. It ends only when there is room elsewhere, which may be much later.
     fn is_separated(&self, stay: &Stay) -> bool {
         use Composition::{AtMost, Diff, Nshare};
         let kind = self.kind(stay.job);
@@ -511,7 +518,8 @@ impl Checker<'_> {
                 }
                 _ => continue,
             }
-            // Neighbours need a moment to hear of a job that has just arrived. Until then, only its entry may know it.
+            // Neighbours need a moment to hear of a job that has just arrived. Until then, only its
+            // entry may know it.
             let is_new = |node, at: Nanos| {
                 (node == entry || self.network.fails_soon(entry, arrives))
                     && at < arrives.saturating_add(self.network.moment)
@@ -525,7 +533,8 @@ impl Checker<'_> {
             let may_be_lost = |(node, at): &(ContainerId, Nanos)| {
                 is_new(*node, *at) || is_unconfirmed(*node) || self.network.may_forget(*node, *at)
             };
-            // A node that never stops has no excuse, whatever happens to the other nodes of its job.
+            // A node that never stops has no excuse, whatever happens to the other nodes of its
+            // job.
             losses.retain(|(node, _)| {
                 self.has_servers() || self.network.stops(*node).next().is_some()
             });
@@ -549,8 +558,8 @@ impl Checker<'_> {
         ControlPlane::is_meant(&self.plan.bidding.parameters)
     }
 
-    /// Whether most servers of a control plane have stopped until a moment, and do not return with what they knew. One that joins
-    /// late knows nothing either.
+    /// Whether most servers of a control plane have stopped until a moment, and do not return with
+    /// what they knew. One that joins late knows nothing either.
     fn has_lost_disks(&self, at: Nanos) -> bool {
         let servers =
             ControlPlane::servers(&self.plan.bidding.parameters, &self.plan.instance.container);
@@ -589,7 +598,8 @@ impl Checker<'_> {
             .collect()
     }
 
-    /// Under `contract_net`: how long the news of an end can take to the node that places jobs, and how long an award from there.
+    /// Under `contract_net`: how long the news of an end can take to the node that places jobs, and
+    /// how long an award from there.
     fn delays(&self) -> Option<[Nanos; 2]> {
         let plan = self.plan;
         let network = &self.network;
@@ -617,7 +627,8 @@ impl Checker<'_> {
         let settled = self.settled();
         // A scheduler on a node knows nothing of components without it.
         let sees_all = !self.has_servers() || self.plan.instance.container.components().len() == 1;
-        // If messages are late, it may not have heard of some nodes yet. It surely knows those that it has given a job.
+        // If messages are late, it may not have heard of some nodes yet. It surely knows those that
+        // it has given a job.
         let is_late =
             self.plan.network.has_processing() || !self.plan.network.impairment.is_absent();
         let may_miss_nodes = self.has_servers() && is_late;
@@ -685,7 +696,8 @@ impl Checker<'_> {
                         .max(started.saturating_sub(award))
                         .saturating_sub(news)
                 });
-                // Queues have no limit. If a job has waited long, its award may have been as slow, and so may the news before it.
+                // Queues have no limit. If a job has waited long, its award may have been as slow,
+                // and so may the news before it.
                 let queued = if has_queues {
                     started.saturating_sub(arrives).saturating_mul(2)
                 } else {
@@ -741,7 +753,8 @@ impl Checker<'_> {
                     },
                     is_down: &|node| self.network.is_down(node, *started),
                 };
-                // Where orders get lost, the starts of jobs do not tell in which order a scheduler on a node counted them.
+                // Where orders get lost, the starts of jobs do not tell in which order a scheduler
+                // on a node counted them.
                 let is_blurred =
                     self.has_servers() && self.plan.network.impairment.worst_loss() > 0.0;
                 // Jobs that were counted before this one may start only after the run is cut.
@@ -774,7 +787,8 @@ impl Checker<'_> {
 /// Within this time after a job has left, the one that took its room starts.
 const PATIENCE: Nanos = SECOND;
 
-/// Within this time a job starts for which a scheduler on a node has chosen a place, or which must wait for permits.
+/// Within this time a job starts for which a scheduler on a node has chosen a place, or which must
+/// wait for permits.
 const START_DELAY: Nanos = 10 * SECOND;
 
 /// What the entry of a job knew when it started.
@@ -786,9 +800,11 @@ struct Neighbours<'a> {
     node: ContainerId,
     /// The nodes that run other jobs of some kinds.
     others: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
-    /// The nodes of those among them that may have got their places after this job, though they started first.
+    /// The nodes of those among them that may have got their places after this job, though they
+    /// started first.
     overtaking: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
-    /// The nodes of those that may have counted as running, since they have just ended or are about to start.
+    /// The nodes of those that may have counted as running, since they have just ended or are about
+    /// to start.
     uncertain: &'a dyn Fn(&[u32]) -> Vec<ContainerId>,
     /// The nodes that the entry asks; `None` for all.
     in_reach: Option<FixedBitSet>,
@@ -821,7 +837,8 @@ impl Neighbours<'_> {
             .count();
         let own = usize::from(relation.kinds.contains(&self.number));
         let is_here = |node: &ContainerId| self.place(relation, *node) == here;
-        // Jobs of kinds without this condition need not keep it, so they can have filled the place since.
+        // Jobs of kinds without this condition need not keep it, so they can have filled the place
+        // since.
         let is_same = |it: &Relation| {
             it.kinds == relation.kinds
                 && it.composition == relation.composition
@@ -878,7 +895,8 @@ impl Neighbours<'_> {
                 let count = |jobs: &HashMap<_, usize>, place: &Option<String>| {
                     *jobs.get(place).unwrap_or(&0)
                 };
-                // A job that runs from the start may be out of reach. It counts, but its place only if nodes in reach are there, too.
+                // A job that runs from the start may be out of reach. It counts, but its place only
+                // if nodes in reach are there, too.
                 let is_known = |node: &ContainerId| {
                     self.in_reach
                         .as_ref()
@@ -914,7 +932,8 @@ struct Network<'a> {
     patience: Nanos,
     /// Within this time neighbours hear of a new job: a few round trips.
     moment: Nanos,
-    /// Times in which nothing failed for long, and all nodes that were up could reach each other. By then every job has settled.
+    /// Times in which nothing failed for long, and all nodes that were up could reach each other.
+    /// By then every job has settled.
     settled: Vec<(Nanos, Nanos)>,
 }
 
@@ -1030,7 +1049,8 @@ impl<'a> Network<'a> {
             .map_or(self.container, |schedule| &schedule.problem(at).container)
     }
 
-    /// Whether jobs are not announced everywhere, and other nodes than their entries may have placed them.
+    /// Whether jobs are not announced everywhere, and other nodes than their entries may have
+    /// placed them.
     fn is_narrow_and_fails(&self) -> bool {
         self.schedule.is_some() && self.reach.is_some()
     }
@@ -1060,7 +1080,8 @@ impl<'a> Network<'a> {
             .is_some_and(|schedule| schedule.is_down_during(node, from, at))
     }
 
-    /// Whether a node is down until a moment, or so soon after it that its neighbours may not have heard from it.
+    /// Whether a node is down until a moment, or so soon after it that its neighbours may not have
+    /// heard from it.
     fn fails_soon(&self, node: ContainerId, at: Nanos) -> bool {
         let mut outages = self
             .schedule
@@ -1081,7 +1102,8 @@ impl<'a> Network<'a> {
             .map(|it| it.at)
     }
 
-    /// Whether the jobs of a node may be lost with it: too many of those that knew them failed at about the same time, or none could hear of them.
+    /// Whether the jobs of a node may be lost with it: too many of those that knew them failed at
+    /// about the same time, or none could hear of them.
     fn may_forget(&self, node: ContainerId, at: Nanos) -> bool {
         let Some(schedule) = &self.schedule else {
             return false;

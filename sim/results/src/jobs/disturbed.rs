@@ -1,4 +1,5 @@
-//! Finds out what events did to jobs: which lost their node, how long it took until each ran again, and why some never did.
+//! Finds out what events did to jobs: which lost their node, how long it took until each ran again,
+//! and why some never did.
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
@@ -20,7 +21,8 @@ use itertools::Itertools;
 use super::{counts, workload};
 use crate::{milliseconds, percentile};
 
-/// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of a job.
+/// What events and jobs of a higher priority did to jobs; `None` if nothing could take the node of
+/// a job.
 pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option<Disturbed> {
     if !plan.needs_resilience() && !workload(plan).has_priorities() {
         return None;
@@ -43,7 +45,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
             .any(|node| servers.contains(node) && schedule.is_down(*node, news.at))
     };
     losses.retain(|news| (news.is_loss || stops_server(news)) && news.at <= outcome.ended_at);
-    // Each outage belongs to the last events before it, unless the job had to leave for a more important one.
+    // Each outage belongs to the last events before it, unless the job had to leave for a more
+    // important one.
     let moments = losses.chunk_by(|one, other| one.at == other.at);
     let mut events = moments.map(|news| (news, Vec::new())).collect_vec();
     for stay in outages.iter().filter(|stay| !stay.is_preempted) {
@@ -120,7 +123,8 @@ pub(super) fn disturbed(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Option
     })
 }
 
-/// How many outages there are, how long they last, and how many messages they cost. `doubled` says when jobs ran twice.
+/// How many outages there are, how long they last, and how many messages they cost. `doubled` says
+/// when jobs ran twice.
 fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> DisturbanceSummary {
     let lengths = outages
         .iter()
@@ -146,8 +150,8 @@ fn statistics(outages: &[&Stay], doubled: &[(u32, Nanos, Nanos)]) -> Disturbance
     }
 }
 
-/// The room that nodes report, without that of failed attempts: a job of several tasks gives room back unused if another node refuses, and tries
-/// again before that news has arrived everywhere.
+/// The room that nodes report, without that of failed attempts: a job of several tasks gives room
+/// back unused if another node refuses, and tries again before that news has arrived everywhere.
 pub(super) fn used_room<'o>(
     workload: &'o Workload,
     outcome: &'o JobsOutcome,
@@ -170,7 +174,8 @@ pub(super) fn used_room<'o>(
             let is_here = |(task, _): &(u16, _)| stay.places[usize::from(*task)].node == it.node;
             (it.from..=to).contains(&stay.started) && it.tasks.iter().all(is_here)
         };
-        // Once a job has finished, further starts are not recorded. Room from before its start is that of an earlier attempt.
+        // Once a job has finished, further starts are not recorded. Room from before its start is
+        // that of an earlier attempt.
         let record = &outcome.jobs[it.job as usize];
         let is_late = record.state == JobState::Finished
             && record.ended < Some(to)
@@ -237,7 +242,8 @@ pub(super) fn write_moves(folder: &Path, plan: &Plan, outcome: &JobsOutcome) -> 
         .write(&outcome.interrupted)
 }
 
-/// The jobs of these outages that never ran again, by kind. `why` tells the reason for the first of a kind.
+/// The jobs of these outages that never ran again, by kind. `why` tells the reason for the first of
+/// a kind.
 fn unplaced(
     plan: &Plan,
     outcome: &JobsOutcome,

@@ -1,4 +1,5 @@
-//! Finds out what the page of a run of jobs shows: the nodes with what events do to them, and where each job ran.
+//! Finds out what the page of a run of jobs shows: the nodes with what events do to them, and where
+//! each job ran.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -140,7 +141,8 @@ fn attribute(container: &Container, nodes: &[ContainerId], name: &str) -> Option
     })
 }
 
-/// What happens, and when everything that it takes away is back. Also how many later events are left out.
+/// What happens, and when everything that it takes away is back. Also how many later events are
+/// left out.
 fn told(
     schedule: &FaultTimeline,
     container: &Container,
@@ -169,7 +171,8 @@ fn told(
     (told.collect(), all.count())
 }
 
-/// When tiles of `each` nodes stop, return, or have other amounts. A tile that is partly down has what its other nodes have.
+/// When tiles of `each` nodes stop, return, or have other amounts. A tile that is partly down has
+/// what its other nodes have.
 fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, char, Vec<f64>)> {
     let workload = workload(plan);
     let container = &plan.instance.container;
@@ -235,7 +238,8 @@ fn turns(schedule: &FaultTimeline, plan: &Plan, each: usize) -> Vec<(u64, u32, c
     turns
 }
 
-/// The sum of these changes by each moment at which there is one. Of very many moments, it has an even selection and the last one.
+/// The sum of these changes by each moment at which there is one. Of very many moments, it has an
+/// even selection and the last one.
 fn counts_over_time(changes: impl Iterator<Item = (Nanos, i64)>) -> Vec<(u64, u64)> {
     let sums = changes.sorted_unstable().scan(0, |sum, (at, change)| {
         *sum += change;
@@ -350,7 +354,8 @@ pub(super) fn replay(plan: &Plan, seed: u64, outcome: &JobsOutcome) -> Replay {
     }
 }
 
-/// The earlier copies of these jobs, from when a job started again beyond a cut until the copy gave back its room.
+/// The earlier copies of these jobs, from when a job started again beyond a cut until the copy gave
+/// back its room.
 fn copies(outcome: &JobsOutcome, doubled: BTreeSet<u32>) -> Vec<Stay> {
     if doubled.is_empty() {
         return Vec::new();

@@ -133,7 +133,8 @@ impl Answer {
         .collect()
     }
 
-    /// What makes the answer about an upgrade a no, with the reasons. A budget can break although as many copies stay up as before.
+    /// What makes the answer about an upgrade a no, with the reasons. A budget can break although
+    /// as many copies stay up as before.
     fn troubled_by_upgrade(&self) -> IndexMap<&String, &String> {
         let groups = self
             .groups_of("upgrade")
@@ -149,7 +150,8 @@ impl Answer {
             .flat_map(|case| &case.groups)
     }
 
-    /// The nodes that can go, if that was asked. Pods get new names all the time, so those say nothing.
+    /// The nodes that can go, if that was asked. Pods get new names all the time, so those say
+    /// nothing.
     fn spare_nodes(&self) -> BTreeSet<&String> {
         self.groups_of("shrink")
             .flat_map(|group| &group.names)
@@ -206,7 +208,8 @@ pub(super) fn nearest(refusal: &Refusal, cluster: &Cluster) -> Vec<String> {
             }
         }
     };
-    // If many nodes have the same trouble, the names of a few say nothing, unless some lack less than others.
+    // If many nodes have the same trouble, the names of a few say nothing, unless some lack less
+    // than others.
     let is_telling = |Miss {
                           obstacle, lacks, ..
                       }: &&Miss| {

@@ -5,7 +5,8 @@
 //! node b          train-1             which ends together with train-0
 //! ```
 //!
-//! The scheduler knows nothing of retries. So a plan is run again, in which the pods of such Jobs end when the nodes are lost.
+//! The scheduler knows nothing of retries. So a plan is run again, in which the pods of such Jobs
+//! end when the nodes are lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -21,8 +22,9 @@ use super::{CHANGE, Cluster, Variant};
 /// The kinds of Jobs that fail, each with the reason why its pods do not run.
 type Failed = BTreeMap<usize, String>;
 
-/// Simulates a variant again until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran before the change. Only nodes that are lost for good
-/// count: `upgrade` counts the losses of a Job without ending it.
+/// Simulates a variant again until no more Jobs fail. Their pods are [`JobState::Lost`] if they ran
+/// before the change. Only nodes that are lost for good count: `upgrade` counts the losses of a Job
+/// without ending it.
 pub(super) fn with_failing_jobs(
     cluster: &Cluster,
     variant: &Variant,
@@ -63,7 +65,8 @@ pub(super) fn with_failing_jobs(
             .as_ref()
             .map(|jobs| jobs.iter().map(end).collect());
         outcome = cluster.simulate(&plan, variant.order)?;
-        // Pods that these Jobs had yet to start now never do. Others that take their room before the change still count as waiting.
+        // Pods that these Jobs had yet to start now never do. Others that take their room before
+        // the change still count as waiting.
         outcome
             .interrupted
             .retain(|stay| stay.started >= CHANGE || ran.contains(&(stay.job as usize)));
@@ -81,8 +84,9 @@ pub(super) fn with_failing_jobs(
     Ok(outcome)
 }
 
-/// The next Jobs that fail, if any do. These are the ones that lose too many pods with their nodes, or else the most important ones that
-/// are preempted too often: the room that they leave may spare the others.
+/// The next Jobs that fail, if any do. These are the ones that lose too many pods with their nodes,
+/// or else the most important ones that are preempted too often: the room that they leave may spare
+/// the others.
 fn failing(
     cluster: &Cluster,
     outcome: &JobsOutcome,
@@ -136,7 +140,10 @@ fn failing(
         } else if !losses.is_empty() && retries.is_exceeded(losses.len()) {
             by_preemption.push((
                 kind,
-                format!("stops for good: pods of a higher priority preempt some of its pods, and {retries}"),
+                format!(
+                    "stops for good: pods of a higher priority preempt some of its pods, and \
+                     {retries}"
+                ),
             ));
         }
     }

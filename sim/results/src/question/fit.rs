@@ -15,7 +15,8 @@ use super::{Answer, Case, Cluster, Group, ORDERS, Variant, answer, worst};
 /// The most copies that are tried.
 const MAX_COPIES: u64 = 1_000_000;
 
-/// Adds copies of a kind until none fits any more. They take nobody's room, whatever their priority.
+/// Adds copies of a kind until none fits any more. They take nobody's room, whatever their
+/// priority.
 ///
 /// # Errors
 /// When the question was interrupted.

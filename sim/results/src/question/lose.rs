@@ -11,9 +11,9 @@ use itertools::Itertools;
 
 use super::{Answer, CHANGE, Case, Cluster, Group, ORDERS, Variant, worst};
 
-/// Takes the nodes of one place after the other away, such as those of each zone, and sees which pods do not run again. Pods that waited
-/// before do not count, but those on a lost node that was not ready do. Lost nodes count as deleted; the answer also says what
-/// waits until they are.
+/// Takes the nodes of one place after the other away, such as those of each zone, and sees which
+/// pods do not run again. Pods that waited before do not count, but those on a lost node that was
+/// not ready do. Lost nodes count as deleted; the answer also says what waits until they are.
 ///
 /// # Errors
 /// When the question was interrupted.
@@ -74,7 +74,8 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
             },
         );
         sentence += &format!(
-            " Until the lost nodes are deleted, topology spread constraints hold back up to {pods}."
+            " Until the lost nodes are deleted, topology spread constraints hold back up to \
+             {pods}."
         );
     }
     sentence.extend(
@@ -100,7 +101,8 @@ pub fn lose(cluster: &Cluster, places: &[(String, Vec<ContainerId>)]) -> io::Res
     cluster.answer(["lose", "lost"], sentence, cases, &alike)
 }
 
-/// The case of one place at one moment. With it come the orders that end alike, and how many pods are preempted.
+/// The case of one place at one moment. With it come the orders that end alike, and how many pods
+/// are preempted.
 fn try_without(
     cluster: &Cluster,
     moment: usize,
@@ -217,15 +219,22 @@ pub(super) fn without_daemons(
 
 /// Says so if the control plane stops without these nodes.
 fn without_control_plane(cluster: &Cluster, name: &str, nodes: &[ContainerId]) -> Option<String> {
-    cluster.directory.lacks_without(&nodes.iter().map(|node| node.index()).collect_vec()).map(|what| {
-        format!(" This assumes that the control plane still works, although it has no {what} without {name}.")
-    })
+    cluster
+        .directory
+        .lacks_without(&nodes.iter().map(|node| node.index()).collect_vec())
+        .map(|what| {
+            format!(
+                " This assumes that the control plane still works, although it has no {what} \
+                 without {name}."
+            )
+        })
 }
 
 /// The name of the number that [`held_back`] finds.
 const HELD: &str = "held_back";
 
-/// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread constraint counts their places as empty ones.
+/// How many more pods wait while the lost nodes are not deleted. Until then, a topology spread
+/// constraint counts their places as empty ones.
 pub(super) fn held_back(
     cluster: &Cluster,
     nodes: &[ContainerId],

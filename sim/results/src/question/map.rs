@@ -26,7 +26,8 @@ pub struct NodeUse {
     pub name: String,
     /// Whether it was lost, or was not ready to begin with.
     pub is_lost: bool,
-    /// Of each resource, what pods use and what they can use. What those of DaemonSets take is left out.
+    /// Of each resource, what pods use and what they can use. What those of DaemonSets take is left
+    /// out.
     pub amounts: Vec<(f64, f64)>,
 }
 

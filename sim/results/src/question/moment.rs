@@ -1,4 +1,5 @@
-//! Questions are about jobs that are all there and stay. Of jobs that come and go, these are the ones at the peak of each resource.
+//! Questions are about jobs that are all there and stay. Of jobs that come and go, these are the
+//! ones at the peak of each resource.
 //!
 //! If a job arrives each second and runs for three, a question is about three of them.
 
@@ -20,8 +21,9 @@ fn ends(job: &Job) -> Option<Nanos> {
     job.runs.map(|runs| job.arrives.saturating_add(runs.max(1)))
 }
 
-/// For each resource, the last moment at which jobs that start at once need the most of it, with the name of that resource. Their other
-/// shares decide ties. The scarcest resource comes first, and one that peaks together with an earlier one is left out.
+/// For each resource, the last moment at which jobs that start at once need the most of it, with
+/// the name of that resource. Their other shares decide ties. The scarcest resource comes first,
+/// and one that peaks together with an earlier one is left out.
 fn peaks(jobs: &[Job], workload: &Workload, container: &Container) -> Vec<(Nanos, String)> {
     let totals = (0..workload.resources.len())
         .map(|resource| workload.total(resource, container))
@@ -113,7 +115,8 @@ pub struct Moment {
     pub when: Option<String>,
 }
 
-/// The moments that questions are about: at least one, and the fullest first. If they leave out jobs, a notice in its plan says so.
+/// The moments that questions are about: at least one, and the fullest first. If they leave out
+/// jobs, a notice in its plan says so.
 pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     let workload = plan.workload().expect("a cluster has jobs");
     let container = &plan.instance.container;
@@ -158,7 +161,8 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     if moments[0].jobs.len() < jobs.len() {
         let all = counted(jobs.len() as u64, "job");
         let tried = list(&tried);
-        let only = "jobs come and go, so this is only about the times at which they need the most of a resource";
+        let only = "jobs come and go, so this is only about the times at which they need the most \
+                    of a resource";
         moments[0].plan.notices.insert(
             0,
             format!("{only}. Of {all}, these are there if none has to wait: {tried}"),
@@ -167,7 +171,8 @@ pub fn fullest(jobs: Vec<Job>, plan: Plan) -> Vec<Moment> {
     moments
 }
 
-/// Leaves out the jobs that are not there at a time. `fits` tells for each kind whether it fits into the empty cluster.
+/// Leaves out the jobs that are not there at a time. `fits` tells for each kind whether it fits
+/// into the empty cluster.
 fn at_time(at: Nanos, jobs: &[Job], fits: &[bool], plan: &Plan) -> Moment {
     let mut plan = plan.clone();
     let kinds = &mut plan.workload_mut().kinds;

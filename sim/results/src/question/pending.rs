@@ -7,7 +7,8 @@ use itertools::Itertools;
 
 use super::{Answer, Case, Cluster, Variant, worst};
 
-/// Finds the pods that have no place, each with the reason. `is_meant` says which owners were asked about.
+/// Finds the pods that have no place, each with the reason. `is_meant` says which owners were asked
+/// about.
 ///
 /// # Errors
 /// When the question was interrupted.
@@ -56,7 +57,8 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
         (0, _) => {
             let verb = if starts == 1 { "has" } else { "have" };
             format!(
-                "No pod has to wait: there is room for the {starts} of {all} that {verb} no node yet."
+                "No pod has to wait: there is room for the {starts} of {all} that {verb} no node \
+                 yet."
             )
         }
         (waiting, starts) => {
@@ -69,9 +71,13 @@ fn at_one_moment(cluster: &Cluster, is_meant: impl Fn(usize) -> bool + Sync) -> 
             )
         }
     };
-    // Either nodes were added to the files, or the real scheduler has a reason that is not simulated.
+    // Either nodes were added to the files, or the real scheduler has a reason that is not
+    // simulated.
     sentence.extend(refused.iter().map(|pod| {
-        format!(" In the cluster, the scheduler found no node for a pod that has room here: see `kubectl describe pod {pod}`.")
+        format!(
+            " In the cluster, the scheduler found no node for a pod that has room here: see \
+             `kubectl describe pod {pod}`."
+        )
     }));
     let numbers = [("all", all), ("waiting", waiting)];
     let variant = Variant {

@@ -1,7 +1,8 @@
 //! The fewest nodes on which everything still runs.
 //!
-//! To find them is as hard as packing bins. This tries to take nodes away in blocks, those that hold least first, and halves a block that is
-//! needed. What is left is often the best, but need not be. So the answer also says how many nodes any solution needs.
+//! To find them is as hard as packing bins. This tries to take nodes away in blocks, those that
+//! hold least first, and halves a block that is needed. What is left is often the best, but need
+//! not be. So the answer also says how many nodes any solution needs.
 
 use std::cmp::Reverse;
 use std::io;
@@ -20,12 +21,13 @@ use super::{Answer, Case, Cluster, Group, ORDERS, Variant, map_while};
 /// In so many more orders the result of the search is tried.
 const FRESH_ORDERS: u64 = 40;
 
-/// Most blocks fail in one of so many orders. In these, each core tries a block of its own. On two cores, that saves up to
-/// a third of the time.
+/// Most blocks fail in one of so many orders. In these, each core tries a block of its own. On two
+/// cores, that saves up to a third of the time.
 const FIRST_ORDERS: usize = 2;
 
-/// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible one without a taint. So does the
-/// control plane. If the search is interrupted, the answer has the nodes that were found until then.
+/// Finds nodes that can go together. One node of each of the places in `keep` stays, if possible
+/// one without a taint. So does the control plane. If the search is interrupted, the answer has the
+/// nodes that were found until then.
 ///
 /// # Errors
 /// When the question was interrupted before or after the search.
@@ -98,7 +100,8 @@ pub fn shrink(cluster: &Cluster, keep: &[Vec<ContainerId>]) -> io::Result<Answer
     {
         let pods = counted(pods as u64, "pod");
         sentence += &format!(
-            " Until these nodes are deleted, topology spread constraints hold back {pods}, so a drain may get stuck."
+            " Until these nodes are deleted, topology spread constraints hold back {pods}, so a \
+             drain may get stuck."
         );
     }
     sentence.extend(super::lose::without_daemons(cluster, "these nodes", &gone));
@@ -165,10 +168,12 @@ fn without_taints(cluster: &Cluster, nodes: &[ContainerId]) -> Vec<ContainerId> 
         .max_set_by_key(|node| (is_ready(node), is_open(node)))
 }
 
-/// Those of some nodes that can go, and for each order that was tried whether everything ran without them.
+/// Those of some nodes that can go, and for each order that was tried whether everything ran
+/// without them.
 ///
-/// A search goes on until its own orders barely pass, so others often fail. Its result is therefore tried in new orders. If one fails, the
-/// search is done again among the nodes found, with that order too.
+/// A search goes on until its own orders barely pass, so others often fail. Its result is therefore
+/// tried in new orders. If one fails, the search is done again among the nodes found, with that
+/// order too.
 fn confirmed(
     cluster: &Cluster,
     mut gone: Vec<ContainerId>,
@@ -199,7 +204,8 @@ fn confirmed(
     }
 }
 
-/// Takes nodes away in blocks, as long as everything runs in all of these orders. `may_go` is a quick test.
+/// Takes nodes away in blocks, as long as everything runs in all of these orders. `may_go` is a
+/// quick test.
 fn search(
     cluster: &Cluster,
     nodes: &[ContainerId],
@@ -239,7 +245,8 @@ fn with_halves(block: &[ContainerId]) -> Vec<&[ContainerId]> {
     }
 }
 
-/// Whether all pods of these nodes run again, in all of these orders and at all moments. It tries them on one thread.
+/// Whether all pods of these nodes run again, in all of these orders and at all moments. It tries
+/// them on one thread.
 fn all_run_in(cluster: &Cluster, gone: &[ContainerId], orders: &[u64]) -> io::Result<bool> {
     for moment in cluster.moments() {
         for &order in orders {
@@ -273,7 +280,8 @@ struct Needs {
     amounts: Vec<Vec<u64>>,
     /// The nodes that stay in any case.
     stay: FixedBitSet,
-    /// For sets of nodes, what the pods need that can run nowhere else, and how many nodes pods take that avoid each other.
+    /// For sets of nodes, what the pods need that can run nowhere else, and how many nodes pods
+    /// take that avoid each other.
     sets: IndexMap<FixedBitSet, (Vec<u64>, usize)>,
 }
 
@@ -337,7 +345,8 @@ impl Needs {
         }
     }
 
-    /// How much of the cluster a node gives to pods, in billionths of the resource of which they take most.
+    /// How much of the cluster a node gives to pods, in billionths of the resource of which they
+    /// take most.
     fn used(&self, before: &JobsOutcome, node: ContainerId) -> u64 {
         let amounts = &self.amounts[node.index()];
         let room = &before.rooms[node.index()];
@@ -355,8 +364,8 @@ impl Needs {
             .sum()
     }
 
-    /// Whether all amounts are enough without some nodes, and each of the places in `keep` still has one. This is quicker to see than
-    /// whether everything runs.
+    /// Whether all amounts are enough without some nodes, and each of the places in `keep` still
+    /// has one. This is quicker to see than whether everything runs.
     fn fit_without(&self, gone: &[ContainerId], keep: &[Vec<ContainerId>]) -> bool {
         let gone: FixedBitSet = gone.iter().map(|node| node.index()).collect();
         let is_alive =
@@ -376,7 +385,8 @@ impl Needs {
             })
     }
 
-    /// So many nodes any solution has besides those that stay: the sum over sets that share none, or the most that one set needs.
+    /// So many nodes any solution has besides those that stay: the sum over sets that share none,
+    /// or the most that one set needs.
     fn least(&self) -> usize {
         let mut needs = self
             .sets

@@ -28,7 +28,8 @@ struct Copies {
     /// The fewest that were up at any time, and how many are at the end.
     least: u64,
     last: u64,
-    /// How often its pods stop. If they are those of a Job that may not lose so many, the field that says so.
+    /// How often its pods stop. If they are those of a Job that may not lose so many, the field
+    /// that says so.
     stops: usize,
     fails_by: Option<&'static str>,
     /// The nodes of each copy before the upgrade.
@@ -78,7 +79,8 @@ impl Copies {
         (first, up.len() as u64)
     }
 
-    /// What its budget asks for if that is broken, and which nodes must not go down together. Or else, how many do not run again.
+    /// What its budget asks for if that is broken, and which nodes must not go down together. Or
+    /// else, how many do not run again.
     fn why(&self, cluster: &Cluster, at_once: usize) -> String {
         let Some(Budget { least: budget, .. }) = self.budget.filter(|_| self.has_broken_budget())
         else {
@@ -94,13 +96,15 @@ impl Copies {
             };
         };
         if self.is_stuck() {
-            return "its budget lets no pod go, unless it is the only one and says `unhealthyPodEvictionPolicy: AlwaysAllow`"
+            return "its budget lets no pod go, unless it is the only one and says \
+                    `unhealthyPodEvictionPolicy: AlwaysAllow`"
                 .to_owned();
         }
         let (first, up) = self.worst_start(at_once);
         if !self.are_too_few(up) {
             return format!(
-                "its budget asks for {budget}, which is broken once earlier steps have moved or stopped copies"
+                "its budget asks for {budget}, which is broken once earlier steps have moved or \
+                 stopped copies"
             );
         } else if first.len() > MAX_NAMED {
             return format!("its budget asks for {budget}");
@@ -116,11 +120,12 @@ impl Copies {
     }
 }
 
-/// Takes `at_once` nodes down at a time, until each was down once, and counts the copies that stay up. The pods of a node stop together, and
-/// start elsewhere if there is room. Pods that waited before count once they run; those that are not ready never do.
+/// Takes `at_once` nodes down at a time, until each was down once, and counts the copies that stay
+/// up. The pods of a node stop together, and start elsewhere if there is room. Pods that waited
+/// before count once they run; those that are not ready never do.
 ///
-/// Each order of pods has another order of nodes. In a large cluster, these seldom bring the nodes of one workload together. So the
-/// start with the nodes that have most of its copies counts, too.
+/// Each order of pods has another order of nodes. In a large cluster, these seldom bring the nodes
+/// of one workload together. So the start with the nodes that have most of its copies counts, too.
 ///
 /// # Errors
 /// When the question was interrupted.
@@ -359,7 +364,8 @@ fn copies(cluster: &Cluster, outcome: &JobsOutcome) -> IndexMap<String, Copies> 
             copies.least = copies.least.min(copies.last);
         }
     }
-    // Pods on a node that is not ready have no node here, but their budget can still hold them there.
+    // Pods on a node that is not ready have no node here, but their budget can still hold them
+    // there.
     all.retain(|_, copies| copies.placed > 0 || copies.is_stuck());
     all
 }

@@ -1,7 +1,8 @@
 //! What nodes report about jobs, in the order of the run.
 //!
-//! One process enters everything at once. If several simulate a run, each notes down what its own nodes report, and all enter the same.
-//! Live nodes can be late, so what they report waits until no node can report anything earlier.
+//! One process enters everything at once. If several simulate a run, each notes down what its own
+//! nodes report, and all enter the same. Live nodes can be late, so what they report waits until no
+//! node can report anything earlier.
 
 use std::sync::atomic::Ordering;
 
@@ -18,7 +19,8 @@ use crate::follow::PausePoint;
 use crate::frameworks::Note;
 use crate::peers::{read, write};
 
-/// Something that the trackers of a run must hear of. Jobs are given by their position in the tracker of jobs.
+/// Something that the trackers of a run must hear of. Jobs are given by their position in the
+/// tracker of jobs.
 #[derive(Serialize, Deserialize)]
 pub enum Entry {
     /// What became of a job, as a node knows it.

@@ -94,7 +94,8 @@ impl Protocol {
             ));
         }
         let has_losses = plan.network.impairment.worst_loss() > 0.0;
-        // A control plane needs its heartbeats to make up for lost messages, so they go on as long as jobs arrive.
+        // A control plane needs its heartbeats to make up for lost messages, so they go on as long
+        // as jobs arrive.
         if let (Some(reliability), Some(schedule), Some(last)) =
             (&mut reliability, schedule, jobs.last())
             && has_losses
@@ -111,8 +112,8 @@ impl Protocol {
         })
     }
 
-    /// Whether a job that no node looks after is gone. A control plane lets go of a job only when another node has it. Between bidders, it may
-    /// be on its way.
+    /// Whether a job that no node looks after is gone. A control plane lets go of a job only when
+    /// another node has it. Between bidders, it may be on its way.
     pub fn has_no_jobs_in_transit(&self) -> bool {
         matches!(self, Self::Central(_))
     }

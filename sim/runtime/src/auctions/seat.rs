@@ -43,7 +43,8 @@ impl Seat {
         !self.schedulers.is_empty()
     }
 
-    /// The node starts, or goes on after a pause. What its frameworks had before a pause is not safe any more, so they begin anew.
+    /// The node starts, or goes on after a pause. What its frameworks had before a pause is not
+    /// safe any more, so they begin anew.
     pub fn open<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
         let auctions = outside.auctions;
         let now = outside.now;
@@ -65,7 +66,8 @@ impl Seat {
         }
     }
 
-    /// Passes on the news, and lets frameworks take and give back hosts until they want nothing more for now.
+    /// Passes on the news, and lets frameworks take and give back hosts until they want nothing
+    /// more for now.
     pub fn act<W: World<Message>>(&mut self, node: &mut Node, outside: &mut Outside<'_, W>) {
         if !self.is_open() {
             return outside.news.clear();

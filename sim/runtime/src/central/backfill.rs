@@ -1,15 +1,19 @@
-//! EASY backfilling: jobs may overtake others that wait, as long as the first of them starts no later.
+//! EASY backfilling: jobs may overtake others that wait, as long as the first of them starts no
+//! later.
 //!
-//! The first waiting job gets a reservation: the time at which there will be room for it if running jobs end when their users expect it, and
-//! what else will be free then. A later job starts now if it should have ended by then, or if it only takes what the first one leaves over.
-//! The rule is that of the scheduler EASY (D. Lifka, "The ANL/IBM SP Scheduling System", 1995), which Slurm and others have made common.
+//! The first waiting job gets a reservation: the time at which there will be room for it if running
+//! jobs end when their users expect it, and what else will be free then. A later job starts now if
+//! it should have ended by then, or if it only takes what the first one leaves over. The rule is
+//! that of the scheduler EASY (D. Lifka, "The ANL/IBM SP Scheduling System", 1995), which Slurm and
+//! others have made common.
 //!
 //! ```text
 //! nodes  ████ runs ████│ first waiting job      now ─▶ the first one waits for both nodes;
 //!        ▒ short ▒     │ first waiting job             `short` ends before that, and starts now
 //! ```
 //!
-//! The reservation only looks at room. So a job that the first one must avoid starts only if it should have ended by then.
+//! The reservation only looks at room. So a job that the first one must avoid starts only if it
+//! should have ended by then.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -46,7 +50,8 @@ impl Central {
         let first = first as usize;
         let (mut reservation, can_start) = self.reservation(first);
         let is_up = std::mem::take(&mut reservation.is_up);
-        // Jobs that the first one needs nearby must start, and so must all others if nothing else will make way for it.
+        // Jobs that the first one needs nearby must start, and so must all others if nothing else
+        // will make way for it.
         let needed: Vec<u32> = needed_nearby(&self.workload, self.kind_of(first))
             .flatten()
             .copied()
@@ -59,8 +64,9 @@ impl Central {
         let mut without_room = FxHashSet::default();
         let mut is_watched = false;
         let mut without_spare = FxHashSet::default();
-        // The attempts since the last start whose places would have delayed the first job. An equal attempt finds the same places, and can be
-        // left out if it changed nothing. That saves a fifth of the time for the log of KTH-SP2, and more for longer queues.
+        // The attempts since the last start whose places would have delayed the first job. An equal
+        // attempt finds the same places, and can be left out if it changed nothing. That saves a
+        // fifth of the time for the log of KTH-SP2, and more for longer queues.
         let mut in_the_way = FxHashSet::default();
         let is_by_chance = self.scorer.varies_by_job() || self.workload.draws_ties;
         let mut starts = |central: &mut Self, job: usize| {
@@ -122,7 +128,8 @@ impl Central {
         }
     }
 
-    /// The reservation of a job, and whether it has room then. Nodes that return or grow may let it start before enough jobs have ended.
+    /// The reservation of a job, and whether it has room then. Nodes that return or grow may let it
+    /// start before enough jobs have ended.
     fn reservation(&self, job: usize) -> (Reservation, bool) {
         let by_ends = self.first_room(job, &[]);
         let latest = by_ends.0.at;
@@ -180,8 +187,8 @@ impl Central {
             })
     }
 
-    /// The best places for a job in what the first one will leave of `rooms`. Jobs that depend on others get none, and those of several
-    /// tasks none on its nodes.
+    /// The best places for a job in what the first one will leave of `rooms`. Jobs that depend on
+    /// others get none, and those of several tasks none on its nodes.
     fn beside(
         &self,
         job: usize,
@@ -191,7 +198,8 @@ impl Central {
     ) -> Option<Vec<Place>> {
         let kind =
             Some(self.kind_of(job)).filter(|kind| self.scorer.affinities().is_plain(*kind))?;
-        // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change: the job may have lost its room by then.
+        // This sum saves half of the time for the log of KTH-SP2. It says nothing if nodes change:
+        // the job may have lost its room by then.
         let both = [kind, self.kind_of(first)].map(|kind| &self.workload.kinds[kind]);
         if self.problems.len() <= 1 && is_too_much(&both, rooms) {
             return None;
@@ -212,7 +220,8 @@ impl Central {
             .then_some(places)
     }
 
-    /// The first moment at which a job has room, if running jobs end as expected and these steps happen, and whether there is one.
+    /// The first moment at which a job has room, if running jobs end as expected and these steps
+    /// happen, and whether there is one.
     fn first_room(&self, job: usize, steps: &[&NodeStep]) -> (Reservation, bool) {
         let now = self.job_tracker.load.at;
         // The jobs that it can preempt are as good as gone.
@@ -291,8 +300,8 @@ impl Central {
         (reservation, can_start)
     }
 
-    /// The same without steps, if it is enough to count [slots](Self::slots). This looks only at the jobs that must end, which makes
-    /// a run on 2,000 nodes more than ten times as fast.
+    /// The same without steps, if it is enough to count [slots](Self::slots). This looks only at
+    /// the jobs that must end, which makes a run on 2,000 nodes more than ten times as fast.
     fn first_slots(
         &self,
         kind: usize,

@@ -1,4 +1,5 @@
-//! What became of jobs, as events: one scheduler decides everything itself, so that nothing is lost if they are told when the run is over.
+//! What became of jobs, as events: one scheduler decides everything itself, so that nothing is lost
+//! if they are told when the run is over.
 
 use huddle_problem::event::{Event, EventKind, JobChange};
 use huddle_problem::model::ContainerId;

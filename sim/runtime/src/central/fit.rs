@@ -1,4 +1,5 @@
-//! Whether nodes could run a job: with the room that they have, when they are empty, or after events.
+//! Whether nodes could run a job: with the room that they have, when they are empty, or after
+//! events.
 //!
 //! A job that would not even fit on empty nodes is too large. If it waits, it holds up no others.
 
@@ -25,7 +26,8 @@ pub(super) enum Fit {
 }
 
 impl Central {
-    /// Whether nodes that have this free could run a job, also if they would rather keep their room for better ones.
+    /// Whether nodes that have this free could run a job, also if they would rather keep their room
+    /// for better ones.
     pub(super) fn has_room(&self, job: usize, kind: usize, rooms: &[Room], is_up: &[bool]) -> bool {
         self.fit(job, kind, rooms, is_up) == Fit::Yes
     }
@@ -50,8 +52,9 @@ impl Central {
         }
     }
 
-    /// How many tasks of one job a node with some room can take. A job fits if there are slots for all its tasks. `None` if only a search can
-    /// tell, for example because the tasks differ. Counting saves more than half of the time of backfilling parallel jobs.
+    /// How many tasks of one job a node with some room can take. A job fits if there are slots for
+    /// all its tasks. `None` if only a search can tell, for example because the tasks differ.
+    /// Counting saves more than half of the time of backfilling parallel jobs.
     pub(super) fn slots(
         &self,
         number: usize,
@@ -176,8 +179,8 @@ impl Central {
             .any(|task| !self.scorer.may_run(number, task, node) && may_run_then(task))
     }
 
-    /// Whether an event will make room for a job, by a label, or by more of one resource and less of another. For a job of several tasks,
-    /// only labels count, since each look takes a search.
+    /// Whether an event will make room for a job, by a label, or by more of one resource and less
+    /// of another. For a job of several tasks, only labels count, since each look takes a search.
     pub(super) fn will_be_opened(&self, number: usize) -> bool {
         let kind = &self.workload.kinds[number];
         let is_up = self.will_be_up();

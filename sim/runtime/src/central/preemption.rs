@@ -1,4 +1,5 @@
-//! Jobs of a higher priority take the room of others, as in `DefaultPreemption` of the Kubernetes scheduler.
+//! Jobs of a higher priority take the room of others, as in `DefaultPreemption` of the Kubernetes
+//! scheduler.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -10,12 +11,13 @@ use huddle_problem::workload::preemption::{Tenants, Victims};
 
 use super::Central;
 
-/// The least number of nodes that are compared, if there are so many; of more than ten times as many, a tenth. The search goes on until one
-/// of them leaves enough jobs of each kind `available`.
+/// The least number of nodes that are compared, if there are so many; of more than ten times as
+/// many, a tenth. The search goes on until one of them leaves enough jobs of each kind `available`.
 const MIN_CANDIDATES: usize = 100;
 
 impl Central {
-    /// Finds the node on which the least important jobs must leave for a job of a higher priority, and lets them. They are placed again later.
+    /// Finds the node on which the least important jobs must leave for a job of a higher priority,
+    /// and lets them. They are placed again later.
     pub(super) fn make_room(&mut self, job: usize, kind: usize) -> Option<Vec<Place>> {
         if !self.has_victims(job) {
             return None;

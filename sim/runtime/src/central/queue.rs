@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The place of a job in the queue: higher priorities first, then first come first.
 type Position = (Reverse<i64>, u64);
 
-/// Jobs that wait, by kind. Of a kind that has found no room, none is tried again before something changes for it.
+/// Jobs that wait, by kind. Of a kind that has found no room, none is tried again before something
+/// changes for it.
 #[derive(Clone)]
 pub(super) struct Queue {
     kinds: Vec<BTreeMap<Position, u32>>,

@@ -1,7 +1,8 @@
 //! Whose turn it is among the jobs that wait.
 //!
-//! Jobs wait by priority, and then in the order of their arrival. A web server that must run beside a cache would hold up that cache for
-//! ever, so such kinds have lines of their own. With `overtaking`, jobs wait in the [`Queue`](super::queue::Queue) instead.
+//! Jobs wait by priority, and then in the order of their arrival. A web server that must run beside
+//! a cache would hold up that cache for ever, so such kinds have lines of their own. With
+//! `overtaking`, jobs wait in the [`Queue`](super::queue::Queue) instead.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -14,11 +15,13 @@ use indexmap::IndexSet;
 
 use super::Central;
 
-/// How long the scheduler looks at a job that waits: just enough for tables to tell which of several starts first.
+/// How long the scheduler looks at a job that waits: just enough for tables to tell which of
+/// several starts first.
 const TIME_PER_JOB: Nanos = MILLISECOND / 1_000;
 
-/// A line of waiting jobs: their priority, and their kind if they must run near others, or others near them. While none of the jobs that
-/// they need runs, the line is passed over, since they may be waiting behind it.
+/// A line of waiting jobs: their priority, and their kind if they must run near others, or others
+/// near them. While none of the jobs that they need runs, the line is passed over, since they may
+/// be waiting behind it.
 pub(super) type Line = (Reverse<i64>, Option<usize>);
 
 /// For each kind, the line in which its jobs wait.
@@ -49,8 +52,9 @@ pub(super) fn needed_nearby(workload: &Workload, kind: usize) -> impl Iterator<I
 }
 
 impl Central {
-    /// A job waits behind those of a higher priority. Among its equals, it waits behind those that arrived earlier, also if it has
-    /// run before. With `overtaking`, it joins the end of the queue.
+    /// A job waits behind those of a higher priority. Among its equals, it waits behind those that
+    /// arrived earlier, also if it has run before. With `overtaking`, it joins the end of the
+    /// queue.
     pub(super) fn wait(&mut self, job: usize) {
         let priority = self.priority(job as u32);
         if self.workload.overtaking {
@@ -96,7 +100,8 @@ impl Central {
         )
     }
 
-    /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again that have one.
+    /// Sets aside the waiting jobs for which no node is left, and lets those wait in line again
+    /// that have one.
     pub(super) fn sort_out_waiting(&mut self) {
         let mut waiting = std::mem::take(&mut self.waiting);
         let mut others = std::mem::take(&mut self.aside);
@@ -113,8 +118,9 @@ impl Central {
         }
     }
 
-    /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and one after the other. Where new jobs
-    /// are refused, only those wait that have lost their node, and all start that can.
+    /// Starts waiting jobs up to the first for which there is no room; with `overtaking`, soon and
+    /// one after the other. Where new jobs are refused, only those wait that have lost their node,
+    /// and all start that can.
     pub(super) fn admit_waiting(&mut self) {
         if self.workload.when_full == WhenFull::Refuse {
             while self.start_next() {}
@@ -145,8 +151,9 @@ impl Central {
         self.backfill();
     }
 
-    /// If some node would take the first job beside the jobs that it needs, it must not hold these up. Starts one of them, or one that
-    /// they need in turn; returns whether one has found a place.
+    /// If some node would take the first job beside the jobs that it needs, it must not hold these
+    /// up. Starts one of them, or one that they need in turn; returns whether one has found a
+    /// place.
     pub(super) fn start_needed(&mut self) -> bool {
         let Some((_, (_, Some(kind)))) = self.first_in_line() else {
             return false;

@@ -1,4 +1,5 @@
-//! What entities know of the clusters. Nodes say at every beat to which cluster they belong; a node that was silent for long is gone.
+//! What entities know of the clusters. Nodes say at every beat to which cluster they belong; a node
+//! that was silent for long is gone.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -44,7 +45,8 @@ pub fn hear(
             }
         };
         for (down, up) in schedule.outages(node).into_iter().coalesce(join) {
-            // Nothing is sent in the moment in which a node goes down. Entities give it up at a beat, which also tells them of a new leader.
+            // Nothing is sent in the moment in which a node goes down. Entities give it up at a
+            // beat, which also tells them of a new leader.
             let silent = match down {
                 0 => 0,
                 _ => next_beat(next_beat(down).saturating_sub(interval) + lost_after),
@@ -76,7 +78,8 @@ pub fn hear(
     for (at, news) in news.into_iter().take_while(|(at, _)| *at <= until) {
         for news in news {
             match news {
-                // It has restarted and only listens. After a short outage, what it said before still counts.
+                // It has restarted and only listens. After a short outage, what it said before
+                // still counts.
                 ClusterChange::Leader(node, None) if !is_silent[node.index()] => {}
                 ClusterChange::Leader(node, leader) => leader_of[node.index()] = leader,
                 ClusterChange::Silent(node, silent) => is_silent[node.index()] = silent,

@@ -56,8 +56,9 @@ impl History {
         }
     }
 
-    /// Whom the nodes elect. The first election is over before entities set out, however long it takes. It is held among the nodes and links that
-    /// work at time 0, and loses no message. It fails if it reaches the plan's limit of messages.
+    /// Whom the nodes elect. The first election is over before entities set out, however long it
+    /// takes. It is held among the nodes and links that work at time 0, and loses no message. It
+    /// fails if it reaches the plan's limit of messages.
     pub fn elected(
         (plan, seed): (&Plan, u64),
         preference: &Preference,
@@ -80,7 +81,8 @@ impl History {
             if outcome.delivered >= plan.run.until.messages {
                 let messages = counted(outcome.delivered, "message");
                 let message = format!(
-                    "the first election had not ended after {messages}; raise `run.until.messages`, or lower `clusters.hops`"
+                    "the first election had not ended after {messages}; raise \
+                     `run.until.messages`, or lower `clusters.hops`"
                 );
                 return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
             }

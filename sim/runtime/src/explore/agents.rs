@@ -1,8 +1,10 @@
-//! The agents and messages of a check. This is the only place that runs the code of a strategy's steps.
+//! The agents and messages of a check. This is the only place that runs the code of a strategy's
+//! steps.
 //!
-//! A graph has many local states, but they are made of far fewer agents and messages. So each of these is stored once, and each step
-//! of an agent is taken once and then remembered. That makes a check several times faster. A single run remembers nothing: it must
-//! work without descriptions, and it confirms what the graph has found.
+//! A graph has many local states, but they are made of far fewer agents and messages. So each of
+//! these is stored once, and each step of an agent is taken once and then remembered. That makes a
+//! check several times faster. A single run remembers nothing: it must work without descriptions,
+//! and it confirms what the graph has found.
 
 use std::rc::Rc;
 
@@ -68,13 +70,15 @@ pub enum Effect {
 struct Memory {
     /// By message or timer; neither for a start.
     reactions: FxHashMap<(Option<u32>, Option<Timer>), Reaction>,
-    /// By message. Several bare nodes of the pool have the same agent, and the strategy is asked only once for all of them.
+    /// By message. Several bare nodes of the pool have the same agent, and the strategy is asked
+    /// only once for all of them.
     effects: FxHashMap<u32, Effect>,
 }
 
 pub struct Agents<'a> {
     pub rules: &'a Rules<'a>,
-    /// Whether messages without effect are dropped, and events that commute are explored in one order only.
+    /// Whether messages without effect are dropped, and events that commute are explored in one
+    /// order only.
     pub pruned: bool,
     remembers: bool,
     agents: Store<u128, AnyValue, Option<Description>>,
@@ -131,7 +135,8 @@ impl<'a> Agents<'a> {
         Rc::clone(&self.fresh[&(node, incarnation)])
     }
 
-    /// Agents are shared only if they are equal with all counters. Otherwise a node would speak with the numbers of another run.
+    /// Agents are shared only if they are equal with all counters. Otherwise a node would speak
+    /// with the numbers of another run.
     fn agent(&mut self, node: ContainerId, agent: AnyValue) -> AgentRef {
         let mut state = Description::default();
         state.word(node.0.into());
@@ -170,10 +175,12 @@ impl<'a> Agents<'a> {
         self.messages.share(key, message, |_| ())
     }
 
-    /// What the steps of a graph call a message, in place of its number on the link; `None` if they use that number.
+    /// What the steps of a graph call a message, in place of its number on the link; `None` if they
+    /// use that number.
     ///
-    /// With faults, many runs reach the same state after different numbers of messages. Without these numbers, a triangle with a loss
-    /// and a crash has half as many local states, and takes a quarter less time. Links that keep the order of messages need the numbers.
+    /// With faults, many runs reach the same state after different numbers of messages. Without
+    /// these numbers, a triangle with a loss and a crash has half as many local states, and takes a
+    /// quarter less time. Links that keep the order of messages need the numbers.
     pub fn name(&self, message: &MessageRef) -> Option<u32> {
         let is_named =
             self.remembers && self.rules.faults.is_some() && self.rules.order == LinkOrder::Any;

@@ -1,7 +1,8 @@
 //! A *bare* node is a local state without its inbox.
 //!
-//! Most local states differ only in their inboxes: a triangle with a loss and a crash has 350,000, but only 9,000 bare nodes. So what
-//! becomes of a message, and what an event does, are remembered here.
+//! Most local states differ only in their inboxes: a triangle with a loss and a crash has 350,000,
+//! but only 9,000 bare nodes. So what becomes of a message, and what an event does, are remembered
+//! here.
 
 use std::hint::select_unpredictable;
 use std::ops::Range;
@@ -36,7 +37,8 @@ pub enum Fate {
     Absorbed(BareId),
 }
 
-/// Only the first messages get [short fates](Bare::short_fates). Without a limit, these could take more memory than the nodes.
+/// Only the first messages get [short fates](Bare::short_fates). Without a limit, these could take
+/// more memory than the nodes.
 const MAX_SHORT_FATES: usize = 2_048;
 
 /// Something that can happen to a bare node.
@@ -61,12 +63,14 @@ pub enum MoveKind {
     Silent,
     /// A silent timer. It can be part of a cycle.
     Tick,
-    /// The burst ends. Events that send the same messages and have the same faults have the same number here.
+    /// The burst ends. Events that send the same messages and have the same faults have the same
+    /// number here.
     Sent(u32),
 }
 
-/// A bare node, and what is known of it. Finding bursts mostly waits for this memory, so what every step reads is small, comes first, and
-/// is prefetched. That saves about a tenth of the time for a triangle with a loss and a crash.
+/// A bare node, and what is known of it. Finding bursts mostly waits for this memory, so what every
+/// step reads is small, comes first, and is prefetched. That saves about a tenth of the time for a
+/// triangle with a loss and a crash.
 #[repr(C, align(64))]
 pub struct Bare {
     /// The key of its local state with an empty inbox.
@@ -175,7 +179,8 @@ impl Bare {
         self.arrivals.end += 1;
     }
 
-    /// Lists the arrivals of those messages that are not spent, in the order of the events. The fates of all must be known.
+    /// Lists the arrivals of those messages that are not spent, in the order of the events. The
+    /// fates of all must be known.
     #[inline]
     pub fn list_arrivals(&self, inbox: &[MessageId], arrivals: &mut Vec<Arrival>) {
         arrivals.clear();
@@ -193,8 +198,9 @@ impl Bare {
             .filter_map(|(position, _)| self.events[*position as usize].awaited.as_ref())
     }
 
-    /// The key of the local state with these messages: the sum of the node's key and the `keys` of those that are not spent. `None` if one
-    /// of them changes the node, or if its fate is not known yet.
+    /// The key of the local state with these messages: the sum of the node's key and the `keys` of
+    /// those that are not spent. `None` if one of them changes the node, or if its fate is not
+    /// known yet.
     #[inline(always)]
     pub fn key_with(&self, inbox: &[MessageId], keys: &[Key]) -> Option<Key> {
         let mut sum = self.key;

@@ -5,10 +5,12 @@
 //! └──────────── with the pool, on one thread ──────────┘     └─── without it, on another ──┘
 //! ```
 //!
-//! Each step reads a large table. A batch takes one step for all successors before it takes the next, so that the waits for memory
-//! overlap. Nine in ten successors are known to the graph already, so only their keys are made. Together with the drafts of the
-//! [pool](super::pool), that saves more than a third of the time for a triangle with a loss and a crash. The second thread saves a quarter
-//! of the rest. It enters the batches in their order, so the graph is the same as without it.
+//! Each step reads a large table. A batch takes one step for all successors before it takes the
+//! next, so that the waits for memory overlap. Nine in ten successors are known to the graph
+//! already, so only their keys are made. Together with the drafts of the [pool](super::pool), that
+//! saves more than a third of the time for a triangle with a loss and a crash. The second thread
+//! saves a quarter of the rest. It enters the batches in their order, so the graph is the same as
+//! without it.
 
 use std::mem::take;
 use std::sync::Arc;
@@ -25,8 +27,8 @@ use super::key::{Described, Keys, Signature};
 use super::pool::{Action, Burst, Bursts, LocalId, Pool};
 use crate::schedule::Step;
 
-/// The second thread falls behind whenever one of its tables grows. Then this many strides, divided by the number of nodes, may wait for
-/// it. With more nodes, a stride takes more memory.
+/// The second thread falls behind whenever one of its tables grows. Then this many strides, divided
+/// by the number of nodes, may wait for it. With more nodes, a stride takes more memory.
 const MAX_WAITING: usize = 100;
 
 /// The state of all nodes.
@@ -64,7 +66,8 @@ impl State {
     /// Whether an action can happen, and the run can afford its faults.
     #[inline(always)]
     pub fn allows(&self, Action { steps, faults, .. }: &Action, pool: &Pool<'_>) -> bool {
-        // A message to a node that is gone is lost anyway. That is no fault of the network, and single runs have no such step.
+        // A message to a node that is gone is lost anyway. That is no fault of the network, and
+        // single runs have no such step.
         let is_gone = |loss: &Step| pool.is_gone(self.locals[loss.node.index()]);
         *faults == FaultCount::default()
             || self.faults.plus(*faults).fits(pool.agents.rules.budget())
@@ -171,7 +174,8 @@ impl Batches {
             .sum()
     }
 
-    /// Makes the keys of the successors, and enters them. All earlier batches of the pool must be entered.
+    /// Makes the keys of the successors, and enters them. All earlier batches of the pool must be
+    /// entered.
     pub fn enter(self, keys: &mut Keys, graph: &mut Graph<Open>) {
         keys.add(self.new_locals);
         for batch in &self.batches {
@@ -180,7 +184,8 @@ impl Batches {
     }
 }
 
-/// Enters batches while this thread makes the next ones. If the system refuses a thread, all the work is left to the caller.
+/// Enters batches while this thread makes the next ones. If the system refuses a thread, all the
+/// work is left to the caller.
 pub fn enter_on_second_thread(
     mut work: impl Iterator<Item = Batches>,
     nodes: usize,
@@ -252,7 +257,8 @@ impl Batch {
             successors,
             changes,
         } = self;
-        // A burst can send several messages to one node. So for each node, this has the last successor that changed it, and how.
+        // A burst can send several messages to one node. So for each node, this has the last
+        // successor that changed it, and how.
         let mut latest = vec![(u32::MAX, 0); pool.agents.rules.container().len()];
         for change in &mut *changes {
             let latest = &mut latest[change.node as usize];
@@ -263,7 +269,8 @@ impl Batch {
             change.new = pool.expect(change.old, change.message);
             *latest = (change.successor, change.new);
         }
-        // This batch keeps its memory. Memory that the other core has read is slow to write piece by piece.
+        // This batch keeps its memory. Memory that the other core has read is slow to write piece
+        // by piece.
         Self {
             states: states.split_off(0),
             ends: ends.split_off(0),

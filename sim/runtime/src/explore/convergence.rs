@@ -1,8 +1,10 @@
-//! The model for requests and elections. They *converge* if the graph was explored completely, has no fair cycle (every run ends),
-//! and all its ends agree on one view for each component of the network.
+//! The model for requests and elections. They *converge* if the graph was explored completely, has
+//! no fair cycle (every run ends), and all its ends agree on one view for each component of the
+//! network.
 //!
-//! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was pending at its start has happened. Then it
-//! can repeat for ever although every message arrives. The module `fairness` tries to prove that there is no such cycle.
+//! A cycle is a counterexample only if it is *fair*: after a few rounds, everything that was
+//! pending at its start has happened. Then it can repeat for ever although every message arrives.
+//! The module `fairness` tries to prove that there is no such cycle.
 
 use std::iter;
 use std::mem::take;
@@ -32,7 +34,8 @@ use super::{Checked, Explored, Finding, LinkOrder, Settings};
 use crate::control::Control;
 use crate::schedule::Step;
 
-/// After the first counterexample, a shorter one is sought until this many times as many states are expanded.
+/// After the first counterexample, a shorter one is sought until this many times as many states are
+/// expanded.
 const PATIENCE: u64 = 4;
 
 /// Number of expanded states from which cycles are looked for while the graph still grows.
@@ -83,7 +86,8 @@ pub struct Convergence<'a> {
     has_new_end: bool,
     /// The state in which an agent cannot go on, and why.
     failed: Option<(StateId, String)>,
-    /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a shorter counterexample.
+    /// Numbers of expanded states: when to look for cycles again, and when to stop seeking a
+    /// shorter counterexample.
     next_look: u64,
     patience_ends: Option<u64>,
     cycles: Cycles,
@@ -144,8 +148,8 @@ impl<'a> Convergence<'a> {
             .collect()
     }
 
-    /// The successors of a state whose nodes have these bursts, each with the steps to it, and the last move of its burst.
-    /// [`Batches`] have the same order.
+    /// The successors of a state whose nodes have these bursts, each with the steps to it, and the
+    /// last move of its burst. [`Batches`] have the same order.
     fn successors(
         &mut self,
         state: &State,
@@ -169,7 +173,8 @@ impl<'a> Convergence<'a> {
         found
     }
 
-    /// Every choice of losses among the messages of the common start, beginning with none. Later messages are lost in their burst.
+    /// Every choice of losses among the messages of the common start, beginning with none. Later
+    /// messages are lost in their burst.
     fn first_losses(&mut self, start: &State) -> Vec<(State, Vec<Step>)> {
         let locals: Vec<_> = start
             .locals
@@ -195,7 +200,8 @@ impl<'a> Convergence<'a> {
         found
     }
 
-    /// Enters the successors of the start. A batch cannot do that, since the first losses are not bursts.
+    /// Enters the successors of the start. A batch cannot do that, since the first losses are not
+    /// bursts.
     fn enter_start(&mut self, start: &State, nodes: &[Bursts], graph: &mut Graph<Open>) {
         let found = self.successors(start, nodes);
         let reached = Vec::from_iter(found.iter().map(|(next, ..)| self.reached(next)));
@@ -204,7 +210,8 @@ impl<'a> Convergence<'a> {
         });
     }
 
-    /// Records the ends of these states, up to the first in which an agent cannot go on. Returns their bursts, by state and then by node.
+    /// Records the ends of these states, up to the first in which an agent cannot go on. Returns
+    /// their bursts, by state and then by node.
     fn visit(&mut self, states: &[(StateId, State)]) -> Vec<Bursts> {
         self.pool
             .prefetch(states.iter().flat_map(|(_, state)| &state.locals));
@@ -251,8 +258,8 @@ impl<'a> Convergence<'a> {
         if nodes.iter().any(|node| node.rests.is_empty()) {
             return;
         }
-        // Nodes come to rest independently, so their ways to rest can be combined freely. Varying one node at a time is enough to
-        // find out whether there is more than one end.
+        // Nodes come to rest independently, so their ways to rest can be combined freely. Varying
+        // one node at a time is enough to find out whether there is more than one end.
         let others = |node: usize| (1..nodes[node].rests.len()).map(move |way| (node, way));
         for (varied, way) in [(0, 0)]
             .into_iter()
@@ -323,8 +330,9 @@ impl<'a> Convergence<'a> {
             .push(self.run_to(way, ending).schedule(Vec::new()));
     }
 
-    /// Repeats the shortest cycle through a state of a component until everything that was pending there has happened. Returns the run,
-    /// and the numbers of steps after which each round begins; `None` if the cycle is not fair.
+    /// Repeats the shortest cycle through a state of a component until everything that was pending
+    /// there has happened. Returns the run, and the numbers of steps after which each round begins;
+    /// `None` if the cycle is not fair.
     pub fn go_round(
         &mut self,
         graph: &Graph<Open>,
@@ -366,7 +374,8 @@ impl<'a> Convergence<'a> {
         while let Some((from, state)) = open.pop() {
             let nodes = self.all_bursts(&state);
             for (next, steps, last) in self.successors(&state, &nodes) {
-                // States with equal keys have the same successors, unless a strategy leaves too much out of its descriptions.
+                // States with equal keys have the same successors, unless a strategy leaves too
+                // much out of its descriptions.
                 let Some(target) = graph.find(self.reached(&next).key) else {
                     return true;
                 };
@@ -402,14 +411,16 @@ impl<'a> Convergence<'a> {
         is_reached.contains(&false) || may_be_fair(&within)
     }
 
-    /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has proven that there is none.
+    /// Enters a run that never ends, if it finds one in the graph so far. Returns `false` if it has
+    /// proven that there is none.
     fn may_be_endless(&mut self, graph: &Graph<Open>, checked: &mut Checked) -> bool {
         let mut possible = Vec::new();
         let whole = checked.explored.whole;
         checked.unfair_cycles = false;
         for component in components(graph, &mut self.cycles) {
             checked.unfair_cycles = true;
-            // The proof goes through all states of a component. So large ones wait until the graph is complete.
+            // The proof goes through all states of a component. So large ones wait until the graph
+            // is complete.
             if (whole || component.len() <= MAX_ENTRIES) && !self.may_stay_in(graph, &component) {
                 continue;
             }
@@ -422,7 +433,8 @@ impl<'a> Convergence<'a> {
             }
             possible.push(component[0]);
         }
-        // A fair cycle may need several cycles of the graph, or silent events that it leaves out. A run that takes the oldest events has both.
+        // A fair cycle may need several cycles of the graph, or silent events that it leaves out. A
+        // run that takes the oldest events has both.
         for entry in possible.iter().filter(|_| whole).take(MAX_ENTRIES) {
             let (mut run, _) = self.follow(&graph.way_to(*entry));
             let source = stream(0, Purpose::Schedule, 0);
@@ -558,7 +570,8 @@ impl Model for Convergence<'_> {
         } else if whole && !self.endings.found.is_empty() {
             checked.finding = Finding::Converges;
             checked.outcomes = self.endings.outcomes();
-            let notice = "some nodes keep each other busy for as long as an earlier message or timer is late, so runs can have any length";
+            let notice = "some nodes keep each other busy for as long as an earlier message or \
+                          timer is late, so runs can have any length";
             checked
                 .notices
                 .extend(checked.unfair_cycles.then(|| notice.to_owned()));

@@ -10,7 +10,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::graph::{Graph, StateId};
 
-/// What is known of the cycles of a growing graph. A new cycle has a state that was expanded since the last look.
+/// What is known of the cycles of a growing graph. A new cycle has a state that was expanded since
+/// the last look.
 #[derive(Default)]
 pub struct Cycles {
     /// The number of expanded states at the last look.
@@ -19,7 +20,8 @@ pub struct Cycles {
     states: FxHashSet<StateId>,
 }
 
-/// The strongly connected components that contain a cycle. The nearest come first, and so do the nearest states in each.
+/// The strongly connected components that contain a cycle. The nearest come first, and so do the
+/// nearest states in each.
 pub fn components<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<Vec<StateId>> {
     let candidates = on_or_behind_cycles(graph, known);
     let mut digraph: DiGraph<StateId, ()> = DiGraph::new();
@@ -60,8 +62,9 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> 
         is_done[*state as usize] = false;
     }
     let mut path = Vec::new();
-    // A depth-first search meets its own path at least once in each component with a cycle. Most edges lead to later states, so
-    // from the last state backwards it seldom goes deep, and reads memory in order.
+    // A depth-first search meets its own path at least once in each component with a cycle. Most
+    // edges lead to later states, so from the last state backwards it seldom goes deep, and reads
+    // memory in order.
     for &root in graph.expanded[replace(&mut known.expanded, graph.expanded.len())..]
         .iter()
         .rev()
@@ -97,7 +100,8 @@ fn on_or_behind_cycles<T>(graph: &Graph<T>, known: &mut Cycles) -> Vec<StateId> 
         .collect()
 }
 
-/// The edges that lie on cycles, grouped by their strongly connected component. `ends` tells the numbers of their two states.
+/// The edges that lie on cycles, grouped by their strongly connected component. `ends` tells the
+/// numbers of their two states.
 pub fn on_cycles<T>(edges: Vec<T>, ends: fn(&T) -> (u32, u32)) -> Vec<Vec<T>> {
     // The pool asks for every local state, and nearly always no edge leads back.
     if edges.iter().map(ends).all(|(from, to)| from < to) {

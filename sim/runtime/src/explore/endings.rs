@@ -14,7 +14,8 @@ use super::local::Local;
 use super::{End, Finding};
 use crate::schedule::Step;
 
-/// The view of each node, as a position among all views; `None` if the node crashed and did not restart.
+/// The view of each node, as a position among all views; `None` if the node crashed and did not
+/// restart.
 pub type Views = Vec<Option<usize>>;
 
 /// The first run found among the shortest to an end.
@@ -73,8 +74,8 @@ impl Endings {
         is_best
     }
 
-    /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that differ although the same nodes remain.
-    /// The last of its ends costs most.
+    /// The cheapest counterexample: an end in which connected nodes disagree, or two ends that
+    /// differ although the same nodes remain. The last of its ends costs most.
     pub fn counterexample(&self, rules: &Rules<'_>) -> Option<(Finding, Vec<Ending>)> {
         let disagrees = |end: &&Ending| {
             !rules.strategy.views_are_local() && !agree(rules.container(), &end.views)

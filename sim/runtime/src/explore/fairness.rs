@@ -1,11 +1,14 @@
-//! Proves that a run can stay on the cycles of a component only if something that is pending never happens.
+//! Proves that a run can stay on the cycles of a component only if something that is pending never
+//! happens.
 //!
-//! Under `classic`, for example, two nodes answer each other for as long as an earlier message between them is on its way. That is
-//! a cycle in the graph, but every run leaves it when that message arrives.
+//! Under `classic`, for example, two nodes answer each other for as long as an earlier message
+//! between them is on its way. That is a cycle in the graph, but every run leaves it when that
+//! message arrives.
 //!
-//! Take a fair run that stays in a component for ever. A node that has bursts again and again receives all its messages in these
-//! bursts. So if every transition leaves the same message to a node waiting, that node has a last burst. Its transitions are
-//! removed, and the cycles that remain are examined in the same way. A node without bursts must be able to come to rest.
+//! Take a fair run that stays in a component for ever. A node that has bursts again and again
+//! receives all its messages in these bursts. So if every transition leaves the same message to a
+//! node waiting, that node has a last burst. Its transitions are removed, and the cycles that
+//! remain are examined in the same way. A node without bursts must be able to come to rest.
 
 use huddle_problem::model::ContainerId;
 
@@ -20,9 +23,11 @@ pub struct Transition {
     pub states: (u32, u32),
     /// The node that has the burst.
     pub node: ContainerId,
-    /// The messages that are in flight before it, and all of which are still in flight afterwards, with the same effect.
+    /// The messages that are in flight before it, and all of which are still in flight afterwards,
+    /// with the same effect.
     pub waiting: Vec<Alike>,
-    /// The other nodes that cannot come to rest without a burst, and all of whose messages are waiting.
+    /// The other nodes that cannot come to rest without a burst, and all of whose messages are
+    /// waiting.
     pub stuck: Vec<ContainerId>,
 }
 

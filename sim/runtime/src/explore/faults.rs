@@ -1,8 +1,9 @@
 //! Faults in explored runs.
 //!
-//! The number of faults in one run is limited. What follows from a fault is not limited: the time-out that sends a lost message
-//! again, the moment at which a neighbour notices a crash, and the probe by which a node that was wrongly taken for dead is found
-//! again. They happen at any later time, and always happen.
+//! The number of faults in one run is limited. What follows from a fault is not limited: the
+//! time-out that sends a lost message again, the moment at which a neighbour notices a crash, and
+//! the probe by which a node that was wrongly taken for dead is found again. They happen at any
+//! later time, and always happen.
 
 use huddle_agent::AnyValue;
 
@@ -18,8 +19,8 @@ pub struct FaultBudget {
     pub crashes: u8,
     /// Whether crashed nodes restart later, without memory. Otherwise they stay down.
     pub restarts: bool,
-    /// How often nodes may take a living neighbour for dead in one run, as when a link fails for some time. An outage that both
-    /// ends notice counts twice.
+    /// How often nodes may take a living neighbour for dead in one run, as when a link fails for
+    /// some time. An outage that both ends notice counts twice.
     pub false_alarms: u8,
 }
 
@@ -75,7 +76,8 @@ impl FaultCount {
             && self.false_alarms <= most.false_alarms
     }
 
-    /// The key of a state that was reached with these faults. A cycle must not use up the same faults again and again.
+    /// The key of a state that was reached with these faults. A cycle must not use up the same
+    /// faults again and again.
     pub fn key_of(self, nodes: Key) -> Key {
         nodes
             ^ Key::from(u32::from_le_bytes([
@@ -90,9 +92,11 @@ impl FaultCount {
 /// The faults to explore, and the signals by which nodes learn of them.
 pub struct Faults {
     pub budget: FaultBudget,
-    /// Tells the sender of a lost message to send it again; `None` if it does not wait for an acknowledgement.
+    /// Tells the sender of a lost message to send it again; `None` if it does not wait for an
+    /// acknowledgement.
     pub overdue: fn(&AnyValue) -> Option<AnyValue>,
-    /// Whether two messages on one link are copies of the same packet, or time-outs of the same packet.
+    /// Whether two messages on one link are copies of the same packet, or time-outs of the same
+    /// packet.
     pub is_copy: fn(&AnyValue, &AnyValue) -> bool,
     /// Tells a neighbour that this incarnation of a node has crashed.
     pub crashed: fn(u16) -> AnyValue,

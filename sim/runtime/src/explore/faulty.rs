@@ -1,14 +1,19 @@
-//! Strategies with faults, for exhaustive checking: resilient agents driven by losses and crashes instead of time.
+//! Strategies with faults, for exhaustive checking: resilient agents driven by losses and crashes
+//! instead of time.
 //!
-//! The agents are those of runs with faults ([`Resilient`]), with their message numbers, epochs, duplicates and restarts. Only
-//! the effects of time are replaced:
+//! The agents are those of runs with faults ([`Resilient`]), with their message numbers, epochs,
+//! duplicates and restarts. Only the effects of time are replaced:
 //!
-//! - Everything sent counts as acknowledged, unless the message or its acknowledgement is lost. Then the sender's time-out fires
-//!   at any later time. Earlier time-outs would only duplicate the message, and duplicates are dropped.
-//! - Answers to neighbours that are not lost are left out: they only acknowledge, or repeat what the node announces anyway.
-//! - Each neighbour notices a crash at any later time. If it lasts, it is noticed again whenever a late packet has made the node look alive.
-//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any later time, and is found again. After a
-//!   restart, a probe also takes the place of a lost packet that is out of date. There are no other probes.
+//! - Everything sent counts as acknowledged, unless the message or its acknowledgement is lost.
+//!   Then the sender's time-out fires at any later time. Earlier time-outs would only duplicate the
+//!   message, and duplicates are dropped.
+//! - Answers to neighbours that are not lost are left out: they only acknowledge, or repeat what
+//!   the node announces anyway.
+//! - Each neighbour notices a crash at any later time. If it lasts, it is noticed again whenever a
+//!   late packet has made the node look alive.
+//! - A living neighbour is taken for dead as often as the budget allows. Then it probes at any
+//!   later time, and is found again. After a restart, a probe also takes the place of a lost packet
+//!   that is out of date. There are no other probes.
 
 use std::mem::discriminant;
 use std::sync::Arc;
@@ -30,7 +35,8 @@ type Agent = ResilientAgent<AnyStrategy>;
 struct Faulty {
     resilient: Resilient<AnyStrategy>,
     instance: Arc<Instance>,
-    /// Whether crashed nodes stay away. Otherwise their restart ends a wrong belief that they are alive, and a second notice is left out.
+    /// Whether crashed nodes stay away. Otherwise their restart ends a wrong belief that they are
+    /// alive, and a second notice is left out.
     crashes_last: bool,
 }
 
@@ -41,7 +47,8 @@ pub enum Wire {
     Packet(Packet<AnyValue>),
     /// The time-out of a packet that it sent.
     Overdue(Packet<AnyValue>),
-    /// The crash of a neighbour in this incarnation. If a node sends it, it is for that node itself.
+    /// The crash of a neighbour in this incarnation. If a node sends it, it is for that node
+    /// itself.
     Crashed(u16),
     /// The wrong suspicion that a neighbour is dead.
     Suspicion,
@@ -54,7 +61,8 @@ pub enum Wire {
     Answered,
 }
 
-/// Makes a strategy resilient. Returns it with the faults to explore, and the signals by which its agents learn of them.
+/// Makes a strategy resilient. Returns it with the faults to explore, and the signals by which its
+/// agents learn of them.
 pub fn with_faults(
     strategy: AnyStrategy,
     instance: &Arc<Instance>,

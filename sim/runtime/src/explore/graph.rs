@@ -1,6 +1,8 @@
-//! The graph of states. The nearest open states are expanded first, so that short counterexamples are found first.
+//! The graph of states. The nearest open states are expanded first, so that short counterexamples
+//! are found first.
 //!
-//! A state is kept only until it is expanded. What remains is its key, its edges, and how it was reached.
+//! A state is kept only until it is expanded. What remains is its key, its edges, and how it was
+//! reached.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
@@ -29,8 +31,9 @@ pub struct Reached {
     pub distance: u64,
 }
 
-/// A graph with so many states reserves room for many more. That takes no memory until it is used, whereas a list that doubles leaves its
-/// old memory behind. A small graph would waste most of a huge page.
+/// A graph with so many states reserves room for many more. That takes no memory until it is used,
+/// whereas a list that doubles leaves its old memory behind. A small graph would waste most of a
+/// huge page.
 const LARGE: usize = 1 << 16;
 
 /// What every transition to a state reads.
@@ -46,7 +49,8 @@ pub struct Graph<T> {
     vertices: Vec<Vertex>,
     /// By some bits of their keys.
     ids: Table<u32, StateId>,
-    /// By state, the one before it on the shortest way, and its position among the successors of that one.
+    /// By state, the one before it on the shortest way, and its position among the successors of
+    /// that one.
     origins: Vec<(StateId, u32)>,
     /// By state, its part of the edges; empty until it is expanded.
     outgoing: Vec<Range<u32>>,
@@ -113,7 +117,8 @@ impl<T> Graph<T> {
         &self.edges[start as usize..end as usize]
     }
 
-    /// The shortest way to a state: from the start on, the position of each state among the successors of the one before.
+    /// The shortest way to a state: from the start on, the position of each state among the
+    /// successors of the one before.
     pub fn way_to(&self, mut state: StateId) -> Vec<usize> {
         let mut way = Vec::new();
         while state != 0 {
@@ -125,8 +130,8 @@ impl<T> Graph<T> {
         way
     }
 
-    /// Lets a model [expand](Model::expand) open states of the least distance, in strides of up to `length` states. Stops at the first
-    /// violation, and returns it with its state.
+    /// Lets a model [expand](Model::expand) open states of the least distance, in strides of up to
+    /// `length` states. Stops at the first violation, and returns it with its state.
     pub fn expand<M: Model<State = T>>(
         &mut self,
         model: &mut M,
@@ -158,8 +163,9 @@ impl<T> Graph<T> {
         violation
     }
 
-    /// Enters the successors of some states. `ends` says where those of each state end. `state` makes the successor at a position, which
-    /// is needed only if this is the shortest way to it so far. Entering many at once lets the waits for memory overlap.
+    /// Enters the successors of some states. `ends` says where those of each state end. `state`
+    /// makes the successor at a position, which is needed only if this is the shortest way to it so
+    /// far. Entering many at once lets the waits for memory overlap.
     pub fn enter(
         &mut self,
         successors: &[Reached],

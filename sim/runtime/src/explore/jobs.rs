@@ -1,12 +1,13 @@
 //! Explores small runs of jobs under `contract_net`, and looks for one that breaks a promise.
 //!
-//! Reservations are leases, so time counts here, unlike in the model for requests. Messages take no time, but arrive in any order. Time
-//! passes only when none is on its way, up to the next timer. A message that is held back does not stop time: it arrives at any later moment, or
-//! never. If nodes can crash, all this happens within a lease, and nodes restart within two, so that the jobs can settle afterwards. All jobs
-//! arrive at the start.
+//! Reservations are leases, so time counts here, unlike in the model for requests. Messages take no
+//! time, but arrive in any order. Time passes only when none is on its way, up to the next timer. A
+//! message that is held back does not stop time: it arrives at any later moment, or never. If nodes
+//! can crash, all this happens within a lease, and nodes restart within two, so that the jobs can
+//! settle afterwards. All jobs arrive at the start.
 //!
-//! Neighbours greet each other as long as nodes can fail. A hello without news arrives at once, since its order among other messages does not
-//! matter.
+//! Neighbours greet each other as long as nodes can fail. A hello without news arrives at once,
+//! since its order among other messages does not matter.
 
 mod nodes;
 mod promises;
@@ -76,7 +77,8 @@ fn check_against(
         round_trip: lease / ROUND_TRIPS_PER_LEASE,
         attempts: u32::from(budget.losses) + 2,
         has_outages: budget.crashes > 0,
-        // A message that is held back can be late by any number of leases, as in a queue. Nodes must be set up for such a network.
+        // A message that is held back can be late by any number of leases, as in a queue. Nodes
+        // must be set up for such a network.
         has_queues: true,
         drops_any: budget.losses > 0,
         has_duplicates: false,
@@ -252,7 +254,8 @@ impl<'a> Jobs<'a> {
             .iter()
             .take_while(|(at, id, _)| Some((*at, *id)) == next);
         let timers = (0..due.count()).map(Event::Timer);
-        // Messages take some time, so all timers of a moment expire before one arrives. Which node comes first makes no difference.
+        // Messages take some time, so all timers of a moment expire before one arrives. Which node
+        // comes first makes no difference.
         if next.is_some_and(|(at, _)| at <= state.now) {
             return timers.collect();
         }
@@ -428,8 +431,9 @@ impl<'a> Jobs<'a> {
     }
 }
 
-/// Starts to load what it takes to expand these states, which come next in this order.
-/// Each turn loads what the data of the last turn points to. That saves about a tenth of `benches/check-jobs.yaml`.
+/// Starts to load what it takes to expand these states, which come next in this order. Each turn
+/// loads what the data of the last turn points to. That saves about a tenth of
+/// `benches/check-jobs.yaml`.
 fn prefetch_states(coming: &[(StateId, Box<State<'_>>)]) {
     let [(_, first), (_, second), (_, third), ..] = coming else {
         return;
@@ -451,7 +455,8 @@ fn prefetch_states(coming: &[(StateId, Box<State<'_>>)]) {
 impl<'a> Model for Jobs<'a> {
     /// Boxed, since the graph moves a state several times.
     type State = Box<State<'a>>;
-    /// The position of the event that breaks a promise, unless the run ends wrong; and what is broken.
+    /// The position of the event that breaks a promise, unless the run ends wrong; and what is
+    /// broken.
     type Violation = (Option<usize>, String);
 
     fn start(&mut self) -> (Reached, Self::State) {

@@ -1,7 +1,8 @@
-//! Keys of system states. States with equal keys behave alike, so the graph stores only one of them.
+//! Keys of system states. States with equal keys behave alike, so the graph stores only one of
+//! them.
 //!
-//! A key is a 128-bit hash of the descriptions of all nodes. Of the readings of a counter, it covers only their order in the whole
-//! system, and which of them are marked.
+//! A key is a 128-bit hash of the descriptions of all nodes. Of the readings of a counter, it
+//! covers only their order in the whole system, and which of them are marked.
 
 use std::num::Wrapping;
 
@@ -58,13 +59,14 @@ pub struct Signature {
     readings: Wrapping<u128>,
 }
 
-/// Makes the same keys as [`key`], but sorts each combination of readings only once. The eight million keys of a triangle with a loss
-/// and a crash have 84,000 of these.
+/// Makes the same keys as [`key`], but sorts each combination of readings only once. The eight
+/// million keys of a triangle with a loss and a crash have 84,000 of these.
 #[derive(Default)]
 pub struct Keys {
     /// By local state.
     signatures: Vec<Signature>,
-    /// All different readings. Under `classic`, a node has dozens, and keeping only their positions saves a seventh of the memory.
+    /// All different readings. Under `classic`, a node has dozens, and keeping only their positions
+    /// saves a seventh of the memory.
     distinct: IndexSet<Reading, FxBuildHasher>,
     /// The positions of the readings of single nodes, by their hash.
     readings: FxHashMap<Wrapping<u128>, Box<[u32]>>,
@@ -185,7 +187,8 @@ fn order<'r>(all: impl Iterator<Item = &'r Reading>) -> u128 {
     if count == 0 {
         return 0;
     }
-    // The plain hashes tell the counter at each position. So the sorted positions, in groups of equal value, tell all ranks.
+    // The plain hashes tell the counter at each position. So the sorted positions, in groups of
+    // equal value, tell all ranks.
     readings.sort_unstable();
     let mut order = Description::default();
     for equal in readings.chunk_by(|one, other| one.0 == other.0) {

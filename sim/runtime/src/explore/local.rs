@@ -1,7 +1,8 @@
 //! One node and everything pending there: its start, its timers, and the messages in flight to it.
 //!
-//! Between two events at a node, only the messages in flight to it can change. So the state of the system consists of one local
-//! state per node, and what can happen next at a node depends on its local state alone.
+//! Between two events at a node, only the messages in flight to it can change. So the state of the
+//! system consists of one local state per node, and what can happen next at a node depends on its
+//! local state alone.
 
 use std::cmp::Ordering;
 use std::rc::Rc;
@@ -67,7 +68,8 @@ impl InFlight {
         order == LinkOrder::Any || !self.is_message() || self.ahead_in(inbox) == 0
     }
 
-    /// A message to a neighbour of a node. `arrival` gets the position of that node among the receiver's neighbours.
+    /// A message to a neighbour of a node. `arrival` gets the position of that node among the
+    /// receiver's neighbours.
     fn towards(
         agents: &mut Agents<'_>,
         (from, neighbour): (ContainerId, usize),
@@ -84,7 +86,8 @@ impl InFlight {
         )
     }
 
-    /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the sender does not wait for one.
+    /// The time-out at the sender if this message or its acknowledgement is lost; `None` if the
+    /// sender does not wait for one.
     pub fn timeout(&self, agents: &mut Agents<'_>) -> Option<InFlightRef> {
         let Step {
             node,
@@ -128,7 +131,8 @@ pub struct Awaited {
 }
 
 impl Awaited {
-    /// The order of an inbox: by sender and effect, so that states with equal descriptions list their messages alike.
+    /// The order of an inbox: by sender and effect, so that states with equal descriptions list
+    /// their messages alike.
     #[inline]
     pub fn compare(&self, other: &Self) -> Ordering {
         let by_channel = self.in_flight.channel().cmp(&other.in_flight.channel());
@@ -139,7 +143,8 @@ impl Awaited {
     }
 }
 
-/// The neighbour of a node at this position, and the position of the node among the neighbours of that one.
+/// The neighbour of a node at this position, and the position of the node among the neighbours of
+/// that one.
 pub fn other_end(container: &Container, node: ContainerId, neighbour: usize) -> (ContainerId, u32) {
     let link = container.links(node).start + neighbour as u32;
     let target = container.target(link);
@@ -212,7 +217,8 @@ impl Local {
         }
     }
 
-    /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that is all that is pending.
+    /// Everything that can happen next at this node, except faults. With [`LinkOrder::Any`], that
+    /// is all that is pending.
     pub fn events(&self, rules: &Rules<'_>, order: LinkOrder) -> SmallVec<[StepKind; 8]> {
         if self.is_down {
             return SmallVec::from_iter(rules.budget().restarts.then_some(StepKind::Restart));
@@ -338,8 +344,9 @@ impl Local {
             .position(|in_flight| in_flight.arrival.kind == arrival)
     }
 
-    /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight to it are lost, because its next
-    /// incarnation would ignore them. After a restart it can still notice crashes of neighbours.
+    /// Crashes the node, and returns the signals by which its neighbours notice. Messages in flight
+    /// to it are lost, because its next incarnation would ignore them. After a restart it can still
+    /// notice crashes of neighbours.
     fn crash(&mut self, agents: &mut Agents<'_>) -> Option<SmallVec<[InFlightRef; 4]>> {
         let rules = agents.rules;
         let node = self.node;
@@ -385,7 +392,8 @@ impl Local {
         }
     }
 
-    /// After a change of the agent, drops the messages that have no effect any more, and sorts the others.
+    /// After a change of the agent, drops the messages that have no effect any more, and sorts the
+    /// others.
     fn arrange(&mut self, agents: &mut Agents<'_>) {
         let mut position = 0;
         while let Some(awaited) = self.inbox.get_mut(position) {
@@ -422,7 +430,8 @@ impl Local {
         packed
     }
 
-    /// Describes all that can influence what the node does with this inbox; `None` if the strategy cannot.
+    /// Describes all that can influence what the node does with this inbox; `None` if the strategy
+    /// cannot.
     pub fn describe<'i>(
         &self,
         inbox: impl Iterator<Item = &'i Awaited> + Clone,

@@ -1,8 +1,9 @@
 //! Stores each local state of a node once, so that a system state takes one small number per node.
 //!
-//! A local state is a [bare node](super::bare) and an inbox. Its key is the sum of their keys. So the state after an event can be found
-//! without building its inbox: until it proves to be new, it is only a [`Draft`]. Together with [batches](super::batch), that saves more
-//! than a third of the time for a triangle with a loss and a crash.
+//! A local state is a [bare node](super::bare) and an inbox. Its key is the sum of their keys. So
+//! the state after an event can be found without building its inbox: until it proves to be new, it
+//! is only a [`Draft`]. Together with [batches](super::batch), that saves more than a third of the
+//! time for a triangle with a loss and a crash.
 
 mod bursts;
 
@@ -34,7 +35,8 @@ pub type LocalId = u32;
 /// Messages, each with its receiver.
 type Sent = SmallVec<[(ContainerId, MessageId); 2]>;
 
-/// An event at a node, and which of the messages that it sends are lost. Many local states have the same.
+/// An event at a node, and which of the messages that it sends are lost. Many local states have the
+/// same.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Action {
     /// The event, and then the losses as steps at the receivers.
@@ -79,7 +81,8 @@ pub struct Pool<'a> {
     expected: Table<u64, LocalId>,
     /// By local state.
     bursts: Vec<Option<Bursts>>,
-    /// Ways to rest without a further message, and the node at rest. A local state has the shortest for each view that it can end with.
+    /// Ways to rest without a further message, and the node at rest. A local state has the shortest
+    /// for each view that it can end with.
     pub rests: Vec<(Silent, BareId)>,
     actions: IndexSet<Action, FxBuildHasher>,
     /// The actions of silent steps, each with the position of the one before it.
@@ -249,7 +252,8 @@ impl<'a> Pool<'a> {
         }
     }
 
-    /// Lets a node absorb the messages that have no effect any more. Returns the node afterwards, and the other messages.
+    /// Lets a node absorb the messages that have no effect any more. Returns the node afterwards,
+    /// and the other messages.
     #[inline(never)]
     fn absorb(&mut self, mut bare: BareId, inbox: Range<usize>) -> (BareId, Range<usize>) {
         let first = self.inboxes.len();
@@ -295,7 +299,8 @@ impl<'a> Pool<'a> {
         &self.actions[of.action as usize]
     }
 
-    /// The messages to one node, and whether a burst leaves them as they are. `before` and `after` are the local states of that node.
+    /// The messages to one node, and whether a burst leaves them as they are. `before` and `after`
+    /// are the local states of that node.
     pub fn waiting(
         &self,
         [before, after]: [LocalId; 2],

@@ -1,4 +1,5 @@
-//! A single run, event by event. Nothing is pruned, so message numbers are those of a real run, as schedules need them.
+//! A single run, event by event. Nothing is pruned, so message numbers are those of a real run, as
+//! schedules need them.
 
 use huddle_agent::{AnyValue, Inspect};
 use huddle_problem::model::ContainerId;
@@ -50,7 +51,8 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// The run after the common start of all runs: if all nodes start at the same time, each starts before it receives anything.
+    /// The run after the common start of all runs: if all nodes start at the same time, each starts
+    /// before it receives anything.
     pub fn started(mut self) -> Self {
         let plan = self.agents.rules.plan;
         if matches!(plan.bidding.start, Start::All(Distribution::Constant(_)))
@@ -97,8 +99,9 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// A step of a graph as this run calls it. If several copies of a [named](Agents::name) message are in flight, the oldest
-    /// arrives. The newest is lost, since a graph loses messages when they are sent.
+    /// A step of a graph as this run calls it. If several copies of a [named](Agents::name) message
+    /// are in flight, the oldest arrives. The newest is lost, since a graph loses messages when
+    /// they are sent.
     pub fn numbered(&self, graph: &Agents<'_>, mut step: Step) -> Step {
         use StepKind::{Delivery, Loss, Timeout, Unacknowledged};
         let is_loss = step.kind.is_fault();
@@ -126,7 +129,8 @@ impl<'a> Run<'a> {
         step
     }
 
-    /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is pending.
+    /// Everything that can happen next, except faults. With [`LinkOrder::Any`], that is all that is
+    /// pending.
     pub fn choices(&self, order: LinkOrder) -> Vec<Step> {
         let at = |local: &Local| steps_at(local.node, local.events(self.agents.rules, order));
         self.locals.iter().flat_map(at).collect()
@@ -228,7 +232,8 @@ fn takes_time(latency: &Latency) -> bool {
     }
 }
 
-/// Whether everything pending happens in these steps. Messages are matched by number, timers and starts by kind.
+/// Whether everything pending happens in these steps. Messages are matched by number, timers and
+/// starts by kind.
 pub fn all_happen(pending: &[Step], steps: &[Step]) -> bool {
     pending.iter().all(|step| steps.contains(step))
 }

@@ -1,4 +1,5 @@
-//! Random schedules, for scenarios with too many states to explore. They can find a counterexample, but prove nothing.
+//! Random schedules, for scenarios with too many states to explore. They can find a counterexample,
+//! but prove nothing.
 
 use huddle_agent::Inspect;
 use huddle_problem::order::Order;
@@ -31,12 +32,14 @@ pub enum Sampled {
     Silent,
     /// An agent could not go on, for this reason.
     Failed(String),
-    /// In a fair cycle, with the numbers of steps after which each round begins, and the last one ends.
+    /// In a fair cycle, with the numbers of steps after which each round begins, and the last one
+    /// ends.
     Cycle(Vec<usize>),
 }
 
-/// Continues a run at random; `None` if it reaches the limit of steps, or is cancelled. The first schedule always takes the event that
-/// has been pending longest. Later ones take turns in preferring no event, new ones, and old ones.
+/// Continues a run at random; `None` if it reaches the limit of steps, or is cancelled. The first
+/// schedule always takes the event that has been pending longest. Later ones take turns in
+/// preferring no event, new ones, and old ones.
 pub fn sample(
     run: &mut Run<'_>,
     index: u64,

@@ -1,4 +1,5 @@
-//! The search that all checks share: it builds the graph of a model, and tries random schedules if that decides nothing.
+//! The search that all checks share: it builds the graph of a model, and tries random schedules if
+//! that decides nothing.
 
 use std::time::{Duration, Instant};
 
@@ -12,7 +13,8 @@ use crate::control::Control;
 /// States to expand between two looks at results and limits.
 const STRIDE: usize = 256;
 
-/// After this time, a model that expands several strides in one go stops for progress and cancellation. No result depends on it.
+/// After this time, a model that expands several strides in one go stops for progress and
+/// cancellation. No result depends on it.
 const TURN: Duration = Duration::from_millis(100);
 
 /// Most steps of a random schedule.
@@ -26,10 +28,11 @@ pub trait Model {
 
     fn start(&mut self) -> (Reached, Self::State);
 
-    /// Takes the first stride, and [enters](Graph::enter) the successors of its states, always in the same order. Stops before the first
-    /// state with a violation.
+    /// Takes the first stride, and [enters](Graph::enter) the successors of its states, always in
+    /// the same order. Stops before the first state with a violation.
     ///
-    /// It may take further strides as long as it has nothing new to conclude, and `may_go_on` is true for its number of successors so far.
+    /// It may take further strides as long as it has nothing new to conclude, and `may_go_on` is
+    /// true for its number of successors so far.
     fn expand(
         &mut self,
         strides: &mut Strides<Self::State>,
@@ -37,10 +40,12 @@ pub trait Model {
         may_go_on: impl Fn(u64) -> bool,
     ) -> Option<(StateId, Self::Violation)>;
 
-    /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads to.
+    /// Enters the counterexample for a violation in the state that this [way](Graph::way_to) leads
+    /// to.
     fn refute(&mut self, way: &[usize], violation: Self::Violation, checked: &mut Checked);
 
-    /// Enters what follows from the graph so far. Returns whether more states would be of no use. If it `is_last`, none will come.
+    /// Enters what follows from the graph so far. Returns whether more states would be of no use.
+    /// If it `is_last`, none will come.
     fn conclude(
         &mut self,
         graph: &Graph<Self::State>,
@@ -48,7 +53,8 @@ pub trait Model {
         checked: &mut Checked,
     ) -> bool;
 
-    /// Tries the random schedule with this index, and enters what follows from it. Returns whether it came to an end.
+    /// Tries the random schedule with this index, and enters what follows from it. Returns whether
+    /// it came to an end.
     fn sample(
         &mut self,
         index: u64,

@@ -1,4 +1,5 @@
-//! Stores equal values once, and gives each a number. Whatever is computed from a value can then be remembered by that number.
+//! Stores equal values once, and gives each a number. Whatever is computed from a value can then be
+//! remembered by that number.
 
 use std::hash::Hash;
 use std::ops::{Deref, Index};
@@ -39,7 +40,8 @@ impl<K: Hash + Eq, T, D> Store<K, T, D> {
         }
     }
 
-    /// The stored value with this key. If there is none, it is this value. One without a key is never shared.
+    /// The stored value with this key. If there is none, it is this value. One without a key is
+    /// never shared.
     pub fn share(
         &mut self,
         key: Option<K>,

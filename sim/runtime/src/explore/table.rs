@@ -1,5 +1,6 @@
-//! A hash table that can prefetch, which a `HashMap` cannot. Large checks mostly wait for their tables, so they ask for many entries
-//! before they read the first. Waiting for a `HashMap` took a third of the check in `benches/check.yaml`.
+//! A hash table that can prefetch, which a `HashMap` cannot. Large checks mostly wait for their
+//! tables, so they ask for many entries before they read the first. Waiting for a `HashMap` took a
+//! third of the check in `benches/check.yaml`.
 
 use huddle_problem::prefetch::prefetch;
 

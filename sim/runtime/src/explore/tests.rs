@@ -1,4 +1,5 @@
-//! States with equal descriptions must behave alike. Checked on all states of tiny scenarios by comparing them in full.
+//! States with equal descriptions must behave alike. Checked on all states of tiny scenarios by
+//! comparing them in full.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::iter;
@@ -51,7 +52,8 @@ fn is_loss(step: &Step) -> bool {
     )
 }
 
-/// The successors of a state with the steps to them, the fingerprints of its nodes, and the way to it.
+/// The successors of a state with the steps to them, the fingerprints of its nodes, and the way to
+/// it.
 type Behaviour = (BTreeMap<Key, Vec<Step>>, Vec<u64>, Vec<Step>);
 
 /// Checks that states with equal descriptions behave alike. Returns how many pairs were compared.
@@ -111,7 +113,8 @@ fn alike(strategy: &AnyStrategy, plan: &Plan, faults: Option<Faults>, most: usiz
                 let differing = (only(&known.0, &found.0), only(&found.0, &known.0));
                 assert!(
                     differing == (vec![], vec![]) && known.1 == found.1,
-                    "these ways lead to equal descriptions, but the states differ in {differing:?}:\n{:?}\n{:?}",
+                    "these ways lead to equal descriptions, but the states differ in \
+                     {differing:?}:\n{:?}\n{:?}",
                     known.2,
                     found.2
                 );
@@ -250,8 +253,8 @@ fn path(nodes: usize, requests: usize) -> Plan {
     Plan::new("path", instance)
 }
 
-/// Explores a plan with faults, and replays the shortest run to every end event by event. Returns whether all nodes agree in all
-/// ends.
+/// Explores a plan with faults, and replays the shortest run to every end event by event. Returns
+/// whether all nodes agree in all ends.
 fn replays(strategy: AnyStrategy, plan: &Plan, budget: FaultBudget, states: u64) -> bool {
     let (faulty, faults) = with_faults(strategy, &plan.instance, budget);
     let rules = Rules {
@@ -360,7 +363,8 @@ fn a_single_run_can_follow_the_way_to_every_state_of_a_graph_with_faults() {
         for state in 0..graph.explored().states as StateId {
             // This panics if a step cannot happen.
             let (run, _) = model.follow(&graph.way_to(state));
-            // A single run keeps the messages without effect, so only a graph that is not pruned has the same keys.
+            // A single run keeps the messages without effect, so only a graph that is not pruned
+            // has the same keys.
             let key = run.faults.key_of(run.key().expect("it can be described"));
             assert!(
                 pruned || graph.find(key) == Some(state),

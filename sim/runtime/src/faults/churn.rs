@@ -1,4 +1,5 @@
-//! Random faults at a given rate (a Poisson process). Gaps, victims and durations are drawn independently of each other.
+//! Random faults at a given rate (a Poisson process). Gaps, victims and durations are drawn
+//! independently of each other.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,8 @@ use huddle_problem::plan::{Nanos, SECOND};
 use huddle_problem::random::{Purpose, below, draw, exponential, sample_distribution};
 use itertools::Itertools;
 
-/// Limits for all entries of a scenario together: drawn faults, and nodes cut off by drawn partitions.
+/// Limits for all entries of a scenario together: drawn faults, and nodes cut off by drawn
+/// partitions.
 pub const MAX_DRAWN: usize = 1_000_000;
 pub const MAX_CUT_OFF: usize = 20_000_000;
 
@@ -45,7 +47,8 @@ impl Allowance {
     }
 }
 
-/// The faults of one entry, in time order. `entry` is its position, so that entries draw independently.
+/// The faults of one entry, in time order. `entry` is its position, so that entries draw
+/// independently.
 ///
 /// # Errors
 /// If they exceed the limits.
@@ -63,7 +66,8 @@ pub fn faults(
     } else {
         churn.nodes.clone()
     };
-    // Each link is as likely as any other, however many links its ends have. A node is a pair with itself.
+    // Each link is as likely as any other, however many links its ends have. A node is a pair with
+    // itself.
     let candidates: Vec<(ContainerId, ContainerId)> = match churn.kind {
         ChurnKind::Link => {
             let ends = |node: &ContainerId| {
@@ -123,8 +127,8 @@ fn fault(
     }
 }
 
-/// The nodes within this many hops along edges, in ascending order. Shortcuts do not count: which nodes are close together does
-/// not depend on the gossip overlay.
+/// The nodes within this many hops along edges, in ascending order. Shortcuts do not count: which
+/// nodes are close together does not depend on the gossip overlay.
 fn within(container: &Container, node: ContainerId, hops: u32) -> Vec<ContainerId> {
     let reached = container.by_hops(node, |link| !container.is_shortcut(link));
     let mut near: Vec<_> = reached

@@ -1,7 +1,8 @@
 //! Makes the [`FaultTimeline`] of a run from the faults that are listed and drawn.
 //!
-//! A node can crash for a second time while it is down, and a partition can cut a link that has already failed. Each outage
-//! therefore keeps track of the faults that cause it, and ends when none of them is left.
+//! A node can crash for a second time while it is down, and a partition can cut a link that has
+//! already failed. Each outage therefore keeps track of the faults that cause it, and ends when
+//! none of them is left.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,10 +22,12 @@ use super::timeline::{FaultTimeline, NodeStep, Step};
 /// Most versions of the problem in one run.
 const MAX_PROBLEMS: usize = 1_024;
 
-/// Most container nodes in all versions together. Each version is a full copy; this many take some gigabytes.
+/// Most container nodes in all versions together. Each version is a full copy; this many take some
+/// gigabytes.
 const MAX_PROBLEM_NODES: usize = 20_000_000;
 
-/// In place of the number of a fault: the node has yet to join. So the end of a random crash does not start it.
+/// In place of the number of a fault: the node has yet to join. So the end of a random crash does
+/// not start it.
 const ABSENT: usize = usize::MAX;
 
 /// See [`FaultTimeline::new`].
@@ -380,7 +383,8 @@ impl<'a> Draft<'a> {
             let most = (MAX_PROBLEM_NODES / nodes.max(1)).clamp(2, MAX_PROBLEMS) - 1;
             if problems.len() > most {
                 return Err(format!(
-                    "`events` change the problem at more than {most} moments, the limit for {nodes} container nodes; drains count, too, so in an upgrade, raise `at_once`"
+                    "`events` change the problem at more than {most} moments, the limit for \
+                     {nodes} container nodes; drains count, too, so in an upgrade, raise `at_once`"
                 ));
             }
             self.told.clear();
@@ -413,7 +417,8 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Finds out what is left at the end. Refuses timelines in which a node restarts more often than its incarnation number can count.
+    /// Finds out what is left at the end. Refuses timelines in which a node restarts more often
+    /// than its incarnation number can count.
     fn finish(self) -> Result<FaultTimeline, String> {
         let Self {
             plan,
@@ -461,7 +466,8 @@ impl<'a> Draft<'a> {
             last
         };
         let (judged, left) = what_is_left(last, is_alive, carries);
-        // What becomes of jobs and entities can be said even if no node is left. If that depends on the seed, it is a result and not a mistake.
+        // What becomes of jobs and entities can be said even if no node is left. If that depends on
+        // the seed, it is a result and not a mistake.
         let is_mistake = matches!(plan.work, Work::Request) && plan.faults.churn.is_empty();
         if judged.all().is_empty() && !container.is_empty() && is_mistake {
             return Err(
@@ -477,7 +483,8 @@ impl<'a> Draft<'a> {
     }
 }
 
-/// The components of the nodes that are alive and of the links that carry messages, and the problem that has only these.
+/// The components of the nodes that are alive and of the links that carry messages, and the problem
+/// that has only these.
 pub fn what_is_left(
     problem: &Arc<Instance>,
     is_alive: impl Fn(ContainerId) -> bool,

@@ -173,8 +173,8 @@ pub fn news(
 /// The most values of an attribute by which nodes are named.
 const MAX_VALUES: usize = 3;
 
-/// What some nodes are called: their names, or the values of an attribute that they and no others have; whether that is one thing; and how
-/// many nodes that are, unless it is said.
+/// What some nodes are called: their names, or the values of an attribute that they and no others
+/// have; whether that is one thing; and how many nodes that are, unless it is said.
 fn named(
     container: &Container,
     nodes: &[ContainerId],

@@ -62,8 +62,8 @@ impl FaultTimeline {
     /// Draws the schedule of a run with this seed.
     ///
     /// # Errors
-    /// `InvalidInput` if too many faults are drawn, if listed faults leave no node to judge a request, or if the problem changes or a node restarts
-    /// too often.
+    /// `InvalidInput` if too many faults are drawn, if listed faults leave no node to judge a
+    /// request, or if the problem changes or a node restarts too often.
     pub fn new(plan: &Plan, seed: u64) -> io::Result<Self> {
         super::draft::timeline(plan, seed).map_err(|message| {
             let drawn = if plan.faults.churn.is_empty() {
@@ -138,7 +138,8 @@ impl FaultTimeline {
         changes
     }
 
-    /// When links have failed that lead out of a component that is [judged](Self::judged), and are still down at `end`. In time order.
+    /// When links have failed that lead out of a component that is [judged](Self::judged), and are
+    /// still down at `end`. In time order.
     pub fn splits(&self, end: Nanos) -> Vec<Nanos> {
         let mut splits = BTreeSet::new();
         for (link, outages) in &self.links {
@@ -211,8 +212,8 @@ impl FaultTimeline {
         &self.problems[self.changes.partition_point(|change| *change <= at)]
     }
 
-    /// The problem that is left at the end of the run, by which it is judged. Its container has only the parts that
-    /// [`FaultTimeline::judged`] has.
+    /// The problem that is left at the end of the run, by which it is judged. Its container has
+    /// only the parts that [`FaultTimeline::judged`] has.
     pub fn final_problem(&self) -> &Arc<Instance> {
         &self.left
     }

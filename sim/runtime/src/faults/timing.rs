@@ -1,4 +1,5 @@
-//! Time-outs of resilient agents, derived from the latencies of the network and the scheduled faults.
+//! Time-outs of resilient agents, derived from the latencies of the network and the scheduled
+//! faults.
 
 use huddle_agent::contract_net::{ContractNet, Reliability};
 use huddle_agent::control_plane::ControlPlane;
@@ -15,14 +16,16 @@ use crate::nodes::sending_time;
 /// Default time between two probes, unless a round trip takes longer.
 const PROBE_INTERVAL: Nanos = 100 * MILLISECOND;
 
-/// The chance that a living neighbour is declared lost because all probes within `lost_after` were lost.
+/// The chance that a living neighbour is declared lost because all probes within `lost_after` were
+/// lost.
 const FALSE_ALARM: f64 = 1e-3;
 
-/// The chance that two living neighbours have not found each other again when probing ends, or that a message is not acknowledged
-/// in half the longest time that the run may take.
+/// The chance that two living neighbours have not found each other again when probing ends, or that
+/// a message is not acknowledged in half the longest time that the run may take.
 const NEVER: f64 = 1e-9;
 
-/// How much longer than its latencies a round trip can take in a live run: each delay ends up to two milliseconds late.
+/// How much longer than its latencies a round trip can take in a live run: each delay ends up to
+/// two milliseconds late.
 const LATE_WHEN_LIVE: Nanos = 6 * MILLISECOND;
 
 /// The most that the time between two attempts grows.
@@ -37,7 +40,8 @@ const SPARE_ATTEMPTS: u32 = 10;
 /// The random bits that one draw in a thousand exceeds.
 const RARE: u64 = u64::MAX / 1000 * 999;
 
-/// The longest pause before a message is first sent again. Leases and other multiples of this time then fit into 64 bits.
+/// The longest pause before a message is first sent again. Leases and other multiples of this time
+/// then fit into 64 bits.
 const LONGEST_RETRY: Nanos = 24 * 3_600 * SECOND;
 
 /// A queue is long with so many messages for a link, or from each neighbour of a node.
@@ -51,7 +55,8 @@ pub fn usual_hop(plan: &Plan) -> Nanos {
     longest_way(plan).saturating_add(sending(plan, HEADER_BYTES.into()))
 }
 
-/// A long time for a short message to reach a neighbour, also if it has to wait in a long queue for the link or the node.
+/// A long time for a short message to reach a neighbour, also if it has to wait in a long queue for
+/// the link or the node.
 pub fn slow_hop(plan: &Plan) -> Nanos {
     let turn = processing(plan).saturating_add(sending(plan, HEADER_BYTES.into()));
     longest_way(plan).saturating_add(turn.saturating_mul(LONG_QUEUE))
@@ -72,17 +77,19 @@ fn long_round_trip(plan: &Plan) -> Nanos {
 
 /// The time-outs of all agents of a run.
 ///
-/// A message is sent again after a long round trip, once everything sent before has left: agents know how long their own links are
-/// busy. The pauses grow, but only so far that enough attempts fit into the run. If nodes or links fail, nodes probe their neighbours until some time after
-/// the last fault, when all living neighbours have found each other again with near certainty. Then probing ends, so that the run
-/// can fall silent.
+/// A message is sent again after a long round trip, once everything sent before has left: agents
+/// know how long their own links are busy. The pauses grow, but only so far that enough attempts
+/// fit into the run. If nodes or links fail, nodes probe their neighbours until some time after the
+/// last fault, when all living neighbours have found each other again with near certainty. Then
+/// probing ends, so that the run can fall silent.
 pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let retry = long_round_trip(plan);
     let loss = plan.network.impairment.worst_loss();
     let attempts = rounds(1.0 - (1.0 - loss) * (1.0 - loss), NEVER);
     let retry_most =
         (plan.run.until.time / 2 / attempts).clamp(retry, retry.saturating_mul(MAX_BACKOFF));
-    // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all its time on needless repeats.
+    // Nobody sees the queue of a busy neighbour. It would grow for ever if the neighbour spent all
+    // its time on needless repeats.
     let processed = retry / 2 / processing(plan).max(1);
     let detector = plan.faults.detector;
     // A probe may have to wait behind a long message.
@@ -96,11 +103,13 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
     let patience = interval
         .saturating_mul(2 + rounds(loss, FALSE_ALARM))
         .saturating_add(silence);
-    // After a fault, all nodes send their bids again, and probes wait behind these in the queue of a node with many neighbours.
+    // After a fault, all nodes send their bids again, and probes wait behind these in the queue of
+    // a node with many neighbours.
     let patience = patience.saturating_add(processing(plan).saturating_mul(LONG_QUEUE / 2));
     let lost_after = detector.lost_after.unwrap_or(patience);
     let watched = schedule.has_outages();
-    // The last probes of a node that has failed are still on their way, however short the user's `lost_after` is.
+    // The last probes of a node that has failed are still on their way, however short the user's
+    // `lost_after` is.
     let noticed = lost_after
         .max(retry)
         .saturating_add(lost_after)
@@ -131,16 +140,19 @@ pub fn timing(plan: &Plan, schedule: &FaultTimeline) -> Timing {
 /// The chance that a living neighbour counts as gone in an auction. Its bids are then missing.
 const MISSED: f64 = 1e-4;
 
-/// A lease lasts at least so many round trips: an entry and a node that lost each other need some tries to meet again.
+/// A lease lasts at least so many round trips: an entry and a node that lost each other need some
+/// tries to meet again.
 const ROUND_TRIPS_PER_LEASE: u64 = 256;
 
 /// So many leases after the last fault every job runs again, or waits.
 const LEASES_AFTER: u64 = 8;
 
-/// So many leases are left to find a neighbour again that only seemed silent, since its messages got lost.
+/// So many leases are left to find a neighbour again that only seemed silent, since its messages
+/// got lost.
 const LEASES_TO_FIND_AGAIN: u64 = 5;
 
-/// If a node never returns, the holder of a job may be gone together with all of its neighbours. It takes longer until somebody asks for the job.
+/// If a node never returns, the holder of a job may be gone together with all of its neighbours. It
+/// takes longer until somebody asks for the job.
 const LEASES_AFTER_LOSS: u64 = 42;
 
 /// What nodes do under these faults, so that no job is lost.
@@ -176,7 +188,8 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     Reliability {
         round_trip,
         attempts: 1 + rounds(1.0 - (1.0 - loss) * (1.0 - loss), MISSED) as u32,
-        // A job that must leave for another one is like one whose node is lost: its news must not get lost, too.
+        // A job that must leave for another one is like one whose node is lost: its news must not
+        // get lost, too.
         has_outages: schedule.has_outages()
             || schedule.problems().len() > 1
             || plan
@@ -196,7 +209,8 @@ pub fn reliability(plan: &Plan, schedule: &FaultTimeline) -> Reliability {
     }
 }
 
-/// A notice if the leases of `contract_net` matter in a run, and slow links make them longer than the strategy says.
+/// A notice if the leases of `contract_net` matter in a run, and slow links make them longer than
+/// the strategy says.
 pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
     let Reliability {
         lease,
@@ -215,7 +229,8 @@ pub fn longer_lease(plan: &Plan, schedule: &FaultTimeline) -> Option<String> {
     let [lease, asked, round_trip] = [lease, asked.filter(|asked| *asked < lease)?, round_trip]
         .map(|time| milliseconds(time as f64 / MILLISECOND as f64));
     Some(format!(
-        "A lease lasts {lease} instead of {asked}: at least {ROUND_TRIPS_PER_LEASE} round trips over the slowest link, which can take {round_trip} each."
+        "A lease lasts {lease} instead of {asked}: at least {ROUND_TRIPS_PER_LEASE} round trips \
+         over the slowest link, which can take {round_trip} each."
     ))
 }
 
@@ -236,7 +251,8 @@ fn sending(plan: &Plan, bytes: u64) -> Nanos {
         .map_or(0, |least| sending_time(bytes, least))
 }
 
-/// The size of a long message: one bid for each request node from as many nodes as there are request nodes.
+/// The size of a long message: one bid for each request node from as many nodes as there are
+/// request nodes.
 fn long_message(plan: &Plan) -> u64 {
     let requests = plan.instance.request.nodes.len() as u64;
     let bidders = requests.min(plan.instance.container.len() as u64);
@@ -246,8 +262,8 @@ fn long_message(plan: &Plan) -> u64 {
         .saturating_add(HEADER_BYTES.into())
 }
 
-/// A long time for one message to arrive: latency, reordering delay, and the time in which a node processes a message from each of
-/// its neighbours. One drawn time in a thousand is longer.
+/// A long time for one message to arrive: latency, reordering delay, and the time in which a node
+/// processes a message from each of its neighbours. One drawn time in a thousand is longer.
 fn longest_way(plan: &Plan) -> Nanos {
     let network = &plan.network;
     let latency = Durations::new(0, network)

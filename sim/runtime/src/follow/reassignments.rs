@@ -6,7 +6,8 @@ use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::outcome::HolderChange;
 use huddle_problem::plan::Nanos;
 
-/// The last reassignments of request nodes, at most [`Reassignments::MAX_CHANGES`], and the number of all.
+/// The last reassignments of request nodes, at most [`Reassignments::MAX_CHANGES`], and the number
+/// of all.
 #[derive(Clone, Debug, Default)]
 pub struct Reassignments {
     present: Vec<Option<ContainerId>>,

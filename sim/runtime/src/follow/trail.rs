@@ -23,7 +23,8 @@ pub struct Point {
     pub in_flight: u64,
 }
 
-/// At most [`Trail::MAX_POINTS`] moments. When full, it drops every second one and adds new ones half as often.
+/// At most [`Trail::MAX_POINTS`] moments. When full, it drops every second one and adds new ones
+/// half as often.
 #[derive(Clone, Debug)]
 pub struct Trail(Thinned<Point>);
 

@@ -1,4 +1,5 @@
-//! Which hosts really work while nodes and links fail. Frameworks learn of a loss only after a lease or two.
+//! Which hosts really work while nodes and links fail. Frameworks learn of a loss only after a
+//! lease or two.
 
 use std::sync::Arc;
 
@@ -89,8 +90,9 @@ impl WorkingHosts {
         }
     }
 
-    /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or without room for it since the host was
-    /// `granted`, or was cut off all the time. If the node has shrunk and been cut off ever since, nobody knows which of its hosts are left.
+    /// Whether a job cannot have run on a host from `started` to `ends`: the node has been down or
+    /// without room for it since the host was `granted`, or was cut off all the time. If the node
+    /// has shrunk and been cut off ever since, nobody knows which of its hosts are left.
     pub fn is_silent(&self, node: ContainerId, [granted, started, ends]: [Nanos; 3]) -> bool {
         let phase = |at| self.phases.partition_point(|from| *from <= at) - 1;
         let is_cut_off_from = |from| {
@@ -99,7 +101,8 @@ impl WorkingHosts {
                 .all(|phase| !self.reaches(phase, node))
         };
         let changes = self.changes.get(&node).map_or(&[][..], Vec::as_slice);
-        // The last change before the grant counts too: it may have come while the grant was on its way.
+        // The last change before the grant counts too: it may have come while the grant was on its
+        // way.
         let [first, end] =
             [granted, ends].map(|until| changes.partition_point(|(at, _)| *at <= until));
         let is_gone =

@@ -1,4 +1,5 @@
-//! What a framework does at its entry: starts its jobs on hosts, takes more of them, and gives back what it does not need.
+//! What a framework does at its entry: starts its jobs on hosts, takes more of them, and gives back
+//! what it does not need.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -13,15 +14,16 @@ use serde::{Deserialize, Serialize};
 use super::Frameworks;
 use super::tracker::Note;
 
-/// After a refusal, a framework waits before it asks for the next host: first for so long, then for twice as long after each further refusal, up
-/// to the second time.
+/// After a refusal, a framework waits before it asks for the next host: first for so long, then for
+/// twice as long after each further refusal, up to the second time.
 const PAUSE: Nanos = 5 * SECOND;
 const LONGEST_PAUSE: Nanos = 80 * SECOND;
 
 /// So many hosts look for a node at a time. More would take the best nodes from each other.
 const MAX_ASKED: u32 = 4;
 
-/// Once all jobs have arrived and all faults are over, a framework gives up if nothing happened for a day, and for so many steps of its controller.
+/// Once all jobs have arrived and all faults are over, a framework gives up if nothing happened for
+/// a day, and for so many steps of its controller.
 const PATIENCE: Nanos = 86_400 * SECOND;
 const PATIENCE_STEPS: Nanos = 1_000;
 
@@ -65,7 +67,8 @@ pub struct Scheduler {
     next_step: Nanos,
     /// The pause after the last refusal; `None` if the last host was granted.
     pause: Option<Nanos>,
-    /// When it began to give back hosts that are too few for its first job; `None` if it has got one since.
+    /// When it began to give back hosts that are too few for its first job; `None` if it has got
+    /// one since.
     yields_since: Option<Nanos>,
     /// It takes no host earlier.
     pauses_until: Nanos,
@@ -186,7 +189,8 @@ impl Scheduler {
         }
     }
 
-    /// The node of a host is gone, and the cluster looks for another one. The job that ran there is the first to run again.
+    /// The node of a host is gone, and the cluster looks for another one. The job that ran there is
+    /// the first to run again.
     pub fn lost(&mut self, host: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         let on_it = self
             .running
@@ -240,7 +244,8 @@ impl Scheduler {
             self.ask_controller();
             self.next_step = now + interval.max(1);
         }
-        // Jobs run on no more hosts than the controller wants. Without steps, it wants what jobs need.
+        // Jobs run on no more hosts than the controller wants. Without steps, it wants what jobs
+        // need.
         let most = if interval.is_some() {
             self.wanted
         } else {
@@ -278,7 +283,8 @@ impl Scheduler {
 
     /// Ends the jobs that have run long enough; returns whether there were any.
     ///
-    /// A host that is gone or cut off reports no end. The framework then gives that host back, and runs the job again.
+    /// A host that is gone or cut off reports no end. The framework then gives that host back, and
+    /// runs the job again.
     fn finish_jobs(
         &mut self,
         now: Nanos,
@@ -337,7 +343,8 @@ impl Scheduler {
         }
     }
 
-    /// Starts waiting jobs on up to `most` hosts, up to the first for which there are not enough idle ones.
+    /// Starts waiting jobs on up to `most` hosts, up to the first for which there are not enough
+    /// idle ones.
     fn start_jobs(&mut self, most: u32, now: Nanos, note: &mut impl FnMut(usize, Note)) {
         while let Some(job) = self.waiting.front().copied().filter(|_| !self.is_stuck) {
             let (description, needs) = self.jobs()[job as usize];
@@ -374,7 +381,8 @@ impl Scheduler {
         }
     }
 
-    /// Whether the first waiting job needs more hosts than faults leave in the end. It would hold up all others for ever.
+    /// Whether the first waiting job needs more hosts than faults leave in the end. It would hold
+    /// up all others for ever.
     fn is_first_too_large(&self) -> bool {
         self.queue().next > self.frameworks.most_in_the_end[self.number]
     }
@@ -443,7 +451,8 @@ impl Scheduler {
         let patience = self.frameworks.all[self.number].idle;
         let is_over = self.is_over();
         let next = self.queue().next;
-        // Two frameworks that both wait for more hosts must not keep from each other what they hold.
+        // Two frameworks that both wait for more hosts must not keep from each other what they
+        // hold.
         let hoards = self.pause.is_some() && !self.waiting.is_empty() && next > self.held();
         let waits = !self.waiting.is_empty() && !hoards;
         while let Some((since, host)) = self.idle.first().copied() {
@@ -456,8 +465,9 @@ impl Scheduler {
             orders.push(Order::GiveBack(host));
         }
         if hoards && !orders.is_empty() {
-            // Whoever comes back first gets all. Hosts may fall due one by one, and the longest of many draws would be alike for all.
-            // The pause after a refusal is alike, too, so the random one comes on top.
+            // Whoever comes back first gets all. Hosts may fall due one by one, and the longest of
+            // many draws would be alike for all. The pause after a refusal is alike, too, so the
+            // random one comes on top.
             let from = if self.yields_since.is_none() {
                 self.pauses_until.max(now)
             } else {

@@ -1,4 +1,5 @@
-//! Follows all frameworks: what became of their jobs, and how their queues and hosts went over time.
+//! Follows all frameworks: what became of their jobs, and how their queues and hosts went over
+//! time.
 
 use std::sync::Arc;
 
@@ -25,7 +26,8 @@ pub enum Note {
     Finished(u32),
     /// A job has lost a host, and waits again.
     Interrupted(u32),
-    /// A waiting job needs more hosts than there will ever be again. It is refused, or lost if it has run before.
+    /// A waiting job needs more hosts than there will ever be again. It is refused, or lost if it
+    /// has run before.
     TooLarge(u32),
     /// It no longer waits for hosts.
     GaveUp,
@@ -62,7 +64,8 @@ struct FrameworkRecord {
 /// The ratio so far.
 #[derive(Clone, Default)]
 struct Ratio {
-    /// What it was from when until when. It only changes with a job, so this grows no faster than their list.
+    /// What it was from when until when. It only changes with a job, so this grows no faster than
+    /// their list.
     spans: Vec<(Nanos, Nanos, f64)>,
     /// The time of all spans.
     time: f64,
@@ -86,7 +89,8 @@ impl FrameworkTracker {
                     .map(|(job, needs)| QueuedJob {
                         job: *job,
                         needs: *needs,
-                        // A live run may reach its limit before the framework has seen the last job.
+                        // A live run may reach its limit before the framework has seen the last
+                        // job.
                         state: if is_missed(framework.entry, job.arrives) {
                             JobState::EntryDown
                         } else {
@@ -156,7 +160,8 @@ impl FrameworkTracker {
             .positions(|it| it.entry == node)
         {
             let record = &mut self.records[framework];
-            // As everywhere, jobs end before the faults of the same moment. If hosts may be gone unnoticed, only their framework could tell.
+            // As everywhere, jobs end before the faults of the same moment. If hosts may be gone
+            // unnoticed, only their framework could tell.
             let is_due = |job: &u32| {
                 let job = &record.jobs[*job as usize];
                 job.started

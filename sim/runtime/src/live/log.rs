@@ -13,15 +13,18 @@ use crate::ending::Footprints;
 use crate::nodes::Report;
 use crate::traffic::Traffic;
 
-/// Entries that may wait for the recorder. If there are more, nodes wait: a slow observer slows the run down, but misses nothing.
+/// Entries that may wait for the recorder. If there are more, nodes wait: a slow observer slows the
+/// run down, but misses nothing.
 const MAX_WAITING: usize = 1 << 16;
 
-/// Every node writes down here what it does, before its messages leave. So each message is sent before it arrives.
+/// Every node writes down here what it does, before its messages leave. So each message is sent
+/// before it arrives.
 #[derive(Default)]
 pub struct Log {
     is_closed: AtomicBool,
     state: Mutex<State>,
-    /// Wakes the recorder when there is much to read or nothing left to do, and nodes when there is room again.
+    /// Wakes the recorder when there is much to read or nothing left to do, and nodes when there is
+    /// room again.
     changed: Condvar,
 }
 
@@ -32,14 +35,15 @@ struct State {
     failure: Option<io::Error>,
 }
 
-/// A report that an observer or the tracker must know, and a snapshot of its node if that has changed. The report is no earlier than the
-/// one before it, and has all traffic of the run so far.
+/// A report that an observer or the tracker must know, and a snapshot of its node if that has
+/// changed. The report is no earlier than the one before it, and has all traffic of the run so far.
 pub type LoggedReport = (Report, Option<AnyValue>);
 
 /// The state of a run after its last entry.
 #[derive(Clone, Copy, Default)]
 pub struct Status {
-    /// Messages, timers, starts and faults that nodes still have to handle. At 0, the run is silent.
+    /// Messages, timers, starts and faults that nodes still have to handle. At 0, the run is
+    /// silent.
     pub pending: usize,
     /// Time of the last step.
     pub at: Nanos,
@@ -60,7 +64,8 @@ impl Log {
         self.changed.notify_all();
     }
 
-    /// Enters what a node has done with an arrival, and how many events it has `scheduled`. Call this before these leave.
+    /// Enters what a node has done with an arrival, and how many events it has `scheduled`. Call
+    /// this before these leave.
     pub fn enter(&self, report: Report, snapshot: Option<AnyValue>, scheduled: usize) {
         let mut state = self.state.lock();
         while state.entries.len() >= MAX_WAITING && !self.is_closed() {

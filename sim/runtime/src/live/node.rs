@@ -1,8 +1,10 @@
-//! A container node as an actor: it handles whatever arrives as it would in simulated time, and sends what that schedules.
+//! A container node as an actor: it handles whatever arrives as it would in simulated time, and
+//! sends what that schedules.
 //!
-//! An actor always wakes up a little late. But jobs arrive, nodes fail and leases end at fixed times, and agents rely on their order. So a
-//! node keeps an *agenda* of its start, its faults, the timers of jobs, and the end of the processing of a message. It handles what is due
-//! there first, at the planned time.
+//! An actor always wakes up a little late. But jobs arrive, nodes fail and leases end at fixed
+//! times, and agents rely on their order. So a node keeps an *agenda* of its start, its faults, the
+//! timers of jobs, and the end of the processing of a message. It handles what is due there first,
+//! at the planned time.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,7 +20,8 @@ use crate::failure::AgentFailure;
 use crate::faults::{NodeStep, Step};
 use crate::nodes::{Key, Nodes, Pending, Scheduled};
 
-/// What arrives in the mailbox of a node: an event, or else a reminder that something on its agenda is due.
+/// What arrives in the mailbox of a node: an event, or else a reminder that something on its agenda
+/// is due.
 pub struct Arrival(pub Option<Scheduled<AnyValue>>);
 
 /// What a node has to handle.
@@ -148,7 +151,8 @@ impl Node {
         }
     }
 
-    /// Removes the timers of a node that is down, unless it returns with its memory. The run would wait for them, maybe for hours.
+    /// Removes the timers of a node that is down, unless it returns with its memory. The run would
+    /// wait for them, maybe for hours.
     fn drop_timers(&mut self) {
         let returns = self.agenda.iter().find_map(|(_, task)| match task {
             Task::Fault(Step::Up { memory }) => Some(*memory),

@@ -1,4 +1,5 @@
-//! Follows a run on the caller's thread: tells the observer and the tracker what happens, and decides when the run is over.
+//! Follows a run on the caller's thread: tells the observer and the tracker what happens, and
+//! decides when the run is over.
 
 use std::io;
 use std::time::{Duration, Instant};

@@ -19,7 +19,8 @@ pub fn sending_time(bytes: u64, bandwidth: u64) -> Nanos {
     (u128::from(bytes) * u128::from(SECOND) / u128::from(bandwidth.max(1))) as Nanos
 }
 
-/// A directed link. It repeats what the container knows, so that sending a message reads only one place in memory.
+/// A directed link. It repeats what the container knows, so that sending a message reads only one
+/// place in memory.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Link {
     pub target: ContainerId,
@@ -35,7 +36,8 @@ pub struct Links {
     links: Vec<Link>,
     /// The number of the first link in the container.
     first_id: LinkId,
-    /// The number of each link in the container, and the slot of its target. Empty if slots are the numbers of the nodes.
+    /// The number of each link in the container, and the slot of its target. Empty if slots are the
+    /// numbers of the nodes.
     moved: Vec<(LinkId, u32)>,
     /// When each link is free to send again; empty if no bandwidth is limited.
     free_at: Vec<Nanos>,
@@ -93,7 +95,8 @@ impl Links {
             .map_or(self.links[position as usize].target.0, |(_, slot)| *slot)
     }
 
-    /// Sends a message and reports it. Returns the link as it was before, and when the message arrives.
+    /// Sends a message and reports it. Returns the link as it was before, and when the message
+    /// arrives.
     #[inline(always)]
     pub fn send(
         &mut self,
@@ -190,8 +193,8 @@ impl Links {
         *free_at
     }
 
-    /// Whether no outage stops the last message on a link. It is lost if its sender goes down while it waits for the link, unless it
-    /// is what the sender says as it leaves.
+    /// Whether no outage stops the last message on a link. It is lost if its sender goes down while
+    /// it waits for the link, unless it is what the sender says as it leaves.
     fn gets_through(
         &self,
         environment: &Environment,
@@ -210,7 +213,8 @@ impl Links {
             || faults.is_down(container.target(link), arrives))
     }
 
-    /// When everything sent on a link so far has left. A time in the past, or 0, if the link is free.
+    /// When everything sent on a link so far has left. A time in the past, or 0, if the link is
+    /// free.
     pub fn busy_until(&self, position: u32) -> Nanos {
         self.free_at.get(position as usize).copied().unwrap_or(0)
     }

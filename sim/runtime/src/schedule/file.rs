@@ -97,8 +97,10 @@ impl Replay {
     /// Reads a schedule for a plan.
     ///
     /// # Errors
-    /// If the text is not a schedule, is for another scenario or strategy, or does not fit the container.
-    // This way, the reader of YAML is compiled with the caller, and not optimised with this crate: that takes long, and gains nothing.
+    /// If the text is not a schedule, is for another scenario or strategy, or does not fit the
+    /// container.
+    // This way, the reader of YAML is compiled with the caller, and not optimised with this crate:
+    // that takes long, and gains nothing.
     #[inline]
     pub fn read(text: &str, plan: &Plan) -> Result<Self, String> {
         let document: Document = serde_yaml::from_str(text)
@@ -150,7 +152,8 @@ fn scalar(value: &Json) -> String {
     escaped_json(&value.to_string()).into_owned()
 }
 
-/// The keys beside `node`, and their values, for an event that is about the neighbour `other`, if about any.
+/// The keys beside `node`, and their values, for an event that is about the neighbour `other`, if
+/// about any.
 fn keys(kind: StepKind, other: &str) -> Vec<(&'static str, Json)> {
     let other = json!(other);
     let number = json!(kind.number());
@@ -183,9 +186,10 @@ fn write_step(container: &Container, step: Step) -> String {
 }
 
 /// The keys that a step can have beside `node`.
-const FITTING: &str = "beside `node`, a step needs one of `start: true`, `timer: N`, `from` with `message`, `from` with `message` and \
-     `lost: true`, `from` with `unacknowledged`, `to` with `timeout`, `notices` with `incarnation`, `suspects`, `probes`, `crash: true`, \
-     `restart: true`";
+const FITTING: &str = "beside `node`, a step needs one of `start: true`, `timer: N`, `from` with \
+                       `message`, `from` with `message` and `lost: true`, `from` with \
+                       `unacknowledged`, `to` with `timeout`, `notices` with `incarnation`, \
+                       `suspects`, `probes`, `crash: true`, `restart: true`";
 
 /// Finds the step that is written with exactly the given keys.
 fn read_step(container: &Container, written: &WrittenStep) -> Result<Step, String> {
@@ -303,7 +307,8 @@ mod tests {
         let plan = Plan::new("first", instances::feasible(7, &Mix::small()));
         let schedule = |scenario: &str, node: &str| {
             format!(
-                "version: 1\nscenario: {scenario}\nstrategy: coalition\nsteps: [{{node: {node}, start: true}}]"
+                "version: 1\nscenario: {scenario}\nstrategy: coalition\nsteps: [{{node: {node}, \
+                 start: true}}]"
             )
         };
         for text in [

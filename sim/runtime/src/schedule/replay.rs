@@ -17,8 +17,8 @@ use crate::failure::AgentFailure;
 use crate::tracker::{ChangedState, Tracker, ViewChange};
 use crate::traffic::Traffic;
 
-/// Runs a plan in the order of a schedule. After the last step the run is silent, oscillates (two rounds of the schedule begin in
-/// equal states), or is unfinished.
+/// Runs a plan in the order of a schedule. After the last step the run is silent, oscillates (two
+/// rounds of the schedule begin in equal states), or is unfinished.
 ///
 /// # Errors
 /// Errors of the observer, and `InvalidInput` if a step is not pending when its turn comes.
@@ -107,7 +107,8 @@ impl Replayer<'_> {
         let node = step.node;
         self.now = position as Nanos * MILLISECOND;
         let before = strategy.fingerprint(self.run.agent(node));
-        // As in the check that found the schedule, no time passes for the nodes. It only does in the record.
+        // As in the check that found the schedule, no time passes for the nodes. It only does in
+        // the record.
         let taken = self.run.take(step);
         let (sent, notes) =
             taken.ok_or_else(|| misfit(&plan.instance.container, step, position))?;
@@ -253,7 +254,8 @@ fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
         }
         StepKind::Loss { .. } | StepKind::Unacknowledged { .. } => {
             format!(
-                "no message {number} from `{other}` to `{name}` is in flight that must be acknowledged"
+                "no message {number} from `{other}` to `{name}` is in flight that must be \
+                 acknowledged"
             )
         }
         StepKind::Timeout { .. } => {
@@ -261,7 +263,8 @@ fn misfit(container: &Container, step: Step, position: usize) -> io::Error {
         }
         StepKind::Detection { .. } => {
             format!(
-                "incarnation {number} of `{other}` has not ended, or `{name}` has already noticed it"
+                "incarnation {number} of `{other}` has not ended, or `{name}` has already noticed \
+                 it"
             )
         }
         StepKind::Suspicion { .. } => {

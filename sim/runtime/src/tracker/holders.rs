@@ -1,4 +1,5 @@
-//! Which container node most views name as the holder of each request node, and how often that changed.
+//! Which container node most views name as the holder of each request node, and how often that
+//! changed.
 
 use std::cmp::Reverse;
 
@@ -19,7 +20,8 @@ pub struct Holders {
     comes: Vec<bool>,
     /// Whether a request node has had a holder since it was requested.
     was_held: Vec<bool>,
-    /// Whether reassignments are counted: all request nodes have had a holder at the same time, except for those that come or have left.
+    /// Whether reassignments are counted: all request nodes have had a holder at the same time,
+    /// except for those that come or have left.
     pub are_counted: bool,
 }
 
@@ -42,7 +44,8 @@ impl Holders {
         }
     }
 
-    /// The request changes. A request node that is removed needs no holder any more, and losing it is not a reassignment.
+    /// The request changes. A request node that is removed needs no holder any more, and losing it
+    /// is not a reassignment.
     pub fn change(&mut self, request: &Request) {
         self.is_absent = absent(request, self.is_absent.len());
     }
@@ -69,7 +72,8 @@ impl Holders {
         }
     }
 
-    /// Updates the holders: the container nodes that most views name; ties go to the lowest node. Each change counts as a reassignment.
+    /// Updates the holders: the container nodes that most views name; ties go to the lowest node.
+    /// Each change counts as a reassignment.
     pub fn settle(&mut self) {
         let mut is_full = true;
         for (request, named) in self.named.iter().enumerate() {

@@ -1,11 +1,13 @@
-//! The samples of a run. Each has a log of how many nodes of each component hold which view, so that its agreement can be computed later.
+//! The samples of a run. Each has a log of how many nodes of each component hold which view, so
+//! that its agreement can be computed later.
 //!
-//! Whenever nodes crash or return, the problem changes, or the container splits for good, a *phase* ends. Nodes agree if they hold the view
-//! that most nodes of their component hold at the end of the phase: what survivors settle on counts, not what they settle on once the
-//! others are back.
+//! Whenever nodes crash or return, the problem changes, or the container splits for good, a *phase*
+//! ends. Nodes agree if they hold the view that most nodes of their component hold at the end of
+//! the phase: what survivors settle on counts, not what they settle on once the others are back.
 //!
-//! Only changes are logged. In components of more than 4,096 nodes, views held by fewer than one node in 4,096 are left
-//! out. Otherwise a million nodes that each start with their own view would fill the log.
+//! Only changes are logged. In components of more than 4,096 nodes, views held by fewer than one
+//! node in 4,096 are left out. Otherwise a million nodes that each start with their own view would
+//! fill the log.
 
 use huddle_problem::outcome::{Sample, TimeSeries};
 use huddle_problem::plan::Nanos;
@@ -14,8 +16,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::time_series::longer_span;
 
-/// Large containers are sampled when time passes a multiple of this, or of this times a power of two. Since it is a
-/// power of two itself, the windows of large runs fit between two samples.
+/// Large containers are sampled when time passes a multiple of this, or of this times a power of
+/// two. Since it is a power of two itself, the windows of large runs fit between two samples.
 pub const GRID: Nanos = 1 << 18;
 
 /// In large components, only views that more than one in this many nodes hold are logged.
@@ -25,11 +27,13 @@ const RESOLUTION: u32 = 4096;
 type ViewKey = u64;
 
 pub struct Samples {
-    /// Whether the container is so small that it is sampled at every moment at which a state changed.
+    /// Whether the container is so small that it is sampled at every moment at which a state
+    /// changed.
     is_exact: bool,
     /// Time between two samples; 0 to sample after every change.
     pub interval: Nanos,
-    /// Only the last sample in each span of this length is kept; 0 keeps all. Holders and times do not depend on it.
+    /// Only the last sample in each span of this length is kept; 0 keeps all. Holders and times do
+    /// not depend on it.
     kept_every: Nanos,
     /// The number of watched nodes in each component.
     sizes: Vec<u32>,
@@ -52,7 +56,8 @@ struct LoggedSample {
 }
 
 impl LoggedSample {
-    /// Takes the place of the sample before it, too. An exact sample shows the most messages in flight since the last one that is kept.
+    /// Takes the place of the sample before it, too. An exact sample shows the most messages in
+    /// flight since the last one that is kept.
     fn absorb(&mut self, earlier: Self, is_exact: bool) {
         if is_exact {
             self.sample.in_flight = self.sample.in_flight.max(earlier.sample.in_flight);
@@ -102,7 +107,8 @@ impl Samples {
         self.samples.last().map(|last| last.sample.at)
     }
 
-    /// Adds a sample in which `live` nodes are up. `peak` is the most messages that were in flight since the last one.
+    /// Adds a sample in which `live` nodes are up. `peak` is the most messages that were in flight
+    /// since the last one.
     pub fn push(&mut self, mut sample: Sample, peak: u64, live: u32) {
         if self.is_exact {
             sample.in_flight = sample.in_flight.max(peak);
@@ -147,7 +153,8 @@ impl Samples {
         }
     }
 
-    /// Ends a phase. `leading` gives the components with the hash of the view that most of their nodes hold.
+    /// Ends a phase. `leading` gives the components with the hash of the view that most of their
+    /// nodes hold.
     pub fn end_phase(&mut self, leading: impl FnOnce() -> Vec<(u32, u64)>) {
         // Several nodes can crash at once; a phase without samples needs no views.
         if self
@@ -164,7 +171,8 @@ impl Samples {
         }
     }
 
-    /// The time series of a run whose last phase has ended. Agreement is the share of live nodes that held the view in which their phase ended.
+    /// The time series of a run whose last phase has ended. Agreement is the share of live nodes
+    /// that held the view in which their phase ended.
     pub fn time_series(self) -> TimeSeries {
         let mut counts: FxHashMap<ViewKey, u32> = FxHashMap::default();
         let mut present_phase = None;

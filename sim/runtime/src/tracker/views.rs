@@ -1,4 +1,5 @@
-//! The views that nodes hold now. Each view is stored once, with the number of its holders per component.
+//! The views that nodes hold now. Each view is stored once, with the number of its holders per
+//! component.
 
 use std::hash::BuildHasher;
 use std::sync::Arc;
@@ -41,7 +42,8 @@ impl Views {
         }
     }
 
-    /// Changes the number of holders of a view in a component, and returns it. A view without holders is dropped.
+    /// Changes the number of holders of a view in a component, and returns it. A view without
+    /// holders is dropped.
     pub fn count(&mut self, stitching: &Stitching, component: u32, change: i32) -> u32 {
         let view = match self.held.get_mut(stitching) {
             Some(view) => view,
@@ -71,7 +73,8 @@ impl Views {
         self.held.len()
     }
 
-    /// Welfare, stitched request nodes and holders of the most common view. The welfare is that in an `earlier` problem, if one is given.
+    /// Welfare, stitched request nodes and holders of the most common view. The welfare is that in
+    /// an `earlier` problem, if one is given.
     pub fn leading(&self, earlier: Option<&Instance>) -> (Credits, usize, u32) {
         let views = || self.held.values();
         let most = views().map(|view| view.holders).max();

@@ -1,6 +1,7 @@
 //! Finds out that a run goes in a cycle: its whole state recurs after views have changed.
 //!
-//! To describe the cycle, the run then continues for one more period, and every change of holders is recorded.
+//! To describe the cycle, the run then continues for one more period, and every change of holders
+//! is recorded.
 
 use huddle_problem::model::{ContainerId, RequestId};
 use huddle_problem::outcome::{Cycle, HolderChange};
@@ -21,7 +22,8 @@ const MAX_CHANGES: usize = 10_000;
 /// Detects states that recur.
 #[derive(Debug)]
 pub struct Recurrence {
-    /// When no start, no fault and no fall of a Dutch clock is to come any more. Before, they may end a recurrence.
+    /// When no start, no fault and no fall of a Dutch clock is to come any more. Before, they may
+    /// end a recurrence.
     pub from: Nanos,
     /// The number of deliveries after which states are compared again.
     next_check: u64,
@@ -30,7 +32,8 @@ pub struct Recurrence {
 }
 
 impl Recurrence {
-    /// `None` if the container is too large, or if anything is random per message: the run may then continue differently from the same state.
+    /// `None` if the container is too large, or if anything is random per message: the run may then
+    /// continue differently from the same state.
     pub fn new(environment: &Environment) -> Option<Self> {
         let plan = &environment.plan;
         let is_fixed =
@@ -61,8 +64,9 @@ impl Recurrence {
         now >= self.from && delivered >= self.next_check
     }
 
-    /// Schedules the next check after at least as many deliveries as there are nodes and pending events, and after more in long
-    /// runs. So all checks together cost about as much as the run, and their number grows with the logarithm of its length.
+    /// Schedules the next check after at least as many deliveries as there are nodes and pending
+    /// events, and after more in long runs. So all checks together cost about as much as the run,
+    /// and their number grows with the logarithm of its length.
     pub fn put_off(&mut self, delivered: u64, size: usize) {
         self.next_check = delivered + (size as u64).max(8) + delivered / 256;
     }
@@ -143,7 +147,8 @@ impl CycleWatch {
         })
     }
 
-    /// How often the same changes happen within the recorded period: a state is rarely compared after just one round.
+    /// How often the same changes happen within the recorded period: a state is rarely compared
+    /// after just one round.
     fn rounds(&self, view_changes: u64) -> usize {
         let all = self.changes.len();
         let divides = |rounds: &usize| {

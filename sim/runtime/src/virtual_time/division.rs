@@ -1,4 +1,5 @@
-//! How the nodes of a run are divided into shards, and these among processes. The outcome does not depend on it.
+//! How the nodes of a run are divided into shards, and these among processes. The outcome does not
+//! depend on it.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -17,7 +18,8 @@ use crate::tracker::GRID;
 /// Shorter windows do not pay.
 const SHORTEST: Nanos = 1 << 10;
 
-/// Most shards of a run in windows, whatever the number of threads. Each further process can add one.
+/// Most shards of a run in windows, whatever the number of threads. Each further process can add
+/// one.
 const SHARDS: usize = 64;
 
 /// Fewest nodes in a shard, unless the container has fewer.
@@ -38,16 +40,18 @@ pub fn obstacle(plan: &Plan) -> Option<&'static str> {
     }
 }
 
-/// Large runs go on in turns of a fixed length, the *windows*. Within a window, a shard is simulated node by node instead of in time
-/// order, which keeps the data of a node in the cache.
+/// Large runs go on in turns of a fixed length, the *windows*. Within a window, a shard is
+/// simulated node by node instead of in time order, which keeps the data of a node in the cache.
 #[derive(Clone, Copy, Debug)]
 pub struct Windows {
-    /// In nanoseconds: a power of two, so that samples fall between windows, and no longer than the shortest latency.
+    /// In nanoseconds: a power of two, so that samples fall between windows, and no longer than the
+    /// shortest latency.
     pub width: Nanos,
     /// Nodes in a shard.
     pub shard: usize,
-    /// After a window that took less time than this, one thread handles the next: waking the others would not pay. The number of
-    /// events would be a poor guide, since a single one can make a hub merge thousands of sets.
+    /// After a window that took less time than this, one thread handles the next: waking the others
+    /// would not pay. The number of events would be a poor guide, since a single one can make a hub
+    /// merge thousands of sets.
     pub quick: Duration,
 }
 
@@ -86,7 +90,8 @@ pub struct Division {
 }
 
 impl Division {
-    /// Divides the nodes so that every process has about as much work. Without windows, each gets a range.
+    /// Divides the nodes so that every process has about as much work. Without windows, each gets a
+    /// range.
     pub fn new(container: &Container, windows: Option<Windows>, peers: Option<&dyn Peers>) -> Self {
         let (own, processes) = peers.map_or((0, 1), |peers| (peers.own(), peers.count()));
         let grouped = |owners: Vec<u32>| {

@@ -1,6 +1,8 @@
-//! Drives a run from turn to turn: decides how far the shards may go, enters what they report, samples, and finds out when the run ends.
+//! Drives a run from turn to turn: decides how far the shards may go, enters what they report,
+//! samples, and finds out when the run ends.
 //!
-//! A turn ends wherever the engine has to look at the whole run: at a sample, a fault, a limit, or a comparison of states.
+//! A turn ends wherever the engine has to look at the whole run: at a sample, a fault, a limit, or
+//! a comparison of states.
 
 use std::time::{Duration, Instant};
 use std::{io, thread};
@@ -29,7 +31,8 @@ use crate::schedule;
 use crate::tracker::{ChangedState, Tracker};
 use crate::traffic::Traffic;
 
-/// Most events in a turn of the only shard of a run, so that the run is soon cancelled when it is asked to.
+/// Most events in a turn of the only shard of a run, so that the run is soon cancelled when it is
+/// asked to.
 const EVENTS_PER_TURN: u64 = 256;
 
 /// Events between two reports of progress, in such a run.
@@ -114,8 +117,8 @@ struct Engine<'a> {
     workers: Workers<'a>,
     /// Present if several processes simulate the run, or if it is saved now and then.
     team: Option<Team<'a>>,
-    /// Small containers are sampled after every change. So that this needs no exchange, a team reports each moment of each node by itself,
-    /// and the samples are taken afterwards.
+    /// Small containers are sampled after every change. So that this needs no exchange, a team
+    /// reports each moment of each node by itself, and the samples are taken afterwards.
     reports_moments: bool,
     tracker: Tracker,
     /// `None` if states are not compared, or not any more.
@@ -159,7 +162,8 @@ impl Engine<'_> {
                 self.control.cancel();
                 return Ok(Ending::Cancelled);
             }
-            // Faults come before everything else at the same moment, so a node that comes back has restarted before it hears anything.
+            // Faults come before everything else at the same moment, so a node that comes back has
+            // restarted before it hears anything.
             let fault = self
                 .faults
                 .first()
@@ -219,7 +223,8 @@ impl Engine<'_> {
         let (left, is_limit_near) = self.messages_left();
         let lookahead = match &self.team {
             None => Nanos::MAX,
-            // A message counts once it is processed. If that takes time, the queue does not tell which will be the last.
+            // A message counts once it is processed. If that takes time, the queue does not tell
+            // which will be the last.
             Some(team) if team.lookahead == 0 || is_limit_near && plan.network.has_processing() => {
                 return Ok(Turn {
                     last: next,
@@ -252,7 +257,8 @@ impl Engine<'_> {
         }
     }
 
-    /// The turn that ends at `last`, or earlier with the last message that may be delivered. It must not be longer than the least latency.
+    /// The turn that ends at `last`, or earlier with the last message that may be delivered. It
+    /// must not be longer than the least latency.
     fn turn_until(&self, mut last: Key) -> io::Result<Turn> {
         if let (left, true) = self.messages_left() {
             let own = || self.simulation.deliveries(last);
@@ -270,7 +276,8 @@ impl Engine<'_> {
         })
     }
 
-    /// The shards that this process simulates now. A run that is resumed first goes through its log.
+    /// The shards that this process simulates now. A run that is resumed first goes through its
+    /// log.
     fn simulated(&self) -> std::ops::Range<usize> {
         if self.team.as_ref().is_some_and(Team::is_replaying) {
             0..0
@@ -341,7 +348,8 @@ impl Engine<'_> {
         report
     }
 
-    /// Enters what has happened in a turn, here and at other processes. The reports are in node order.
+    /// Enters what has happened in a turn, here and at other processes. The reports are in node
+    /// order.
     fn end_turn(&mut self, mut reports: Vec<Report>) -> io::Result<()> {
         let windows = self.division.windows;
         if let Some(steps) = &mut self.steps {
@@ -354,7 +362,8 @@ impl Engine<'_> {
         let failure = reports.iter_mut().find_map(|report| report.failure.take());
         if windows.is_some() {
             reports = Vec::from_iter(reports.into_iter().reduce(Report::merge));
-            // Whatever an event causes at the same moment happens at the same node. So this restores the order of the run.
+            // Whatever an event causes at the same moment happens at the same node. So this
+            // restores the order of the run.
             for report in &mut reports {
                 report.notes.sort_by_cached_key(|event| event.at);
             }
@@ -462,7 +471,8 @@ impl Engine<'_> {
         Ok(is_over)
     }
 
-    /// The time since the run had the same state, if it is time to compare states and views have changed in between.
+    /// The time since the run had the same state, if it is time to compare states and views have
+    /// changed in between.
     fn period(&mut self) -> io::Result<Option<Nanos>> {
         let now = self.now;
         let delivered = self.traffic.delivered;
@@ -497,7 +507,8 @@ impl Engine<'_> {
             && plan.jobs().is_none()
         {
             notices.push(format!(
-                "The run used one thread instead of {threads}, because {obstacle}. The outcome is the same."
+                "The run used one thread instead of {threads}, because {obstacle}. The outcome is \
+                 the same."
             ));
         }
         notices.extend(ending.notices(&self.traffic, footprints.backlog, plan));

@@ -1,12 +1,14 @@
 //! Which process simulates which node of a large run.
 //!
-//! A message between processes must be written, sent and read, and after each window all wait for the slowest. So neighbours should be
-//! together, and every process should get its share of hubs and of leaves, which are busy at different times. Ranges of nodes achieve
-//! that in a grid, but not in a random graph.
+//! A message between processes must be written, sent and read, and after each window all wait for
+//! the slowest. So neighbours should be together, and every process should get its share of hubs
+//! and of leaves, which are busy at different times. Ranges of nodes achieve that in a grid, but
+//! not in a random graph.
 //!
-//! Here, each node in turn joins the process that has most of its neighbours, unless that one is too far ahead. This is repeated a few
-//! times. (J. Nishimura and J. Ugander, "Restreaming graph partitioning", KDD 2013.) In a Barabási–Albert graph, a fifth of the links
-//! then cross between two processes, instead of half. That saves about a tenth of a run of 50,000 to 300,000 nodes.
+//! Here, each node in turn joins the process that has most of its neighbours, unless that one is
+//! too far ahead. This is repeated a few times. (J. Nishimura and J. Ugander, "Restreaming graph
+//! partitioning", KDD 2013.) In a Barabási–Albert graph, a fifth of the links then cross between
+//! two processes, instead of half. That saves about a tenth of a run of 50,000 to 300,000 nodes.
 
 use std::cmp::Reverse;
 
@@ -18,7 +20,8 @@ const PASSES: usize = 3;
 /// A process may be ahead of the others by its whole load divided by this.
 const PARTS: usize = 1_000;
 
-/// The work of a node. It counts like two of its links, since it also has timers and memory of its own.
+/// The work of a node. It counts like two of its links, since it also has timers and memory of its
+/// own.
 fn load(container: &Container, node: ContainerId) -> usize {
     2 + container.links(node).len()
 }

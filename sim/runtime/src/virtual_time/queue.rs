@@ -1,7 +1,8 @@
 //! The event queue: a calendar of buckets, each sorted when it is opened.
 //!
-//! Pushing takes constant time, and popping a share of sorting one bucket, so the cost per event hardly grows with the number of events.
-//! With a million pending events, a heap mostly waits for memory. (R. Brown, "Calendar queues", CACM 31(10), 1988.)
+//! Pushing takes constant time, and popping a share of sorting one bucket, so the cost per event
+//! hardly grows with the number of events. With a million pending events, a heap mostly waits for
+//! memory. (R. Brown, "Calendar queues", CACM 31(10), 1988.)
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -13,7 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::nodes::{Key, Pending, Scheduled};
 
-/// So many buckets ahead reuse the memory of earlier ones. Later buckets mostly get few events, and would hold it for long.
+/// So many buckets ahead reuse the memory of earlier ones. Later buckets mostly get few events, and
+/// would hold it for long.
 const NEAR: u64 = 64;
 
 /// Larger buckets are not reused: some windows have far more events than others.
@@ -27,7 +29,8 @@ const WRITTEN_AHEAD: usize = 3;
 pub enum Order {
     /// By their keys.
     Time,
-    /// By their receivers, and then by their keys. Only the node whose events are leaving may add events to the open bucket.
+    /// By their receivers, and then by their keys. Only the node whose events are leaving may add
+    /// events to the open bucket.
     Node,
 }
 
@@ -51,7 +54,8 @@ pub struct Queue<M> {
     sorted: Vec<u128>,
     /// Whether none of them has left yet.
     is_whole: bool,
-    /// Events that were added after their bucket was opened, with numbers that tell equal keys apart.
+    /// Events that were added after their bucket was opened, with numbers that tell equal keys
+    /// apart.
     late: BinaryHeap<Reverse<(Key, u64)>>,
     late_events: FxHashMap<u64, Pending<M>>,
     late_count: u64,
@@ -79,7 +83,8 @@ impl<M> Queue<M> {
         }
     }
 
-    /// Adds an event. Those from one sender to one receiver must come in the order of their numbers.
+    /// Adds an event. Those from one sender to one receiver must come in the order of their
+    /// numbers.
     #[inline(always)]
     pub fn push(&mut self, scheduled: Scheduled<M>) {
         let number = scheduled.key.at >> self.shift;
@@ -156,7 +161,8 @@ impl<M> Queue<M> {
         self.event(self.sorted.last()?)
     }
 
-    /// The key of the next event in the open bucket. If there is none, a key at the start of the next bucket.
+    /// The key of the next event in the open bucket. If there is none, a key at the start of the
+    /// next bucket.
     #[inline(always)]
     pub fn peek(&self) -> Option<Key> {
         let late = self
@@ -195,7 +201,8 @@ impl<M> Queue<M> {
             .is_none_or(|next| *late < next.key || is_other_node(next.key))
     }
 
-    /// The events of the open bucket that have just come among the next `count`: all of these if none has left yet, and then the last one.
+    /// The events of the open bucket that have just come among the next `count`: all of these if
+    /// none has left yet, and then the last one.
     pub fn upcoming(&self, count: usize) -> impl Iterator<Item = &Scheduled<M>> {
         let ranks = match self.sorted.len().checked_sub(count) {
             first if self.is_whole => &self.sorted[first.unwrap_or(0)..],
@@ -205,7 +212,8 @@ impl<M> Queue<M> {
         ranks.iter().filter_map(|rank| self.event(rank))
     }
 
-    /// All events up to the `last` one, in no particular order. In node order, the open bucket must be empty.
+    /// All events up to the `last` one, in no particular order. In node order, the open bucket must
+    /// be empty.
     pub fn until(&self, last: Key) -> impl Iterator<Item = (Key, &Pending<M>)> {
         let open = self.sorted.iter().rev().filter_map(|rank| self.event(rank));
         let buckets = self
@@ -228,8 +236,8 @@ impl<M> Queue<M> {
     }
 }
 
-/// The place of an event in a bucket that begins at `start`, as one number: sorting these needs no branches, and moves no event. It ends
-/// with the position of the event in the bucket.
+/// The place of an event in a bucket that begins at `start`, as one number: sorting these needs no
+/// branches, and moves no event. It ends with the position of the event in the bucket.
 #[inline]
 fn rank(
     order: Order,

@@ -6,7 +6,8 @@
 //!            ├────── while the run goes on ──────┤
 //! ```
 //!
-//! Each process keeps the events of its own nodes. When the run is over, these segments are put together for those who observe it.
+//! Each process keeps the events of its own nodes. When the run is over, these segments are put
+//! together for those who observe it.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -46,7 +47,8 @@ impl Segment {
         }
     }
 
-    /// Puts the segments of all processes together, and tells the observer all events in the order of the run.
+    /// Puts the segments of all processes together, and tells the observer all events in the order
+    /// of the run.
     pub fn tell(
         &mut self,
         peers: &dyn Peers,
@@ -55,7 +57,8 @@ impl Segment {
     ) -> io::Result<()> {
         let observing = gather(peers, || observer.is_some())?;
         let mut entries = self.log.entries()?;
-        // By process, the last turn that it has told. By turn and process, the events that wait until all have come as far.
+        // By process, the last turn that it has told. By turn and process, the events that wait
+        // until all have come as far.
         let mut told = vec![0; peers.count()];
         let mut waiting = BTreeMap::<u64, Vec<Vec<Event>>>::new();
         while let Some(least) = told.iter().copied().min().filter(|least| *least < u64::MAX) {
@@ -94,8 +97,9 @@ impl Segment {
                 .first_entry()
                 .filter(|turn| told.iter().all(|last| turn.key() <= last))
             {
-                // With windows, a process can have any nodes. Without, processes are in node order already, and sorting by node would
-                // misplace a loss, which is noted for its sender.
+                // With windows, a process can have any nodes. Without, processes are in node order
+                // already, and sorting by node would misplace a loss, which is noted for its
+                // sender.
                 let mut events = turn.remove().concat();
                 events.sort_by_cached_key(|event| (event.at, has_windows.then_some(event.node)));
                 events
@@ -107,7 +111,8 @@ impl Segment {
     }
 }
 
-/// The next turns of a segment, and the number of the last one; the highest number if the segment is over.
+/// The next turns of a segment, and the number of the last one; the highest number if the segment
+/// is over.
 fn page(entries: &mut Entries) -> io::Result<(u64, Vec<u8>)> {
     let mut until = 0;
     let mut turns = Vec::new();

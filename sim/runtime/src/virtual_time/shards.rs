@@ -1,4 +1,5 @@
-//! A shard is a group of nodes with their pending events. Shards send each other messages through mailboxes, on several threads at once.
+//! A shard is a group of nodes with their pending events. Shards send each other messages through
+//! mailboxes, on several threads at once.
 
 use std::hash::BuildHasher;
 use std::io;
@@ -39,12 +40,15 @@ pub struct Turn {
     pub events_max: u64,
 }
 
-/// The shards of this process, with the type of their strategy hidden. Shards are given by their position among those of all processes.
+/// The shards of this process, with the type of their strategy hidden. Shards are given by their
+/// position among those of all processes.
 pub trait Simulation: Sync {
-    /// The next event in any of these shards, as far as this process knows. In windows, only the window is right.
+    /// The next event in any of these shards, as far as this process knows. In windows, only the
+    /// window is right.
     fn next(&self, shards: Range<usize>) -> Option<Key>;
 
-    /// Makes the nodes of a shard, and schedules their starts. These are the starts of all nodes, in node order.
+    /// Makes the nodes of a shard, and schedules their starts. These are the starts of all nodes,
+    /// in node order.
     fn begin(&self, shard: usize, starts: &[(ContainerId, Nanos)]);
 
     /// Simulates a turn in a shard.
@@ -77,8 +81,9 @@ pub trait Simulation: Sync {
     /// Whether the strategy can run in cycles.
     fn can_recur(&self) -> bool;
 
-    /// A hash of the state of the whole run, and the number of pending events. If the hash is the same again, the run continues as it did
-    /// before. If several processes simulate the run, the shards of all must be given as `saved`.
+    /// A hash of the state of the whole run, and the number of pending events. If the hash is the
+    /// same again, the run continues as it did before. If several processes simulate the run, the
+    /// shards of all must be given as `saved`.
     fn state(&self, now: Nanos, saved: Option<Vec<Vec<u8>>>) -> io::Result<Option<(u64, usize)>>;
 
     fn footprints(&self, now: Nanos) -> Footprints;
@@ -119,7 +124,8 @@ struct Shard<S: Hints> {
 
 struct Mailbox<M> {
     messages: Vec<Scheduled<M>>,
-    /// The first of these messages and of the events in the shard's queue. Both are behind one lock, so no mail is overlooked.
+    /// The first of these messages and of the events in the shard's queue. Both are behind one
+    /// lock, so no mail is overlooked.
     next: Option<Key>,
 }
 
@@ -182,7 +188,8 @@ impl<'a, S: Hints> Shards<'a, S> {
         self.own[shard - self.division.own.start].lock()
     }
 
-    /// Lets a shard take its mail, act, and send its messages. What other shards send meanwhile is for later turns.
+    /// Lets a shard take its mail, act, and send its messages. What other shards send meanwhile is
+    /// for later turns.
     fn visit<T>(&self, position: usize, act: impl FnOnce(&mut Shard<S>) -> T) -> T {
         let mut shard = self.lock(position);
         self.take_own_mail(position, &mut shard);
@@ -224,7 +231,8 @@ impl<'a, S: Hints> Shards<'a, S> {
         shard.route(position, self.division);
     }
 
-    /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs mostly wait for memory.
+    /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs
+    /// mostly wait for memory.
     #[inline(always)]
     fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
         shard.nodes.prefetch(

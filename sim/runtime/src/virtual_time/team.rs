@@ -6,8 +6,9 @@
 //!            ├────── turn ──────┤├────── turn ──────┤ simulated time
 //! ```
 //!
-//! At the end of a turn, processes exchange their mail and tell each other what has happened. Each enters all of it in the order of the
-//! whole run. So every process knows the same of the run, and works out for itself when to sample, and when the run ends.
+//! At the end of a turn, processes exchange their mail and tell each other what has happened. Each
+//! enters all of it in the order of the whole run. So every process knows the same of the run, and
+//! works out for itself when to sample, and when the run ends.
 
 use std::io;
 
@@ -32,12 +33,14 @@ pub struct Team<'a> {
     peers: &'a dyn Peers,
     simulation: &'a dyn Simulation,
     division: &'a Division,
-    /// For how long processes cannot affect each other; 0 if the order of all events matters at once.
+    /// For how long processes cannot affect each other; 0 if the order of all events matters at
+    /// once.
     pub lookahead: Nanos,
     /// Whether any process was cancelled.
     pub is_cancelled: bool,
     segment: Segment,
-    /// By fingerprint, the decisions that all processes have heard, and those that they will hear at the end of this turn.
+    /// By fingerprint, the decisions that all processes have heard, and those that they will hear
+    /// at the end of this turn.
     known: FxHashMap<u64, Decision>,
     untold: FxHashMap<u64, Decision>,
 }
@@ -94,7 +97,8 @@ impl<'a> Team<'a> {
             .is_some_and(Checkpoints::is_replaying)
     }
 
-    /// Ends a turn. Returns the next event of all processes, and their reports in the order of the processes.
+    /// Ends a turn. Returns the next event of all processes, and their reports in the order of the
+    /// processes.
     pub fn exchange(
         &mut self,
         next: Option<Key>,
@@ -167,7 +171,8 @@ impl<'a> Team<'a> {
             .collect()
     }
 
-    /// Saves the shards and what was recorded so far, or goes on from what was saved after the same turn.
+    /// Saves the shards and what was recorded so far, or goes on from what was saved after the same
+    /// turn.
     fn save_or_restore(&mut self, checkpoints: &Checkpoints) -> io::Result<()> {
         let mut shards = self.division.own.clone();
         if !checkpoints.is_replaying() {
@@ -182,7 +187,8 @@ impl<'a> Team<'a> {
             return Ok(());
         };
         self.segment.log.resume(read(&mut &saved.read()?[..])?)?;
-        // The events are not needed until the run is over. Damage should not wait that long to be found.
+        // The events are not needed until the run is over. Damage should not wait that long to be
+        // found.
         let mut events = self.segment.log.entries()?;
         while !events.is_over() {
             events.read()?;
@@ -190,7 +196,8 @@ impl<'a> Team<'a> {
         shards.try_for_each(|shard| self.simulation.restore(shard, &saved.read()?))
     }
 
-    /// Decides the view that a node has after this report, for a sample that is taken when the node has moved on.
+    /// Decides the view that a node has after this report, for a sample that is taken when the node
+    /// has moved on.
     pub fn decide_ahead(&mut self, report: &Report) {
         if let Some(&(_, node, ViewChange::State(state) | ViewChange::Back(state))) =
             report.changes.last()
@@ -202,8 +209,9 @@ impl<'a> Team<'a> {
         }
     }
 
-    /// The view that follows from the first of these states. If it is new, every process decides as many of its own as a sample can use,
-    /// and tells the others. So all must ask for the same states, as they do: their trackers are equal.
+    /// The view that follows from the first of these states. If it is new, every process decides as
+    /// many of its own as a sample can use, and tells the others. So all must ask for the same
+    /// states, as they do: their trackers are equal.
     pub fn decide(&mut self, states: &[ChangedState]) -> io::Result<Decision> {
         if !self.known.contains_key(&states[0].fingerprint) {
             if self.known.len() > MAX_DECISIONS {
@@ -234,7 +242,8 @@ impl<'a> Team<'a> {
         decisions
     }
 
-    /// See [`Simulation::state`]. States are large, so they are exchanged only if the strategy can run in cycles.
+    /// See [`Simulation::state`]. States are large, so they are exchanged only if the strategy can
+    /// run in cycles.
     pub fn state(&self, now: Nanos) -> io::Result<Option<(u64, usize)>> {
         if !self.simulation.can_recur() {
             return Ok(None);

@@ -1,4 +1,5 @@
-//! Threads that simulate a window together. They live as long as the run, since strategies keep scratch memory for each thread.
+//! Threads that simulate a window together. They live as long as the run, since strategies keep
+//! scratch memory for each thread.
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -10,7 +11,8 @@ use parking_lot::Mutex;
 
 type Job<'scope> = Arc<dyn Fn() + Send + Sync + 'scope>;
 
-/// The threads beside the caller's: where each gets jobs, and where it says how they went. They end when this is dropped.
+/// The threads beside the caller's: where each gets jobs, and where it says how they went. They end
+/// when this is dropped.
 pub struct Workers<'scope>(Vec<(Sender<Job<'scope>>, Receiver<thread::Result<()>>)>);
 
 impl<'scope> Workers<'scope> {
@@ -31,7 +33,8 @@ impl<'scope> Workers<'scope> {
         Self((1..threads).map_while(spawn).collect())
     }
 
-    /// Lets all threads share these pieces of work, and returns when all are done. If a piece panics, this panics too.
+    /// Lets all threads share these pieces of work, and returns when all are done. If a piece
+    /// panics, this panics too.
     pub fn share(&self, pieces: Range<usize>, work: impl Fn(usize) + Send + Sync + 'scope) {
         let pieces = Mutex::new(pieces);
         let job: Job<'scope> = Arc::new(move || {

@@ -1,4 +1,5 @@
-//! The container of a random scenario: a topology of about the size asked for, and attributes laid over it.
+//! The container of a random scenario: a topology of about the size asked for, and attributes laid
+//! over it.
 
 use huddle_problem::model::{Container, TYPE_ATTRIBUTE, Value};
 use huddle_solver::instances::{GROUPINGS, RANK, SLOTS, type_name};
@@ -52,7 +53,8 @@ impl DrawnContainer {
         )
     }
 
-    /// Lays the types over the topology, and then the numbers. `written` is how the scenario gives the types.
+    /// Lays the types over the topology, and then the numbers. `written` is how the scenario gives
+    /// the types.
     fn with_types(
         recipe: &Recipe,
         topology: Topology,
@@ -119,8 +121,8 @@ fn topology(name: &str, nodes: u32) -> Result<Topology, String> {
     })
 }
 
-/// Rows and columns, each at least `least`, of the rectangle with `nodes` nodes that is nearest to a square. Where all are
-/// long and thin, it has a few more nodes.
+/// Rows and columns, each at least `least`, of the rectangle with `nodes` nodes that is nearest to
+/// a square. Where all are long and thin, it has a few more nodes.
 fn rectangle(nodes: u32, least: u32) -> (u32, u32) {
     let side = nodes.isqrt().max(least);
     let fits = |rows: &u32| nodes.is_multiple_of(*rows) && nodes / rows >= least;

@@ -1,4 +1,5 @@
-//! Random scenarios can be read and repeated, are feasible when asked to be, and refuse recipes that do not fit.
+//! Random scenarios can be read and repeated, are feasible when asked to be, and refuse recipes
+//! that do not fit.
 
 use std::path::Path;
 

@@ -1,7 +1,8 @@
 //! A format as JSON Schema, draft 2020-12.
 //!
 //! Every section is one definition under `$defs`, however often it is used. What the schema
-//! refuses, the reader refuses; the reader also checks what no schema can say, such as whether names exist.
+//! refuses, the reader refuses; the reader also checks what no schema can say, such as whether
+//! names exist.
 
 use huddle_problem::parameter::{MAX_SECONDS, ParameterKind, ParameterSpec, StrategySpec};
 use serde_json::{Value, json};

@@ -1,5 +1,5 @@
-//! A format as a reference page in Markdown: a heading and a table for every section, in the order of
-//! their first use.
+//! A format as a reference page in Markdown: a heading and a table for every section, in the order
+//! of their first use.
 
 use huddle_problem::parameter::StrategySpec;
 use itertools::Itertools;
@@ -15,9 +15,11 @@ pub fn render(root: &'static Section, strategies: &[StrategySpec]) -> String {
         .unique_by(|section| section.name);
     let mut page = head(root.name) + &sections.map(section).join("");
     if !strategies.is_empty() {
-        page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
+        page += "\n## strategies\n\nNames for `bidding.strategy`, each with its parameters: \
+                 `{strategy: {NAME: {PARAMETER: VALUE}}}`.\n";
         page.extend(strategies.iter().map(with_parameters));
-        page += "\n## solvers\n\nSolvers that `huddle compare` compares with strategies, each with its parameters.\n";
+        page += "\n## solvers\n\nSolvers that `huddle compare` compares with strategies, each \
+                 with its parameters.\n";
         page.extend(solvers().iter().map(with_parameters));
     }
     page
@@ -27,12 +29,12 @@ fn head(name: &str) -> String {
     let initial = name[..1].to_uppercase();
     let rest = &name[1..];
     format!(
-        "<!-- Written by `huddle schema {name} --format markdown`; do not change it by hand. -->\n\n\
-         # {initial}{rest} reference\n\n\
-         Every key of a {name}. [The {name} format](../{name}-format.md) explains the ideas. `huddle schema {name}` prints the same\n\
-         as JSON Schema, for editors.\n\n\
-         A **duration** is a number with a unit: `ns`, `us`, `ms`, `s`, `min`, `h` or `d`. A **value** is an integer, a float, a string or\n\
-         a boolean. A **name** is text or a whole number. Keys in **bold** must be there.\n"
+        "<!-- Written by `huddle schema {name} --format markdown`; do not change it by hand. \
+         -->\n\n# {initial}{rest} reference\n\nEvery key of a {name}. [The {name} \
+         format](../{name}-format.md) explains the ideas. `huddle schema {name}` prints the \
+         same\nas JSON Schema, for editors.\n\nA **duration** is a number with a unit: `ns`, \
+         `us`, `ms`, `s`, `min`, `h` or `d`. A **value** is an integer, a float, a string or\na \
+         boolean. A **name** is text or a whole number. Keys in **bold** must be there.\n"
     )
 }
 

@@ -4,8 +4,9 @@
 //! Key::new("loss", "the chance that a message is lost", Form::Number(0.0, 0.99)).or("0")
 //! ```
 //!
-//! Every section is declared once, beside the code that reads it. The reader takes keys, bounds, words and messages from the
-//! declaration; the JSON Schema and the reference page are rendered from it.
+//! Every section is declared once, beside the code that reads it. The reader takes keys, bounds,
+//! words and messages from the declaration; the JSON Schema and the reference page are rendered
+//! from it.
 
 use itertools::Itertools;
 
@@ -20,7 +21,8 @@ pub enum Form {
     Boolean,
     /// A whole number between two bounds, both included.
     Whole(i128, i128),
-    /// A finite number between two bounds, both included; the least and the largest float are no bounds.
+    /// A finite number between two bounds, both included; the least and the largest float are no
+    /// bounds.
     Number(f64, f64),
     /// Any text.
     Text,
@@ -65,7 +67,8 @@ pub struct Map {
     pub least: usize,
 }
 
-/// A mapping by keys of the user's own: what these are, what fits under each, and the least number of entries.
+/// A mapping by keys of the user's own: what these are, what fits under each, and the least number
+/// of entries.
 pub const fn by(from: &'static str, to: Form, least: usize) -> Map {
     Map { from, to, least }
 }
@@ -115,7 +118,8 @@ pub enum Rule {
     With(&'static str, &'static [&'static str]),
     /// The first goes with none of the others.
     Without(&'static str, &'static [&'static str]),
-    /// The word under a key decides which of the listed keys are required; the others are refused. The last keys may be left out anyway.
+    /// The word under a key decides which of the listed keys are required; the others are refused.
+    /// The last keys may be left out anyway.
     ByWord(
         &'static str,
         &'static [(&'static str, &'static [&'static str])],
@@ -238,7 +242,8 @@ impl Section {
         self.keys.iter().map(|key| key.name)
     }
 
-    /// A short mapping of this kind, as YAML: its required keys and one key of each choice, or else its first key.
+    /// A short mapping of this kind, as YAML: its required keys and one key of each choice, or else
+    /// its first key.
     pub fn example(&self) -> String {
         let chosen = self.rules.iter().flat_map(|rule| match rule {
             Rule::One(keys) | Rule::Some(keys) => &keys[..1],

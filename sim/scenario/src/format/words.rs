@@ -86,7 +86,8 @@ pub fn parameter(kind: ParameterKind) -> String {
     }
 }
 
-/// A link to the heading of a section. Renderers of Markdown leave punctuation out of its anchor, and write spaces as hyphens.
+/// A link to the heading of a section. Renderers of Markdown leave punctuation out of its anchor,
+/// and write spaces as hyphens.
 fn link(section: &Section) -> String {
     format!(
         "[{}](#{})",

@@ -75,7 +75,8 @@ impl Topology {
                 if !(1..nodes).contains(&degree) || (nodes % 2 == 1 && degree % 2 == 1) =>
             {
                 format!(
-                    "degree is {degree}; it must be at least 1 and {below}, and one of both must be even"
+                    "degree is {degree}; it must be at least 1 and {below}, and one of both must \
+                     be even"
                 )
             }
             _ if count == 0 => "a container needs at least 1 node".to_owned(),

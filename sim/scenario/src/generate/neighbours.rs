@@ -14,8 +14,8 @@ pub(super) struct Neighbours {
 enum Pairs {
     /// Joined pairs: for graphs in which a blind draw soon meets a free node.
     Sparse(FxHashSet<(u32, u32)>),
-    /// A row of bits per node, one bit per possible neighbour; where more than every eighth pair is joined this is
-    /// smaller than the set. A node counts as joined to itself.
+    /// A row of bits per node, one bit per possible neighbour; where more than every eighth pair is
+    /// joined this is smaller than the set. A node counts as joined to itself.
     Dense(Vec<Vec<u64>>),
 }
 
@@ -113,7 +113,8 @@ mod tests {
     use huddle_problem::random::{Purpose, stream};
     use std::collections::BTreeMap;
 
-    /// How often each end is drawn for node 0 of a star whose leaves are 1, 2 and 70, in a graph of this many nodes.
+    /// How often each end is drawn for node 0 of a star whose leaves are 1, 2 and 70, in a graph of
+    /// this many nodes.
     fn drawn(nodes: u32, edges: &[(u32, u32)]) -> BTreeMap<u32, u32> {
         let neighbours = Neighbours::of(nodes, edges);
         let mut stream = stream(3, Purpose::Sampling, 0);

@@ -24,9 +24,9 @@ fn draw_unit(stream: &mut impl Rng) -> f64 {
 
 /// Erdős–Rényi graphs: every pair of nodes is an edge with one probability.
 ///
-/// Instead of asking each pair, the number of pairs to the next edge is drawn, which is geometric; so the time grows
-/// with the edges, not with the pairs (Batagelj, Brandes: "Efficient generation of large random networks", Physical
-/// Review E 71, 036113, 2005, algorithm 1).
+/// Instead of asking each pair, the number of pairs to the next edge is drawn, which is geometric;
+/// so the time grows with the edges, not with the pairs (Batagelj, Brandes: "Efficient generation
+/// of large random networks", Physical Review E 71, 036113, 2005, algorithm 1).
 pub(super) fn erdos_renyi(nodes: u32, probability: f64, stream: &mut impl Rng) -> Edges {
     if probability <= 0.0 || probability >= 1.0 {
         return all_pairs(if probability > 0.0 { nodes } else { 0 }).collect();
@@ -53,10 +53,10 @@ pub(super) fn erdos_renyi(nodes: u32, probability: f64, stream: &mut impl Rng) -
 
 /// Barabási–Albert graphs: new nodes prefer nodes that have many edges.
 ///
-/// The list of edges holds every node once per edge end, so that a uniform draw of an end is a draw by degree (Batagelj, Brandes:
-/// "Efficient generation of large random networks", Physical Review E 71, 036113, 2005, algorithm 5). As in
-/// networkx, the start is a star of `m` + 1 nodes and a new node's `m` ends are different ones, which gives
-/// m · (nodes − m) edges and always one component.
+/// The list of edges holds every node once per edge end, so that a uniform draw of an end is a draw
+/// by degree (Batagelj, Brandes: "Efficient generation of large random networks", Physical Review E
+/// 71, 036113, 2005, algorithm 5). As in networkx, the start is a star of `m` + 1 nodes and a new
+/// node's `m` ends are different ones, which gives m · (nodes − m) edges and always one component.
 pub(super) fn barabasi_albert(nodes: u32, m: u32, stream: &mut impl Rng) -> Edges {
     let mut edges: Edges = (1..=m).map(|leaf| (0, leaf)).collect();
     // Which new node last chose this one; no node is chosen by itself.
@@ -76,9 +76,10 @@ pub(super) fn barabasi_albert(nodes: u32, m: u32, stream: &mut impl Rng) -> Edge
 
 /// Watts–Strogatz graphs: a ring of near neighbours, a share of whose edges is rewired at random.
 ///
-/// The procedure of Watts and Strogatz ("Collective dynamics of 'small-world' networks", Nature 393, 1998, methods of
-/// figure 1): lap by lap, nearest neighbours first, each edge keeps its near end and with the given probability gets
-/// a new far end, uniform over the nodes that are not yet neighbours. The number of edges stays nodes · k / 2.
+/// The procedure of Watts and Strogatz ("Collective dynamics of 'small-world' networks", Nature
+/// 393, 1998, methods of figure 1): lap by lap, nearest neighbours first, each edge keeps its near
+/// end and with the given probability gets a new far end, uniform over the nodes that are not yet
+/// neighbours. The number of edges stays nodes · k / 2.
 pub(super) fn watts_strogatz(nodes: u32, k: u32, rewire: f64, stream: &mut impl Rng) -> Edges {
     let mut edges: Edges = iproduct!(1..=k / 2, 0..nodes)
         .map(|(lap, node)| (node, (node + lap) % nodes))
@@ -96,11 +97,13 @@ pub(super) fn watts_strogatz(nodes: u32, k: u32, rewire: f64, stream: &mut impl 
     edges
 }
 
-/// Random geometric graphs: points uniform in the unit square, joined when no farther apart than the radius.
+/// Random geometric graphs: points uniform in the unit square, joined when no farther apart than
+/// the radius.
 ///
-/// The square is cut into cells no narrower than the radius, so that the neighbours of a point lie in its cell or the
-/// eight around it; with the points listed by cell, the time grows with nodes and edges.
-/// Edges come in the order of the cells, which keeps neighbouring points together in memory.
+/// The square is cut into cells no narrower than the radius, so that the neighbours of a point lie
+/// in its cell or the eight around it; with the points listed by cell, the time grows with nodes
+/// and edges. Edges come in the order of the cells, which keeps neighbouring points together in
+/// memory.
 pub(super) fn geometric(
     nodes: u32,
     radius: f64,
@@ -141,9 +144,10 @@ pub(super) fn geometric(
 
 /// Random regular graphs: every node has the same number of neighbours.
 ///
-/// The procedure of Steger and Wormald ("Generating random regular graphs quickly", Combinatorics, Probability and Computing 8, 1999):
-/// each node has as many free ends as neighbours; two random ends are joined if they belong to different nodes that are not neighbours
-/// yet. If no such pair is left, all begins anew. For few neighbours the graphs are almost uniformly distributed.
+/// The procedure of Steger and Wormald ("Generating random regular graphs quickly", Combinatorics,
+/// Probability and Computing 8, 1999): each node has as many free ends as neighbours; two random
+/// ends are joined if they belong to different nodes that are not neighbours yet. If no such pair
+/// is left, all begins anew. For few neighbours the graphs are almost uniformly distributed.
 pub(super) fn regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Edges {
     // With many neighbours, the few pairs that are not joined are easier to find.
     if degree > (nodes - 1) / 2 {
@@ -187,8 +191,9 @@ fn try_regular(nodes: u32, degree: u32, stream: &mut impl Rng) -> Option<Edges> 
     Some(edges)
 }
 
-/// Adds one edge for each component but the first, in the order of their lowest nodes: from a node of the component to a node of any
-/// earlier one, both uniform. So the components form a random recursive tree, whose depth grows only with the logarithm of their number.
+/// Adds one edge for each component but the first, in the order of their lowest nodes: from a node
+/// of the component to a node of any earlier one, both uniform. So the components form a random
+/// recursive tree, whose depth grows only with the logarithm of their number.
 pub(super) fn join_components(nodes: u32, edges: &mut Edges, stream: &mut impl Rng) {
     let mut union = UnionFind::new(nodes as usize);
     for &(from, to) in edges.iter() {

@@ -1,10 +1,12 @@
-//! Shortcuts over a container: a random regular graph over the nodes of each component, laid beside its edges.
+//! Shortcuts over a container: a random regular graph over the nodes of each component, laid beside
+//! its edges.
 //!
-//! Two shortcuts per node are a random Hamiltonian cycle, and an odd one is a random perfect matching, which leaves one node of an
-//! odd number out. Few random links are enough: a connected graph of n nodes to which every pair is added with probability ε/n
-//! typically has a diameter of O(log n) (M. Krivelevich, D. Reichman, W. Samotij: "Smoothed analysis on connected graphs", SIAM J.
-//! Discrete Math. 29(3), 2015), and so has a cycle with one random matching (B. Bollobás, F. R. K. Chung: "The diameter of a cycle
-//! plus a random matching", SIAM J. Discrete Math. 1(3), 1988).
+//! Two shortcuts per node are a random Hamiltonian cycle, and an odd one is a random perfect
+//! matching, which leaves one node of an odd number out. Few random links are enough: a connected
+//! graph of n nodes to which every pair is added with probability ε/n typically has a diameter of
+//! O(log n) (M. Krivelevich, D. Reichman, W. Samotij: "Smoothed analysis on connected graphs", SIAM
+//! J. Discrete Math. 29(3), 2015), and so has a cycle with one random matching (B. Bollobás, F. R.
+//! K. Chung: "The diameter of a cycle plus a random matching", SIAM J. Discrete Math. 1(3), 1988).
 
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::random::{self, Purpose};
@@ -15,8 +17,9 @@ use super::random::draw_below;
 /// The most shortcuts per node that can be asked for.
 pub const MAX_SHORTCUTS: u32 = 100;
 
-/// Draws `degree` shortcuts per node. Pairs may coincide with edges or with each other; they are then one link. Each component has its
-/// own random stream, so that its shortcuts do not depend on other components.
+/// Draws `degree` shortcuts per node. Pairs may coincide with edges or with each other; they are
+/// then one link. Each component has its own random stream, so that its shortcuts do not depend on
+/// other components.
 pub fn shortcuts(container: &Container, degree: u32, seed: u64) -> Vec<(ContainerId, ContainerId)> {
     let mut pairs = Vec::with_capacity(container.len() * degree as usize / 2);
     for (number, component) in container.components().iter().enumerate() {

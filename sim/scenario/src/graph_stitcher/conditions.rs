@@ -27,8 +27,8 @@ const ATTRIBUTE_FORM: &str =
 const PAIR_FORM: &str = "this composition is written as in `('same', ('a', 'b'))`";
 const GROUP_FORM: &str = "this composition is written as in `('share', ('group', ['a', 'b']))`";
 
-/// The section `conditions` of a scenario: on attributes first, then compositions, as the tool applies them. Whether they fit the graphs
-/// is checked when that is read.
+/// The section `conditions` of a scenario: on attributes first, then compositions, as the tool
+/// applies them. Whether they fit the graphs is checked when that is read.
 pub(super) fn read(text: &str, origin: u16, findings: &Findings) -> Option<Node> {
     let Node { content, mark } = super::parse(text, start(text), origin, findings)?;
     let Content::Map(entries) = &content else {
@@ -207,7 +207,8 @@ fn pair<'n>(tuple: &'n Node, form: &str, findings: &Findings) -> Option<[&'n Nod
     None
 }
 
-/// A notice if a condition means something else here than in the tool, and that can change the result.
+/// A notice if a condition means something else here than in the tool, and that can change the
+/// result.
 pub(super) fn difference(
     condition: &Condition,
     Instance {
@@ -222,7 +223,8 @@ pub(super) fn difference(
         && nodes.len() > 2
     {
         return Some(format!(
-            "`nshare` here wants another {} for each of its {} nodes; the filter of graph_stitcher only compares the others with the first",
+            "`nshare` here wants another {} for each of its {} nodes; the filter of \
+             graph_stitcher only compares the others with the first",
             quoted(attribute),
             nodes.len()
         ));
@@ -256,7 +258,7 @@ pub(super) fn difference(
     let attribute = quoted(attribute);
     let node = quoted(request.name(*node));
     Some(format!(
-        "`lt` on the {attribute} of {node} is strict here and rules out {equal}, whose value equals {threshold}; the filter of \
-         graph_stitcher lets equal values pass, as `lte` does"
+        "`lt` on the {attribute} of {node} is strict here and rules out {equal}, whose value \
+         equals {threshold}; the filter of graph_stitcher lets equal values pass, as `lte` does"
     ))
 }

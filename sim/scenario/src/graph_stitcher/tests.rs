@@ -1,4 +1,5 @@
-//! Files of graph_stitcher: small ones of our own, the tool's own where they are at hand, and what is wrong with files.
+//! Files of graph_stitcher: small ones of our own, the tool's own where they are at hand, and what
+//! is wrong with files.
 
 use std::fs;
 
@@ -255,10 +256,12 @@ fn everything_wrong_with_the_files_is_reported_with_its_place() {
         r#"{"x": null, "y": ["b", "q"], "y": "b", 1: []}"#,
         "{}"
     ));
-    let conditions = "{'attributes': [('eq', ('k', 'foo', 'y')), ('gt', ('k', ('rank', 1))), ('lg', ('n', ('rank', 'x'))),
+    let conditions = "{'attributes': [('eq', ('k', 'foo', 'y')), ('gt', ('k', ('rank', 1))), \
+                      ('lg', ('n', ('rank', 'x'))),
   ('regex', ('k', ('foo', '('))), ('eq', ('k', ('fo', 1))), 'eq', ('lt', ('k', ('rank', True)))],
  'composition': [],
- 'compositions': [('same', ('k',)), ('diff', ('k', 'k')), ('share', ['k', 'l']), ('nshare', ('rnk', ['k', 'o'])), ('some', 1)]}";
+ 'compositions': [('same', ('k',)), ('diff', ('k', 'k')), ('share', ['k', 'l']), ('nshare', \
+                      ('rnk', ['k', 'o'])), ('some', 1)]}";
     insta::assert_snapshot!(reported(CONTAINER, REQUEST, MAPPING, conditions));
 }
 

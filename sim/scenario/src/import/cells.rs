@@ -1,6 +1,7 @@
 //! The cells of CSV tables (RFC 4180): of edges, of jobs, and of recorded ways.
 //!
-//! The crate `csv` is not used here, since it says neither where cells start nor whether a quote is closed.
+//! The crate `csv` is not used here, since it says neither where cells start nor whether a quote is
+//! closed.
 
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -81,7 +82,8 @@ fn row<'t>(scanner: &mut Scanner<'t>, separator: &str) -> Option<Vec<Cell<'t>>> 
         let at = scanner.at;
         let mut text = Cow::Borrowed("");
         scanner.take_while(|character| character == ' ');
-        // Slurm quotes nothing, and names of jobs can hold anything. Other tools that write `|` quote whole cells.
+        // Slurm quotes nothing, and names of jobs can hold anything. Other tools that write `|`
+        // quote whole cells.
         let may_be_quoted = separator != "|"
             || scanner.rest().starts_with('"') && QUOTED_BETWEEN_BARS.is_match(scanner.rest());
         let is_quoted = may_be_quoted && scanner.take("\"");

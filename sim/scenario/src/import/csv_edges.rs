@@ -5,10 +5,11 @@
 //! Aarhus,Odense,5,false
 //! ```
 //!
-//! The columns `source` and `target`, `from` and `to`, or `src` and `dst` (in any case), name the ends; a column `directed`, or Gephi's `Type`,
-//! says of each edge whether it is directed; every further column is an attribute of the edge. Columns are separated by commas, semicolons or tabs: whichever separates the columns of the
-//! ends in the heading. Blanks around a value are ignored. A node exists from its first mention;
-//! this form has no nodes without edges and no node attributes.
+//! The columns `source` and `target`, `from` and `to`, or `src` and `dst` (in any case), name the
+//! ends; a column `directed`, or Gephi's `Type`, says of each edge whether it is directed; every
+//! further column is an attribute of the edge. Columns are separated by commas, semicolons or tabs:
+//! whichever separates the columns of the ends in the heading. Blanks around a value are ignored. A
+//! node exists from its first mention; this form has no nodes without edges and no node attributes.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +24,8 @@ use super::{Draft, Mistake, untyped};
 pub(super) const END_COLUMNS: [[&str; 2]; 3] =
     [["source", "target"], ["from", "to"], ["src", "dst"]];
 
-const HINT: &str = "a heading such as `source,target` or `from;to` would fit; lines such as `a b` are of the format `edge_list`";
+const HINT: &str = "a heading such as `source,target` or `from;to` would fit; lines such as `a b` \
+                    are of the format `edge_list`";
 
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
@@ -95,7 +97,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     Ok(())
 }
 
-/// Adds the edge of a row, or reports what is wrong with the row. `ends` are the columns of its nodes.
+/// Adds the edge of a row, or reports what is wrong with the row. `ends` are the columns of its
+/// nodes.
 fn add_edge(
     row: usize,
     cells: &[Cell],

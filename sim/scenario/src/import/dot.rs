@@ -1,4 +1,5 @@
-//! DOT ("The DOT Language", graphviz.org/doc/info/lang.html), as Graphviz, pydot and networkx write it.
+//! DOT ("The DOT Language", graphviz.org/doc/info/lang.html), as Graphviz, pydot and networkx write
+//! it.
 //!
 //! ```text
 //! graph city {
@@ -10,10 +11,12 @@
 //! }
 //! ```
 //!
-//! Quotes do not change a name; HTML is a name with its brackets. Several statements about a node add up. The nodes of a
-//! subgraph belong to the graph, and an edge to a subgraph goes to each of its nodes. A `strict` graph has one edge between two
-//! nodes, with the attributes of all edges written for them. All edges of a `digraph` are directed. Ports, and attributes of
-//! graphs and subgraphs, are ignored. An empty value means that the attribute is missing, as Graphviz writes it.
+//! Quotes do not change a name; HTML is a name with its brackets. Several statements about a node
+//! add up. The nodes of a subgraph belong to the graph, and an edge to a subgraph goes to each of
+//! its nodes. A `strict` graph has one edge between two nodes, with the attributes of all edges
+//! written for them. All edges of a `digraph` are directed. Ports, and attributes of graphs and
+//! subgraphs, are ignored. An empty value means that the attribute is missing, as Graphviz writes
+//! it.
 
 mod tokens;
 
@@ -30,8 +33,8 @@ use tokens::{Token, Tokens};
 /// How deep subgraphs may be nested; each level takes a few frames of the stack.
 const MAX_DEPTH: usize = 100;
 
-/// The most edges between groups and shared attributes, each counted every time, beyond the bytes of the text: few statements
-/// can stand for very many. This many take some 200 MB.
+/// The most edges between groups and shared attributes, each counted every time, beyond the bytes
+/// of the text: few statements can stand for very many. This many take some 200 MB.
 const MAX_EXPANDED: usize = 2_000_000;
 
 /// Attributes by name; `None` where an empty text takes an attribute away.
@@ -131,7 +134,8 @@ struct Graph {
 }
 
 impl Graph {
-    /// Counts edges and attributes that the statement at `at` stands for. Fails when there are too many.
+    /// Counts edges and attributes that the statement at `at` stands for. Fails when there are too
+    /// many.
     fn count(&mut self, more: usize, at: usize) -> Result<(), Mistake> {
         self.expanded = self.expanded.saturating_add(more);
         if self.expanded <= self.expanded_max {
@@ -187,7 +191,8 @@ impl Parser<'_> {
         Ok(())
     }
 
-    /// A statement that starts with a name: an attribute of the graph, a node, or edges from a node.
+    /// A statement that starts with a name: an attribute of the graph, a node, or edges from a
+    /// node.
     fn named_statement(&mut self, scope: &mut Scope) -> Result<(), Mistake> {
         let at = self.tokens.at;
         let name = self
@@ -306,7 +311,8 @@ impl Parser<'_> {
         Ok(inner.members)
     }
 
-    /// The node of a name that was just read, with the port behind it. A new node has the defaults that hold here.
+    /// The node of a name that was just read, with the port behind it. A new node has the defaults
+    /// that hold here.
     fn node(&mut self, name: &str, scope: &mut Scope) -> Result<ContainerId, Mistake> {
         for _ in 0..2 {
             if self.tokens.take(":")? {

@@ -10,8 +10,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::{Imported, Mistake};
 use crate::tree::MAX_NAME;
 
-/// The most attribute values: nodes times attributes, plus those of edges. Otherwise a small file could fill the memory, for
-/// instance with a different attribute at every node or with defaults. This many take 1.2 GB at nodes.
+/// The most attribute values: nodes times attributes, plus those of edges. Otherwise a small file
+/// could fill the memory, for instance with a different attribute at every node or with defaults.
+/// This many take 1.2 GB at nodes.
 pub(super) const MAX_VALUES: usize = 50_000_000;
 
 /// The most mistakes that are reported in full; further ones are only counted.
@@ -111,8 +112,8 @@ impl Draft {
             .map(|()| self.builder.attribute(node, name, value))
     }
 
-    /// Adds an edge. An attribute may say whether it is directed; `directed` is what else the file says of it. Fails when there are
-    /// too many values.
+    /// Adds an edge. An attribute may say whether it is directed; `directed` is what else the file
+    /// says of it. Fails when there are too many values.
     pub fn edge(
         &mut self,
         [from, to]: [ContainerId; 2],
@@ -232,8 +233,8 @@ impl Draft {
     }
 }
 
-/// Whether an attribute of an edge says that the edge is directed, as in `directed 1` (GML), `Type: Undirected` (Gephi) and
-/// `undirected: true` (Graphology).
+/// Whether an attribute of an edge says that the edge is directed, as in `directed 1` (GML),
+/// `Type: Undirected` (Gephi) and `undirected: true` (Graphology).
 pub(super) fn direction(name: &str, value: &Value) -> Option<bool> {
     let name = ["type", "directed", "undirected"]
         .into_iter()

@@ -1,5 +1,5 @@
-//! Edges line by line, as networkx writes them (`write_edgelist`, `write_weighted_edgelist`), and as KONECT, SNAP and networkit
-//! publish them.
+//! Edges line by line, as networkx writes them (`write_edgelist`, `write_weighted_edgelist`), and
+//! as KONECT, SNAP and networkit publish them.
 //!
 //! ```text
 //! # a comment
@@ -8,12 +8,13 @@
 //! Slagelse Nyborg 2.5 1217567877
 //! ```
 //!
-//! Blanks separate the two ends. If names have blanks, tabs must separate them. The ends may be followed by the edge's attributes as a
-//! Python dictionary, or by one or two numbers: its `weight` and its `time`. A line that starts with `#` or `%` is a comment, and so
-//! is what follows ` #`.
-//! A comment at the start that begins with `asym` or `Directed` says that all edges are directed. One that begins with `bip` says that
-//! each side of a bipartite graph has its own numbers: the nodes are then called `left-1` and `right-1`. A node exists from its first
-//! mention; this form has no nodes without edges and no node attributes.
+//! Blanks separate the two ends. If names have blanks, tabs must separate them. The ends may be
+//! followed by the edge's attributes as a Python dictionary, or by one or two numbers: its `weight`
+//! and its `time`. A line that starts with `#` or `%` is a comment, and so is what follows ` #`. A
+//! comment at the start that begins with `asym` or `Directed` says that all edges are directed. One
+//! that begins with `bip` says that each side of a bipartite graph has its own numbers: the nodes
+//! are then called `left-1` and `right-1`. A node exists from its first mention; this form has no
+//! nodes without edges and no node attributes.
 
 use std::collections::BTreeMap;
 
@@ -25,8 +26,9 @@ use super::scanner::Scanner;
 use super::{Draft, Mistake, literal, untyped};
 use crate::tree::{Content, Mark};
 
-const HINT: &str = "a line is two nodes, and their attributes, as in `a b`, `a b {'weight': 2}`, `a b 2` or, with a time, \
-                    `a b 2 1217567877`; a table with a heading is of the format `csv`";
+const HINT: &str = "a line is two nodes, and their attributes, as in `a b`, `a b {'weight': 2}`, \
+                    `a b 2` or, with a time, `a b 2 1217567877`; a table with a heading is of the \
+                    format `csv`";
 
 /// The attributes that numbers behind the ends are.
 const NUMBERS: [&str; 2] = ["weight", "time"];
@@ -36,7 +38,8 @@ type Attributes = BTreeMap<String, Value>;
 /// Reads a text into a draft.
 pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     if text.starts_with("%%MatrixMarket") {
-        let hint = "remove the comments and the line with its size, or write a list of edges with networkx";
+        let hint = "remove the comments and the line with its size, or write a list of edges with \
+                    networkx";
         return Err(
             Mistake::new(0, "this is a Matrix Market file, not a list of edges").with_hint(hint),
         );
@@ -65,7 +68,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
         && text.lines().all(has_tab)
         && let Some(name) = mixed.find_map(name_with_blank)
     {
-        let advice = "if names have blanks, use `format: csv`, with a heading that names `source` and `target`, and no comments";
+        let advice = "if names have blanks, use `format: csv`, with a heading that names `source` \
+                      and `target`, and no comments";
         draft.notices.push(format!(
             "{} is read as several words, since blanks separate words, too; {advice}",
             quoted(name)
@@ -211,7 +215,8 @@ fn read_line(
     )))
 }
 
-/// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are left out.
+/// The attributes in the dictionary that starts here. `None` is a missing one, and nested ones are
+/// left out.
 fn dictionary(scanner: Scanner, draft: &mut Draft) -> Result<Attributes, Mistake> {
     let dictionary = literal::parse(scanner, &|at| Mark {
         byte: at as u32,

@@ -1,4 +1,5 @@
-//! Declared nodes and edges, as GML, JSON and GraphML have them: a node has an `id`, an edge a `source` and a `target`.
+//! Declared nodes and edges, as GML, JSON and GraphML have them: a node has an `id`, an edge a
+//! `source` and a `target`.
 
 use std::borrow::Cow;
 
@@ -52,8 +53,8 @@ impl RawValue<'_> {
     }
 }
 
-/// Adds nodes, and then edges, whose other properties are their attributes. With `by_position`, edges name their ends by the
-/// positions of nodes.
+/// Adds nodes, and then edges, whose other properties are their attributes. With `by_position`,
+/// edges name their ends by the positions of nodes.
 pub(super) fn add_all(
     draft: &mut Draft,
     nodes: &[Element],
@@ -107,7 +108,8 @@ impl Element<'_> {
         let [from, to] = ENDS.map(|key| match self.name("edge", key, draft)? {
             (name, _) if by_position => name.parse().ok().map(ContainerId::at),
             (name, at) => {
-                // In Python, 2.0 is the node 2, and rows of pandas turn whole numbers into such ends.
+                // In Python, 2.0 is the node 2, and rows of pandas turn whole numbers into such
+                // ends.
                 let is_float = |_: &&str| {
                     matches!(self.get(key), Some(RawValue::Number(_))) && draft.find(name).is_none()
                 };
@@ -156,8 +158,8 @@ impl Element<'_> {
         ))
     }
 
-    /// All attributes except for these keys, in the order of the file. Nested ones are left out, and so are those that are given
-    /// several times, which is how networkx writes a list in GML.
+    /// All attributes except for these keys, in the order of the file. Nested ones are left out,
+    /// and so are those that are given several times, which is how networkx writes a list in GML.
     fn attributes(&self, what: &str, except: &[&str], draft: &mut Draft) -> Vec<(String, Value)> {
         let mut times: FxHashMap<&str, usize> = FxHashMap::default();
         for property in self

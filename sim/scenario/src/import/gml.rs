@@ -1,5 +1,5 @@
-//! GML (Himsolt: "GML: A portable graph file format", Universität Passau 1997), as the Internet Topology Zoo,
-//! networkx, igraph and others write it.
+//! GML (Himsolt: "GML: A portable graph file format", Universität Passau 1997), as the Internet
+//! Topology Zoo, networkx, igraph and others write it.
 //!
 //! ```text
 //! graph [
@@ -10,10 +10,12 @@
 //! ]
 //! ```
 //!
-//! A node's name is its `id`, an integer or a text, with or without quotes; labels are attributes. `nan` is a missing number. Nodes and edges may come in any order.
-//! Characters may be written as entities, by number or by the names of ISO 8859-1; unknown ones stay as they are.
-//! networkx writes a list by repeating its key: such attributes, and lists in brackets (the drawings of yEd), are left out
-//! with a notice. Graphs inside nodes are refused; other keys of the graph and of the file are ignored.
+//! A node's name is its `id`, an integer or a text, with or without quotes; labels are attributes.
+//! `nan` is a missing number. Nodes and edges may come in any order. Characters may be written as
+//! entities, by number or by the names of ISO 8859-1; unknown ones stay as they are. networkx
+//! writes a list by repeating its key: such attributes, and lists in brackets (the drawings of
+//! yEd), are left out with a notice. Graphs inside nodes are refused; other keys of the graph and
+//! of the file are ignored.
 
 mod entities;
 
@@ -61,7 +63,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
     elements::add_all(draft, &nodes, &edges, false)
 }
 
-/// Treats the groups of yEd as in GraphML: their members get `group` and `group_label`, and they stay only if an edge ends at them.
+/// Treats the groups of yEd as in GraphML: their members get `group` and `group_label`, and they
+/// stay only if an edge ends at them.
 fn ungroup(nodes: &mut Vec<Element>, edges: &[Element]) {
     let name = |element: &Element, key| Some(element.get(key)?.name().ok()?.to_owned());
     let is_group = |node: &Element| name(node, "isGroup").is_some_and(|flag| flag == "1");
@@ -97,7 +100,8 @@ fn ungroup(nodes: &mut Vec<Element>, edges: &[Element]) {
     }
 }
 
-/// Integers of GML have 32 bits, so networkx writes larger ones, such as bytes of memory, in quotes.
+/// Integers of GML have 32 bits, so networkx writes larger ones, such as bytes of memory, in
+/// quotes.
 fn is_quoted_integer(token: &str) -> bool {
     let number = token.trim_matches('"').parse::<i64>();
     number.is_ok_and(|number| i32::try_from(number).is_err() && token == format!("\"{number}\""))
@@ -146,8 +150,8 @@ impl<'t> Parser<'t> {
         })
     }
 
-    /// The next key with its value; of a list only the opening bracket is read. `None` where the list that starts at `open` ends, or,
-    /// outside of all lists, the text.
+    /// The next key with its value; of a list only the opening bracket is read. `None` where the
+    /// list that starts at `open` ends, or, outside of all lists, the text.
     fn property(&mut self, open: Option<usize>) -> Result<Option<Property<'t>>, Mistake> {
         let (at, key) = match (self.token()?, open) {
             ((_, ""), None) | ((_, "]"), Some(_)) => return Ok(None),
@@ -203,7 +207,8 @@ impl<'t> Parser<'t> {
         }))
     }
 
-    /// Skips the rest of a value that is a list. It counts brackets, so that no depth of them uses up the stack.
+    /// Skips the rest of a value that is a list. It counts brackets, so that no depth of them uses
+    /// up the stack.
     fn skip(&mut self, property: &Property) -> Result<(), Mistake> {
         let mut depth = usize::from(matches!(property.value, RawValue::Nested(_)));
         while depth > 0 {
@@ -217,7 +222,8 @@ impl<'t> Parser<'t> {
         Ok(())
     }
 
-    /// Where the next word, number, bracket or text in quotes starts, and how it is written. It is empty at the end of the text.
+    /// Where the next word, number, bracket or text in quotes starts, and how it is written. It is
+    /// empty at the end of the text.
     fn token(&mut self) -> Result<(usize, &'t str), Mistake> {
         let Self(scanner) = self;
         scanner.skip_space();

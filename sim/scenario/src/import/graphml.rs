@@ -1,18 +1,20 @@
-//! GraphML (Brandes et al.: "GraphML progress report", Graph Drawing 2001), as the Internet Topology Zoo, networkx and
-//! others write it.
+//! GraphML (Brandes et al.: "GraphML progress report", Graph Drawing 2001), as the Internet
+//! Topology Zoo, networkx and others write it.
 //!
-//! A node's name is its `id`; labels, which need be neither there nor unique, are attributes. Keys are typed: `int`, `integer`
-//! and `long` are integers, `float` and `double` floats; `string` and `boolean` are what they say. A key without
-//! `attr.name` goes by its id, one without `attr.type` is a string. Data of another type or without a declared key are what
-//! they look like (`untyped`). A `<default>` holds for every node or edge that does not say otherwise. An empty number and `nan`
-//! are missing ones. `edgedefault` and an edge's `directed` say which edges are directed.
+//! A node's name is its `id`; labels, which need be neither there nor unique, are attributes. Keys
+//! are typed: `int`, `integer` and `long` are integers, `float` and `double` floats; `string` and
+//! `boolean` are what they say. A key without `attr.name` goes by its id, one without `attr.type`
+//! is a string. Data of another type or without a declared key are what they look like (`untyped`).
+//! A `<default>` holds for every node or edge that does not say otherwise. An empty number and
+//! `nan` are missing ones. `edgedefault` and an edge's `directed` say which edges are directed.
 //!
-//! Of the drawings of yEd, which are nested data, only the text is read, as the attribute `label`; other nested data are left out
-//! with a notice. A node with a graph inside is a group: the nodes in it have its id as their attribute `group` and its label as
-//! `group_label`, unless they have their own. The group itself is a node only where an edge ends at it.
+//! Of the drawings of yEd, which are nested data, only the text is read, as the attribute `label`;
+//! other nested data are left out with a notice. A node with a graph inside is a group: the nodes
+//! in it have its id as their attribute `group` and its label as `group_label`, unless they have
+//! their own. The group itself is a node only where an edge ends at it.
 //!
-//! Attributes of the graph itself, ports, namespaces and an edge's own `id` are ignored. Hyperedges are refused. The parser
-//! limits entities, so that a document type cannot hide a bomb.
+//! Attributes of the graph itself, ports, namespaces and an edge's own `id` are ignored. Hyperedges
+//! are refused. The parser limits entities, so that a document type cannot hide a bomb.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +27,8 @@ use super::elements::{ENDS, Element, Property, RawValue};
 use super::{Draft, Mistake, untyped};
 use crate::source::xml_mistake;
 
-/// The most XML nodes (elements, texts, comments) of a document; bounds the memory to some gigabytes.
+/// The most XML nodes (elements, texts, comments) of a document; bounds the memory to some
+/// gigabytes.
 const MAX_XML_NODES: u32 = 50_000_000;
 
 /// Reads a text into a draft.
@@ -197,7 +200,8 @@ fn in_all_graphs<'a, 'd>(
     })
 }
 
-/// Which of two words, for true and for false, an XML attribute says; `None` when it is absent or neither.
+/// Which of two words, for true and for false, an XML attribute says; `None` when it is absent or
+/// neither.
 fn flag(
     xml: Node,
     field: &str,
@@ -257,7 +261,8 @@ struct Key<'a> {
     default: Option<Value>,
 }
 
-/// All keys by id, in the order of the document. Some tools use the same id for nodes and for edges.
+/// All keys by id, in the order of the document. Some tools use the same id for nodes and for
+/// edges.
 struct Keys<'a>(IndexMap<&'a str, Vec<Key<'a>>>);
 
 impl<'a> Keys<'a> {
@@ -360,7 +365,8 @@ impl<'a> Keys<'a> {
     }
 }
 
-/// The text of an element as a value of an attribute with this name and type; `None` when it is missing. What does not fit is reported under the path `field`.
+/// The text of an element as a value of an attribute with this name and type; `None` when it is
+/// missing. What does not fit is reported under the path `field`.
 fn typed(
     xml: Node,
     (name, kind): (&str, &str),

@@ -1,8 +1,10 @@
-//! Values as Python writes them (Python Language Reference, section 2: literals; 6.2: displays), which includes JSON: for
-//! the attributes in networkx's edge lists, and for files of graph_stitcher.
+//! Values as Python writes them (Python Language Reference, section 2: literals; 6.2: displays),
+//! which includes JSON: for the attributes in networkx's edge lists, and for files of
+//! graph_stitcher.
 //!
-//! Nothing is evaluated: numbers, texts, `True`, `False`, `None` (and `true`, `false`, `null`, `nan`), lists, tuples and
-//! dictionaries are read, and everything else (names, calls, sums, sets, f-strings) is refused.
+//! Nothing is evaluated: numbers, texts, `True`, `False`, `None` (and `true`, `false`, `null`,
+//! `nan`), lists, tuples and dictionaries are read, and everything else (names, calls, sums, sets,
+//! f-strings) is refused.
 
 use huddle_problem::diagnostic::quoted;
 
@@ -13,9 +15,11 @@ use crate::tree::{Content, Key, Mark, Node};
 /// How deep values may be nested; each level takes a few frames of the stack.
 const MAX_DEPTH: usize = 64;
 
-const HINT: &str = "values are numbers, texts, True, False, None, lists, tuples and dictionaries; nothing is evaluated";
+const HINT: &str = "values are numbers, texts, True, False, None, lists, tuples and dictionaries; \
+                    nothing is evaluated";
 
-/// Reads the one value in the rest of a text; comments may follow. `mark` gives the mark for a byte of the text. Tuples become lists.
+/// Reads the one value in the rest of a text; comments may follow. `mark` gives the mark for a byte
+/// of the text. Tuples become lists.
 ///
 /// # Errors
 /// The first thing that is no such value.

@@ -1,4 +1,5 @@
-//! JSON with a list of nodes and one of edges: node-link data of networkx and D3, and the files of Cytoscape and Graphology.
+//! JSON with a list of nodes and one of edges: node-link data of networkx and D3, and the files of
+//! Cytoscape and Graphology.
 //!
 //! ```json
 //! {"directed": true, "multigraph": false, "graph": {},
@@ -6,13 +7,15 @@
 //!  "links": [{"source": "A", "target": 2, "latency": 5}]}
 //! ```
 //!
-//! Edges are listed under `links` or `edges`. An id is a string, a number or, for a tuple of Python, a list; a number is the same
-//! name as the string of its digits. Nodes without ids go by their position from 0, and so do the ends of edges where they are
-//! integers of which none is an id (networkx before 2.0, D3). `null` and `NaN` mean that an attribute is missing; a list or an
+//! Edges are listed under `links` or `edges`. An id is a string, a number or, for a tuple of
+//! Python, a list; a number is the same name as the string of its digits. Nodes without ids go by
+//! their position from 0, and so do the ends of edges where they are integers of which none is an
+//! id (networkx before 2.0, D3). `null` and `NaN` mean that an attribute is missing; a list or an
 //! object as an attribute is left out with a notice. Other keys are ignored.
 //!
-//! Cytoscape holds both lists under `elements`, or one list of all, and each element's keys under `data`. Graphology calls the
-//! id of a node `key`, holds attributes under `attributes`, and says in `options.type` whether edges are directed.
+//! Cytoscape holds both lists under `elements`, or one list of all, and each element's keys under
+//! `data`. Graphology calls the id of a node `key`, holds attributes under `attributes`, and says
+//! in `options.type` whether edges are directed.
 
 use jsonc_parser::ast::{Object, Value as Json};
 use jsonc_parser::common::Ranged;
@@ -22,7 +25,8 @@ use rustc_hash::FxHashSet;
 use super::elements::{self, ENDS, Element, Property, RawValue};
 use super::{Draft, Mistake, untyped};
 
-/// JSON without the extensions that the parser knows, but for `NaN` and `Infinity`, which Python writes.
+/// JSON without the extensions that the parser knows, but for `NaN` and `Infinity`, which Python
+/// writes.
 const STRICT: ParseOptions = ParseOptions {
     allow_comments: false,
     allow_loose_object_property_names: false,
@@ -97,7 +101,8 @@ pub(super) fn read(text: &str, draft: &mut Draft) -> Result<(), Mistake> {
             number.is_some_and(|number: usize| number < count && number != position)
         };
         if !edges.is_empty() && nodes.iter().enumerate().any(is_misleading) {
-            let notice = "nodes have no `id`, so the ends of edges are read as positions in the list of nodes; if they are names, rename `name` to `id`";
+            let notice = "nodes have no `id`, so the ends of edges are read as positions in the \
+                          list of nodes; if they are names, rename `name` to `id`";
             draft.notices.push(notice.to_owned());
         }
         for (position, Element { at, properties, .. }) in nodes.iter_mut().enumerate() {
@@ -205,7 +210,8 @@ fn read_elements<'a>(
     elements
 }
 
-/// All keys of an object, with those under `attributes`. These have the node or edge as their `owner`.
+/// All keys of an object, with those under `attributes`. These have the node or edge as their
+/// `owner`.
 fn properties<'a>(
     object: &'a Object,
     owner: Option<&Object>,

@@ -1,4 +1,5 @@
-//! What all readers of text share: a position that moves through the text, and mistakes at a position.
+//! What all readers of text share: a position that moves through the text, and mistakes at a
+//! position.
 
 use std::path::Path;
 

@@ -526,7 +526,8 @@ fn invalid_graphml_is_refused_with_a_reason() {
         "<graphml>\n <graph>\n é</graf></graphml>",
         "<graphml><graph>",
         "{\"nodes\": []}",
-        "<!DOCTYPE lolz [<!ENTITY lol \"lol\"><!ENTITY lol2 \"&lol;&lol;\">]>\n<graphml>&lol2;</graphml>",
+        "<!DOCTYPE lolz [<!ENTITY lol \"lol\"><!ENTITY lol2 \
+         \"&lol;&lol;\">]>\n<graphml>&lol2;</graphml>",
     ];
     let reported = texts.map(|text| reported(text, Format::GraphMl));
     insta::assert_snapshot!(reported.join("\n--\n"));

@@ -1,7 +1,7 @@
 //! Values of formats that write everything as text: what looks like a number or a boolean is one.
 //!
-//! - `-12`: an integer. Leading zeros (`007`), a plus sign and whatever does not fit 64 bits leave it a string: these
-//!   are rather codes than amounts.
+//! - `-12`: an integer. Leading zeros (`007`), a plus sign and whatever does not fit 64 bits leave
+//!   it a string: these are rather codes than amounts.
 //! - `0.5`, `.5`, `1.`, `-2e3`: a float, if it is finite.
 //! - `true`, `false`, `True`, `False`: a boolean.
 //! - Nothing at all, or `nan`: the attribute is missing.
@@ -49,7 +49,8 @@ pub(super) fn value(text: &str, draft: &mut Draft) -> Option<Value> {
     }
 }
 
-/// A word that has to be a number: an integer if it has only digits, otherwise a float. The error says why it is neither.
+/// A word that has to be a number: an integer if it has only digits, otherwise a float. The error
+/// says why it is neither.
 pub(super) fn number(word: &str) -> Result<Value, String> {
     let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {

@@ -1,5 +1,6 @@
-//! What the API server fills in when pods are made, so that manifests become what `kubectl get pods` would print: defaults of a namespace
-//! (`LimitRange`), of a class (`PriorityClass`, `RuntimeClass`), and selectors that depend on the labels of the pod itself.
+//! What the API server fills in when pods are made, so that manifests become what
+//! `kubectl get pods` would print: defaults of a namespace (`LimitRange`), of a class
+//! (`PriorityClass`, `RuntimeClass`), and selectors that depend on the labels of the pod itself.
 //!
 //! Pods that `kubectl` printed have all that already.
 
@@ -26,8 +27,8 @@ const JOB_NAMES: [&str; 2] = ["job-name", "batch.kubernetes.io/job-name"];
 /// Those that tell Jobs apart, also of the same name.
 const JOB_IDS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-uid"];
 
-/// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get the namespace and the place of their
-/// controllers.
+/// Fills in what is missing in all templates, and in pods that nobody has made yet. Templates get
+/// the namespace and the place of their controllers.
 pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     learn_templates(objects);
     follow_resizing(objects);
@@ -106,7 +107,8 @@ pub(super) fn admit(objects: &mut Objects, notices: &mut Vec<String>) {
     select_os(objects);
 }
 
-/// Enters what the pods of controllers would request if they were made again: defaults and overhead may have changed since.
+/// Enters what the pods of controllers would request if they were made again: defaults and overhead
+/// may have changed since.
 fn renew_pods(objects: &mut Objects) {
     let limited: HashSet<&str> = objects
         .limits
@@ -146,8 +148,9 @@ fn renew_pods(objects: &mut Objects) {
     }
 }
 
-/// Removes the amounts that a LimitRange gave to a pod of the template `origin`. An annotation names them:
-/// `LimitRanger plugin set: cpu, memory request for container web; cpu limit for container web`.
+/// Removes the amounts that a LimitRange gave to a pod of the template `origin`. An annotation
+/// names them: `LimitRanger plugin set: cpu, memory request for container web; cpu limit for
+/// container web`.
 fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, objects: &Objects) {
     let Some(told) = metadata.annotations.get("kubernetes.io/limit-ranger") else {
         return;
@@ -166,7 +169,8 @@ fn remove_defaults(Object { metadata, spec, .. }: &mut Pod, origin: &PodSpec, ob
         let parts = told
             .split("; ")
             .filter(|part| written.is_some() || part.ends_with(&format!(" {name}")));
-        // The annotation only names the defaults that were set last. Others count, too, unless the template sets them.
+        // The annotation only names the defaults that were set last. Others count, too, unless the
+        // template sets them.
         let others = defaults
             .clone()
             .map(String::as_str)
@@ -207,7 +211,8 @@ fn select_os(
         .values_mut()
         .map(|controller| &mut controller.spec.template);
     for Object { spec, .. } in chain(pods.values_mut(), templates) {
-        // Where taints keep the pod away already, a selector would only change which nodes a spread constraint counts.
+        // Where taints keep the pod away already, a selector would only change which nodes a spread
+        // constraint counts.
         if !spec.os.name.is_empty()
             && systems
                 .iter()
@@ -219,7 +224,8 @@ fn select_os(
     }
 }
 
-/// Turns the `nodeName` of a template into rules: its pods run there or nowhere, and no taint keeps them from being scheduled.
+/// Turns the `nodeName` of a template into rules: its pods run there or nowhere, and no taint keeps
+/// them from being scheduled.
 fn pin(spec: &mut PodSpec) {
     if spec.is_bound() {
         let name = Expression::new("metadata.name", "In", [std::mem::take(&mut spec.node_name)]);
@@ -263,7 +269,8 @@ fn learn_templates(objects: &mut Objects) {
     }
 }
 
-/// If the class of a template is not in the files, its pods tell the priority and the policy for preemption.
+/// If the class of a template is not in the files, its pods tell the priority and the policy for
+/// preemption.
 fn priority_of_pods(kind: &str, family: &Family, objects: &Objects) -> Option<(i64, String)> {
     let class = &family.controller?.spec.template.spec.priority_class_name;
     // Pods name the default class, although their template does not.
@@ -287,8 +294,10 @@ fn hash_of_pods(kind: &str, family: &Family) -> Option<String> {
     family.pods.first()?.metadata.labels.get(HASH).cloned()
 }
 
-/// While a pod is resized, the scheduler counts the larger of what it has and what it asks for; only what it has if its node has refused.
-/// (`determineEffectiveRequests` of k8s.io/component-helpers.) What it has too much is taken off its node, since it would not move with the pod.
+/// While a pod is resized, the scheduler counts the larger of what it has and what it asks for;
+/// only what it has if its node has refused. (`determineEffectiveRequests` of
+/// k8s.io/component-helpers.) What it has too much is taken off its node, since it would not move
+/// with the pod.
 fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
     for Object { spec, status, .. } in pods.values_mut() {
         let has = |container: &PodContainer| {
@@ -329,7 +338,8 @@ fn follow_resizing(Objects { pods, machines, .. }: &mut Objects) {
     }
 }
 
-/// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a controller have there, its next ones get, too.
+/// Plugins and webhooks of a cluster add tolerations and selectors to pods. What all pods of a
+/// controller have there, its next ones get, too.
 fn learn_from_pods(objects: &mut Objects) {
     let shared = families(objects).into_iter().filter_map(|(id, family)| {
         // Pods of an earlier revision say nothing about the next ones.
@@ -367,7 +377,8 @@ fn learn_from_pods(objects: &mut Objects) {
     }
 }
 
-/// Where only a limit is set, it is the request. Otherwise the default of the namespace is. A pod beyond the bounds of its namespace is rejected.
+/// Where only a limit is set, it is the request. Otherwise the default of the namespace is. A pod
+/// beyond the bounds of its namespace is rejected.
 fn set_requests(Object { metadata, spec, .. }: &mut Pod, objects: &Objects) {
     // Of several amounts of a resource, the last one counts.
     let overlaid = |layers: &[&Amounts]| layers.iter().copied().flat_map(Amounts::clone).collect();
@@ -443,7 +454,8 @@ fn above(low: &Amounts, high: &Amounts) -> Option<String> {
     found.map(|(resource, _)| resource.clone())
 }
 
-/// A resource for which a container or a pod breaks a bound. A maximum needs a limit, and a minimum needs a request.
+/// A resource for which a container or a pod breaks a bound. A maximum needs a limit, and a minimum
+/// needs a request.
 fn out_of_bounds(
     Resources { requests, limits }: &Resources,
     Limit { min, max, .. }: &Limit,
@@ -519,7 +531,8 @@ fn set_runtime(spec: &mut PodSpec, objects: &Objects) -> Option<String> {
                 .get_or_insert(format!("is not made: there is no RuntimeClass {name}"));
             return None;
         }
-        let consequence = "what it adds to requests, and the nodes that it needs, count only if running pods show them";
+        let consequence = "what it adds to requests, and the nodes that it needs, count only if \
+                           running pods show them";
         return Some(format!(
             "the RuntimeClass {name} is not in these files: {consequence}"
         ));
@@ -561,7 +574,8 @@ fn merge_affinity_keys(Object { metadata, spec, .. }: &mut Pod) {
     }
 }
 
-/// The same for topology spread constraints. Before version 1.34, the cluster leaves this to the scheduler, so pods that exist need it too.
+/// The same for topology spread constraints. Before version 1.34, the cluster leaves this to the
+/// scheduler, so pods that exist need it too.
 fn merge_spread_keys(Object { metadata, spec, .. }: &mut Pod) {
     for spread in &mut spec.topology_spread_constraints {
         merge(

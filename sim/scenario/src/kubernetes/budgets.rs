@@ -1,6 +1,7 @@
 //! Disruption budgets: how many pods must stay up when nodes are drained.
 //!
-//! The rules are those of `getExpectedPodCount` in the disruption controller of Kubernetes, and of its API for evictions.
+//! The rules are those of `getExpectedPodCount` in the disruption controller of Kubernetes, and of
+//! its API for evictions.
 
 use std::collections::HashSet;
 
@@ -141,7 +142,8 @@ fn is_suspended(pod: &Pod, objects: &Objects) -> bool {
 
 /// How many pods must stay up; `None` if the budget names no number.
 fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
-    // What the controllers ask for counts, also if the budget covers only some of their pods. One whose pods are all refused is unknown to it.
+    // What the controllers ask for counts, also if the budget covers only some of their pods. One
+    // whose pods are all refused is unknown to it.
     let is_refused = |kind: &Kind| {
         kind.reach
             .held
@@ -159,7 +161,8 @@ fn wanted(budget: &Budget, covered: &[&mut Kind]) -> Option<usize> {
     least.or_else(|| Some(scale.saturating_sub(budget.max_unavailable.as_ref()?.of(scale))))
 }
 
-/// What a reader should know about a budget that `blocks` all evictions, or can `spare` so many pods.
+/// What a reader should know about a budget that `blocks` all evictions, or can `spare` so many
+/// pods.
 fn remarks(
     Object {
         metadata, status, ..
@@ -169,18 +172,28 @@ fn remarks(
     spare: usize,
 ) -> impl Iterator<Item = String> {
     let was_used_up = !metadata.is_written() && status.disruptions_allowed == Some(0);
-    let no_eviction = blocks.map(|why| format!("allows no eviction at all: {why}")).or_else(|| {
-        (was_used_up && spare > 0)
-            .then(|| format!("allowed no eviction when it was saved; here, it can spare {spare} once all its pods are ready"))
-    });
+    let no_eviction = blocks
+        .map(|why| format!("allows no eviction at all: {why}"))
+        .or_else(|| {
+            (was_used_up && spare > 0).then(|| {
+                format!(
+                    "allowed no eviction when it was saved; here, it can spare {spare} once all \
+                     its pods are ready"
+                )
+            })
+        });
     let is_split = covered.iter().map(|kind| kind.family).all_equal();
     let covers = if is_split {
         SPLIT
     } else {
         "covers several kinds of pods"
     };
-    let several = (covered.len() > 1)
-        .then(|| format!("{covers}; where pods take the room of others, and in an imported scenario, each kind alone can spare {spare}"));
+    let several = (covered.len() > 1).then(|| {
+        format!(
+            "{covers}; where pods take the room of others, and in an imported scenario, each kind \
+             alone can spare {spare}"
+        )
+    });
     no_eviction.into_iter().chain(several)
 }
 
@@ -191,8 +204,9 @@ fn is_unhealthy(pod: &Pod) -> bool {
         && is_not_ready(&pod.status.conditions)
 }
 
-/// Whether a selector matches the pods of a kind. `names` are those of all pods that it matches. Pods that are yet to be made or replaced go by
-/// their template, but only the pods themselves know its hash.
+/// Whether a selector matches the pods of a kind. `names` are those of all pods that it matches.
+/// Pods that are yet to be made or replaced go by their template, but only the pods themselves know
+/// its hash.
 fn covers(
     selector: &Selector,
     Kind {
@@ -212,7 +226,8 @@ fn covers(
     !is_idle && selector.matches(&owner.labels)
 }
 
-/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those that have ended.
+/// Why a budget allows no eviction, however many pods are up. Its `selected` pods include those
+/// that have ended.
 fn why_blocked(
     budget @ Object { spec, status, .. }: &Object<Budget, BudgetStatus>,
     covered: &[&mut Kind],
@@ -228,7 +243,8 @@ fn why_blocked(
         Some("it says neither `minAvailable` nor `maxUnavailable`")
     } else if has_no_scale && !matches!(spec.min_available, Some(Share::Number(_))) {
         Some(
-            "single pods and those of Jobs and DaemonSets need a number in `minAvailable`, also after they have ended",
+            "single pods and those of Jobs and DaemonSets need a number in `minAvailable`, also \
+             after they have ended",
         )
     } else if status
         .conditions

@@ -187,7 +187,8 @@ pub(super) struct Cluster<'o> {
     pub resources: BTreeMap<String, String>,
     /// The resources that are counted in bytes.
     pub in_bytes: BTreeSet<String>,
-    /// Attributes that only some nodes have, by the prefix of their names and the positions of these nodes.
+    /// Attributes that only some nodes have, by the prefix of their names and the positions of
+    /// these nodes.
     marks: BTreeMap<(String, Vec<usize>), String>,
     mark_names: BTreeSet<String>,
 }
@@ -238,9 +239,15 @@ impl<'o> Cluster<'o> {
             .iter()
             .map(|node| &node.labels[HOSTNAME])
             .zip(objects.machines.values());
-        notices.extend(hosts.duplicates_by(|(host, _)| *host).next().map(|(host, Object { place, .. })| {
-            format!("{place}: several nodes have the label {HOSTNAME}={host}; Kubernetes treats them as one host in affinities and spread constraints, but here they are separate")
-        }));
+        notices.extend(hosts.duplicates_by(|(host, _)| *host).next().map(
+            |(host, Object { place, .. })| {
+                format!(
+                    "{place}: several nodes have the label {HOSTNAME}={host}; Kubernetes treats \
+                     them as one host in affinities and spread constraints, but here they are \
+                     separate"
+                )
+            },
+        ));
         let requests = objects
             .pods_and_templates()
             .flat_map(|pod| pod.spec.requests());
@@ -258,7 +265,8 @@ impl<'o> Cluster<'o> {
                 .extend(ports.map(|port| (port.clone(), Quantity::ONE)));
             cluster.positions.insert(node.name, position);
         }
-        // Beside what pods request: cores, memory and pods, and what nodes have of their own kinds, such as GPUs.
+        // Beside what pods request: cores, memory and pods, and what nodes have of their own kinds,
+        // such as GPUs.
         let offered = cluster
             .nodes
             .iter()
@@ -316,7 +324,8 @@ impl<'o> Cluster<'o> {
         values.into_keys().collect()
     }
 
-    /// Tells of annotations that look like requests: some schedulers beside that of Kubernetes count them.
+    /// Tells of annotations that look like requests: some schedulers beside that of Kubernetes
+    /// count them.
     fn notice_annotations(&self, objects: &Objects, notices: &mut Vec<String>) {
         let mut like_requests: IndexMap<&String, (&String, usize)> = IndexMap::new();
         for Object {
@@ -355,7 +364,8 @@ impl<'o> Cluster<'o> {
         {
             let present = current(label);
             notices.push(format!(
-                "nodes such as {node} have the old label {label}, but not {present}; choices and rules by that label leave them out"
+                "nodes such as {node} have the old label {label}, but not {present}; choices and \
+                 rules by that label leave them out"
             ));
         }
     }
@@ -404,10 +414,11 @@ impl<'o> Cluster<'o> {
         self.nodes.iter().map(holds).collect()
     }
 
-    /// Gives some nodes an attribute, and returns its name: this one, or another if it has a different meaning already.
+    /// Gives some nodes an attribute, and returns its name: this one, or another if it has a
+    /// different meaning already.
     ///
-    /// If just these nodes have `fits:web` already, it also stands for `fits:cart`. Otherwise thousands of workloads with the same affinity
-    /// would make a scenario too large to read.
+    /// If just these nodes have `fits:web` already, it also stands for `fits:cart`. Otherwise
+    /// thousands of workloads with the same affinity would make a scenario too large to read.
     pub fn mark(&mut self, name: &str, nodes: &[bool]) -> String {
         let prefix = name.split_once(':').map_or(name, |(prefix, _)| prefix);
         let key = (
@@ -450,7 +461,8 @@ pub(super) fn short(name: &str) -> &str {
     name.rsplit('/').next().unwrap_or(name)
 }
 
-/// For each full name the short one where that is clear and not taken, otherwise the full one. The old name of a label gives way to the present one.
+/// For each full name the short one where that is clear and not taken, otherwise the full one. The
+/// old name of a label gives way to the present one.
 pub(super) fn names(full: BTreeSet<&str>, taken: &[&str]) -> BTreeMap<String, String> {
     let is_current = |name: &str| current(name) == name || !full.contains(current(name));
     let uses = full

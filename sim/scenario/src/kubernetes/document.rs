@@ -1,7 +1,8 @@
-//! Finds the objects in a text, and reads them so that a value of the wrong kind is reported with its line and field.
+//! Finds the objects in a text, and reads them so that a value of the wrong kind is reported with
+//! its line and field.
 //!
-//! JSON is also YAML, but large clusters have gigabytes of it. So it is read without a tree in between, which
-//! is some fifty times as fast.
+//! JSON is also YAML, but large clusters have gigabytes of it. So it is read without a tree in
+//! between, which is some fifty times as fast.
 
 use std::fmt::Display;
 
@@ -185,9 +186,9 @@ fn in_tree<'t>(node: &'t Node, of_list: Head<'t>) -> Vec<Result<Document<'t>, Mi
             .filter(|(key, _)| key.text == "kind")
             .nth(1) =>
         {
-            let message =
-                "a second `kind` follows in the same document; put a line `---` between two objects or lists"
-                    .to_owned();
+            let message = "a second `kind` follows in the same document; put a line `---` between \
+                           two objects or lists"
+                .to_owned();
             vec![Err(Mismatch::new(Some(second.mark.place()), message))]
         }
         _ if head.kind.is_empty() => {
@@ -314,7 +315,8 @@ impl<'n> Deserializer<'n> for Located<'n> {
                 visitor.visit_seq(SeqDeserializer::new(items.iter().enumerate().map(item)))
             }
             Content::Map(entries) => {
-                // Helm charts often repeat a key, and for `kubectl` the last one counts. At the top, it is a sign of two objects without `---`.
+                // Helm charts often repeat a key, and for `kubectl` the last one counts. At the
+                // top, it is a sign of two objects without `---`.
                 let is_last = |position: usize| {
                     let later = || {
                         entries[position + 1..]

@@ -45,7 +45,8 @@ pub(super) fn is_about_pods(notice: &str) -> bool {
 #[derive(Default)]
 pub(super) struct Workload<'o> {
     pub kinds: Vec<Kind<'o>>,
-    /// Pods that never leave their nodes (those of a DaemonSet, and static pods): one of each sort, and the nodes with such pods.
+    /// Pods that never leave their nodes (those of a DaemonSet, and static pods): one of each sort,
+    /// and the nodes with such pods.
     pub fixed: Vec<(&'o Pod, Vec<usize>)>,
     /// See [`Directory::daemons`](crate::directory::Directory).
     pub daemons: BTreeMap<String, BTreeSet<usize>>,
@@ -86,7 +87,8 @@ struct Replica<'o> {
     reach: Reach,
     /// Whether it is ready when it has a node here.
     is_ready: bool,
-    /// During a rollout, the positions of the budgets that select it. They go by its own labels, not by those of the template.
+    /// During a rollout, the positions of the budgets that select it. They go by its own labels,
+    /// not by those of the template.
     budgets: Vec<usize>,
     /// Whether more pods would be like this one.
     is_model: bool,
@@ -190,7 +192,8 @@ pub(super) fn gather<'o>(
                 about_template(&family, name).map(|it| format!("{}: {it}", family.model().place)),
             );
         }
-        // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the template says.
+        // While a rollout is paused, the ReplicaSet of each pod makes another like it, whatever the
+        // template says.
         if family.has_outdated_pods(kind) && wanted <= family.pods.len() {
             family.controller.take_if(|it| it.spec.paused == Some(true));
         }
@@ -201,7 +204,8 @@ pub(super) fn gather<'o>(
                 .iter()
                 .any(|pod| interest == Interest::More(&pod.metadata.name));
         let mut replicas = replicas((owner, &family), with_next, objects, cluster, &mut volumes);
-        // Other questions are about what happens once such a node is gone, unless the cluster has tried to replace the pod.
+        // Other questions are about what happens once such a node is gone, unless the cluster has
+        // tried to replace the pod.
         let is_held = |Replica { pod, state, .. }: &&mut Replica| match interest {
             _ if *state != State::Made => false,
             Interest::Waiting(_) => {
@@ -251,7 +255,8 @@ pub(super) fn gather<'o>(
     workload
 }
 
-/// Enters the pods that never leave their nodes. Returns those that are yet to be made and cannot start, for each family of such pods.
+/// Enters the pods that never leave their nodes. Returns those that are yet to be made and cannot
+/// start, for each family of such pods.
 fn place_fixed<'o>(
     families: &IndexMap<Identity, Family<'o>>,
     objects: &Objects,
@@ -296,7 +301,8 @@ fn place_fixed<'o>(
     waiting
 }
 
-/// Enters how many pods a family wants, within the `limits` of its autoscaler. If that is fewer than before, it deletes the others.
+/// Enters how many pods a family wants, within the `limits` of its autoscaler. If that is fewer
+/// than before, it deletes the others.
 fn settle_number(
     [kind, _, name]: &Identity,
     family: &mut Family,
@@ -307,7 +313,8 @@ fn settle_number(
 ) {
     let own = family.asks_for(kind);
     let place = &family.model().place;
-    // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the target that a manifest brings.
+    // An autoscaler leaves alone what was scaled to 0. One that cannot scale may only lack the
+    // target that a manifest brings.
     let limits = limits.filter(|(.., is_able)| own > 0 && (*is_able || family.is_written()));
     // After a manifest, it goes back to as many pods as there are now.
     let needed = if family.saved.is_some() {
@@ -318,7 +325,10 @@ fn settle_number(
     family.wanted = limits.map_or(own, |(least, most, _)| needed.clamp(*least, *most));
     if family.wanted != own && !family.is_written() {
         let wanted = family.wanted;
-        notices.push(format!("{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its HorizontalPodAutoscaler says"));
+        notices.push(format!(
+            "{place}: {name} has `replicas: {own}`, but gets {wanted} here, as its \
+             HorizontalPodAutoscaler says"
+        ));
     }
     let before = family
         .saved
@@ -336,7 +346,8 @@ fn settle_number(
     }
 }
 
-/// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost but not yet counted.
+/// Gives a family back the stuck pods that it cannot replace, and enters how many pods it has lost
+/// but not yet counted.
 fn enter_losses<'o>(
     [kind, namespace, name]: &Identity,
     family: &mut Family<'o>,
@@ -371,7 +382,8 @@ fn enter_losses<'o>(
         + ending.len();
 }
 
-/// For the target of each autoscaler: the fewest and the most pods, and whether it is able to scale.
+/// For the target of each autoscaler: the fewest and the most pods, and whether it is able to
+/// scale.
 fn autoscalers(objects: &Objects) -> HashMap<Identity, (usize, usize, bool)> {
     let cannot_scale =
         |state: &StatusCondition| state.r#type == "AbleToScale" && state.status == "False";
@@ -430,8 +442,8 @@ fn demand(pod: &Pod) -> Amounts {
     requests
 }
 
-/// All pods: those that there are, and as many more as are wanted. These request what [`next_requests`] says, if that is more than the
-/// template does.
+/// All pods: those that there are, and as many more as are wanted. These request what
+/// [`next_requests`] says, if that is more than the template does.
 fn replicas<'o>(
     ([kind, _, name], family): (&Identity, &Family<'o>),
     with_next: bool,
@@ -469,7 +481,8 @@ fn replicas<'o>(
                 pod.spec.rejected.clone().or_else(|| family.no_more(kind))
             }
         };
-        // Another scheduler that has placed some of these pods will place more, but it has its reasons for those that wait.
+        // Another scheduler that has placed some of these pods will place more, but it has its
+        // reasons for those that wait.
         let waits = state == State::Made && !pod.spec.is_bound();
         // A StatefulSet makes each pod again from its template.
         let next = if kind == "StatefulSet" && family.controller.is_some() && !waits {
@@ -515,7 +528,8 @@ fn replicas<'o>(
         .controller
         .is_some_and(|controller| is_ordered(kind, controller));
     let is_awaited = |pod: &Pod| is_in_order || family.wants(pod);
-    // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also waits for one that it no longer wants.
+    // A StatefulSet cannot replace a pod whose node does not answer. If it goes in order, it also
+    // waits for one that it no longer wants.
     let stays = |pod: &&Pod| {
         !family.is_replaced
             || kind == "StatefulSet" && is_on_silent_node(pod, objects, cluster) && is_awaited(pod)
@@ -545,7 +559,8 @@ fn replicas<'o>(
     replicas
 }
 
-/// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers, or is deleted itself.
+/// Whether a pod is being deleted on a node that is not ready. That goes on until the node answers,
+/// or is deleted itself.
 fn is_stuck(pod: &Pod, objects: &Objects, cluster: &Cluster) -> bool {
     pod.metadata.deletion_timestamp.is_some() && is_on_silent_node(pod, objects, cluster)
 }
@@ -576,7 +591,8 @@ fn is_never_evicted(pod: &Pod, objects: &Objects) -> bool {
         .is_some_and(|it| it.toleration_seconds.is_none())
 }
 
-/// Whether a pod has lost its place before anything is asked: its node is gone or not ready, or a DaemonSet preempts it.
+/// Whether a pod has lost its place before anything is asked: its node is gone or not ready, or a
+/// DaemonSet preempts it.
 fn is_stranded(pod: &Pod, cluster: &Cluster) -> bool {
     pod.spec.is_bound() && cluster.runs(pod).is_none()
 }
@@ -589,8 +605,9 @@ fn is_on_silent_node(Object { spec, .. }: &Pod, objects: &Objects, cluster: &Clu
             .contains_key(&identity("Node", "default", &spec.node_name))
 }
 
-/// What the cluster will make of the requests of a template, as far as its pods tell. It adds what it added to the newest one. If all are
-/// up to date and none is like that or like the template, it changes amounts too, and most of them show how.
+/// What the cluster will make of the requests of a template, as far as its pods tell. It adds what
+/// it added to the newest one. If all are up to date and none is like that or like the template, it
+/// changes amounts too, and most of them show how.
 fn next_requests(family: &Family, kind: &str) -> Option<Amounts> {
     let newest = family
         .all_pods()
@@ -620,8 +637,9 @@ fn held(spec: &PodSpec, scheduler: Option<&str>) -> Option<String> {
     gate.or(scheduler.map(|other| format!("left to the scheduler {other}")))
 }
 
-/// A kind for all replicas that are alike: first those like the next one, or else as in the template, then the most. No selector
-/// may tell them apart: `selected` has the labels and values that selectors name.
+/// A kind for all replicas that are alike: first those like the next one, or else as in the
+/// template, then the most. No selector may tell them apart: `selected` has the labels and values
+/// that selectors name.
 fn kinds_of<'o>(
     family: &Family<'o>,
     [kind, _, name]: &Identity,
@@ -633,7 +651,8 @@ fn kinds_of<'o>(
     let template = family
         .controller
         .map(|controller| &controller.spec.template);
-    // Pods of an earlier revision count as those of the present one, so they only add labels to the template.
+    // Pods of an earlier revision count as those of the present one, so they only add labels to the
+    // template.
     let labels = |pod: &'o Pod| -> BTreeMap<&String, &String> {
         let own = pod
             .metadata
@@ -778,7 +797,8 @@ fn kinds_of<'o>(
     kinds.collect()
 }
 
-/// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice about the first such node.
+/// What runs has room: where the amounts say otherwise, the node has shrunk since. Returns a notice
+/// about the first such node.
 fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
     let mut used = HashMap::<(usize, &String), i128>::new();
     let mut first = None;
@@ -801,7 +821,12 @@ fn make_room(kinds: &[Kind], cluster: &mut Cluster) -> Option<String> {
             }
         }
     }
-    first.map(|(place, node, resource)| format!("{place}: the pods on the node {node} request more {resource} than it has; here, such nodes have as much as their pods request"))
+    first.map(|(place, node, resource)| {
+        format!(
+            "{place}: the pods on the node {node} request more {resource} than it has; here, such \
+             nodes have as much as their pods request"
+        )
+    })
 }
 
 /// Adds the namespace to names that several kinds have, and a number where that is not enough.

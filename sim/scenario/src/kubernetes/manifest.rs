@@ -1,7 +1,8 @@
 //! What `kubectl apply` makes of a manifest and the saved controller of the same name.
 //!
-//! A field that the manifest leaves out is removed if the previous manifest had it. Otherwise it stays, as after `kubectl scale`.
-//! See <https://kubernetes.io/docs/tasks/manage-kubernetes-objects/declarative-config/#merge-patch-calculation>.
+//! A field that the manifest leaves out is removed if the previous manifest had it. Otherwise it
+//! stays, as after `kubectl scale`. See
+//! <https://kubernetes.io/docs/tasks/manage-kubernetes-objects/declarative-config/#merge-patch-calculation>.
 
 use std::collections::BTreeMap;
 
@@ -20,8 +21,8 @@ use super::quantity::{Amounts, combined, exceeds};
 /// The annotation in which `kubectl apply` keeps the previous manifest.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
-/// Lets a manifest take the place of a saved controller. If another one gives the namespace new defaults, a quota may accept its pods now.
-/// `selected` are the labels that rules look at.
+/// Lets a manifest take the place of a saved controller. If another one gives the namespace new
+/// defaults, a quota may accept its pods now. `selected` are the labels that rules look at.
 pub(super) fn apply(
     kind: &str,
     manifest: &mut Controller,
@@ -37,7 +38,8 @@ pub(super) fn apply(
     let last = previous(saved);
     (manifest.spec, manifest.status.is_guessed) = match &last {
         Some(last) => (merged(last), false),
-        // Helm and `--server-side` keep it elsewhere, and it had the template. After `kubectl create`, there is none.
+        // Helm and `--server-side` keep it elsewhere, and it had the template. After
+        // `kubectl create`, there is none.
         None => {
             let spec = merged(&ControllerSpec {
                 template: saved.spec.template.clone(),
@@ -78,7 +80,8 @@ pub(super) fn apply(
     }
 }
 
-/// Gives the manifest of a budget what stays of the saved one: a policy that was set by hand, and the condition `SyncFailed`.
+/// Gives the manifest of a budget what stays of the saved one: a policy that was set by hand, and
+/// the condition `SyncFailed`.
 pub(super) fn apply_budget(
     Object {
         spec,
@@ -102,7 +105,8 @@ pub(super) fn apply_budget(
     }
 }
 
-/// Whether the pods of a new template may need other nodes. `selected` are the labels that rules look at.
+/// Whether the pods of a new template may need other nodes. `selected` are the labels that rules
+/// look at.
 fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
     let fields = |Object { spec, .. }: &Pod| {
         let claims = spec
@@ -136,8 +140,9 @@ fn needs_other_nodes(new: &Pod, old: &Pod, selected: &[String]) -> bool {
         || new.spec.scheduling_gates != old.spec.scheduling_gates
 }
 
-/// Whether a new template has other images, limits, labels or annotations. Those that only the saved one has may have been added in the cluster,
-/// so they count only if the `last` manifest had them.
+/// Whether a new template has other images, limits, labels or annotations. Those that only the
+/// saved one has may have been added in the cluster, so they count only if the `last` manifest had
+/// them.
 fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
     let differ = |of: fn(&Pod) -> &Labels| {
         let is_removed = |key| !of(new).contains_key(key) && of(old).contains_key(key);
@@ -166,7 +171,8 @@ fn is_new_release(new: &Pod, old: &Pod, last: Option<&Pod>) -> bool {
         || differ(|pod| &pod.metadata.annotations)
 }
 
-/// Whether a quota that has refused the old pods with this message refuses the new ones, too. A manifest may fix any other refusal.
+/// Whether a quota that has refused the old pods with this message refuses the new ones, too. A
+/// manifest may fix any other refusal.
 fn is_kept_out(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
     let all = |pod: &PodSpec| {
         chain(&pod.containers, &pod.init_containers)
@@ -190,7 +196,8 @@ fn is_kept_out(message: &str, new: &PodSpec, old: &PodSpec) -> bool {
         || message.contains("failed quota") && names(new).eq(names(old))
 }
 
-/// Whether the pods of an earlier controller are up to date, and request what the template of this one does.
+/// Whether the pods of an earlier controller are up to date, and request what the template of this
+/// one does.
 pub(super) fn keeps_requests(
     kind: &str,
     controller: &Controller,

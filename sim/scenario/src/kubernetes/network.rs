@@ -1,4 +1,5 @@
-//! Links between nodes, of which Kubernetes objects say nothing: a few in each zone, and a few from zone to zone.
+//! Links between nodes, of which Kubernetes objects say nothing: a few in each zone, and a few from
+//! zone to zone.
 
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -53,7 +54,8 @@ pub(super) fn links(cluster: &Cluster) -> Vec<Link> {
         .collect()
 }
 
-/// Every pair of up to `joined` things; of more, those of a random regular graph that holds together. There is at least one thing.
+/// Every pair of up to `joined` things; of more, those of a random regular graph that holds
+/// together. There is at least one thing.
 fn pairs<T>(things: &[T], joined: u32) -> Vec<[&T; 2]> {
     let topology = match things.len() as u32 {
         nodes if nodes <= joined => Topology::Complete { nodes },

@@ -114,7 +114,8 @@ objects! {
         resource_claims: Vec<Reference>,
         /// Why the API server would not accept it.
         #[serde(skip)] rejected: Option<String>,
-        /// The same pod with the present defaults of its namespace and the present overhead of its class, if that changes its requests.
+        /// The same pod with the present defaults of its namespace and the present overhead of its
+        /// class, if that changes its requests.
         #[serde(skip)] renewed: Option<Box<Self>>,
     }
     PodContainer { name: String, image: String, restart_policy: String, resources: Resources, ports: Vec<Port> }
@@ -192,19 +193,24 @@ objects! {
         failed_indexes: String,
         update_revision: Option<String>,
         #[serde(alias = "updatedNumberScheduled")] updated_replicas: usize,
-        /// Whether it takes the place of a controller whose pods are up to date, and whose template requests the same.
+        /// Whether it takes the place of a controller whose pods are up to date, and whose template
+        /// requests the same.
         #[serde(skip)] keeps_requests: bool,
-        /// Whether it is a manifest that replaces all pods with ones that have other requests or rules.
+        /// Whether it is a manifest that replaces all pods with ones that have other requests or
+        /// rules.
         #[serde(skip)] replaces_pods: bool,
-        /// Whether it replaces them with ones that can run where they do, as after a change of the image.
+        /// Whether it replaces them with ones that can run where they do, as after a change of the
+        /// image.
         #[serde(skip)] restarts_pods: bool,
-        /// Whether it comes with the manifest of a LimitRange for its namespace, or with that of its RuntimeClass.
+        /// Whether it comes with the manifest of a LimitRange for its namespace, or with that of
+        /// its RuntimeClass.
         #[serde(skip)] has_new_defaults: bool,
         /// Whether it would replace them, but is paused, or has a `partition` or `OnDelete`.
         #[serde(skip)] is_held_up: bool,
         /// Whether it changes the template of a Job, which the cluster refuses.
         #[serde(skip)] is_forbidden: bool,
-        /// Whether it leaves out something of the saved template, and the dump does not tell if that is removed.
+        /// Whether it leaves out something of the saved template, and the dump does not tell if
+        /// that is removed.
         #[serde(skip)] is_guessed: bool,
     }
     CronJob { suspend: Option<bool>, job_template: Controller }
@@ -295,7 +301,8 @@ impl Metadata {
         self.creation_timestamp.is_none()
     }
 
-    /// Whether `helm template` has printed this, although Helm only makes it for a test, a deletion or a rollback.
+    /// Whether `helm template` has printed this, although Helm only makes it for a test, a deletion
+    /// or a rollback.
     pub fn is_idle_hook(&self) -> bool {
         let is_idle = |hook: &str| {
             ["test", "delete", "rollback"]
@@ -310,7 +317,8 @@ impl Metadata {
     }
 }
 
-/// Whether a node or a pod says that it is not ready. Those without a word about it, as in manifests, count as ready.
+/// Whether a node or a pod says that it is not ready. Those without a word about it, as in
+/// manifests, count as ready.
 pub(super) fn is_not_ready(conditions: &[StatusCondition]) -> bool {
     conditions
         .iter()
@@ -330,7 +338,8 @@ impl Spread {
         self.when_unsatisfiable != SOFT
     }
 
-    /// Whether nodes count although they have taints that the pod does not tolerate, as all have that are down.
+    /// Whether nodes count although they have taints that the pod does not tolerate, as all have
+    /// that are down.
     pub fn counts_tainted_nodes(&self) -> bool {
         self.node_taints_policy != "Honor"
     }
@@ -451,8 +460,9 @@ impl PodSpec {
         self.renewed.as_deref().unwrap_or(self)
     }
 
-    /// What it requests once the cluster has added what it added to a pod of the template `origin`: containers, overhead, and amounts that
-    /// are not set. `None` if that pod lacks a container of `origin`.
+    /// What it requests once the cluster has added what it added to a pod of the template `origin`:
+    /// containers, overhead, and amounts that are not set. `None` if that pod lacks a container of
+    /// `origin`.
     pub fn requests_like(&self, pod: &Self, origin: &Self) -> Option<Amounts> {
         let mut like = self.clone();
         if self.runtime_class_name == origin.runtime_class_name {
@@ -501,7 +511,8 @@ impl PodSpec {
             .map(|claim| &*claim.claim_name)
     }
 
-    /// What the scheduler counts in scores: containers without a request as 100m of a core, or 200 MiB. (`GetNonzeroRequests`.)
+    /// What the scheduler counts in scores: containers without a request as 100m of a core, or 200
+    /// MiB. (`GetNonzeroRequests`.)
     pub fn scored(&self) -> Amounts {
         let mut scored = self.requests_with(&[
             ("cpu", Quantity(100)),
@@ -511,8 +522,9 @@ impl PodSpec {
         scored
     }
 
-    /// The sum of its containers, or what an init container needs beside the sidecars that started before it, whichever is more; and the
-    /// overhead. Where a container sets only a limit, that counts; where it sets nothing, the defaults. After `PodRequests` of
+    /// The sum of its containers, or what an init container needs beside the sidecars that started
+    /// before it, whichever is more; and the overhead. Where a container sets only a limit, that
+    /// counts; where it sets nothing, the defaults. After `PodRequests` of
     /// k8s.io/component-helpers.
     fn requests_with(&self, defaults: &[(&str, Quantity)]) -> Amounts {
         let requested = |container: &PodContainer| {
@@ -538,7 +550,8 @@ impl PodSpec {
         combined(most, &self.overhead, i128::saturating_add)
     }
 
-    /// What it requests in place of its containers. Its limit counts if they request nothing, and always for huge pages.
+    /// What it requests in place of its containers. Its limit counts if they request nothing, and
+    /// always for huge pages.
     pub fn requests_as_a_whole(&self) -> Amounts {
         let mut whole = self.resources.limits.clone();
         for PodContainer { resources, .. } in self.containers.iter().chain(&self.init_containers) {

@@ -25,8 +25,9 @@ pub(super) fn identity(kind: &str, namespace: &str, name: &str) -> Identity {
     [kind, namespace, name].map(str::to_owned)
 }
 
-/// Objects in the order of the files. Of two with the same identity, the later one counts. A manifest also counts if it comes before the
-/// saved object, unless that is a node, a pod, a volume or a claim.
+/// Objects in the order of the files. Of two with the same identity, the later one counts. A
+/// manifest also counts if it comes before the saved object, unless that is a node, a pod, a volume
+/// or a claim.
 #[derive(Default)]
 pub(super) struct Objects {
     pub machines: IndexMap<Identity, Machine>,
@@ -60,8 +61,8 @@ struct Incoming<'t> {
 }
 
 impl Incoming<'_> {
-    /// People also edit what `kubectl get` has printed, and apply that. So of two saved versions that differ, this makes the one in the smaller file
-    /// a manifest.
+    /// People also edit what `kubectl get` has printed, and apply that. So of two saved versions
+    /// that differ, this makes the one in the smaller file a manifest.
     fn recognise_edit<Spec: Field, Status: Field>(
         &self,
         earlier: &mut Object<Spec, Status>,
@@ -125,7 +126,8 @@ impl Incoming<'_> {
         Ok(())
     }
 
-    /// The same for a controller. The type of `replicas` limits its pods, but a Job may have any `parallelism` if it has few `completions`.
+    /// The same for a controller. The type of `replicas` limits its pods, but a Job may have any
+    /// `parallelism` if it has few `completions`.
     fn keep_controller(
         self,
         mut controller: Controller,
@@ -171,10 +173,11 @@ fn read_class<Spec: Field>(document: &Document) -> Result<Plain<Spec>, Mismatch>
 
 /// Whether objects of a group and a kind say nothing about where pods go.
 fn is_irrelevant(group: &str, kind: &str) -> bool {
-    const GROUPS: &str = "admissionregistration apiextensions apiregistration authentication authorization coordination \
-                          discovery events networking rbac.authorization";
-    const KINDS: &str = "ComponentStatus ConfigMap ControllerRevision CSIDriver Endpoints Event Secret ServiceAccount \
-                         VolumeAttachment";
+    const GROUPS: &str = "admissionregistration apiextensions apiregistration authentication \
+                          authorization coordination discovery events networking \
+                          rbac.authorization";
+    const KINDS: &str = "ComponentStatus ConfigMap ControllerRevision CSIDriver Endpoints Event \
+                         Secret ServiceAccount VolumeAttachment";
     GROUPS
         .split(' ')
         .any(|known| group.strip_suffix(".k8s.io") == Some(known))
@@ -182,7 +185,8 @@ fn is_irrelevant(group: &str, kind: &str) -> bool {
 }
 
 impl Objects {
-    /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace that is being deleted.
+    /// Reads all files, applies manifests to the saved objects, and deletes what is in a namespace
+    /// that is being deleted.
     pub fn read(sources: &[Source]) -> Result<Self, Vec<Finding>> {
         let mut objects = Self::as_written(sources)?;
         let selected = if objects.controllers.values().all(|it| it.saved.is_none()) {
@@ -255,7 +259,8 @@ impl Objects {
         // Without its group, a Deployment would be left out as an unknown kind.
         if version.is_empty() {
             let message = format!(
-                "this {} has no `apiVersion`; expected one such as `v1` for a Pod or `apps/v1` for a Deployment",
+                "this {} has no `apiVersion`; expected one such as `v1` for a Pod or `apps/v1` \
+                 for a Deployment",
                 escaped(kind)
             );
             return Err(Mismatch::new(Some(document.place), message));
@@ -370,7 +375,8 @@ impl Objects {
         }
     }
 
-    /// Whether the files have all classes of one kind, so that a missing one does not exist. If a dump has any of them, it has all.
+    /// Whether the files have all classes of one kind, so that a missing one does not exist. If a
+    /// dump has any of them, it has all.
     pub fn are_all_listed<Spec: Field>(classes: &IndexMap<Identity, Plain<Spec>>) -> bool {
         classes
             .values()
@@ -387,7 +393,8 @@ impl Objects {
             .filter(move |range| range.metadata.namespace() == namespace)
     }
 
-    /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these labels.
+    /// Whether a term of a pod in the namespace `own` selects pods of a namespace that have these
+    /// labels.
     pub fn selects(&self, term: &PodTerm, own: &str, namespace: &str, labels: &Labels) -> bool {
         let by_label = |selector: &Selector| {
             let mut labels = self.namespaces.get(namespace).cloned().unwrap_or_default();
@@ -417,7 +424,8 @@ impl Objects {
         )
     }
 
-    /// The labels of pods that budgets and rules look at, with the values that they name. Revisions are not told apart.
+    /// The labels of pods that budgets and rules look at, with the values that they name. Revisions
+    /// are not told apart.
     pub fn selected_labels(&self) -> BTreeMap<&String, BTreeSet<&String>> {
         let specs = self.pods_and_templates().map(|pod| &pod.spec);
         let spreads = specs
@@ -441,7 +449,8 @@ impl Objects {
         all
     }
 
-    /// Kinds that would matter, but of which there are none. Whoever leaves them out of `kubectl get` may not know.
+    /// Kinds that would matter, but of which there are none. Whoever leaves them out of
+    /// `kubectl get` may not know.
     pub fn missing(&self) -> Vec<String> {
         let has_claims = self
             .pods_and_templates()
@@ -462,20 +471,30 @@ impl Objects {
         missing.into_iter().flatten().map(str::to_owned).collect()
     }
 
-    /// What was left out and what that changes, except for objects that have nothing to do with pods.
+    /// What was left out and what that changes, except for objects that have nothing to do with
+    /// pods.
     pub fn notices(&self) -> Vec<String> {
         let notices = self.others.iter().map(|(kind, (place, count))| {
-            let more = if *count > 1 { format!(" and {} more", count - 1) } else { String::new() };
+            let more = if *count > 1 {
+                format!(" and {} more", count - 1)
+            } else {
+                String::new()
+            };
             let consequence = match kind.as_str() {
                 "ResourceQuota" => "a quota can keep pods from being made; here, all are",
                 "CSINode" => "the number of volumes that a node can attach is not limited here",
                 "CSIStorageCapacity" => "volumes find room everywhere here",
                 "ResourceSlice" => "devices that pods claim are not counted here",
                 "KubeSchedulerConfiguration" => {
-                    "nodes get points by the default rules here; `credits: most_allocated` fills them up instead"
+                    "nodes get points by the default rules here; `credits: most_allocated` fills \
+                     them up instead"
                 }
                 _ if *count == 1 => "if it starts pods, import these",
-                _ => return format!("{place}: this {kind}{more} are left out: if they start pods, import these"),
+                _ => {
+                    return format!(
+                        "{place}: this {kind}{more} are left out: if they start pods, import these"
+                    );
+                }
             };
             format!("{place}: the {kind}{more} is left out: {consequence}")
         });
@@ -501,7 +520,8 @@ impl Objects {
             .ok()?;
         let place = &self.pods[0].place;
         Some(format!(
-            "{place}: all pods are in the namespace {namespace}; if the cluster has others, nodes look emptier here than they are"
+            "{place}: all pods are in the namespace {namespace}; if the cluster has others, nodes \
+             look emptier here than they are"
         ))
     }
 }

@@ -19,7 +19,8 @@ use crate::directory::Retries;
 #[derive(Default)]
 pub(super) struct Family<'o> {
     pub controller: Option<&'o Controller>,
-    /// If the controller is a manifest, the saved one whose place it has taken. That one has made the pods.
+    /// If the controller is a manifest, the saved one whose place it has taken. That one has made
+    /// the pods.
     pub saved: Option<&'o Controller>,
     pub pods: Vec<&'o Pod>,
     /// Pods that have ended or are being deleted, if their owner is known.
@@ -45,7 +46,8 @@ impl<'o> Family<'o> {
             .map_or_else(|| self.pods[0], |controller| &controller.spec.template)
     }
 
-    /// Its pods, including those that have [`moved`](Self::moved). They all show what the cluster makes of its template.
+    /// Its pods, including those that have [`moved`](Self::moved). They all show what the cluster
+    /// makes of its template.
     pub fn all_pods(&self) -> impl Iterator<Item = &'o Pod> + Clone {
         chain(&self.pods, &self.moved).copied()
     }
@@ -71,8 +73,9 @@ impl<'o> Family<'o> {
             .sum()
     }
 
-    /// The pods that it deletes if it wants fewer than it did `before`. A StatefulSet goes by their numbers. The others first delete those that
-    /// have no node or are not ready, then go by the deletion cost, the pods per node and the age (`ActivePodsWithRanks` of Kubernetes).
+    /// The pods that it deletes if it wants fewer than it did `before`. A StatefulSet goes by their
+    /// numbers. The others first delete those that have no node or are not ready, then go by the
+    /// deletion cost, the pods per node and the age (`ActivePodsWithRanks` of Kubernetes).
     pub fn surplus(
         &self,
         kind: &str,
@@ -88,7 +91,8 @@ impl<'o> Family<'o> {
             if !is_ordered(kind, set) {
                 return surplus.filter(|pod| !is_unreachable(pod)).collect();
             }
-            // It waits for every pod that is missing or not ready, but deletes the lowest of these if that is not wanted.
+            // It waits for every pod that is missing or not ready, but deletes the lowest of these
+            // if that is not wanted.
             let is_sick = |pod: &&Pod| !pod.is_ready();
             let is_whole = kept.len() == self.wanted && !kept.iter().any(is_sick);
             let lowest = surplus.clone().rfind(is_sick).map(|pod| pod.number);
@@ -165,7 +169,8 @@ impl<'o> Family<'o> {
             .any(|pod| exceeds(&requests, &pod.spec.requests()))
     }
 
-    /// Whether all its pods were made smaller than their template says. That is the work of a webhook, which will do the same to new ones.
+    /// Whether all its pods were made smaller than their template says. That is the work of a
+    /// webhook, which will do the same to new ones.
     fn is_lowered(&self) -> bool {
         let written = self.origin().spec.requests();
         self.pods
@@ -173,7 +178,8 @@ impl<'o> Family<'o> {
             .all(|pod| pod.metadata.generation <= 1 && exceeds(&written, &pod.spec.requests()))
     }
 
-    /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is none if several have pods.
+    /// The Job that has made its pods. Each Job of a CronJob has retries of its own, so there is
+    /// none if several have pods.
     fn job(&self, kind: &str) -> Option<&'o Controller> {
         let pods = self
             .pods
@@ -224,7 +230,8 @@ impl<'o> Family<'o> {
         chain(of_pods, of_indexes).min_by_key(|retries| retries.left)
     }
 
-    /// Why no pod would be made in place of this one, if so many are lost besides the stranded ones.
+    /// Why no pod would be made in place of this one, if so many are lost besides the stranded
+    /// ones.
     pub fn no_replacement(&self, kind: &str) -> impl Fn(&Pod, usize) -> Option<String> {
         let job = self.job(kind);
         let retries = self.retries(kind);
@@ -242,7 +249,8 @@ impl<'o> Family<'o> {
         }
     }
 
-    /// Why the pods that it lacks are not made: its Job is about to fail, or the cluster has refused them, as it does when a quota is used up.
+    /// Why the pods that it lacks are not made: its Job is about to fail, or the cluster has
+    /// refused them, as it does when a quota is used up.
     pub fn no_more(&self, kind: &str) -> Option<String> {
         let why = match self.retries(kind).filter(|retries| retries.is_exceeded(0)) {
             Some(retries) => &retries.to_string(),
@@ -264,9 +272,11 @@ impl<'o> Family<'o> {
         !self.is_replaced && self.controller.is_some_and(|it| it.status.restarts_pods)
     }
 
-    /// Whether a manifest replaces its pods with other ones. Even with the same template, the cluster may now make other ones, or none.
+    /// Whether a manifest replaces its pods with other ones. Even with the same template, the
+    /// cluster may now make other ones, or none.
     pub fn is_changed(&self) -> bool {
-        // Without a manifest that lowers the defaults, it may be a webhook that has made the old pods larger.
+        // Without a manifest that lowers the defaults, it may be a webhook that has made the old
+        // pods larger.
         let has_new_defaults = self.controller.is_some_and(|it| it.status.has_new_defaults);
         let is_renewed = |Object { spec, .. }: &&Pod| {
             spec.renewed
@@ -295,13 +305,15 @@ impl<'o> Family<'o> {
             })
     }
 
-    /// Whether all pods are up to date with the saved controller; `None` if no manifest has taken its place.
+    /// Whether all pods are up to date with the saved controller; `None` if no manifest has taken
+    /// its place.
     pub fn was_rolled_out(&self) -> Option<bool> {
         self.saved
             .map(|saved| saved.status.updated_replicas >= self.pods.len())
     }
 
-    /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have no revisions.
+    /// Whether some pods may be of an earlier revision than the template. Jobs and ReplicaSets have
+    /// no revisions.
     pub fn has_outdated_pods(&self, kind: &str) -> bool {
         !["Job", "ReplicaSet"].contains(&kind)
             && self
@@ -346,8 +358,9 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
             }
             continue;
         }
-        // `kubectl get pods,deployments` prints no ReplicaSets, which are the owners of most pods. So where the owner is unknown, it is
-        // the Deployment that the owner is named after, or else the controller whose selector matches.
+        // `kubectl get pods,deployments` prints no ReplicaSets, which are the owners of most pods.
+        // So where the owner is unknown, it is the Deployment that the owner is named after, or
+        // else the controller whose selector matches.
         let named = owner.map(|owner| {
             let namespace = if owner.kind == "Node" { "" } else { namespace };
             root(objects, &identity(&owner.kind, namespace, &owner.name))
@@ -393,7 +406,8 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
         family.is_deleted |= is_deleted && family.controller.is_none();
         family.pods.push(pod);
     }
-    // Of the pods that wait already, the scheduler looks at the most important ones first, and then at those that were made first.
+    // Of the pods that wait already, the scheduler looks at the most important ones first, and then
+    // at those that were made first.
     let urgency = |pod: &Pod| {
         Some((
             Reverse(pod.spec.priority.unwrap_or(0)),
@@ -418,7 +432,8 @@ pub(super) fn families<'o>(objects: &'o Objects) -> IndexMap<Identity, Family<'o
     families
 }
 
-/// The name of a ReplicaSet without the hash of its pod's template: that of its Deployment. `None` if it does not end with the hash.
+/// The name of a ReplicaSet without the hash of its pod's template: that of its Deployment. `None`
+/// if it does not end with the hash.
 pub(super) fn without_hash<'n>(name: &'n str, pod: &Pod) -> Option<&'n str> {
     name.strip_suffix(pod.metadata.labels.get(HASH)?)?
         .strip_suffix('-')
@@ -429,8 +444,8 @@ pub(super) fn ordinal(name: &str) -> Option<u64> {
     name.rsplit('-').next()?.parse().ok()
 }
 
-/// The Deployment of a ReplicaSet, or the CronJob of a Job unless that is suspended; otherwise the controller itself. Operators own
-/// controllers too, but their pods are not alike.
+/// The Deployment of a ReplicaSet, or the CronJob of a Job unless that is suspended; otherwise the
+/// controller itself. Operators own controllers too, but their pods are not alike.
 fn root(objects: &Objects, own @ [kind, namespace, _]: &Identity) -> Identity {
     let owner = objects
         .controllers
@@ -489,7 +504,8 @@ fn has_result(job: &Controller) -> bool {
         .any(|state| RESULTS.contains(&&*state.r#type) && state.status == "True")
 }
 
-/// Whether the pods of a controller are about to be deleted. They run on as long as a finalizer holds it, unless they go first.
+/// Whether the pods of a controller are about to be deleted. They run on as long as a finalizer
+/// holds it, unless they go first.
 fn deletes_its_pods(kind: &str, controller @ Object { metadata, spec, .. }: &Controller) -> bool {
     let is_held = !metadata.finalizers.is_empty()
         && !metadata
@@ -505,7 +521,8 @@ fn is_ending(job: &Controller) -> bool {
     job.spec.completions.is_none() && job.status.succeeded > 0
 }
 
-/// What the `podFailurePolicy` of a Job says about a pod that is evicted or loses its node. Exit codes cannot be known.
+/// What the `podFailurePolicy` of a Job says about a pod that is evicted or loses its node. Exit
+/// codes cannot be known.
 fn action_on_loss(job: &Controller) -> &str {
     let is_loss = |state: &StatusCondition| {
         state.r#type == "DisruptionTarget" && ["", "True"].contains(&&*state.status)
@@ -545,7 +562,8 @@ fn failed_indexes(status: &ControllerStatus) -> usize {
     status.failed_indexes.split(',').filter_map(count).sum()
 }
 
-/// Whether Kubernetes leaves a Job to another controller, such as MultiKueue, which runs its pods in other clusters.
+/// Whether Kubernetes leaves a Job to another controller, such as MultiKueue, which runs its pods
+/// in other clusters.
 fn is_managed_elsewhere(job: &Controller) -> bool {
     job.spec
         .managed_by
@@ -611,9 +629,11 @@ pub(super) fn wanted(kind: &str, controller @ Object { spec, status, .. }: &Cont
 fn may_own(kind: &str, controller: &Controller, pod: &Pod) -> bool {
     let selector = &controller.spec.selector;
     let owner = pod.metadata.controller();
-    // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by hand needs none.
+    // The ReplicaSets of a Deployment also select by the hash. A running pod that was written by
+    // hand needs none.
     let is_by_hand = pod.metadata.is_written() && pod.spec.is_bound();
-    // Charts give their test pods the same labels. A StatefulSet knows its pods by name, and a DaemonSet makes each for one node.
+    // Charts give their test pods the same labels. A StatefulSet knows its pods by name, and a
+    // DaemonSet makes each for one node.
     let is_like_its_own = match kind {
         "Deployment" => pod.metadata.labels.contains_key(HASH),
         "StatefulSet" => {
@@ -647,12 +667,14 @@ pub(super) fn misplaced(objects: &Objects) -> Option<String> {
     written.find_map(|([kind, _, name], Object { place, .. })| {
         let other = saved.get(&(kind, name))?;
         Some(format!(
-            "{place}: {name} has no `metadata.namespace`, so it is a new {kind} in default, and does not replace the one in {other}"
+            "{place}: {name} has no `metadata.namespace`, so it is a new {kind} in default, and \
+             does not replace the one in {other}"
         ))
     })
 }
 
-/// A notice on a manifest without a namespace that only acts on pods, although there are none in `default`.
+/// A notice on a manifest without a namespace that only acts on pods, although there are none in
+/// `default`.
 pub(super) fn without_effect(objects: &Objects) -> Option<String> {
     let mut all = chain!(
         objects

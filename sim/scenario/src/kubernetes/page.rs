@@ -63,19 +63,17 @@ pub(super) fn write(
     let title = writing::name(name);
     let container = container(cluster);
     format!(
-        "# Made by `huddle import` of Kubernetes objects in {files}.\n\
-         # Run it:  huddle run {name}.yaml\n\
-         {notes}version: 1\nname: {title}\n\n\
-         # Cores, memory in MiB, and the number of pods; of each what a node has for pods.\n\
-         resources: {resources}\n\n\
-         # Each Deployment, StatefulSet, Job or single pod is a kind of job. They are placed one after another. Those without a place wait.\n\
-         workload:\n  order: listed\n  arrivals: {{interval: 10ms}}\n  when_full: wait\n  overtaking: true\n  jobs:\n{jobs}\n\
-         # No scheduler places the jobs: nodes bid for them, as much as the scheduler of Kubernetes would give them points.\n\
-         credits: least_allocated\n\
-         bidding: {{strategy: {{contract_net: {{reach: all}}}}}}\n\n\
-         # How nodes reach each other is not in the files. These links are made up: a few between the nodes of a zone, and slower ones\n\
-         # from zone to zone. Replace them, or the latencies, with your own.\n\
-         {container}"
+        "# Made by `huddle import` of Kubernetes objects in {files}.\n# Run it:  huddle run \
+         {name}.yaml\n{notes}version: 1\nname: {title}\n\n# Cores, memory in MiB, and the number \
+         of pods; of each what a node has for pods.\nresources: {resources}\n\n# Each Deployment, \
+         StatefulSet, Job or single pod is a kind of job. They are placed one after another. \
+         Those without a place wait.\nworkload:\n  order: listed\n  arrivals: {{interval: \
+         10ms}}\n  when_full: wait\n  overtaking: true\n  jobs:\n{jobs}\n# No scheduler places \
+         the jobs: nodes bid for them, as much as the scheduler of Kubernetes would give them \
+         points.\ncredits: least_allocated\nbidding: {{strategy: {{contract_net: {{reach: \
+         all}}}}}}\n\n# How nodes reach each other is not in the files. These links are made up: \
+         a few between the nodes of a zone, and slower ones\n# from zone to zone. Replace them, \
+         or the latencies, with your own.\n{container}"
     )
 }
 
@@ -156,8 +154,8 @@ fn resources<'c>(cluster: &'c Cluster) -> impl Iterator<Item = (&'c String, &'c 
         .sorted_by_key(|(resource, _)| !USUAL_RESOURCES.contains(&resource.as_str()))
 }
 
-/// Amounts of the resources that count. What a node has none of is left out, unless no node has any: then all say so, since some pod asks
-/// for it.
+/// Amounts of the resources that count. What a node has none of is left out, unless no node has
+/// any: then all say so, since some pod asks for it.
 fn amounts(amounts: &Amounts, cluster: &Cluster, is_supply: bool) -> impl Iterator<Item = String> {
     resources(cluster).filter_map(move |(resource, attribute)| {
         let amount = amounts.get(resource).copied().unwrap_or_default();
@@ -189,7 +187,8 @@ fn too_much(
     };
     let (resource, _) = requests.iter().find(is_beyond)?;
     Some(format!(
-        "{place}: {name} requests more {resource} than can be counted here, so it gets no node, and what it lacks is not exact"
+        "{place}: {name} requests more {resource} than can be counted here, so it gets no node, \
+         and what it lacks is not exact"
     ))
 }
 

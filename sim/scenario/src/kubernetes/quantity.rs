@@ -73,9 +73,10 @@ impl Quantity {
             })
     }
 
-    /// The number as scenarios have it: in MiB if it `is_bytes`, and otherwise as it is counted. Scenarios count in millionths, and a
-    /// millionth of a MiB is about a byte. What a node has, `is_supply`, is rounded up and a demand down, so that two pods of `500M`
-    /// fit on a node of `1G`. Pods that are too large by a byte each may fit, too.
+    /// The number as scenarios have it: in MiB if it `is_bytes`, and otherwise as it is counted.
+    /// Scenarios count in millionths, and a millionth of a MiB is about a byte. What a node has,
+    /// `is_supply`, is rounded up and a demand down, so that two pods of `500M` fit on a node of
+    /// `1G`. Pods that are too large by a byte each may fit, too.
     pub fn shown(self, is_bytes: bool, is_supply: bool) -> f64 {
         if !is_bytes {
             return self.0 as f64 / 1000.0;
@@ -90,7 +91,8 @@ impl Quantity {
     }
 }
 
-/// Whether a resource is counted in bytes. Of one that is not built in, such as `kubernetes.io/batch-memory`, only a large amount tells so.
+/// Whether a resource is counted in bytes. Of one that is not built in, such as
+/// `kubernetes.io/batch-memory`, only a large amount tells so.
 pub(super) fn is_bytes(resource: &str, amount: Quantity) -> bool {
     ["memory", "ephemeral-storage"].contains(&resource)
         || resource.starts_with("hugepages-")

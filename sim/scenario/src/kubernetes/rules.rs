@@ -1,7 +1,8 @@
-//! Where the copies of each kind may run, and where they would rather: selectors, affinity, taints and spreading, as conditions.
+//! Where the copies of each kind may run, and where they would rather: selectors, affinity, taints
+//! and spreading, as conditions.
 //!
-//! Conditions are in the order in which the scheduler checks them. Preferences have the weights of Kubernetes, which `least_allocated` counts as it
-//! does.
+//! Conditions are in the order in which the scheduler checks them. Preferences have the weights of
+//! Kubernetes, which `least_allocated` counts as it does.
 
 mod affinity;
 mod spreading;
@@ -39,7 +40,8 @@ pub(super) fn of_all(
         .into_iter()
         .flat_map(|is_hard| mark_taints(cluster, is_hard))
         .collect_vec();
-    // Most kinds select the same nodes and ask for the same labels. Looking at these once saves up to a third of a large import.
+    // Most kinds select the same nodes and ask for the same labels. Looking at these once saves up
+    // to a third of a large import.
     let mut selections = Vec::new();
     let is_common = |label: &&String| {
         cluster
@@ -99,7 +101,8 @@ pub(super) fn of_all(
     rules.collect()
 }
 
-/// The attribute of nodes that stands for the hard taints of one key, or for those that only advise against a node.
+/// The attribute of nodes that stands for the hard taints of one key, or for those that only advise
+/// against a node.
 struct TaintAttribute {
     name: String,
     is_hard: bool,
@@ -125,7 +128,8 @@ fn mark_taints(cluster: &mut Cluster, is_hard: bool) -> Vec<TaintAttribute> {
                 .filter(is_meant)
                 .map(|taint| &taint.effect)
                 .all_equal();
-            // The effect stands for a missing value, and beside the value where the key occurs with several effects.
+            // The effect stands for a missing value, and beside the value where the key occurs with
+            // several effects.
             let value = |Taint { value, effect, .. }: &Taint| match value.as_str() {
                 "" => effect.clone(),
                 _ if has_one_effect => value.clone(),
@@ -290,7 +294,8 @@ impl Writer<'_, '_> {
             }
         }
         if !reach.nodes.is_empty() {
-            // Each pod of a StatefulSet is a kind, and most have their disks in one of a few zones. So the attribute is named after that.
+            // Each pod of a StatefulSet is a kind, and most have their disks in one of a few zones.
+            // So the attribute is named after that.
             let nodes = self
                 .cluster
                 .nodes
@@ -400,7 +405,8 @@ impl Writer<'_, '_> {
         self.workload.kinds.iter().positions(holds).collect()
     }
 
-    /// The fields that say which pods count and by which label. `jobs` is left out where it names this kind alone and need not be there.
+    /// The fields that say which pods count and by which label. `jobs` is left out where it names
+    /// this kind alone and need not be there.
     fn scope(&self, kinds: &[usize], needs_jobs: bool, label: &str) -> Vec<String> {
         let names = kinds.iter().map(|kind| &self.workload.kinds[*kind].name);
         let jobs = (needs_jobs || kinds != [self.own]).then(|| format!("jobs: {}", texts(names)));

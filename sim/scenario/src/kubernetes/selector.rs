@@ -29,7 +29,8 @@ impl Selector {
             let Some(found) = REQUIREMENT.captures(rest).filter(is_sound) else {
                 let text = quoted(text);
                 return Err(format!(
-                    "{text} is no selector; `zone=b`, `zone!=b`, `zone in (a, b)`, `gpu` and `!gpu` are"
+                    "{text} is no selector; `zone=b`, `zone!=b`, `zone in (a, b)`, `gpu` and \
+                     `!gpu` are"
                 ));
             };
             let group = |number| found.get(number).map(|group| group.as_str());

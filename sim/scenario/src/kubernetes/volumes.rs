@@ -1,4 +1,5 @@
-//! Which nodes can use the volumes of a pod: a disk in the cloud stays in its zone, a local one on its node.
+//! Which nodes can use the volumes of a pod: a disk in the cloud stays in its zone, a local one on
+//! its node.
 //!
 //! | the claim | the pod runs |
 //! |---|---|
@@ -19,8 +20,9 @@ use super::objects::{Identity, Objects, identity};
 use super::quantity::Quantity;
 
 /// What is assumed of a claim that gets its volume when its pod starts.
-const UNTIED: &str = "claims without a volume do not tie their pods to a place here; in the cluster, a pod that has started can only \
-    move to nodes that reach its volume, such as those of its zone";
+const UNTIED: &str = "claims without a volume do not tie their pods to a place here; in the \
+                      cluster, a pod that has started can only move to nodes that reach its \
+                      volume, such as those of its zone";
 
 /// The provisioner of volumes that somebody else makes.
 const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
@@ -50,7 +52,8 @@ pub(super) struct Reach {
     pub nodes: Vec<bool>,
     /// Why it cannot start anywhere.
     pub held: Option<String>,
-    /// For each free volume on a node that it takes, the resource that stands for those of its class.
+    /// For each free volume on a node that it takes, the resource that stands for those of its
+    /// class.
     pub takes: Vec<String>,
     /// Whether it has a disk of its own, and nothing says where that is.
     pub is_untied: bool,
@@ -89,13 +92,15 @@ pub(super) struct Claimant<'c> {
 pub(super) struct Volumes {
     /// What was assumed, with the place of the first object for which it was.
     assumed: BTreeMap<String, String>,
-    /// Free volumes that are on one node each: the resource that stands for them, and the node of each by its number.
+    /// Free volumes that are on one node each: the resource that stands for them, and the node of
+    /// each by its number.
     local: BTreeMap<String, BTreeMap<usize, usize>>,
     /// Claims that a pod has. Those for one pod at a time are not for others.
     used: BTreeSet<Identity>,
     /// Claims of pods that run in the cluster, but that a manifest replaces here.
     released: BTreeSet<Identity>,
-    /// The volumes of their ephemeral claims, by their numbers, unless they are retained. New pods can have them.
+    /// The volumes of their ephemeral claims, by their numbers, unless they are retained. New pods
+    /// can have them.
     freed: BTreeSet<usize>,
     /// Claims that a pod has named so far.
     named: BTreeSet<Identity>,
@@ -168,7 +173,8 @@ impl Volumes {
             .volumes
             .iter()
             .filter(|own| of_set.iter().all(|claim| claim.metadata.name != own.name));
-        // With each claim its template, and whether the next pod gets a new one: a claim that is ephemeral ends with its pod.
+        // With each claim its template, and whether the next pod gets a new one: a claim that is
+        // ephemeral ends with its pod.
         let own = volumes.filter_map(|volume| {
             let named = volume
                 .persistent_volume_claim
@@ -253,24 +259,33 @@ impl Volumes {
                 {
                     let volume = &volume.metadata.name;
                     reach.held = Some(format!(
-                        "the claim {name} names the volume {volume}, which another claim has or had"
+                        "the claim {name} names the volume {volume}, which another claim has or \
+                         had"
                     ));
                 }
                 (_, Some(volume)) => reach.restrict(cluster, |node| reaches(node, volume)),
                 _ => {
                     assumed = Some(format!(
-                        "the volume of the claim {name} is in no file: its pods can use it on any node"
+                        "the volume of the claim {name} is in no file: its pods can use it on any \
+                         node"
                     ));
                 }
             }
             let is_shared = template.is_none() && (!self.named.insert(key) || is_planned);
             let has_one_node = reach.nodes.iter().filter(|is_reached| **is_reached).count() == 1;
-            let shared = (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
-                format!("the volume of {name} can be attached to one node only: here, pods that share it may run on several")
-            });
+            let shared =
+                (is_shared && is_for_one && !has_one_node && reach.held.is_none()).then(|| {
+                    format!(
+                        "the volume of {name} can be attached to one node only: here, pods that \
+                         share it may run on several"
+                    )
+                });
             let is_retained = is_planned && !is_renewed && template.is_some() && known.is_some();
             let retained = is_retained.then(|| {
-                format!("the next pod gets the claim {name}, which is still there: here, all new pods run where its volume is")
+                format!(
+                    "the next pod gets the claim {name}, which is still there: here, all new pods \
+                     run where its volume is"
+                )
             });
             for assumed in chain!(assumed, shared, retained) {
                 self.assumed
@@ -382,7 +397,10 @@ impl Volumes {
                         .extend(local);
                     reach.takes.push(resource);
                     return (class.is_none() && !class_name.is_empty()).then(|| {
-                        format!("the StorageClass {class_name} is in no file: here, it makes no new volumes")
+                        format!(
+                            "the StorageClass {class_name} is in no file: here, it makes no new \
+                             volumes"
+                        )
                     });
                 } else if runs
                     || free
@@ -436,7 +454,10 @@ impl Volumes {
                 });
                 let consequence = "here, the pods may run in all of them";
                 return (!waits).then(|| {
-                    format!("volumes of the class {class_name} are made before their pods, in any zone: {consequence}")
+                    format!(
+                        "volumes of the class {class_name} are made before their pods, in any \
+                         zone: {consequence}"
+                    )
                 });
             }
         }
@@ -463,7 +484,8 @@ impl Volumes {
     }
 }
 
-/// Whether a new pod could use the claims of this one on its node. What is in no file is taken to be as it was.
+/// Whether a new pod could use the claims of this one on its node. What is in no file is taken to
+/// be as it was.
 pub(super) fn claims_allow(pod: &Pod, node: &Node, objects: &Objects) -> bool {
     let claim = |name| {
         objects.claims.get(&identity(
@@ -492,7 +514,8 @@ fn is_available(volume: &Volume, claim: &Identity) -> bool {
     volume.status.phase != "Bound" && !is_of_another(volume, claim)
 }
 
-/// Whether a volume belongs to another claim. One that is released still belongs to the deleted claim, even if that had the same name.
+/// Whether a volume belongs to another claim. One that is released still belongs to the deleted
+/// claim, even if that had the same name.
 fn is_of_another(Object { spec, status, .. }: &Volume, [_, namespace, name]: &Identity) -> bool {
     ["Released", "Failed"].contains(&status.phase.as_str())
         || spec
@@ -524,7 +547,8 @@ fn suits(
             .all(|mode| volume.access_modes.contains(mode))
 }
 
-/// Older volumes have no `nodeAffinity`, but labels with their zones, as in `a__b`. Nodes without any such label can use them all.
+/// Older volumes have no `nodeAffinity`, but labels with their zones, as in `a__b`. Nodes without
+/// any such label can use them all.
 fn reaches(node: &Node, Object { metadata, spec, .. }: &Volume) -> bool {
     let mut places = metadata
         .labels

@@ -34,7 +34,8 @@ pub enum Style {
     Scalar(String),
     /// Nothing is written; the range is of no use.
     Empty,
-    /// Something that cannot be changed: a scalar over several lines, or one with a tag or an anchor.
+    /// Something that cannot be changed: a scalar over several lines, or one with a tag or an
+    /// anchor.
     Fixed,
     List,
     Map,

@@ -105,7 +105,8 @@ fn line_endings_and_the_byte_order_mark_stay() {
             &[map(&[("x", text("B"))]), map(&[("x", text("A"))])],
         ),
     ];
-    let after = "\u{feff}name: é\r\nexpect:\r\n  verdict: exhausted # ü\r\n  stitching:\r\n    - x: A\r\n    - {x: B}\r\n";
+    let after = "\u{feff}name: é\r\nexpect:\r\n  verdict: exhausted # ü\r\n  stitching:\r\n    - \
+                 x: A\r\n    - {x: B}\r\n";
     assert_eq!(rewritten(before, &changes), after);
     let appended = rewritten(
         "name: x\r\nrun: {}\r\n",
@@ -151,19 +152,22 @@ fn a_value_that_is_one_of_several_from_now_on_becomes_a_list() {
     ];
     assert_eq!(
         rewritten(flow, &changes),
-        "expect: {stitching: [{y: null, x: B}, {x: A, y: null}], verdict: [converged, exhausted]}\n"
+        "expect: {stitching: [{y: null, x: B}, {x: A, y: null}], verdict: [converged, \
+         exhausted]}\n"
     );
     let block =
         "expect:\n  stitching:\n    x: A   # first\n\n    # between\n    y:\n  valid: true\n";
     assert_eq!(
         rewritten(block, &[one_of("stitching", &[b, c])]),
-        "expect:\n  stitching:\n    - x: B   # first\n\n      # between\n      y:\n    - {x: C, y: null}\n  valid: true\n"
+        "expect:\n  stitching:\n    - x: B   # first\n\n      # between\n      y:\n    - {x: C, \
+         y: null}\n  valid: true\n"
     );
 }
 
 #[test]
 fn numbers_become_bounds_and_bounds_move_no_further_than_they_must() {
-    let before = "expect: {welfare: 5, messages: {at_most: 30}, reassignments: {at_least: 2, at_most: 4}, agreement:    1}\n";
+    let before = "expect: {welfare: 5, messages: {at_most: 30}, reassignments: {at_least: 2, \
+                  at_most: 4}, agreement:    1}\n";
     let changes = [
         bounds("welfare", 4.0, 6.5),
         bounds("messages", 10.0, 31.0),
@@ -172,8 +176,8 @@ fn numbers_become_bounds_and_bounds_move_no_further_than_they_must() {
     ];
     assert_eq!(
         rewritten(before, &changes),
-        "expect: {welfare: {at_least: 4, at_most: 6.5}, messages: {at_most: 31}, reassignments: {at_least: 2, at_most: 4}, \
-         agreement:    0.25}\n"
+        "expect: {welfare: {at_least: 4, at_most: 6.5}, messages: {at_most: 31}, reassignments: \
+         {at_least: 2, at_most: 4}, agreement:    0.25}\n"
     );
 }
 
@@ -393,7 +397,8 @@ impl Style {
             ", ".to_owned()
         };
         format!(
-            "expect: {{verdict: {}{comma}stitching: {{{}}}, welfare: {{at_least: {least} , at_most: 99}}, reassignments: 3}}{}",
+            "expect: {{verdict: {}{comma}stitching: {{{}}}, welfare: {{at_least: {least} , \
+             at_most: 99}}, reassignments: 3}}{}",
             self.name("converged"),
             stitches.join(&comma),
             self.end("section"),

@@ -1,5 +1,5 @@
-//! The section `bidding`: which strategy nodes use, when they start and how they announce bids. And the section `solvers`: parameters of
-//! the solvers that strategies are compared with.
+//! The section `bidding`: which strategy nodes use, when they start and how they announce bids. And
+//! the section `solvers`: parameters of the solvers that strategies are compared with.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,8 @@ section! {
         auction = Auction::FORM.or("english").such_as(&["{dutch: {duration: 2s}}"]),
         /// changes within this time leave as one message; `0ms`: each at once
         gossip_interval = Duration.or("5ms"),
-        /// which nodes start by themselves: one, a list, or all at a time; the others wait for a first message
+        /// which nodes start by themselves: one, a list, or all at a time; the others wait for a
+        /// first message
         start = Any(&[Duration, Section(distribution::DRAWN), ContainerId::FORM, NODE_LIST])
             .or("0ms").such_as(&["A", "{uniform: [0ms, 200ms]}"]) => read_start,
         ..Bidding::default()
@@ -174,7 +175,8 @@ pub fn read_solvers(at: &At) -> Option<BTreeMap<String, Parameters>> {
     })
 }
 
-/// Reads the parameters of a strategy or a solver, which `what` says, by its own declaration of them.
+/// Reads the parameters of a strategy or a solver, which `what` says, by its own declaration of
+/// them.
 fn read_parameters(at: &At, what: &str, spec: &StrategySpec) -> Option<Parameters> {
     let owner = format!("the {what} {}", quoted(&spec.name));
     at.read_entries(|entry| {

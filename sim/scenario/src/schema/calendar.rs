@@ -18,7 +18,8 @@ pub fn in_micros(seconds: f64) -> f64 {
     (seconds * 1e6).round() / 1e6
 }
 
-/// The seconds from the first time of a file to another one. Floats of several million seconds are not exact to a nanosecond.
+/// The seconds from the first time of a file to another one. Floats of several million seconds are
+/// not exact to a nanosecond.
 pub fn seconds_since(first: f64, time: f64) -> f64 {
     if first > 1e6 {
         in_micros(time - first)
@@ -27,14 +28,15 @@ pub fn seconds_since(first: f64, time: f64) -> f64 {
     }
 }
 
-/// A remark if the times of a file span more than 30 years. A receiver without a signal writes the time 0, or a day in 1980.
+/// A remark if the times of a file span more than 30 years. A receiver without a signal writes the
+/// time 0, or a day in 1980.
 pub fn lacks_date(span: Nanos) -> Option<&'static str> {
     (span / SECOND > 30 * 365 * 86_400)
         .then_some("the times span decades; look for rows without a real date")
 }
 
-/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a zone, `2024-05-01 12:00:00+02:00` or `…+02`.
-/// A date alone means midnight.
+/// Seconds since 1970 at a time such as `2024-05-01T12:00:00.5`, `2024-05-01 12:00` or, with a
+/// zone, `2024-05-01 12:00:00+02:00` or `…+02`. A date alone means midnight.
 pub fn moment(text: &str) -> Option<f64> {
     // The parser would also take `1-2-3` for a date, and `30-04-24` for one in the year 30.
     let text = Some(text)
@@ -83,8 +85,9 @@ impl<'a> Dated<'a> {
     }
 }
 
-/// Lets files begin when their dates say. They keep their distance, so that one log can be divided among files. A file that begins more
-/// than a week after all earlier ones have ended is taken for another log, and begins with the run.
+/// Lets files begin when their dates say. They keep their distance, so that one log can be divided
+/// among files. A file that begins more than a week after all earlier ones have ended is taken for
+/// another log, and begins with the run.
 pub fn put_on_one_clock<'a>(files: impl Iterator<Item = Dated<'a>>, findings: &Findings) {
     const WEEK: f64 = 7.0 * 24.0 * 3_600.0;
     let mut first = 0.0;

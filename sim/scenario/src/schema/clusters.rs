@@ -21,7 +21,8 @@ const LENGTH_OR_LOSS: Form = Form::Pattern(
 pub const CLUSTERS: Reader<Obedience> = reader! {
     /// Nodes form clusters around leaders. An entity obeys the leader of one cluster.
     Obedience("clusters") {
-        /// the nodes that lead; each other node belongs to the nearest one. Without this, they are elected
+        /// the nodes that lead; each other node belongs to the nearest one. Without this, they are
+        /// elected
         "leaders" = Any(&[Word(&["all"]), NODE_LIST]).such_as(&["[west, east]"]),
         /// how many hops from its leader a node can be, if leaders are elected
         "hops" = Whole(1, 32).or("2"),
@@ -31,7 +32,8 @@ pub const CLUSTERS: Reader<Obedience> = reader! {
         signal = Signal::FORM.or("distance").such_as(&["{path_loss: 3.76}"]),
         /// how far entities hear nodes; any distance by default
         range = METRES.such_as(&["2 km"]) => quantity,
-        /// how far entities hear each other; one that hears no cluster obeys the leader of an entity in that range
+        /// how far entities hear each other; one that hears no cluster obeys the leader of an
+        /// entity in that range
         relay = METRES.such_as(&["200 m"]) => quantity,
         /// by how much another cluster must be better: a length for `distance`, otherwise dB
         hysteresis = LENGTH_OR_LOSS.or("0 m").such_as(&["3 dB"]) => quantity,
@@ -54,7 +56,8 @@ choice! {
     "path_loss" = Number(0.1, 20.0).required().such_as(&["3.76"]) => |at| at.number().map(Signal::PathLoss),
 }
 
-/// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end with the limit on the time of the run.
+/// Reads what moves, which stands at `entities`, and the clusters that it moves among. Ways end
+/// with the limit on the time of the run.
 pub fn read(
     entities: &At,
     limit: Option<Nanos>,
@@ -66,7 +69,8 @@ pub fn read(
         obedience.range = f64::INFINITY;
         if at.has("relay") {
             at.findings.notice(
-                "`clusters.relay` changes nothing without `range`: entities hear nodes at any distance"
+                "`clusters.relay` changes nothing without `range`: entities hear nodes at any \
+                 distance"
                     .to_owned(),
             );
         }

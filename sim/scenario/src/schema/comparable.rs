@@ -1,7 +1,8 @@
-//! Notices about conditions that compare with a kind of value that no container node has, and about values that look like something else.
+//! Notices about conditions that compare with a kind of value that no container node has, and about
+//! values that look like something else.
 //!
-//! A string never equals a number or a boolean, and only numbers have an order. Such a condition is valid, but its answer is
-//! the same for every node, which is hardly what its author meant.
+//! A string never equals a number or a boolean, and only numbers have an order. Such a condition is
+//! valid, but its answer is the same for every node, which is hardly what its author meant.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +14,8 @@ use super::prelude::*;
 const YES: [&str; 3] = ["yes", "on", "y"];
 const NO: [&str; 3] = ["no", "off", "n"];
 
-/// Adds a notice where no node's value of the attribute is of a kind that the test compares with; `at` is the condition.
+/// Adds a notice where no node's value of the attribute is of a kind that the test compares with;
+/// `at` is the condition.
 pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<()> {
     let container = &at
         .built
@@ -52,12 +54,14 @@ pub fn check(attribute: &str, test: &Test, enforce: Enforce, at: &At) -> Option<
     let name = quoted(attribute);
     let misread = misread.unwrap_or_default();
     at.findings.notice(format!(
-        "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} there, so that {result}{misread}"
+        "{path}: `{key}` compares {name} with {wanted}, but container nodes have only {found} \
+         there, so that {result}{misread}"
     ));
     Some(())
 }
 
-/// Adds a notice for each attribute that has a number in quotes or with a unit among numbers, and one if the labels of nodes are the names of others.
+/// Adds a notice for each attribute that has a number in quotes or with a unit among numbers, and
+/// one if the labels of nodes are the names of others.
 pub fn notice_lookalikes(container: &Container, at: &At) {
     let is_quoted = |value: &Value| {
         value.as_text().is_some_and(|text| {
@@ -75,7 +79,8 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             let attribute = quoted(attribute);
             let node = quoted(container.name(node));
             at.findings.notice(format!(
-                "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have numbers; conditions and `credits` do not take it for a number"
+                "{path}: {attribute} of {node} is the string \"{value}\", while other nodes have \
+                 numbers; conditions and `credits` do not take it for a number"
             ));
         }
     }
@@ -94,7 +99,8 @@ pub fn notice_lookalikes(container: &Container, at: &At) {
             let name = quoted(container.name(node));
             let label = quoted(&label);
             at.findings.notice(format!(
-                "{path}: node {name} has the {key} {label}, which is the id of another node; scenarios and results name nodes by their id, not by their {key}"
+                "{path}: node {name} has the {key} {label}, which is the id of another node; \
+                 scenarios and results name nodes by their id, not by their {key}"
             ));
         }
     }

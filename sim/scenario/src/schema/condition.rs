@@ -1,4 +1,5 @@
-//! The section `conditions`, a list whose entries have one key each, the same under `where` of jobs, and the formula `credits`.
+//! The section `conditions`, a list whose entries have one key each, the same under `where` of
+//! jobs, and the formula `credits`.
 
 mod keys;
 

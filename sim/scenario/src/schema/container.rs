@@ -1,4 +1,5 @@
-//! The section `container`: the graph whose nodes bid, built from what the scenario lists, names or generates.
+//! The section `container`: the graph whose nodes bid, built from what the scenario lists, names or
+//! generates.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -229,7 +230,8 @@ fn read_pools(at: &At) -> Option<Vec<Pool>> {
     }
 }
 
-/// Findings without a place in the graph file are reported where the scenario names it; the others where they are.
+/// Findings without a place in the graph file are reported where the scenario names it; the others
+/// where they are.
 fn import_file(
     at: &At,
     path: &str,

@@ -1,4 +1,5 @@
-//! Durations as the scenario format writes them: a number and a unit, `5ms`. And shares as percentages, such as `95%`.
+//! Durations as the scenario format writes them: a number and a unit, `5ms`. And shares as
+//! percentages, such as `95%`.
 
 use super::prelude::*;
 
@@ -17,7 +18,8 @@ pub fn nanos_of(unit: &str) -> Option<f64> {
     )
 }
 
-/// What [`parse`] takes, as a regular expression; it also takes some durations that are too small or too large.
+/// What [`parse`] takes, as a regular expression; it also takes some durations that are too small
+/// or too large.
 pub const PATTERN: &str = r"^\s*(\+?([0-9]+\.?[0-9]*|\.[0-9]+)|-[0.]+)\s*(ns|us|ms|s|min|h|d)\s*$";
 
 /// The longest duration, in nanoseconds: 100 years, so that sums of a few stay far from overflow.
@@ -64,8 +66,8 @@ pub fn of(node: &Node) -> Option<Nanos> {
     parse(node.text()?).ok()
 }
 
-/// A number of nanoseconds as a duration; `None` when it is negative, not finite, beyond the longest duration, or
-/// more than nothing and yet less than a nanosecond.
+/// A number of nanoseconds as a duration; `None` when it is negative, not finite, beyond the
+/// longest duration, or more than nothing and yet less than a nanosecond.
 pub fn in_nanos(nanos: f64) -> Option<Nanos> {
     let rounded = nanos.round();
     let vanishes = nanos > 0.0 && rounded == 0.0;
@@ -75,7 +77,8 @@ pub fn in_nanos(nanos: f64) -> Option<Nanos> {
 /// The regular expression of percentages up to 999%.
 pub const PERCENT: &str = r"^[0-9]{1,3}(\.[0-9]{1,4})?\s*%$";
 
-/// A percentage with up to six digits and four decimals, in millionths; `None` if the text is something else.
+/// A percentage with up to six digits and four decimals, in millionths; `None` if the text is
+/// something else.
 pub fn millionths(text: &str) -> Option<u64> {
     let digits = text.strip_suffix('%')?.trim_end();
     let (whole, decimals) = digits.split_once('.').unwrap_or((digits, "0"));

@@ -28,16 +28,18 @@ section! {
     struct Movers("entities") {
         /// what it is
         r#type: Option<Arc<str>> = Name("a type").such_as(&["car"]),
-        /// a list of time, x and y, in metres; in between it goes straight on at a constant speed. If nodes have latitude and longitude, x
-        /// and y count from the middle of all nodes
+        /// a list of time, x and y, in metres; in between it goes straight on at a constant speed.
+        /// If nodes have latitude and longitude, x and y count from the middle of all nodes
         way: Vec<WayPoint> = List(&List(&Any(&[Duration, COORDINATE]), 3), 2)
             .such_as(&["[[0s, 0, 0], [16.667s, 500, 0]]"]) => read_way,
-        /// a file of recorded ways: a CSV table, or the FCD export of SUMO (`.xml`). The entities `a` and `b` of `taxi` are called `taxi-a`
-        /// and `taxi-b`
+        /// a file of recorded ways: a CSV table, or the FCD export of SUMO (`.xml`). The entities
+        /// `a` and `b` of `taxi` are called `taxi-a` and `taxi-b`
         trace: Option<Trace> = Trace::FORM.such_as(&["{file: taxis.csv}"]),
-        /// random ways: straight to a random place at a random speed, then to the next one (random waypoint, Johnson and Maltz 1996)
+        /// random ways: straight to a random place at a random speed, then to the next one (random
+        /// waypoint, Johnson and Maltz 1996)
         walk: Option<Walk> = Walk::FORM.such_as(&["{speed: [3, 15], time: 60min}"]),
-        /// how many go on random walks; those of `taxi` are called `taxi-0`, `taxi-1`, ..., and a single one without a count is `taxi`
+        /// how many go on random walks; those of `taxi` are called `taxi-0`, `taxi-1`, ..., and a
+        /// single one without a count is `taxi`
         count: Option<u64> = Whole(1, MAX_ENTITIES as i128).such_as(&["40"]),
     }
     One(&["way", "trace", "walk"]);
@@ -58,7 +60,8 @@ section! {
     }
 }
 
-/// Reads the section; what does not fit is left out. A table of jobs with dates keeps its distance to traces with dates.
+/// Reads the section; what does not fit is left out. A table of jobs with dates keeps its distance
+/// to traces with dates.
 pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<Vec<Entity>> {
     let mut groups = Vec::new();
     let mut count = 0;
@@ -133,7 +136,8 @@ pub fn read(at: &At, plane: &Plane, workload: Option<&mut Workload>) -> Option<V
 type NamedWay = (String, Vec<WayPoint>);
 
 impl Movers {
-    /// The ways of its entities; random ones are numbered from `first` on. Also the date at which a trace begins.
+    /// The ways of its entities; random ones are numbered from `first` on. Also the date at which a
+    /// trace begins.
     fn ways(self, at: &At, plane: &Plane, first: u64) -> Option<(Vec<NamedWay>, Option<f64>)> {
         if let Some(trace) = self.trace {
             return trace.ways(&at.get("trace")?, plane);

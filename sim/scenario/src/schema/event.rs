@@ -1,6 +1,7 @@
 //! The section `events`: what happens to nodes, links and the problem, at a time or at a rate.
 //!
-//! Events are read in the order of time, since a change of the request starts from the one before it.
+//! Events are read in the order of time, since a change of the request starts from the one before
+//! it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,7 +31,8 @@ section! {
         from: Nanos = Duration.or("0s"),
         /// when events at a rate end
         until: Option<Nanos> = Duration.such_as(&["10s"]),
-        /// after how long it is undone, unless another outage of the same node or link lasts longer; at a rate it may be drawn
+        /// after how long it is undone, unless another outage of the same node or link lasts
+        /// longer; at a rate it may be drawn
         lasts: Option<Distribution> = Distribution::FORM.such_as(&["500ms"]),
         /// whether a restarting node keeps what it knew
         memory: bool = Boolean.or("false"),
@@ -46,7 +48,8 @@ section! {
         "drain" = NODES.such_as(&["B", "{zone: [a, b]}"]),
         /// nodes are drained, go down and return, some at a time
         "upgrade" = Upgrade::FORM.such_as(&["{nodes: {zone: a}, takes: 30s}"]),
-        /// the link between two nodes fails, both ways; at a rate also one of the links at a node, at several, or at `any`
+        /// the link between two nodes fails, both ways; at a rate also one of the links at a node,
+        /// at several, or at `any`
         "link_down" = Any(&[LINK, ContainerId::FORM, NODE_LIST, SELECTOR]).such_as(&["[A, B]"]),
         /// the link between two nodes works again, unless a partition cuts it
         "link_up" = LINK.such_as(&["[A, B]"]),
@@ -73,7 +76,8 @@ section! {
 }
 
 section! {
-    /// Nodes that are replaced, so many at a time. Each takes no jobs any more, so that those that run there move; then it is down for a while, and returns empty. Then the next ones follow.
+    /// Nodes that are replaced, so many at a time. Each takes no jobs any more, so that those that
+    /// run there move; then it is down for a while, and returns empty. Then the next ones follow.
     struct Upgrade("event.upgrade") {
         /// the nodes
         nodes: Vec<ContainerId> = NODES.required().such_as(&["{zone: a}"]) => read_nodes,
@@ -118,7 +122,8 @@ section! {
 }
 
 const REQUEST: Form = declare! {
-    /// The request from now on. Without `conditions`, the old ones hold whenever enough of their nodes are requested.
+    /// The request from now on. Without `conditions`, the old ones hold whenever enough of their
+    /// nodes are requested.
     ("event.request") {
         "nodes" = request::NODES,
         /// all conditions
@@ -127,7 +132,8 @@ const REQUEST: Form = declare! {
     Some(&["nodes", "conditions"]);
 };
 
-/// Request nodes and conditions that all changes of the request may have together: each is kept whole.
+/// Request nodes and conditions that all changes of the request may have together: each is kept
+/// whole.
 const MAX_CHANGES: usize = 1_000_000;
 
 /// Events that one entry with a rate may be expected to draw.
@@ -147,7 +153,8 @@ struct Events {
     faults: Faults,
 }
 
-/// Reads the section; entries that do not fit are left out. `start` is the request at the start of the run.
+/// Reads the section; entries that do not fit are left out. `start` is the request at the start of
+/// the run.
 pub fn read(at: &At, start: Option<RequestChange>) -> Option<Faults> {
     let names = at.requests.cloned();
     let has_rates = at.items().any(|entry| entry.has("rate"));
@@ -294,7 +301,8 @@ impl Events {
         }
     }
 
-    /// Drains nodes, so many at a time, and takes them down for a while. A request has no jobs that could be drained.
+    /// Drains nodes, so many at a time, and takes them down for a while. A request has no jobs that
+    /// could be drained.
     fn upgrade(
         &mut self,
         Upgrade {
@@ -344,7 +352,8 @@ impl Events {
         self.changed += latest.request.nodes.len() + latest.conditions.len();
         if self.changed > MAX_CHANGES {
             let message = format!(
-                "the changes of the request have more than {MAX_CHANGES} nodes and conditions together"
+                "the changes of the request have more than {MAX_CHANGES} nodes and conditions \
+                 together"
             );
             return entry.fail(message, None);
         }

@@ -1,5 +1,6 @@
-//! The section `expect`: what the outcome is checked against. Its keys are `verdict`, `stitching`, `validators`, and every metric
-//! in [`METRICS`]; a mapping inside it has the metrics whose keys begin alike.
+//! The section `expect`: what the outcome is checked against. Its keys are `verdict`, `stitching`,
+//! `validators`, and every metric in [`METRICS`]; a mapping inside it has the metrics whose keys
+//! begin alike.
 
 use std::sync::LazyLock;
 
@@ -29,11 +30,13 @@ pub fn section() -> &'static Section {
 }
 
 const WITHOUT_METRICS: Form = declare! {
-    /// What the outcome is checked against; keys that are left out are not checked. If one check fails, the exit code is 1.
+    /// What the outcome is checked against; keys that are left out are not checked. If one check
+    /// fails, the exit code is 1.
     ("expect") {
         /// how the run ends; a list allows any of its entries
         "verdict" = Any(&[Verdict::FORM, List(&Verdict::FORM, 1)]).such_as(&["converged", "[converged, oscillating]"]),
-        /// the container node of each request node, or `null`; request nodes that are left out are not checked; a list allows any of its entries
+        /// the container node of each request node, or `null`; request nodes that are left out are
+        /// not checked; a list allows any of its entries
         "stitching" = Any(&[STITCHING, List(&STITCHING, 1)]).such_as(&["{x: A, y: null}", "[{x: A, y: B}, {x: B, y: A}]"]),
         /// `true`: all pass; `false`: some do not; or of each by name
         "validators" = Any(&[Boolean, Map(&by("names of validators", Boolean, 1))])
@@ -80,7 +83,8 @@ fn keys_under(beginning: &str) -> Vec<Key> {
     keys.collect()
 }
 
-/// The metrics whose keys begin with a path: by the names of resources or frameworks, or by the rest of their keys.
+/// The metrics whose keys begin with a path: by the names of resources or frameworks, or by the
+/// rest of their keys.
 fn mapping_under(path: &str) -> Form {
     let keys = Vec::leak(keys_under(&format!("{path}.")));
     if let [
@@ -358,7 +362,8 @@ fn read_stitching(at: &At) -> Option<ExpectedStitching> {
     }
     // A single unknown name is more likely a typo.
     if unknown > 1 {
-        let hint = "if the graphs have changed, remove `expect.stitching`; `--set expect={}` does that for one command";
+        let hint = "if the graphs have changed, remove `expect.stitching`; `--set expect={}` does \
+                    that for one command";
         at.refuse("this stitching is of other nodes", hint);
     }
     Some(stitches)

@@ -1,4 +1,5 @@
-//! The section `frameworks`: queues of jobs that take hosts from the container, and what controls how many they hold.
+//! The section `frameworks`: queues of jobs that take hosts from the container, and what controls
+//! how many they hold.
 
 use std::sync::Arc;
 
@@ -23,7 +24,8 @@ words!(Windup { Outward, Always });
 pub const FRAMEWORKS: Form = Form::Map(&by("names of frameworks", Settings::FORM, 1));
 
 section! {
-    /// A queue of jobs that takes hosts from the container, and gives them back. Jobs run first come, first served.
+    /// A queue of jobs that takes hosts from the container, and gives them back. Jobs run first
+    /// come, first served.
     struct Settings("frameworks") {
         /// its jobs; each needs as many hosts as its demand fills, and must end
         workload: Workload = workload::WORKLOAD.form.required().such_as(&[
@@ -31,7 +33,8 @@ section! {
         ]) => read_workload,
         /// what it takes from an offer of a node
         host: Demand = Demand::FORM.required().such_as(&["{cpu: 1}"]) => |at| at.strictly(Demand::read),
-        /// the node where its queue is; by default the first node for the first framework, and so on
+        /// the node where its queue is; by default the first node for the first framework, and so
+        /// on
         entry: Option<ContainerId> = ContainerId::FORM,
         /// a host that no job needs is given back after this time
         idle: Nanos = Duration.or("60s"),
@@ -58,7 +61,8 @@ choice! {
 }
 
 section! {
-    /// A proportional-integral-derivative controller. Its error is `target` minus the ratio, or 0 if nothing is pending.
+    /// A proportional-integral-derivative controller. Its error is `target` minus the ratio, or 0
+    /// if nothing is pending.
     Pid("frameworks.control.pid") {
         /// the ratio to reach
         target = Number(0.0, 1e9).or("0.3"),
@@ -70,8 +74,9 @@ section! {
         gains = List(&Number(-1e9, 1e9), 3).or("[1.0, 0.2, 0.01]") => read_gains,
         /// the most hosts that it holds
         maximum = Whole(1, MAX_HOSTS).or("100"),
-        /// when the sum of errors stops: while it would take the output further `outward` beyond 0 or `maximum`, or `always` while there are no
-        /// or `maximum` hosts, which can stop it for ever
+        /// when the sum of errors stops: while it would take the output further `outward` beyond 0
+        /// or `maximum`, or `always` while there are no or `maximum` hosts, which can stop it for
+        /// ever
         windup = Windup::FORM.or("outward"),
     }
 }
@@ -85,7 +90,8 @@ section! {
 }
 
 section! {
-    /// Takes as many hosts as waiting jobs need, but at most `maximum` without those that are busy, as KEDA does.
+    /// Takes as many hosts as waiting jobs need, but at most `maximum` without those that are busy,
+    /// as KEDA does.
     Backlog("frameworks.control.backlog") {
         /// the most hosts that it holds
         maximum = Whole(1, MAX_HOSTS).or("100"),
@@ -110,7 +116,8 @@ pub fn read_all(at: &At, limit: Option<Nanos>) -> Option<Vec<Framework>> {
             control: controller,
         } = Settings::read(&at)?;
         check_host(&at.get("host")?, &host, &workload, container);
-        // A controller could take years: until the limit of the run, or else until the last job arrives.
+        // A controller could take years: until the limit of the run, or else until the last job
+        // arrives.
         let steps = limit
             .or(workload.until.time)
             .zip(controller.interval())
@@ -203,7 +210,8 @@ fn read_workload(at: &At) -> Option<Workload> {
         !kind.conditions.is_empty() || !kind.relations.is_empty() || !kind.running.is_empty()
     };
     if workload.kinds.iter().any(is_bound) {
-        let message = "jobs of a framework run on any of its hosts: nothing can say more about nodes than `host`";
+        let message = "jobs of a framework run on any of its hosts: nothing can say more about \
+                       nodes than `host`";
         at.refuse(message, None);
     }
     Some(workload)
@@ -234,7 +242,8 @@ fn check_host(at: &At, host: &Demand, workload: &Workload, container: &Container
     }
 }
 
-/// What the cluster sees of frameworks: a kind of job for the hosts of each. No such job arrives by itself.
+/// What the cluster sees of frameworks: a kind of job for the hosts of each. No such job arrives by
+/// itself.
 pub fn hosts(frameworks: &[Framework], resources: &[Resource]) -> Workload {
     Workload {
         resources: resources.to_vec(),

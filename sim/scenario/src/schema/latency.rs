@@ -1,5 +1,5 @@
-//! The key `network.latency`: drawn for each message, or fixed per link by an edge attribute or by the distance of its ends.
-//! Shortcuts may have their own latency.
+//! The key `network.latency`: drawn for each message, or fixed per link by an edge attribute or by
+//! the distance of its ends. Shortcuts may have their own latency.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -39,8 +39,8 @@ const LATENCY: Form = declare! {
 };
 
 section! {
-    /// A latency from an attribute of each edge. Of several edges between two nodes, a message takes the fastest that leads its way, or else
-    /// the fastest that leads back.
+    /// A latency from an attribute of each edge. Of several edges between two nodes, a message
+    /// takes the fastest that leads its way, or else the fastest that leads back.
     struct ByAttribute("network.latency.attribute") {
         attribute: String = ATTRIBUTE.required(),
         /// of values that are numbers
@@ -108,7 +108,8 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
         &attribute,
         known.iter().map(|name| name.as_str()),
     )?;
-    // For each link the fastest edge that leads its way, or else the fastest that only leads back, which the flag tells.
+    // For each link the fastest edge that leads its way, or else the fastest that only leads back,
+    // which the flag tells.
     let mut fastest: Vec<Option<(bool, Nanos)>> = vec![None; container.directed_links()];
     let mut unusable = Vec::new();
     for edge in container.edges() {
@@ -139,8 +140,8 @@ fn from_attribute(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     })
 }
 
-/// Refuses edges and shortcuts without a usable latency, each given with its ends and the reason. One finding names the first and counts
-/// the others.
+/// Refuses edges and shortcuts without a usable latency, each given with its ends and the reason.
+/// One finding names the first and counts the others.
 fn refuse_unusable(at: &At, unusable: &[(&str, [ContainerId; 2], impl Display)]) -> Option<()> {
     let (Some(container), [(kind, ends, why), others @ ..]) = (at.container(), unusable) else {
         return Some(());
@@ -241,7 +242,8 @@ fn from_distance(at: &At, shortcuts: Option<Distribution>) -> Option<Latency> {
     )
 }
 
-/// One latency per link; `lacking` says what is wrong with a link that has none. Shortcuts with their own latency get its median.
+/// One latency per link; `lacking` says what is wrong with a link that has none. Shortcuts with
+/// their own latency get its median.
 fn per_link(
     at: &At,
     shortcuts: Option<Distribution>,
@@ -268,8 +270,8 @@ fn per_link(
     refuse_unusable(at, &unusable).map(|()| Latency::PerLink(latencies.into()))
 }
 
-/// Great-circle distance of two positions in degrees, by the haversine formula; `libm` gives the same bits on
-/// every machine.
+/// Great-circle distance of two positions in degrees, by the haversine formula; `libm` gives the
+/// same bits on every machine.
 fn distance_km(from: (f64, f64), to: (f64, f64)) -> f64 {
     let [from_latitude, to_latitude] = [from.0, to.0].map(f64::to_radians);
     let north = to_latitude - from_latitude;

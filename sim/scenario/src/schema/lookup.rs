@@ -114,7 +114,8 @@ impl<'a> At<'a> {
         }
     }
 
-    /// Adds a notice if no container node has an attribute, for a `user` to which its absence is an answer.
+    /// Adds a notice if no container node has an attribute, for a `user` to which its absence is an
+    /// answer.
     pub(super) fn notice_attribute(&self, name: &str, user: &str) {
         if self.lacks(name) {
             self.findings.notice(format!(
@@ -156,7 +157,8 @@ impl<'a> At<'a> {
         }
     }
 
-    /// Adds a notice if the formula for credits cannot read an attribute: no container node has it, or it is text.
+    /// Adds a notice if the formula for credits cannot read an attribute: no container node has it,
+    /// or it is text.
     pub(super) fn notice_input(&self, name: &str) {
         self.notice_attribute(name, "credits");
         let Some(container) = self.container() else {

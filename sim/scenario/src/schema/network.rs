@@ -1,5 +1,5 @@
-//! The section `network`: how long messages take, how they are lost or delayed, and how nodes detect that a neighbour is
-//! gone.
+//! The section `network`: how long messages take, how they are lost or delayed, and how nodes
+//! detect that a neighbour is gone.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -29,16 +29,19 @@ pub const NETWORK: Reader<Impairment> = reader! {
         duplication = SHARE.or("0"),
         /// messages that are held back
         reordering = Reordering::FORM,
-        /// the bytes per second of every directed link, for which messages queue; unlimited by default
+        /// the bytes per second of every directed link, for which messages queue; unlimited by
+        /// default
         bandwidth = BANDWIDTH.such_as(&["100kB/s"]) => read_bandwidth,
-        /// links with settings of their own; where several entries are about one, the last one counts
+        /// links with settings of their own; where several entries are about one, the last one
+        /// counts
         links = List(&LINKS.form, 0) => read_links,
         /// how nodes detect that a neighbour is gone
         "detector" = Detector::FORM,
     }
 };
 
-/// Units of bandwidth and their bytes per second; longer names first, so that `B/s` does not match `kB/s`.
+/// Units of bandwidth and their bytes per second; longer names first, so that `B/s` does not match
+/// `kB/s`.
 const BANDWIDTHS: [(&str, f64); 4] = [("GB/s", 1e9), ("MB/s", 1e6), ("kB/s", 1e3), ("B/s", 1.0)];
 
 /// A chance of loss; some messages must get through.
@@ -80,7 +83,8 @@ section! {
 }
 
 section! {
-    /// How nodes detect that a neighbour is gone, while events are still to come; computed from the network by default.
+    /// How nodes detect that a neighbour is gone, while events are still to come; computed from the
+    /// network by default.
     Detector("network.detector") {
         /// the time between two probes of a neighbour
         interval = DurationFrom("1ms").such_as(&["100ms"]),
@@ -90,21 +94,25 @@ section! {
 }
 
 section! {
-    /// Shortcuts: drawn links that carry gossip beside the container's edges, inside each of its components, so that news needs few hops
-    /// on graphs of large diameter. They are no edges: validators do not count them.
+    /// Shortcuts: drawn links that carry gossip beside the container's edges, inside each of its
+    /// components, so that news needs few hops on graphs of large diameter. They are no edges:
+    /// validators do not count them.
     struct Shortcuts("network.overlay") {
         /// the kind of graph that they form
         topology: &'static str = Word(&["random_regular"]).or("random_regular"),
-        /// how many shortcuts each node has; those that coincide with an edge or with each other are one link
+        /// how many shortcuts each node has; those that coincide with an edge or with each other
+        /// are one link
         degree: u32 = Whole(0, MAX_SHORTCUTS as i128).required().such_as(&["2"]),
         /// their seed; by default `container.seed`, or else `run.seed`
         seed: Option<u64> = u64::FORM,
-        /// how long a message takes on a shortcut; by default as `network.latency` says, where that needs no edge
+        /// how long a message takes on a shortcut; by default as `network.latency` says, where that
+        /// needs no edge
         latency: Option<Distribution> = Distribution::FORM,
     }
 }
 
-/// Adds the shortcuts of a scenario to its container, drawn from their own seed or else from the container's.
+/// Adds the shortcuts of a scenario to its container, drawn from their own seed or else from the
+/// container's.
 pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
     let pairs = scenario.optional("network", |network| {
         let at = network.get("overlay")?;
@@ -130,7 +138,8 @@ pub fn lay_shortcuts(scenario: &At, built: Built) -> Built {
     }
 }
 
-/// Reads the section; the shortcuts have been laid before. Nodes find out by the detector that a neighbour is gone.
+/// Reads the section; the shortcuts have been laid before. Nodes find out by the detector that a
+/// neighbour is gone.
 pub fn read(at: &At) -> Option<(Network, Detector)> {
     let impairment = (NETWORK.read)(at)?;
     let shortcuts = at
@@ -234,7 +243,8 @@ fn read_detector(at: &At) -> Option<Detector> {
         .is_some_and(|interval| detector.lost_after < Some(2 * interval))
         && at.has("lost_after")
     {
-        let message = "`lost_after` is below two times `interval`: neighbours would be lost between two probes";
+        let message = "`lost_after` is below two times `interval`: neighbours would be lost \
+                       between two probes";
         return at.get("lost_after")?.fail(message, None);
     }
     Some(detector)

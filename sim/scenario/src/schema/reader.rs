@@ -1,7 +1,8 @@
 //! Typed reading of the document tree by its declaration.
 //!
-//! [`At`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds from the declaration; a value
-//! that does not fit becomes a finding in the declaration's words, and the caller goes on without it:
+//! [`At`] is a value with its place and its declared [`Form`]. `at.number()` takes the bounds from
+//! the declaration; a value that does not fit becomes a finding in the declaration's words, and the
+//! caller goes on without it:
 //!
 //! ```text
 //! network.loss: found the integer `2`, expected a number from 0 to 0.99
@@ -24,7 +25,8 @@ use crate::tree::{self, Mark};
 
 /// A value of the document with its path, and what it can refer to.
 ///
-/// What has findings of its own is `None`. References to it are not checked, so that one mistake is reported once.
+/// What has findings of its own is `None`. References to it are not checked, so that one mistake is
+/// reported once.
 #[derive(Clone, Copy)]
 pub struct At<'a> {
     /// The value.
@@ -214,7 +216,8 @@ impl<'a> At<'a> {
         }
     }
 
-    /// Adds the finding that there is no such name: `message` and the name, with the known names as a hint.
+    /// Adds the finding that there is no such name: `message` and the name, with the known names as
+    /// a hint.
     pub fn unknown<'n, T>(
         &self,
         message: &str,
@@ -322,7 +325,8 @@ impl<'a> At<'a> {
         self.or_unfit(self.node.text(), form.unwrap_or(Form::Text))
     }
 
-    /// The value as a formula. Findings point into it, if it is written on one line without escapes.
+    /// The value as a formula. Findings point into it, if it is written on one line without
+    /// escapes.
     pub fn formula(&self) -> Option<Expression> {
         let text = self.text()?;
         let refused = Expression::parse(text).map_err(|error| {
@@ -444,7 +448,8 @@ impl<'a> At<'a> {
         )
     }
 
-    /// The entries of a list, at least as many as are declared. Nothing is an empty list where it may stand.
+    /// The entries of a list, at least as many as are declared. Nothing is an empty list where it
+    /// may stand.
     pub fn list(&self) -> Option<impl ExactSizeIterator<Item = At<'_>>> {
         let is_empty = self.is_null()
             && self

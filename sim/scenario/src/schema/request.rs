@@ -1,4 +1,5 @@
-//! The sections `request` and `mapping`: the nodes that are bid on, and which container types fit each.
+//! The sections `request` and `mapping`: the nodes that are bid on, and which container types fit
+//! each.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -35,7 +36,8 @@ shared_keys! {
     /// shown in charts; only a `latency` constrains anything
     pub EDGES: "edges" = Form::List(&Form::Any(&[Form::Pair(&NODE_NAME), RequestEdge::FORM]), 0)
         .such_as(&["[[x, y], {from: y, to: z, latency: {at_most: 10ms}}]"]),
-    /// so many copies in place of the node: `web` becomes `web-1`, `web-2` and so on, and stands for all of them elsewhere
+    /// so many copies in place of the node: `web` becomes `web-1`, `web-2` and so on, and stands
+    /// for all of them elsewhere
     pub REPLICAS: "replicas" = Form::Whole(1, MAX_REQUEST_NODES as i128).such_as(&["3"]),
 }
 
@@ -62,7 +64,8 @@ section! {
         from: Vec<RequestId> = NODE_NAME.required() => read_named,
         /// the other
         to: Vec<RequestId> = NODE_NAME.required() => read_named,
-        /// the limit on the fastest way through the network between their container nodes; of a latency that is drawn, the largest value counts
+        /// the limit on the fastest way through the network between their container nodes; of a
+        /// latency that is drawn, the largest value counts
         latency: Option<Nanos> = LIMIT => |at| at.declared_fields()?.field::<Nanos>("at_most"),
     }
 }
@@ -81,10 +84,12 @@ pub const NODE_NAME: Form = Form::Name("a request node");
 /// The most request nodes of a scenario: bids number them in 16 bits.
 pub const MAX_REQUEST_NODES: usize = u16::MAX as usize;
 
-/// The most container types that fit request nodes, summed over all nodes: each node has its own list.
+/// The most container types that fit request nodes, summed over all nodes: each node has its own
+/// list.
 const MAX_FITS: usize = 5_000_000;
 
-/// The most edges of a request, and the most request nodes in all conditions together. Copies can make many from few words.
+/// The most edges of a request, and the most request nodes in all conditions together. Copies can
+/// make many from few words.
 pub const MAX_RELATED: usize = 5_000_000;
 
 /// The names of request nodes.
@@ -97,7 +102,8 @@ pub struct RequestNames {
 }
 
 impl RequestNames {
-    /// The same with the numbers of copies that the last change of the request leaves. A node that is gone by then keeps its first number.
+    /// The same with the numbers of copies that the last change of the request leaves. A node that
+    /// is gone by then keeps its first number.
     pub fn at_the_end(&self, faults: &Faults) -> Self {
         let mut names = self.clone();
         let last = faults.requests().last().map(|change| &change.request);
@@ -152,8 +158,8 @@ fn copies_of(name: &str, replicas: Option<u32>) -> impl Iterator<Item = String> 
         .map(move |copy| replicas.map_or(name.to_owned(), |_| format!("{name}-{copy}")))
 }
 
-/// Reads `request` with the conditions that it contains, and the names of its nodes. It includes the nodes that `events` add later;
-/// nothing fits them until then.
+/// Reads `request` with the conditions that it contains, and the names of its nodes. It includes
+/// the nodes that `events` add later; nothing fits them until then.
 pub fn read(at: &At) -> Option<(RequestChange, RequestNames)> {
     let together = at.declared_fields()?.field("together")?;
     let (mut nodes, RequestNames { mut names, copies }) =
@@ -267,8 +273,8 @@ fn composed(nodes: Vec<RequestId>, composition: Composition) -> Condition {
     })
 }
 
-/// The order of all request nodes, which decides ties: that of the latest list, because the end of a run is judged by it. Nodes
-/// that are gone by then stay before those that followed them.
+/// The order of all request nodes, which decides ties: that of the latest list, because the end of
+/// a run is judged by it. Nodes that are gone by then stay before those that followed them.
 fn order(end: usize, lists: Vec<Vec<usize>>) -> Vec<usize> {
     // The node before each one that is placed so far. The first one follows `end`.
     let mut before: Vec<Option<usize>> = vec![None; end + 1];
@@ -287,8 +293,8 @@ fn order(end: usize, lists: Vec<Vec<usize>>) -> Vec<usize> {
     backwards.collect_vec().into_iter().rev().collect()
 }
 
-/// Reads request nodes or the tasks of a job, with the container types that fit them. Nothing fits a node that has findings; it keeps its
-/// position.
+/// Reads request nodes or the tasks of a job, with the container types that fit them. Nothing fits
+/// a node that has findings; it keeps its position.
 pub fn read_nodes(
     at: &At,
     reader: Reader<RequestNode>,
@@ -374,7 +380,8 @@ fn read_type(at: &At) -> Option<(Value, Vec<Value>)> {
     Some((kind, fits.unwrap_or_default()))
 }
 
-/// Reads the `edges` at `at` into a request with these names, and returns the conditions that they contain.
+/// Reads the `edges` at `at` into a request with these names, and returns the conditions that they
+/// contain.
 pub fn read_edges(at: &At, request: &mut Request, names: &RequestNames) -> Vec<Condition> {
     let at = At {
         requests: Some(names),

@@ -1,4 +1,5 @@
-//! What container nodes have room for: the section `resources`, the key `demand` of request nodes and jobs, and the key `capacity`.
+//! What container nodes have room for: the section `resources`, the key `demand` of request nodes
+//! and jobs, and the key `capacity`.
 
 use huddle_problem::model::{Capacity, Demand, Resource, Room, WHOLE};
 use huddle_problem::plan::faults::Faults;
@@ -9,9 +10,11 @@ use super::prelude::*;
 pub const RESOURCES: Form = Form::Map(&by("attributes of container nodes", RESOURCE, 1));
 
 const RESOURCE: Form = declare! {
-    /// A resource. What a container node has of it is the attribute of that name; without the attribute it has none.
+    /// A resource. What a container node has of it is the attribute of that name; without the
+    /// attribute it has none.
     ("resources") {
-        /// whether it comes in units, as GPUs do: a demand is then a part of one unit, or a number of free units
+        /// whether it comes in units, as GPUs do: a demand is then a part of one unit, or a number
+        /// of free units
         "units" = Boolean.or("false"),
     }
 };
@@ -93,7 +96,8 @@ fn amounts(in_units: bool) -> Fitting {
     }
 }
 
-/// Checks the capacities that nodes have, and the capacities and amounts that the events of a scenario give them.
+/// Checks the capacities that nodes have, and the capacities and amounts that the events of a
+/// scenario give them.
 pub fn check(scenario: &At, faults: &Faults) {
     let check_changes = |at: &At, name: &str, (fits, expected): &Fitting| {
         if let Some(value) = faults
@@ -138,7 +142,8 @@ pub fn described(value: &Value) -> String {
     format!("the {} {}", value.kind(), quoted(&value.to_string()))
 }
 
-/// Refuses an attribute that no node has, and values of it that do not fit: where they are written, or at `at`.
+/// Refuses an attribute that no node has, and values of it that do not fit: where they are written,
+/// or at `at`.
 pub(super) fn check_values(at: &At, name: &str, (fits, expected): &Fitting) -> Option<()> {
     at.check_attribute(name);
     let container = at.container()?;
@@ -218,6 +223,7 @@ pub fn demand(amount: f64, resource: &Resource) -> Result<u64, String> {
             "{name} comes in units: a task takes up to 1, or a whole number of units"
         ));
     }
-    // It is rounded down, so that six tasks that need a sixth each fit together. The hundredth makes up for errors of floats.
+    // It is rounded down, so that six tasks that need a sixth each fit together. The hundredth
+    // makes up for errors of floats.
     Ok((amount * WHOLE as f64 + 0.01) as u64)
 }

@@ -1,4 +1,5 @@
-//! Sections that are declared as structs: each key stands once, with its description, what fits, its default and examples.
+//! Sections that are declared as structs: each key stands once, with its description, what fits,
+//! its default and examples.
 //!
 //! ```text
 //! section! {
@@ -12,10 +13,12 @@
 //! }
 //! ```
 //!
-//! Here `Limits` is a struct of the plan, and each key is read into the field of its name: by the [`Readable`] type of that field, or by
-//! the function behind `=>`. A key in quotes has no such field; the code below the declaration reads it. `..` gives the other fields, and
-//! rules may follow the braces. A struct that only exists while a scenario is read is declared in the same way, with `struct` before its
-//! name and a type behind each key. The reader, the JSON Schema, the reference page and the hints all follow from this.
+//! Here `Limits` is a struct of the plan, and each key is read into the field of its name: by the
+//! [`Readable`] type of that field, or by the function behind `=>`. A key in quotes has no such
+//! field; the code below the declaration reads it. `..` gives the other fields, and rules may
+//! follow the braces. A struct that only exists while a scenario is read is declared in the same
+//! way, with `struct` before its name and a type behind each key. The reader, the JSON Schema, the
+//! reference page and the hints all follow from this.
 
 use std::sync::Arc;
 
@@ -47,7 +50,8 @@ pub struct Reader<T> {
     pub read: fn(&At) -> Option<T>,
 }
 
-/// The [`Form`] of a section, for keys that are all read by hand. `others` says what fits under keys of the user's own.
+/// The [`Form`] of a section, for keys that are all read by hand. `others` says what fits under
+/// keys of the user's own.
 #[macro_export]
 #[doc(hidden)]
 macro_rules! declare {
@@ -91,7 +95,8 @@ macro_rules! field {
     };
 }
 
-/// Makes a struct [`Readable`] as a section, and declares it first if `struct` stands before its name.
+/// Makes a struct [`Readable`] as a section, and declares it first if `struct` stands before its
+/// name.
 macro_rules! section {
     ($(#[doc = $about:literal])+ $visible:vis struct $name:ident $head:tt {
         $($(#[doc = $key_about:literal])* $($quoted:literal)? $($key:ident: $type:ty)? = $fits:expr $(=> $read:expr)?,)+
@@ -112,8 +117,8 @@ macro_rules! section {
     };
 }
 
-/// Makes a type [`Readable`] as a mapping with a single key, each with the function that reads what stands under it; with a short form
-/// before it, if there is one.
+/// Makes a type [`Readable`] as a mapping with a single key, each with the function that reads what
+/// stands under it; with a short form before it, if there is one.
 macro_rules! choice {
     ($(#[doc = $about:literal])+ $name:ident $head:tt $(or $short:expr => $read_short:expr)?;
         $($(#[doc = $key_about:literal])* $key:literal = $fits:expr => $read:expr,)+

@@ -11,8 +11,8 @@ const COUNT: Form = Form::Whole(0, Limits::DEFAULT.nodes as i128);
 const NUMBER: Form = Form::Number(0.0, f64::MAX);
 
 section! {
-    /// A generated graph; random ones depend on the seed. Nodes are called `n0`, `n1`, ...; those of a fat tree by their place: `core3`,
-    /// `agg0_1`, `edge0_1`, `host0_1_2`.
+    /// A generated graph; random ones depend on the seed. Nodes are called `n0`, `n1`, ...; those
+    /// of a fat tree by their place: `core3`, `agg0_1`, `edge0_1`, `host0_1_2`.
     pub struct Generate("container.generate") {
         /// the kind of graph
         topology: &'static str = Word(&NAMES).required(),
@@ -55,8 +55,8 @@ pub fn names() -> impl Iterator<Item = &'static str> + Clone {
     NAMES.into_iter()
 }
 
-/// Generates the graph that `container.generate` asks for. `names` are those of its nodes; without any, it says itself how many nodes
-/// there are.
+/// Generates the graph that `container.generate` asks for. `names` are those of its nodes; without
+/// any, it says itself how many nodes there are.
 pub fn generate(at: &At, names: Vec<String>, seed: u64) -> Option<ContainerBuilder> {
     let Generate {
         topology,

@@ -23,7 +23,8 @@ impl Types {
         Self(types)
     }
 
-    /// The types whose text is the key of `at`, or a finding. Types that events give to nodes count, too.
+    /// The types whose text is the key of `at`, or a finding. Types that events give to nodes
+    /// count, too.
     pub fn named(&self, at: &At) -> Option<Vec<Value>> {
         let key = at.key_of_value();
         let later = set_by_events(&at.document())
@@ -59,8 +60,8 @@ impl Types {
         };
         Some(match container.attributes().find(has_it) {
             Some(other) => format!(
-                "container nodes have it as {}, but no `type`; `attributes: {{type: {{attribute: {other}}}}}` under \
-                 `container` makes it their type",
+                "container nodes have it as {}, but no `type`; `attributes: {{type: {{attribute: \
+                 {other}}}}}` under `container` makes it their type",
                 quoted(other)
             ),
             None => "no container node has a `type`; `container.attributes` can give them one"
@@ -68,8 +69,9 @@ impl Types {
         })
     }
 
-    /// Refuses requested types that no container node can take, and container types that do not exist. A type
-    /// that nobody requests is only a notice. Types that events give to nodes count, too.
+    /// Refuses requested types that no container node can take, and container types that do not
+    /// exist. A type that nobody requests is only a notice. Types that events give to nodes count,
+    /// too.
     pub fn check(&self, mapping: &At, request: &Request) {
         let later = set_by_events(&mapping.document());
         let requested: HashSet<String> = request
@@ -96,7 +98,8 @@ impl Types {
                 if !requested.contains(&entry.key_of_value()) {
                     let fit = quoted(&fit);
                     at.findings.notice(format!(
-                        "mapping: no container node has the type {fit} that request type {kind} maps to"
+                        "mapping: no container node has the type {fit} that request type {kind} \
+                         maps to"
                     ));
                 } else if known.is_empty() {
                     let names = unknown
@@ -104,7 +107,8 @@ impl Types {
                         .map(|(_, value)| self.described(value))
                         .join(" or ");
                     let message = format!(
-                        "no container node can take the request type {kind}: none has the type {names}"
+                        "no container node can take the request type {kind}: none has the type \
+                         {names}"
                     );
                     at.refuse(message, self.hint(&fit, at));
                     break;

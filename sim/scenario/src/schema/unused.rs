@@ -1,6 +1,7 @@
 //! Notices about fields of a scenario that are valid, but have no effect with the other settings.
 //!
-//! These are not errors, since a comparison may well try the same jobs under a rule or a strategy for which they matter.
+//! These are not errors, since a comparison may well try the same jobs under a rule or a strategy
+//! for which they matter.
 
 use huddle_problem::model::{Composition, Condition, Credits, Enforce, Expression, Request, Test};
 use huddle_problem::workload::{Kind, Relation, Resource, Rule, Source, Workload};
@@ -21,7 +22,8 @@ pub fn notice(at: &At, workload: &Workload) {
             .any(|[name, _]| *resource.name == **name)
     };
     if rule.is_of_kubernetes() && !resources.iter().any(is_scored) {
-        let why = "this rule only looks at the resources `cpu` and `memory`, so full and empty nodes bid alike";
+        let why = "this rule only looks at the resources `cpu` and `memory`, so full and empty \
+                   nodes bid alike";
         at.findings.notice(format!("credits: {why}"));
     }
     at.get("workload")
@@ -47,7 +49,8 @@ pub fn notice(at: &At, workload: &Workload) {
     }
 }
 
-/// Adds the notices about which jobs arrive; `at` is the workload, which may be that of a framework.
+/// Adds the notices about which jobs arrive; `at` is the workload, which may be that of a
+/// framework.
 pub fn notice_arrivals(at: &At, workload: &Workload) {
     let Workload { kinds, source, .. } = workload;
     let field = at.path();

@@ -7,8 +7,8 @@ use super::resources::check_values;
 
 /// The section.
 pub const VALIDATE: Form = declare! {
-    /// Validators: limits on the incoming edges of container nodes, by their type. Incoming edges of a node are its stitches, the edges
-    /// directed at it and its undirected edges.
+    /// Validators: limits on the incoming edges of container nodes, by their type. Incoming edges
+    /// of a node are its stitches, the edges directed at it and its undirected edges.
     ("validate") {
         /// the most incoming edges, by container type
         "max_incoming_edges" = Map(&by("container types", Any(&[u32::FORM, BY_EDGES.form]), 0)).such_as(&["{b: 5}"]),

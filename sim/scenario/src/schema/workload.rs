@@ -23,16 +23,19 @@ words!(WhenFull {
 
 /// The section, and the fields of a workload that it gives as they are.
 pub const WORKLOAD: Reader<Workload> = reader! {
-    /// Jobs that come and go. All of them are drawn before any is placed, so that every strategy gets the same jobs in the same order.
+    /// Jobs that come and go. All of them are drawn before any is placed, so that every strategy
+    /// gets the same jobs in the same order.
     Workload("workload") {
         /// kinds of jobs, drawn by weight
         "jobs" = Map(&by("names of kinds", kind::KIND.form, 1))
             .such_as(&["{web: {weight: 3, demand: {cpu: 2}}, batch: {demand: {cpu: 8}}}"]),
-        /// a list of jobs, relative to the scenario: a log in the Standard Workload Format (`.swf`, `.swf.gz`) or a CSV table
+        /// a list of jobs, relative to the scenario: a log in the Standard Workload Format (`.swf`,
+        /// `.swf.gz`) or a CSV table
         "file" = Text.such_as(&["jobs.csv"]),
         /// what the columns of a CSV table mean
         "columns" = table::Columns::FORM,
-        /// the order of a list, or of `jobs`: each kind once. `shuffled` begins again when all have been drawn. By default, a list comes as it is, and kinds are drawn by weight
+        /// the order of a list, or of `jobs`: each kind once. `shuffled` begins again when all have
+        /// been drawn. By default, a list comes as it is, and kinds are drawn by weight
         "order" = Word(&["listed", "shuffled"]),
         /// when jobs arrive; by default, when the list says
         arrivals = ARRIVALS.such_as(&["{rate: 100}"]) => read_arrivals,
@@ -40,9 +43,12 @@ pub const WORKLOAD: Reader<Workload> = reader! {
         lifetime = Distribution::FORM.such_as(&["{exponential: {mean: 10min}}"]),
         /// when the last job has arrived; the first limit counts
         "until" = Until::FORM.such_as(&["{requested: {cpu: 130%}}"]),
-        /// what happens to a job for which there is no room; `wait`: a scheduler serves by priority and then first come, first served, and without one each job is tried again and again; `backfill`: jobs overtake others as long as the first that waits starts no later
+        /// what happens to a job for which there is no room; `wait`: a scheduler serves by priority
+        /// and then first come, first served, and without one each job is tried again and again;
+        /// `backfill`: jobs overtake others as long as the first that waits starts no later
         when_full = WhenFull::FORM.or("refuse"),
-        /// whether jobs that fit start before earlier ones that wait; without a scheduler they always do
+        /// whether jobs that fit start before earlier ones that wait; without a scheduler they
+        /// always do
         overtaking = Boolean.or("false"),
         /// which other nodes look after a job if its own is lost
         "guards" = GUARDS,
@@ -56,9 +62,11 @@ pub const WORKLOAD: Reader<Workload> = reader! {
 };
 
 const GUARDS: Form = declare! {
-    /// The neighbours of a node know its jobs, and look after them if it is lost. One of them, or one behind them, is in another zone, so that no job is lost with its whole zone.
+    /// The neighbours of a node know its jobs, and look after them if it is lost. One of them, or
+    /// one behind them, is in another zone, so that no job is lost with its whole zone.
     ("workload.guards") {
-        /// the attribute that tells zones apart; by default the first over which jobs `spread`, or else `zone`
+        /// the attribute that tells zones apart; by default the first over which jobs `spread`, or
+        /// else `zone`
         "over" = Name("an attribute").required().such_as(&["rack"]),
     }
 };
@@ -77,7 +85,8 @@ const ARRIVALS: Form = declare! {
 section! {
     /// When the last job has arrived.
     Until("workload.until") {
-        /// the demands of all jobs so far, compared with what all nodes have of a resource; the job that would exceed the limit does not arrive
+        /// the demands of all jobs so far, compared with what all nodes have of a resource; the job
+        /// that would exceed the limit does not arrive
         requested = Map(&by("one resource", Pattern(PERCENT, "a percentage, such as `130%`"), 1))
             .such_as(&["{gpu: 130%}"]) => read_requested,
         /// a number of jobs
@@ -279,7 +288,8 @@ pub fn notice_overfull_nodes(at: &At, workload: &Workload) {
                 let node = container.name(*node);
                 let kind = quoted(&kind.name);
                 return at.findings.notice(format!(
-                    "the node {node} has no room for all jobs that are `running` there, taken in the order of the list; a job of {kind} looks for another node"
+                    "the node {node} has no room for all jobs that are `running` there, taken in \
+                     the order of the list; a job of {kind} looks for another node"
                 ));
             }
             room.take(&kind.demands[0], None);

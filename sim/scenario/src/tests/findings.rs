@@ -70,7 +70,8 @@ fn values_of_the_wrong_kind_are_reported() {
         "container: {nodes: [A, B]}",
         "container: {nodes: {A: {type: [a]}, B: {type: b, x: null}}}",
         "container: {nodes: {A: {type: a}, B: {type: b}}, edges: [[A, true]]}",
-        "run: {seed: -1, repeat: 0, threads: many, runtime: virtaul, until: {time: 60, messages: 1.5}}",
+        "run: {seed: -1, repeat: 0, threads: many, runtime: virtaul, until: {time: 60, messages: \
+         1.5}}",
         "validate: {max_incoming_edges: {b: -5}, max_incoming_rank: {b: {rank: x}}}",
         "description: 5",
         "credits: 5",
@@ -121,7 +122,8 @@ fn invalid_shortcuts_are_reported() {
         "{topology: random_regular, degree: 2, sed: 1}",
         "{topology: random_regular, degree: 2, latency: 5}",
         "{topology: random_regular, degree: 2}, latency: {attribute: delay}",
-        "{topology: random_regular, degree: 2}, latency: {geographic: {latitude: x, longitude: y, per_km: 5us}}",
+        "{topology: random_regular, degree: 2}, latency: {geographic: {latitude: x, longitude: y, \
+         per_km: 5us}}",
     ];
     let texts = network.map(|overlay| format!("{line}\nnetwork: {{overlay: {overlay}}}"));
     insta::assert_snapshot!(each(&texts.each_ref().map(String::as_str)));
@@ -171,10 +173,13 @@ fn a_container_needs_exactly_one_source() {
 fn invalid_attributes_are_reported() {
     insta::assert_snapshot!(each(&[
         "container: {generate: {topology: path, nodes: 3}, attributes: {type: {chioce: [a]}}}",
-        "container: {generate: {topology: path, nodes: 3}, attributes: {type: {choice: {a: 0, b: 0}}}}",
+        "container: {generate: {topology: path, nodes: 3}, attributes: {type: {choice: {a: 0, b: \
+         0}}}}",
         "container: {generate: {topology: path, nodes: 3}, attributes: {type: {cycle: []}}}",
-        "container: {generate: {topology: path, nodes: 3}, attributes: {type: {cycle: [a, b]}, cpu: {uniform_int: [9, 0]}}}",
-        "container: {generate: {topology: path, nodes: 3}, attributes: {type: {cycle: [a, b]}, cpu: {by_node: {n9: 1}}}}",
+        "container: {generate: {topology: path, nodes: 3}, attributes: {type: {cycle: [a, b]}, \
+         cpu: {uniform_int: [9, 0]}}}",
+        "container: {generate: {topology: path, nodes: 3}, attributes: {type: {cycle: [a, b]}, \
+         cpu: {by_node: {n9: 1}}}}",
         "container: {generate: {topology: path, nodes: 3}, attributes: {kind: {cycle: [a, b]}}}",
         "container: {generate: {topology: path, nodes: 3}}",
     ]));
@@ -191,14 +196,16 @@ fn unknown_names_are_reported_with_the_nearest_known_one() {
         "conditions: [{eq: {node: q, attribute: rang, value: 2}}]",
         "conditions: [{share: {nodes: [x, y], attribute: group}}]",
         "bidding: {strategy: classick}",
-        "bidding: {strategy: {classic: {boost: 2, rounds: 1.5, eager: 1, first: Q, assigned_boost: 0}}}",
+        "bidding: {strategy: {classic: {boost: 2, rounds: 1.5, eager: 1, first: Q, \
+         assigned_boost: 0}}}",
         "bidding: {strategy: {coalition: {boost: 2}}}",
         "bidding: {auction: french}",
         "bidding: {auction: dutch}",
         "bidding: {auction: {dutch: {duration: 0s}}}",
         "bidding: {start: [A, Z]}",
         "validate: {max_incoming_edges: {q: 5}}",
-        "expect: {verdict: converges, stitching: {z: A, x: C}, welfare: {at_least: 3, at_most: 2}, messages: -1, reassignments: {}}",
+        "expect: {verdict: converges, stitching: {z: A, x: C}, welfare: {at_least: 3, at_most: \
+         2}, messages: -1, reassignments: {}}",
     ]));
 }
 
@@ -234,15 +241,18 @@ fn invalid_conditions_are_reported() {
         "conditions: [{spread: {nodes: [x, y], skew: 0, values: [1]}}]",
         "request: {nodes: {x: {type: t, replicas: 2}, x-2: {type: u}}}",
         "request: {nodes: {x: {type: t, replicas: 0}, y: {type: u}}}",
-        "request: {nodes: {x: {type: t}, y: {type: u}}, edges: [{from: x, to: z, latency: {at_least: 1ms}}]}",
-        "request: {nodes: {x: {type: t}, y: {type: u}}, edges: [{from: x, to: y, latency: {at_most: 1ms}}]}\nnetwork: {latency: {exponential: {mean: 1ms}}}",
+        "request: {nodes: {x: {type: t}, y: {type: u}}, edges: [{from: x, to: z, latency: \
+         {at_least: 1ms}}]}",
+        "request: {nodes: {x: {type: t}, y: {type: u}}, edges: [{from: x, to: y, latency: \
+         {at_most: 1ms}}]}\nnetwork: {latency: {exponential: {mean: 1ms}}}",
         "conditions: [{regex: {node: x, attribute: type, value: \"a(\"}}]",
     ]));
 }
 
 #[test]
 fn invalid_latencies_per_link_are_reported() {
-    const GRAPH: &str = "container: {nodes: {A: {type: a, lat: 1}, B: {type: b}}, edges: [{from: A, to: B, delay: 3}]}";
+    const GRAPH: &str = "container: {nodes: {A: {type: a, lat: 1}, B: {type: b}}, edges: [{from: \
+                         A, to: B, delay: 3}]}";
     let each = |latencies: &[&str]| {
         let reported: Vec<String> = latencies
             .iter()
@@ -271,7 +281,8 @@ fn invalid_capacities_are_reported() {
     let nodes = |values: [&str; 3]| {
         let [a, b, attributes] = values;
         format!(
-            "container: {{nodes: {{A: {{type: a, slots: {a}}}, B: {{type: b, slots: {b}}}}}{attributes}}}"
+            "container: {{nodes: {{A: {{type: a, slots: {a}}}, B: {{type: b, slots: \
+             {b}}}}}{attributes}}}"
         )
     };
     let with_nodes = |values| format!("{}\ncapacity: {{attribute: slots}}", nodes(values));
@@ -286,13 +297,15 @@ fn invalid_capacities_are_reported() {
         &with_nodes(["-1", "1.5", ""]),
         &with_nodes(["many", ".nan", ""]),
         &with_nodes(["-1", "2", ", attributes: {slots: {by_node: {B: 0.5}}}"]),
-        "capacity: {attribute: rank}\nevents: [{at: 1s, attributes: {node: A, values: {rank: 0.5}}}]",
+        "capacity: {attribute: rank}\nevents: [{at: 1s, attributes: {node: A, values: {rank: \
+         0.5}}}]",
     ]));
 }
 
 #[test]
 fn invalid_resources_and_demands_are_reported() {
-    let nodes = "container: {nodes: {A: {type: a, cpu: 4, gpu: 2}, B: {type: b}}}\nresources: {cpu: {}, gpu: {units: true}}";
+    let nodes = "container: {nodes: {A: {type: a, cpu: 4, gpu: 2}, B: {type: b}}}\nresources: \
+                 {cpu: {}, gpu: {units: true}}";
     let with_demand = |demand| {
         format!("{nodes}\nrequest: {{nodes: {{x: {{type: t, demand: {demand}}}, y: {{type: u}}}}}}")
     };
@@ -305,7 +318,8 @@ fn invalid_resources_and_demands_are_reported() {
         &with_demand("{}"),
         "request: {nodes: {x: {type: t, demand: {cpu: 1}}, y: {type: u}}}",
         "resources: {disk: {}}",
-        "container: {nodes: {A: {type: a, gpu: 1.5}, B: {type: b}}}\nresources: {gpu: {units: true}}",
+        "container: {nodes: {A: {type: a, gpu: 1.5}, B: {type: b}}}\nresources: {gpu: {units: \
+         true}}",
         &with_event("attributes: {node: A, values: {gpu: 0.5}}"),
         &with_event("request: {nodes: {x: {type: t, demand: {gpu: 2.5}}}}"),
     ]));
@@ -355,9 +369,11 @@ fn what_would_never_end_is_refused_at_its_place() {
         crowded.ends_with("this takes about 60000000 jobs; at most 50000000 are drawn"),
         "{crowded}"
     );
-    let framework = "workload: {jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, until: {jobs: 9}}";
+    let framework = "workload: {jobs: {a: {demand: {cpu: 1}, lifetime: 1s}}, arrivals: {rate: 1}, \
+                     until: {jobs: 9}}";
     let text = format!(
-        "{nodes}\nframeworks: {{f: {{{framework}, host: {{cpu: 1}}, control: {{pid: {{interval: 0s}}}}}}}}"
+        "{nodes}\nframeworks: {{f: {{{framework}, host: {{cpu: 1}}, control: {{pid: {{interval: \
+         0s}}}}}}}}"
     );
     let steps = reported(&without_request(&text));
     assert!(
@@ -381,8 +397,10 @@ fn a_mistake_in_the_host_of_a_framework_is_reported_only_once() {
         ("cpus: 1", "cpus: unknown resource"),
     ] {
         let text = format!(
-            "version: 1\nname: hosts\ncontainer: {{nodes: {{A: {{cpu: 4}}}}}}\nresources: {{cpu: {{}}}}\nframeworks:\n  f:\n    host: {{{host}}}
-    workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 1}}, until: {{jobs: 9}}}}"
+            "version: 1\nname: hosts\ncontainer: {{nodes: {{A: {{cpu: 4}}}}}}\nresources: {{cpu: \
+             {{}}}}\nframeworks:\n  f:\n    host: {{{host}}}
+    workload: {{jobs: {{a: {{demand: {{cpu: 1}}, lifetime: 1s}}}}, arrivals: {{rate: 1}}, until: \
+             {{jobs: 9}}}}"
         );
         let found = reported(&text);
         assert!(
@@ -403,7 +421,8 @@ fn without_request(sections: &str) -> String {
 
 #[test]
 fn a_capacity_that_an_overlay_replaces_is_not_judged() {
-    let overlay = "container: {nodes: {A: {type: a, slots: -1}, B: {type: b}}, attributes: {slots: {constant: 2.0}}}";
+    let overlay = "container: {nodes: {A: {type: a, slots: -1}, B: {type: b}}, attributes: \
+                   {slots: {constant: 2.0}}}";
     assert!(load(&with(&format!("{overlay}\ncapacity: {{attribute: slots}}"))).is_ok());
 }
 
@@ -417,7 +436,8 @@ fn invalid_expectations_are_reported() {
         "expect: {validators: true}",
         "expect: {validators: {max_incoming_edges.b: true}}",
         "expect: {validators: [max_incoming_edges.b]}\nvalidate: {max_incoming_edges: {b: 5}}",
-        "expect: {validators: {max_incoming_edge.b: true, max_incoming_edges.b: 1}}\nvalidate: {max_incoming_edges: {b: 5}}",
+        "expect: {validators: {max_incoming_edge.b: true, max_incoming_edges.b: 1}}\nvalidate: \
+         {max_incoming_edges: {b: 5}}",
         "expect: {optimality: high}",
         "expect: {optimality: {at_least: -1}}",
         "expect: {welfare: null}",
@@ -438,6 +458,7 @@ events: [{at: 2s, request: {nodes: {y: {type: u}}}}]",
     ));
     assert_eq!(
         reported,
-        "scenario.yaml:5:29: request.nodes.x.type: found a list, expected an integer, float, string or boolean"
+        "scenario.yaml:5:29: request.nodes.x.type: found a list, expected an integer, float, \
+         string or boolean"
     );
 }

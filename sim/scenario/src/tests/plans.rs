@@ -146,8 +146,10 @@ fn every_distribution_is_read() {
 #[test]
 fn latency_follows_the_distance_on_the_globe() {
     let plan = load(&with(
-        "container: {nodes: {A: {type: a, lat: 0, lon: 0}, B: {type: b, lat: 0, lon: 90}, C: {}}, edges: [[A, B], [B, C]]}
-network: {latency: {geographic: {latitude: lat, longitude: lon, per_km: 5us, least: 1ms, default: 2ms}}}",
+        "container: {nodes: {A: {type: a, lat: 0, lon: 0}, B: {type: b, lat: 0, lon: 90}, C: {}}, \
+         edges: [[A, B], [B, C]]}
+network: {latency: {geographic: {latitude: lat, longitude: lon, per_km: 5us, least: 1ms, default: \
+         2ms}}}",
     ))
     .unwrap();
     let Latency::PerLink(latencies) = &plan.network.latency else {
@@ -317,7 +319,8 @@ fn another_seed_by_option_leaves_the_overlay_as_it_is() {
     );
     let text = |overlay: &str, run: &str| {
         with(&format!(
-            "{container}\nnetwork: {{overlay: {{topology: random_regular, degree: 2{overlay}}}}}\nrun: {{seed: {run}}}"
+            "{container}\nnetwork: {{overlay: {{topology: random_regular, degree: \
+             2{overlay}}}}}\nrun: {{seed: {run}}}"
         ))
     };
     let plain = load(&text("", "42")).unwrap();
@@ -584,7 +587,8 @@ fn findings_about_overrides_name_the_option() {
 #[test]
 fn names_stay_names_whatever_they_look_like() {
     let plan = load(&with(
-        "container: {nodes: {007: {type: a}, 7: {type: b}, no: {}, \"true\": {}}, edges: [[007, 7], [no, \"true\"]]}",
+        "container: {nodes: {007: {type: a}, 7: {type: b}, no: {}, \"true\": {}}, edges: [[007, \
+         7], [no, \"true\"]]}",
     ))
     .unwrap();
     let container = &plan.instance.container;
@@ -596,7 +600,8 @@ fn names_stay_names_whatever_they_look_like() {
 #[test]
 fn a_request_node_has_a_score_of_its_own_for_each_container_node() {
     let scored = |more: &str| {
-        let text = "request: {nodes: {x: {type: t, scores: {A: 5, C: -2.5}}, y: {type: t}}}\nmapping: {t: a}
+        let text = "request: {nodes: {x: {type: t, scores: {A: 5, C: -2.5}}, y: {type: \
+                    t}}}\nmapping: {t: a}
 container: {nodes: {A: {type: a, cpu: 2}, B: {type: a, cpu: 3}, C: {type: a, cpu: 4}}}\n";
         let instance = &load(&with(&(text.to_owned() + more))).unwrap().instance;
         let credits = |request| {
@@ -654,7 +659,8 @@ fn types_can_come_from_another_attribute() {
 fn names_keep_their_spelling_and_types_their_value_in_the_record_too() {
     let text = "version: 1\nname: spelled
 container:
-  nodes: {1.10: {type: 1.50}, 1.1: {type: 2}, 12e4: {type: 2}, 0x1F: {type: 2}, 31: {type: 2}, +5: {type: 2}}
+  nodes: {1.10: {type: 1.50}, 1.1: {type: 2}, 12e4: {type: 2}, 0x1F: {type: 2}, 31: {type: 2}, +5: \
+                {type: 2}}
   attributes: {rank: {by_node: {0x1F: 9, 12e4: 8}}, cost: {choice: {2.50: 1, 0x10: 0}}}
 request: {nodes: {1e1: {type: 1.5}}}
 mapping: {1.50: 1.50, 2: 2.0}
@@ -749,7 +755,8 @@ fn a_recorded_scenario_has_the_shortcuts_of_the_seed_of_its_container() {
         .map(|node| format!("{node} {}\n", (node + 1) % 40))
         .collect();
     std::fs::write(folder.path().join("ring.edges"), ring.concat()).unwrap();
-    let text = "container: {file: ring.edges, seed: 7, attributes: {type: {cycle: [a, b]}}}\nnetwork: {overlay: {degree: 1}}";
+    let text = "container: {file: ring.edges, seed: 7, attributes: {type: {cycle: [a, \
+                b]}}}\nnetwork: {overlay: {degree: 1}}";
     std::fs::write(&path, with(text)).unwrap();
     let plan = crate::load(&path, &Overrides::default(), &strategies()).unwrap();
     let again = load(&plan.source).unwrap();
@@ -763,7 +770,8 @@ fn a_recorded_scenario_has_the_shortcuts_of_the_seed_of_its_container() {
 
 #[test]
 fn numbers_that_are_written_as_text_give_the_same_latencies() {
-    let graph = "container: {nodes: {A: {type: a, y: ~52.5~, x: ~13.4~}, B: {type: b, y: 40.7, x: -74}}, edges: [{from: A, to: B, d: ~5~}]}";
+    let graph = "container: {nodes: {A: {type: a, y: ~52.5~, x: ~13.4~}, B: {type: b, y: 40.7, x: \
+                 -74}}, edges: [{from: A, to: B, d: ~5~}]}";
     for latency in [
         "{geographic: {latitude: y, longitude: x, per_km: 5us, default: 1ms}}",
         "{attribute: d, unit: ms}",
@@ -799,9 +807,9 @@ fn mistakes_in_a_graph_file_are_reported_with_its_lines() {
 #[test]
 fn what_is_expected_may_be_one_of_several_absent_or_of_a_share_of_the_runs() {
     let plan = load(&with(
-        "validate: {max_incoming_edges: {b: 5}}\n\
-         expect: {verdict: [converged, exhausted], stitching: [{x: A}, {x: null, y: B}], validators: {max_incoming_edges.b: \
-         true}, reassignments: null, optimality: {at_least: 0.9}, runs: {at_least: 95%}}",
+        "validate: {max_incoming_edges: {b: 5}}\nexpect: {verdict: [converged, exhausted], \
+         stitching: [{x: A}, {x: null, y: B}], validators: {max_incoming_edges.b: true}, \
+         reassignments: null, optimality: {at_least: 0.9}, runs: {at_least: 95%}}",
     ))
     .unwrap();
     let expect = &plan.expect;
@@ -1032,9 +1040,9 @@ fn a_list_entry_that_is_written_as_a_key_is_shown_in_brackets() {
 #[test]
 fn a_name_stands_for_all_copies_of_a_request_node() {
     let plan = load(&with(
-        "request:\n  nodes: {x: {type: t, replicas: 2}, y: {type: u}}\n  edges: [{from: x, to: y, latency: {at_most: 5ms}}]\n  together: true\n\
-         conditions: [exists: {node: x, attribute: type}, diff: {nodes: [x]}, same: {nodes: [x-2, y]}]\n\
-         expect: {stitching: {x: A}}",
+        "request:\n  nodes: {x: {type: t, replicas: 2}, y: {type: u}}\n  edges: [{from: x, to: y, \
+         latency: {at_most: 5ms}}]\n  together: true\nconditions: [exists: {node: x, attribute: \
+         type}, diff: {nodes: [x]}, same: {nodes: [x-2, y]}]\nexpect: {stitching: {x: A}}",
     ))
     .unwrap();
     let instance = &plan.instance;
@@ -1076,8 +1084,9 @@ fn a_name_stands_for_all_copies_of_a_request_node() {
 #[test]
 fn an_event_that_adds_copies_keeps_what_the_request_demands_of_all() {
     let plan = load(&with(
-        "request: {nodes: {x: {type: t, replicas: 1}, y: {type: u}}, together: true}\n\
-         events: [{at: 1s, request: {nodes: {x: {type: t, replicas: 3}, y: {type: u}}, conditions: [diff: {nodes: [x]}]}}]",
+        "request: {nodes: {x: {type: t, replicas: 1}, y: {type: u}}, together: true}\nevents: \
+         [{at: 1s, request: {nodes: {x: {type: t, replicas: 3}, y: {type: u}}, conditions: [diff: \
+         {nodes: [x]}]}}]",
     ))
     .unwrap();
     let Fault::Request(change) = &plan.faults.events[0].fault else {
@@ -1115,7 +1124,8 @@ fn values_that_look_like_something_else_get_a_notice() {
 
 #[test]
 fn a_latitude_beyond_a_pole_is_refused() {
-    let text = "container: {nodes: {A: {type: a, y: 4000, x: 1}, B: {type: b, y: 1, x: 1}}, edges: [[A, B]]}
+    let text = "container: {nodes: {A: {type: a, y: 4000, x: 1}, B: {type: b, y: 1, x: 1}}, \
+                edges: [[A, B]]}
 network: {latency: {geographic: {latitude: y, longitude: x, per_km: 5us}}}";
     assert!(reported(&with(text)).contains("node `A` has the latitude 4000"));
 }

@@ -113,7 +113,8 @@ fn request_nodes_that_come_later_count_among_all() {
         .map(|node| format!("r{node}: {{type: t}}, "))
         .collect();
     let text = with(&format!(
-        "request: {{nodes: {{{nodes}}}}}\nevents: [{{at: 1s, request: {{nodes: {{later: {{type: t}}}}}}}}]"
+        "request: {{nodes: {{{nodes}}}}}\nevents: [{{at: 1s, request: {{nodes: {{later: {{type: \
+         t}}}}}}}}]"
     ));
     let found = reported(&text);
     assert!(
@@ -146,7 +147,8 @@ fn changes_of_a_large_request_are_limited_together() {
     let found = reported(&with(&format!(
         "request: {{nodes: {{{nodes}}}}}\nevents: [{changes}]"
     )));
-    let expected = "events[50]: the changes of the request have more than 1000000 nodes and conditions together";
+    let expected = "events[50]: the changes of the request have more than 1000000 nodes and \
+                    conditions together";
     assert!(found.contains(expected), "{found}");
 }
 
@@ -224,7 +226,8 @@ fn thousands_of_unknown_names_are_reported_soon() {
 #[test]
 fn a_million_generated_nodes_with_a_name_to_find_are_read_soon() {
     let text = with(
-        "container: {generate: {topology: path, nodes: 1000000}, attributes: {type: {cycle: [a, b]}}}
+        "container: {generate: {topology: path, nodes: 1000000}, attributes: {type: {cycle: [a, \
+         b]}}}
 expect: {stitching: {x: n999999}}",
     );
     let start = Instant::now();

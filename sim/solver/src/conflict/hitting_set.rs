@@ -1,7 +1,7 @@
 //! Finds small sets that share a member with each of some given sets.
 //!
-//! The search takes the smallest set without a chosen member, and tries its members one after the other. It gives up a branch if
-//! more disjoint sets are left than members may still be chosen.
+//! The search takes the smallest set without a chosen member, and tries its members one after the
+//! other. It gives up a branch if more disjoint sets are left than members may still be chosen.
 
 use huddle_problem::order::Ordered;
 use itertools::Itertools;

@@ -1,9 +1,11 @@
 //! Lifts demands from an instance.
 //!
-//! Lifting a demand must not make any stitching invalid. That is why a lifted comparison becomes soft instead of disappearing:
-//! a credits expression may need its term. For the same reason, a lifted expression becomes the constant 0.
+//! Lifting a demand must not make any stitching invalid. That is why a lifted comparison becomes
+//! soft instead of disappearing: a credits expression may need its term. For the same reason, a
+//! lifted expression becomes the constant 0.
 //!
-//! A `spread` is the exception. It counts the places that its request nodes may be on, so lifting a mapping or a condition can add empty ones.
+//! A `spread` is the exception. It counts the places that its request nodes may be on, so lifting a
+//! mapping or a condition can add empty ones.
 
 use huddle_problem::model::{
     AttributeCondition, Composition, CompositionCondition, Condition, Credits, Enforce, Expression,
@@ -104,7 +106,8 @@ impl<'a> Lifting<'a> {
             }
         });
         lifted.find_places();
-        // Request nodes that are left out of a question have no types here, but the places that they fit still count.
+        // Request nodes that are left out of a question have no types here, but the places that
+        // they fit still count.
         let kept = instance
             .composition_conditions()
             .filter(|(position, _)| keeps(Demand::Condition(*position)));

@@ -127,7 +127,8 @@ fn bits(instance: &Instance, conflict: &[Demand]) -> usize {
     conflict.iter().map(bit).sum()
 }
 
-/// Compares a conflict with brute force. Returns its size, and that of a conflict found by deletion alone.
+/// Compares a conflict with brute force. Returns its size, and that of a conflict found by deletion
+/// alone.
 fn check(seed: u64, mix: &Mix) -> Option<(usize, usize)> {
     let instance = random(seed, mix);
     let met = can_be_met(&instance);

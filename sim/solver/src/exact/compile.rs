@@ -2,17 +2,20 @@
 //!
 //! Each rule becomes rows:
 //!
-//! - `diff`, `nshare`, `at_most`: for each container node, or value of the attribute, the largest number on it.
+//! - `diff`, `nshare`, `at_most`: for each container node, or value of the attribute, the largest
+//!   number on it.
 //! - `spread`: a number m from 0; each value has at least m request nodes and at most m + skew.
 //! - `share`: for each value, an item is on a node with this value exactly if the next item is.
 //! - `together`: an item is stitched exactly if the next one is.
 //! - latencies: an item on a container node excludes the other item on all that are too far away.
 //! - soft compositions: the same rows, with an item that pays for each breach.
-//! - resources and limits: for each container node, the demands of the request nodes on it are at most what it has. Where amounts are no
-//!   small numbers, or resources come in units, rows are only a bound, and the program also keeps the room itself.
+//! - resources and limits: for each container node, the demands of the request nodes on it are at
+//!   most what it has. Where amounts are no small numbers, or resources come in units, rows are
+//!   only a bound, and the program also keeps the room itself.
 //!
-//! Columns that no valid stitching can use are left out: the node lacks a necessary attribute, has too little room, or has a value
-//! that another item of a `share` cannot have. Columns with few credits stay, because the optimum may need them.
+//! Columns that no valid stitching can use are left out: the node lacks a necessary attribute, has
+//! too little room, or has a value that another item of a `share` cannot have. Columns with few
+//! credits stay, because the optimum may need them.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -28,10 +31,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::program::{Column, Item, Program};
 
-/// The most steps in which rows count parts of a unit. Finer ones would lose more where multipliers are rounded.
+/// The most steps in which rows count parts of a unit. Finer ones would lose more where multipliers
+/// are rounded.
 const FINEST: u64 = 60;
 
-/// The programs of a part with these container nodes, in ascending order. Together they have all request nodes.
+/// The programs of a part with these container nodes, in ascending order. Together they have all
+/// request nodes.
 pub fn compile(instance: &Instance, nodes: &[ContainerId]) -> Vec<Program> {
     let conditions = || {
         instance
@@ -90,13 +95,15 @@ fn columns_of<'a>(
     rules: &[ItemCondition<'_>],
     nodes: impl Iterator<Item = &'a ContainerId>,
 ) -> Vec<Column> {
-    // The attributes by which compositions judge the item, each with what a node without it costs; `None` if it is needed.
+    // The attributes by which compositions judge the item, each with what a node without it costs;
+    // `None` if it is needed.
     let mut judged: Vec<(&str, Option<i64>)> = Vec::new();
     for rule in rules {
         let Some((_, listed)) = rule.items.iter().find(|(other, _)| *other == item) else {
             continue;
         };
-        // Members of an item are on the same node, so they cannot be on different ones, or have different values.
+        // Members of an item are on the same node, so they cannot be on different ones, or have
+        // different values.
         if rule.weight.is_none() && rule.most_per_place().is_some_and(|most| *listed > most) {
             return Vec::new();
         }
@@ -186,7 +193,8 @@ impl<'a> ItemCondition<'a> {
         }
     }
 
-    /// For a hard `share`, drops the columns with a value that another of its items cannot have. Returns whether there were any.
+    /// For a hard `share`, drops the columns with a value that another of its items cannot have.
+    /// Returns whether there were any.
     fn drop_unshared_values(&self, columns: &mut [Vec<Column>]) -> bool {
         let (Composition::Share(attribute), None) = (self.composition, self.weight) else {
             return false;
@@ -229,8 +237,8 @@ impl<'a> ItemCondition<'a> {
         }
     }
 
-    /// For each place that counts, a container node or a value, the columns of some items there, with the coefficients of
-    /// their items.
+    /// For each place that counts, a container node or a value, the columns of some items there,
+    /// with the coefficients of their items.
     fn places(&self, program: &Program, items: &[(usize, i64)]) -> Vec<Terms> {
         let terms = items.iter().flat_map(|(item, factor)| {
             program.items[*item]
@@ -267,7 +275,8 @@ impl<'a> ItemCondition<'a> {
         }
     }
 
-    /// Adds an item for the smallest number of request nodes on any of `count` places, and rows that relate the others to it.
+    /// Adds an item for the smallest number of request nodes on any of `count` places, and rows
+    /// that relate the others to it.
     fn spread(&self, program: &mut Program, skew: i64, count: usize) {
         let places = self.places(program, &self.items);
         let most = if places.len() < count {
@@ -308,7 +317,8 @@ impl<'a> ItemCondition<'a> {
                 .into_iter()
                 .map(|terms| (program.add_row(0, terms), -1))
                 .collect_vec();
-            // Without this row, fractions of all items would share each place, and the bound would cost almost nothing.
+            // Without this row, fractions of all items would share each place, and the bound would
+            // cost almost nothing.
             if most < items {
                 in_use.push((
                     program.add_row(0, place.iter().map(|(column, _)| (*column, 1))),
@@ -404,9 +414,11 @@ fn limit_room(instance: &Instance, program: &mut Program) {
 
 /// Adds rows for what these columns of a container node take of a resource.
 ///
-/// With amounts a that must fit into units of size b, rounded coefficients `⌈(k + 1)·a / b⌉ - 1` of the parts of one unit add up to at
-/// most k: their sum is less than k + 1. For k = 1, this says that of parts above a half, a unit holds one. Source: G. S. Lueker, "Bin
-/// packing with items uniformly distributed over intervals \[a, b\]", FOCS 1983. An amount that is no unit is one unit of its size.
+/// With amounts a that must fit into units of size b, rounded coefficients `⌈(k + 1)·a / b⌉ - 1` of
+/// the parts of one unit add up to at most k: their sum is less than k + 1. For k = 1, this says
+/// that of parts above a half, a unit holds one. Source: G. S. Lueker, "Bin packing with items
+/// uniformly distributed over intervals \[a, b\]", FOCS 1983. An amount that is no unit is one unit
+/// of its size.
 fn limit(program: &mut Program, columns: &[usize], resource: usize, free: &Free) {
     let (units, size) = match free {
         Free::Amount(amount) => (1, *amount),
@@ -515,7 +527,8 @@ fn group<K: Hash + Eq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<Vec<V>> {
     groups
 }
 
-/// Divides the numbers below `count` into the smallest sets that keep each of some lists together, ordered by their first members.
+/// Divides the numbers below `count` into the smallest sets that keep each of some lists together,
+/// ordered by their first members.
 fn join(count: usize, lists: impl Iterator<Item: IntoIterator<Item = usize>>) -> Vec<Vec<usize>> {
     let mut union = UnionFind::new(count);
     for (one, next) in lists.flat_map(|list| list.into_iter().tuple_windows()) {

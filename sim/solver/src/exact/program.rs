@@ -1,10 +1,13 @@
 //! A 0/1 linear program: choose at most one column per item, so that all rows are met.
 //!
-//! - An *item* is a request node, or several that must be on the same container node. After these come items without request nodes: numbers
-//!   that conditions count with, such as the breaches of a soft one.
+//! - An *item* is a request node, or several that must be on the same container node. After these
+//!   come items without request nodes: numbers that conditions count with, such as the breaches of
+//!   a soft one.
 //! - A *column* is an item on one container node, or a value of a number from 1.
-//! - A *row* is a linear condition with whole coefficients, made from the conditions and limits of the problem.
-//! - A *room* is what a container node has. Rows bound how much of it is taken; whether items really fit together is decided by the room.
+//! - A *row* is a linear condition with whole coefficients, made from the conditions and limits of
+//!   the problem.
+//! - A *room* is what a container node has. Rows bound how much of it is taken; whether items
+//!   really fit together is decided by the room.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +37,8 @@ pub struct Column {
     pub rows: Vec<(usize, i64)>,
 }
 
-/// A linear condition: the coefficients of the chosen columns add up to at most `bound`, or exactly to it.
+/// A linear condition: the coefficients of the chosen columns add up to at most `bound`, or exactly
+/// to it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Row {
     /// The right-hand side.
@@ -63,7 +67,8 @@ pub type Choice = Vec<Option<usize>>;
 const NOWHERE: ContainerId = ContainerId(u32::MAX);
 
 impl Program {
-    /// Adds a row in which these coefficients of columns add up to at most `bound`, and returns its position.
+    /// Adds a row in which these coefficients of columns add up to at most `bound`, and returns its
+    /// position.
     pub fn add_row(
         &mut self,
         bound: i64,
@@ -126,7 +131,8 @@ impl Program {
         self.add_item(Vec::new(), Vec::new(), columns);
     }
 
-    /// Lets a row of a soft condition be broken up to `most` times, for `weight` each. Hard conditions have none.
+    /// Lets a row of a soft condition be broken up to `most` times, for `weight` each. Hard
+    /// conditions have none.
     pub fn add_breaches(&mut self, row: usize, weight: Option<i64>, most: i64) {
         if let Some(weight) = weight {
             self.add_number(most, -weight, &[(row, -1)]);

@@ -1,18 +1,21 @@
 //! Upper bounds for subproblems, from the linear relaxation.
 //!
-//! The simplex method of `microlp` computes in floating point, so its results are not exact. It only suggests a multiplier y for
-//! each row, which is rounded to a whole number. By weak duality, no choice is worth more than
+//! The simplex method of `microlp` computes in floating point, so its results are not exact. It
+//! only suggests a multiplier y for each row, which is rounded to a whole number. By weak duality,
+//! no choice is worth more than
 //!
 //! ```text
 //! Σ over rows  y·bound  +  Σ over items  max over columns (objective − Σ y·coefficient), or 0 if the item may be left out
 //! ```
 //!
-//! This is true for all multipliers, except that those of inequalities must not be negative. The sum is computed exactly over
-//! *all* columns, so bad multipliers give a weak bound, but never a wrong one. Source: Neumaier and Shcherbina, "Safe bounds in
-//! linear and mixed-integer linear programming", Mathematical Programming 99, 2004, with whole numbers instead of directed
+//! This is true for all multipliers, except that those of inequalities must not be negative. The
+//! sum is computed exactly over *all* columns, so bad multipliers give a weak bound, but never a
+//! wrong one. Source: Neumaier and Shcherbina, "Safe bounds in linear and mixed-integer linear
+//! programming", Mathematical Programming 99, 2004, with whole numbers instead of directed
 //! rounding.
 //!
-//! The floating-point program starts with few columns, and gets only those that can improve the bound. So it stays small.
+//! The floating-point program starts with few columns, and gets only those that can improve the
+//! bound. So it stays small.
 
 use std::cmp::Reverse;
 
@@ -25,7 +28,8 @@ use crate::limits::Meter;
 /// Multipliers are multiples of 1/840 of the objective's unit, so that halves to eighths are exact.
 const UNIT: i128 = 840;
 
-/// The most rounds in which columns are added. More could only improve a bound that is already valid.
+/// The most rounds in which columns are added. More could only improve a bound that is already
+/// valid.
 const MAX_ROUNDS: usize = 200;
 
 /// The most columns of an item that are added in one round.
@@ -65,7 +69,8 @@ impl Subproblem {
             .all(|(taken, may_rest)| taken.is_some() || *may_rest)
     }
 
-    /// The subproblem in which an item takes one of these ascending columns, or is left out if there are none.
+    /// The subproblem in which an item takes one of these ascending columns, or is left out if
+    /// there are none.
     pub fn with_only(&self, program: &Program, item: usize, columns: &[usize]) -> Self {
         let mut only = self.clone();
         for column in self.columns(program, item) {
@@ -81,7 +86,8 @@ pub struct Relaxation<'a> {
     pub program: &'a Program,
     /// The value of each column.
     objective: Vec<i64>,
-    /// The largest absolute value in the objective, at least 1. The floating-point program uses it as its unit.
+    /// The largest absolute value in the objective, at least 1. The floating-point program uses it
+    /// as its unit.
     scale: f64,
     /// For each column, whether it is in the floating-point program.
     pool: Vec<bool>,
@@ -275,10 +281,11 @@ impl<'a> Relaxation<'a> {
         }
     }
 
-    /// Solves the dual of the relaxation over the pool. Returns the multipliers, and the amount that each item adds.
+    /// Solves the dual of the relaxation over the pool. Returns the multipliers, and the amount
+    /// that each item adds.
     ///
-    /// All variables are bounded, so that there is an optimum even if the subproblem has no choice. Its bound is then far below
-    /// every choice.
+    /// All variables are bounded, so that there is an optimum even if the subproblem has no choice.
+    /// Its bound is then far below every choice.
     fn suggest_multipliers(&self, subproblem: &Subproblem) -> Option<(Vec<i128>, Vec<i128>)> {
         let most = 100.0 * (self.program.items.len() + 1) as f64;
         let range = |free: bool| if free { (-most, most) } else { (0.0, most) };

@@ -1,8 +1,9 @@
 //! Branch and bound: finds the best choice of a program, and proves that none is better.
 //!
-//! The search examines the subproblem with the highest bound next; of equal ones, the deepest, then the newest. If its bound is
-//! not above the best known choice, it is done. Otherwise it is split in two: an item takes one of some columns, or one of the
-//! others. A subproblem that cannot be split is a single choice. As no choice is skipped, the end of the search is a proof.
+//! The search examines the subproblem with the highest bound next; of equal ones, the deepest, then
+//! the newest. If its bound is not above the best known choice, it is done. Otherwise it is split
+//! in two: an item takes one of some columns, or one of the others. A subproblem that cannot be
+//! split is a single choice. As no choice is skipped, the end of the search is a proof.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -21,8 +22,9 @@ pub struct Found {
     pub unexplored: Option<i64>,
 }
 
-/// Searches a subproblem until the best choice is proven, or a limit is reached. It begins with a choice that is `known`. Other
-/// choices count only above the start of `values`, and one that reaches its end is enough.
+/// Searches a subproblem until the best choice is proven, or a limit is reached. It begins with a
+/// choice that is `known`. Other choices count only above the start of `values`, and one that
+/// reaches its end is enough.
 pub fn search(
     relaxation: &mut Relaxation<'_>,
     start: Subproblem,
@@ -108,9 +110,11 @@ enum SplitKind {
     FirstColumn,
 }
 
-/// Two halves of a subproblem, the one with the larger share of the relaxation last; `None` if it is a single choice.
+/// Two halves of a subproblem, the one with the larger share of the relaxation last; `None` if it
+/// is a single choice.
 ///
-/// Splits of the share come first, then the earlier kind, then the split whose share is nearest to one half.
+/// Splits of the share come first, then the earlier kind, then the split whose share is nearest to
+/// one half.
 fn split(program: &Program, subproblem: &Subproblem, shares: &[f64]) -> Option<[Subproblem; 2]> {
     let share_of = |columns: &[usize]| columns.iter().map(|column| shares[*column]).sum::<f64>();
     let splits = (0..program.items.len()).flat_map(|item| {

@@ -1,7 +1,9 @@
-//! Checks the termination proof of `cbba` (see the module `cbba::gossip`): however messages are delayed and overtake each other,
-//! beliefs only rise, and the run ends in the sequential greedy assignment within the proven number of messages and time.
+//! Checks the termination proof of `cbba` (see the module `cbba::gossip`): however messages are
+//! delayed and overtake each other, beliefs only rise, and the run ends in the sequential greedy
+//! assignment within the proven number of messages and time.
 //!
-//! `HUDDLE_INSTANCES` sets the number of instances. A failure names the seed and the order of messages.
+//! `HUDDLE_INSTANCES` sets the number of instances. A failure names the seed and the order of
+//! messages.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,7 +21,8 @@ use rand_chacha::ChaCha8Rng;
 use super::{from_environment, greedy, outcome_of_seed, plain, plan};
 use crate::support::sketch::{Sketch, soft};
 
-/// A run with more deliveries counts as endless. The longest known run has less than a hundredth of them.
+/// A run with more deliveries counts as endless. The longest known run has less than a hundredth of
+/// them.
 const MAX_DELIVERIES: usize = 1_000_000;
 
 /// What happens next.
@@ -80,7 +83,8 @@ impl World<CbbaMessage> for NodeWorld<'_> {
     fn note(&mut self, _what: EventKind) {}
 }
 
-/// Runs until nothing is pending, and checks that beliefs only rise. Returns the agents and the number of messages per link.
+/// Runs until nothing is pending, and checks that beliefs only rise. Returns the agents and the
+/// number of messages per link.
 fn run_by(
     strategy: &Cbba,
     instance: &Instance,
@@ -219,8 +223,8 @@ fn bids(instance: &Instance, nodes: &[ContainerId]) -> usize {
     nodes.iter().map(of).sum()
 }
 
-/// Nodes with random scores for all request nodes and room for one to three, on a tree with a few more edges. Claims
-/// are made, lost and given up all the time.
+/// Nodes with random scores for all request nodes and room for one to three, on a tree with a few
+/// more edges. Claims are made, lost and given up all the time.
 fn contended(seed: u64) -> Instance {
     let mut source = stream(seed, Purpose::Sampling, 78);
     let nodes = source.random_range(4..=9_u32);

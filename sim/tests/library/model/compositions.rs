@@ -6,7 +6,8 @@ use huddle_sim::model::{
 
 use crate::support::sketch::{Sketch, nshare, share, stitching};
 
-/// Nodes A and B in group 1 (spelled 1 and 1.0), C in group 2, D in none; request nodes x, y and z fit all.
+/// Nodes A and B in group 1 (spelled 1 and 1.0), C in group 2, D in none; request nodes x, y and z
+/// fit all.
 fn instance(composition: Composition) -> Instance {
     Sketch::default()
         .node("A", "a", &[("group", Value::from(1))])
@@ -21,7 +22,8 @@ fn instance(composition: Composition) -> Instance {
         .build()
 }
 
-/// Whether stitching x and y to these nodes is valid; `-` leaves one out. The request node z, without a condition, goes to A.
+/// Whether stitching x and y to these nodes is valid; `-` leaves one out. The request node z,
+/// without a condition, goes to A.
 fn valid(composition: &Composition, x: &str, y: &str) -> bool {
     let instance = instance(composition.clone());
     let stitches: Vec<(&str, &str)> = [("x", x), ("y", y), ("z", "A")]
@@ -105,7 +107,8 @@ fn a_violation_names_its_condition_its_rule_and_its_request_nodes() {
     assert_eq!(violations[0].message, "their values of `group` differ");
 }
 
-/// Hosts a1, a2 and a3 in zone a, likewise in b and c, and d without a zone; n request nodes that fit all.
+/// Hosts a1, a2 and a3 in zone a, likewise in b and c, and d without a zone; n request nodes that
+/// fit all.
 fn hosts(requests: &[&str], composition: Composition, enforce: Enforce) -> Instance {
     let mut sketch = Sketch::default();
     for zone in ["a", "b", "c"] {
@@ -176,7 +179,8 @@ fn breaches(composition: &Composition, nodes: &str) -> i64 {
     soft
 }
 
-/// The first cases are those of the documentation of Kubernetes, "Pod Topology Spread Constraints", with `maxSkew: 1`.
+/// The first cases are those of the documentation of Kubernetes, "Pod Topology Spread Constraints",
+/// with `maxSkew: 1`.
 #[test]
 fn spread_counts_what_is_beyond_the_smallest_number_plus_skew() {
     let zones = spread(Some("zone"), 1, &["a", "b"]);

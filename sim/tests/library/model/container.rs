@@ -4,7 +4,8 @@ use huddle_sim::model::{Container, ContainerBuilder, ContainerId};
 
 use crate::support::sketch::Sketch;
 
-/// Two parts: A and B with two edges, an arrow from B to A and a self-loop at A; and an arrow from D to C.
+/// Two parts: A and B with two edges, an arrow from B to A and a self-loop at A; and an arrow from
+/// D to C.
 fn container() -> Container {
     let sketch = Sketch::default()
         .node("A", "a", &[])

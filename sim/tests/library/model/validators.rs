@@ -4,7 +4,8 @@ use huddle_sim::model::{Instance, NoBid, Validator, Value};
 
 use crate::support::sketch::{Sketch, stitching};
 
-/// B of type b and rank 7 has one undirected edge and one arrow in; request nodes x, y and z fit it.
+/// B of type b and rank 7 has one undirected edge and one arrow in; request nodes x, y and z fit
+/// it.
 fn instance(validator: Validator) -> Instance {
     Sketch::default()
         .node("A", "a", &[("rank", Value::from(9))])

@@ -19,7 +19,8 @@ use super::tally::Judgement;
 /// How large the instances are.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Size {
-    /// Up to 12 container nodes and 5 request nodes, which all have demands. Most container nodes hold one or two of them.
+    /// Up to 12 container nodes and 5 request nodes, which all have demands. Most container nodes
+    /// hold one or two of them.
     Scarce,
     /// Up to 30 container nodes and 6 request nodes.
     Medium,
@@ -98,7 +99,8 @@ impl Case {
         }
     }
 
-    /// Solves the instance, runs a strategy and compares both. `proved` is called with the proof before the run starts.
+    /// Solves the instance, runs a strategy and compares both. `proved` is called with the proof
+    /// before the run starts.
     pub fn judge(
         self,
         strategy: &str,
@@ -217,8 +219,8 @@ fn is_lowest(outcome: &Outcome, solved: &Solved) -> bool {
         })
 }
 
-/// How far the bound is from the best stitching found in parts without a proof: in request nodes or, if these are
-/// equal, in welfare.
+/// How far the bound is from the best stitching found in parts without a proof: in request nodes
+/// or, if these are equal, in welfare.
 fn gap(solved: &Solved) -> String {
     let gaps = solved.components.iter().filter_map(|part| {
         let Status::Bounded(bound) = part.status else {

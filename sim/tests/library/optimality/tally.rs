@@ -28,7 +28,8 @@ pub struct Judgement {
     pub lowest: bool,
     /// The limits that may have kept the run from the optimum, according to its outcome.
     pub explanation: String,
-    /// The largest distance between the bound and the best stitching found, in parts without a proof.
+    /// The largest distance between the bound and the best stitching found, in parts without a
+    /// proof.
     pub gap: String,
     pub run_ms: u64,
     pub exact_ms: u64,
@@ -63,8 +64,8 @@ impl Judgement {
         self.ended && self.agreed && self.valid && self.optimal && self.lowest
     }
 
-    /// Whether the case is clean, or misses the optimum for a reason that the outcome gives. If the exact solver proved
-    /// nothing, there is no optimum to miss.
+    /// Whether the case is clean, or misses the optimum for a reason that the outcome gives. If the
+    /// exact solver proved nothing, there is no optimum to miss.
     fn is_explained(&self) -> bool {
         let short = !self.explanation.is_empty();
         let sound = self.ended && self.agreed && self.valid && !(self.beyond && self.proven);
@@ -92,7 +93,8 @@ impl Tally {
         self.judged.iter().all(Judgement::is_clean)
     }
 
-    /// Whether every case agreed on a valid stitching that is optimal, or whose outcome gives a reason why not.
+    /// Whether every case agreed on a valid stitching that is optimal, or whose outcome gives a
+    /// reason why not.
     pub fn is_explained(&self) -> bool {
         self.judged.iter().all(Judgement::is_explained)
     }

@@ -8,8 +8,9 @@ pub struct Mutation {
     pub document: Value,
 }
 
-/// The changes of the value at a place: each key is removed and renamed, keys are added, and the value is replaced by others. Of these
-/// others, every `step`th is taken, beginning with the `first`.
+/// The changes of the value at a place: each key is removed and renamed, keys are added, and the
+/// value is replaced by others. Of these others, every `step`th is taken, beginning with the
+/// `first`.
 pub fn mutations(document: &Value, pointer: &str, first: usize, step: usize) -> Vec<Mutation> {
     let mut mutations = Vec::new();
     let mut add = |what: &str, change: &dyn Fn(&mut Value)| {

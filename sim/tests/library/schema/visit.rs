@@ -1,4 +1,5 @@
-//! Walks through a schema and a document together, to find the keys that the document has and could have.
+//! Walks through a schema and a document together, to find the keys that the document has and could
+//! have.
 
 use std::collections::BTreeSet;
 
@@ -65,7 +66,8 @@ pub fn met(schema: &Value, document: &Value) -> BTreeSet<String> {
     met
 }
 
-/// For every key with a default that the document does not have: the key's pointer, and the document with the default.
+/// For every key with a default that the document does not have: the key's pointer, and the
+/// document with the default.
 pub fn with_defaults(schema: &Value, document: &Value) -> Vec<(String, Value)> {
     let mut written = Vec::new();
     walk(
@@ -92,8 +94,9 @@ pub fn with_defaults(schema: &Value, document: &Value) -> Vec<(String, Value)> {
 
 type Visitor<'v> = dyn FnMut(&str, (&str, &str), Option<&Value>) + 'v;
 
-/// Visits every key that the schema describes for a mapping of the document. The arguments of `visit` are the key's
-/// pointer in the schema, the mapping's pointer in the document with the key's name, and the value, if there is one.
+/// Visits every key that the schema describes for a mapping of the document. The arguments of
+/// `visit` are the key's pointer in the schema, the mapping's pointer in the document with the
+/// key's name, and the value, if there is one.
 fn walk(root: &Value, at: &str, document: &Value, place: &str, visit: &mut Visitor) {
     let Some(schema) = root.pointer(at) else {
         return;

@@ -67,7 +67,8 @@ pub struct Case {
     pub dead: BTreeSet<ContainerId>,
 }
 
-/// A random case. In two of three, all times are multiples of 10 ms, so that events often meet in the same nanosecond.
+/// A random case. In two of three, all times are multiples of 10 ms, so that events often meet in
+/// the same nanosecond.
 pub fn case(seed: u64) -> Case {
     let source = stream(seed, Purpose::Sampling, 0);
     let mut dice = Dice {
@@ -239,8 +240,8 @@ fn churn(dice: &mut Dice) -> Churn {
     }
 }
 
-/// The problem that remains, on the links that still work, and the dead nodes. The last word on each node, link and attribute
-/// counts. Outages that end do not matter.
+/// The problem that remains, on the links that still work, and the dead nodes. The last word on
+/// each node, link and attribute counts. Outages that end do not matter.
 fn left(plan: &Plan) -> (Instance, BTreeSet<ContainerId>) {
     let mut events: Vec<&FaultEvent> = plan.faults.events.iter().collect();
     events.sort_by_key(|event| event.at);

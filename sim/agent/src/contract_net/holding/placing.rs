@@ -1,4 +1,5 @@
-//! How a holder finds a place for a job: it opens an auction, hands the job over to the best node, and tries the next one if that refuses.
+//! How a holder finds a place for a job: it opens an auction, hands the job over to the best node,
+//! and tries the next one if that refuses.
 
 use std::cmp::Reverse;
 
@@ -21,11 +22,13 @@ use crate::contract_net::{AuctionId, Bid, ContractNet, JobEvent, Outlook, Step};
 /// The pause of a job that finds no room doubles so many times.
 const DOUBLINGS: u16 = 3;
 
-/// With priorities, a waiting job is announced so many times after the last job has ended. By then, all other waiting jobs have tried, too.
+/// With priorities, a waiting job is announced so many times after the last job has ended. By then,
+/// all other waiting jobs have tried, too.
 const TRIES_AFTER_LAST_END: u16 = 4;
 
 impl ContractNet {
-    /// The best nodes for a job among those that bid, in ascending order; none if they have no room for all tasks.
+    /// The best nodes for a job among those that bid, in ascending order; none if they have no room
+    /// for all tasks.
     pub fn choose(
         &self,
         problem: u32,
@@ -169,7 +172,8 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
         };
-        // Jobs that arrive together all want the best nodes, and only a few get them in each round. Any node is better than being refused.
+        // Jobs that arrive together all want the best nodes, and only a few get them in each round.
+        // Any node is better than being refused.
         let lot = match holding.is_new && self.net.refuses_when_full(job) {
             _ if holding.attempts < self.net.attempts => 0,
             true => AuctionId::BY_LOT,
@@ -238,7 +242,8 @@ impl Step<'_> {
         let Some(holding) = self.node.held.get(&job) else {
             return;
         };
-        // After its last attempt, a job that loses another race would be refused, or wait for a long time. So it may preempt others.
+        // After its last attempt, a job that loses another race would be refused, or wait for a
+        // long time. So it may preempt others.
         workers[0].preempts |= holding.announced >= self.net.attempts && self.net.may_preempt(job);
         if workers[0].node == id && self.comes_too_late(job, &workers[0]) {
             return self.try_next(job, id);
@@ -262,8 +267,9 @@ impl Step<'_> {
         }
     }
 
-    /// Whether a job that needs permits would find no room here once it has them, since others have just begun to ask for theirs. Each
-    /// search for a voter reaches all nodes, so it is cheaper to refuse the job at once.
+    /// Whether a job that needs permits would find no room here once it has them, since others have
+    /// just begun to ask for theirs. Each search for a voter reaches all nodes, so it is cheaper to
+    /// refuse the job at once.
     fn comes_too_late(&self, job: u32, worker: &Worker) -> bool {
         let net = self.net;
         if !net.is_once(job) || worker.preempts {
@@ -325,7 +331,8 @@ impl Step<'_> {
         self.post(node, way, job, version, Content::Award(Box::new(award)));
     }
 
-    /// Claims a job that waits here, and listens for some time. If it runs elsewhere, that node objects.
+    /// Claims a job that waits here, and listens for some time. If it runs elsewhere, that node
+    /// objects.
     pub fn ask_who_runs(&mut self, job: u32) {
         let Some(holding) = self.node.held.get_mut(&job) else {
             return;
@@ -388,7 +395,8 @@ impl Step<'_> {
         });
         let answered = self.node.answered.get(&(job, version)).copied();
         if answered == Some(true) {
-            // It took the job, and has passed it on. Where nothing fails, ends are not remembered, and the job may as well be over.
+            // It took the job, and has passed it on. Where nothing fails, ends are not remembered,
+            // and the job may as well be over.
             let claim = Claim {
                 phase: Phase::Runs,
                 ..claim
@@ -422,7 +430,8 @@ impl Step<'_> {
                 (true, _) => Some(Route::new()),
                 (_, true) => Some(back.clone()),
                 _ => worker.way.take().map(|way| {
-                    // It leads back towards the sender, up to the node where the ways from there part.
+                    // It leads back towards the sender, up to the node where the ways from there
+                    // part.
                     let steps = way.iter().rev().zip(own_way.iter().rev());
                     let shared = steps
                         .take_while(|(one, other)| one == other)
@@ -486,13 +495,15 @@ impl Step<'_> {
         };
         match holding.state {
             State::Awards => self.try_next(job, node),
-            // Once the job ends, a node also refuses a late renewal. It says by itself whether it lasted.
+            // Once the job ends, a node also refuses a late renewal. It says by itself whether it
+            // lasted.
             State::Runs if holding.workers.iter().any(|worker| worker.node == node) => {
                 self.place_again(job);
             }
             State::Reserves => {
                 let workers = std::mem::take(&mut holding.workers);
-                // One that needs permits was taken over before it had them, and one that found its place from here is this node's own.
+                // One that needs permits was taken over before it had them, and one that found its
+                // place from here is this node's own.
                 let is_award = holding.claim.born == version && !self.net.is_once(job);
                 let giver = if is_award { holding.giver.take() } else { None };
                 // A copy of the question may still get room from the node that refused.
@@ -515,7 +526,8 @@ impl Step<'_> {
         }
     }
 
-    /// A job that was handed over has no room here. It goes on waiting if this node looked after it before, as others rely on that.
+    /// A job that was handed over has no room here. It goes on waiting if this node looked after it
+    /// before, as others rely on that.
     fn fall_back(&mut self, job: u32, refused: ContainerId) {
         let id = self.node.id;
         let earlier = self
@@ -576,8 +588,8 @@ impl Step<'_> {
             }
             return self.has_no_room(job, true);
         }
-        // Whoever lost waits for a random time, up to that of the last attempt, so that the same jobs do not meet again. A job that has run since
-        // was announced long ago.
+        // Whoever lost waits for a random time, up to that of the last attempt, so that the same
+        // jobs do not meet again. A job that has run since was announced long ago.
         let bits = draw(
             net.seed,
             Purpose::Pause,
@@ -590,7 +602,8 @@ impl Step<'_> {
         self.wake(job, now + pause);
     }
 
-    /// No node in reach has room. A job that has run before waits, and so does a new one if the workload says so.
+    /// No node in reach has room. A job that has run before waits, and so does a new one if the
+    /// workload says so.
     fn has_no_room(&mut self, job: u32, may_change: bool) {
         let net = self.net;
         let now = self.now;
@@ -616,7 +629,8 @@ impl Step<'_> {
         holding.turn(State::Pauses, now);
         holding.bids.clear();
         let mut pause = net.pause << holding.announced.min(DOUBLINGS);
-        // The first pauses are drawn. Otherwise jobs that arrived together would all try at the same times, with room free in between.
+        // The first pauses are drawn. Otherwise jobs that arrived together would all try at the
+        // same times, with room free in between.
         if holding.announced <= net.attempts.saturating_add(DOUBLINGS) {
             pause -= below(
                 pause / 2 + 1,

@@ -1,4 +1,5 @@
-//! How a holder runs a job: it reserves room for all tasks, renews their leases, and finds out whether they lasted until the end.
+//! How a holder runs a job: it reserves room for all tasks, renews their leases, and finds out
+//! whether they lasted until the end.
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
@@ -25,12 +26,14 @@ impl Step<'_> {
         else {
             return;
         };
-        // If the room is gone, the next attempt can follow soon. Jobs of several tasks keep their permits, and must not meet again.
+        // If the room is gone, the next attempt can follow soon. Jobs of several tasks keep their
+        // permits, and must not meet again.
         if self.net.kind(job).demands.len() == 1 {
             holding.announced_at = self.now;
         }
         if !is_late {
-            // Room is reserved on one node after the other, but all can tell the time at once. The first is this one, and the second is asked anyway.
+            // Room is reserved on one node after the other, but all can tell the time at once. The
+            // first is this one, and the second is asked anyway.
             let version = holding.reserved;
             for worker in holding.workers.clone().into_iter().skip(2) {
                 self.post(worker.node, worker.way, job, version, Content::AskTime);
@@ -45,7 +48,8 @@ impl Step<'_> {
         (holding.state == State::Asks).then_some(holding.since)
     }
 
-    /// A job has lost its permits. It stops before another node can start it, and goes on here when it has new ones.
+    /// A job has lost its permits. It stops before another node can start it, and goes on here when
+    /// it has new ones.
     pub fn pause(&mut self, job: u32) {
         let now = self.now;
         let Some(holding) = self.node.held.get_mut(&job) else {
@@ -92,7 +96,8 @@ impl Step<'_> {
         else {
             return self.run(job);
         };
-        // Leases and permits run out, and whoever handed over the job loses patience. So if it takes long, all others are asked at once.
+        // Leases and permits run out, and whoever handed over the job loses patience. So if it
+        // takes long, all others are asked at once.
         let is_slow = self.net.has_outages() && now >= holding.since + self.net.lease / 8;
         let count = if is_slow { usize::MAX } else { 1 };
         for worker in holding.workers[next..].iter_mut().take(count) {
@@ -156,7 +161,8 @@ impl Step<'_> {
             // What the holder runs itself needs no renewal.
             _ if worker.node == self.node.id => (None, Nanos::MAX),
             (Some(until), _) if !self.net.follows(Rule::Time) => (None, until.saturating_sub(now)),
-            // The time was told before it was heard. So this lease ends before the permits do, however late the messages are.
+            // The time was told before it was heard. So this lease ends before the permits do,
+            // however late the messages are.
             (Some(until), Some((told, heard))) => (Some(told), until.saturating_sub(heard)),
             (Some(_), None) => return Content::AskTime,
             (None, _) if is_renewed => (None, lease + lease / 2),
@@ -304,7 +310,8 @@ impl Step<'_> {
         self.wake(job, renewal.min(self.next_duty(job)));
     }
 
-    /// When the leases of a running job must be renewed. Those that end with permits are shorter, and leave less time to repeat what gets lost.
+    /// When the leases of a running job must be renewed. Those that end with permits are shorter,
+    /// and leave less time to repeat what gets lost.
     fn next_round(&self, job: u32, holding: &Holding) -> Nanos {
         let is_short =
             self.net.is_once(job) && self.net.reliability.is_some_and(|it| it.has_losses());
@@ -322,8 +329,8 @@ impl Step<'_> {
         ends.min(self.next_question(job))
     }
 
-    /// Begins another round of renewals, unless the last one is young and lacks answers. If all workers were asked again for each lost
-    /// message, a round of a large job would never end.
+    /// Begins another round of renewals, unless the last one is young and lacks answers. If all
+    /// workers were asked again for each lost message, a round of a large job would never end.
     pub(super) fn renew_if_due(&mut self, job: u32) {
         let Some(holding) = self.node.held.get(&job).filter(|holding| holding.runs()) else {
             return;
@@ -365,7 +372,8 @@ impl Step<'_> {
         self.remind_workers(job);
     }
 
-    /// A job has run as long as it should. If nodes can fail, the others first confirm that they had its tasks until now.
+    /// A job has run as long as it should. If nodes can fail, the others first confirm that they
+    /// had its tasks until now.
     pub fn end_tasks(&mut self, job: u32) {
         let now = self.now;
         let id = self.node.id;
@@ -384,7 +392,8 @@ impl Step<'_> {
         self.release(job, reserved, workers);
     }
 
-    /// Looks on all ways for the nodes that have not confirmed the end of a job. Without an answer for a lease, it must run again.
+    /// Looks on all ways for the nodes that have not confirmed the end of a job. Without an answer
+    /// for a lease, it must run again.
     pub(super) fn ask_if_lasted(&mut self, job: u32) {
         let Some(holding) = self.node.held.get(&job) else {
             return;

@@ -1,4 +1,5 @@
-//! Late messages about permits that were given back. Random schedules hardly ever have these orders.
+//! Late messages about permits that were given back. Random schedules hardly ever have these
+//! orders.
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::{MILLISECOND, Nanos};

@@ -1,6 +1,8 @@
-//! A small network that delivers what nodes send, lets them fail, and watches what becomes of the jobs.
+//! A small network that delivers what nodes send, lets them fail, and watches what becomes of the
+//! jobs.
 //!
-//! The checker sees which jobs each node runs, and knows the cluster and its faults. It decides nothing for the nodes.
+//! The checker sees which jobs each node runs, and knows the cluster and its faults. It decides
+//! nothing for the nodes.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -112,7 +114,8 @@ pub struct World<'a> {
     /// Where the first copy of each job runs.
     first: BTreeSet<(u32, usize)>,
     begun: BTreeSet<u32>,
-    /// By job and holder, the nodes that have had its tasks since it started there, and when it ends by the holder's clock.
+    /// By job and holder, the nodes that have had its tasks since it started there, and when it
+    /// ends by the holder's clock.
     whole: BTreeMap<(u32, usize), (Vec<usize>, Nanos)>,
     last_unsettled: Nanos,
     report: Report,
@@ -382,7 +385,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// A node does not run its task of a job any more. If the job had not ended, it must not count as finished.
+    /// A node does not run its task of a job any more. If the job had not ended, it must not count
+    /// as finished.
     fn has_lost_task(&mut self, job: u32, node: usize) {
         let case = self.case;
         let now = self.now;
@@ -502,7 +506,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Whether a job may run at most once, and a task of it has room on this node and on another one.
+    /// Whether a job may run at most once, and a task of it has room on this node and on another
+    /// one.
     fn has_task_twice(&self, job: u32, node: usize) -> bool {
         let tasks = |node: usize| {
             let party = &self.parties[node];
@@ -655,7 +660,8 @@ impl<'a> World<'a> {
         party.held.contains_key(&job) || party.claims.get(job).is_some() || in_groups || in_lists
     }
 
-    /// A node loses its memory. If nobody else knows a job, that may be only if too many nodes forgot it, or no neighbour could know it.
+    /// A node loses its memory. If nobody else knows a job, that may be only if too many nodes
+    /// forgot it, or no neighbour could know it.
     fn forget(&mut self, node: usize) {
         let now = self.now;
         let jobs: BTreeSet<u32> = (0..self.case.jobs.len() as u32)

@@ -9,14 +9,16 @@ use huddle_problem::workload::{Bids, Held};
 use super::{Server, View};
 use crate::control_plane::ControlPlane;
 
-/// What the leader would otherwise work out from all views for each job. It makes runs on 3,000 nodes several times as fast.
+/// What the leader would otherwise work out from all views for each job. It makes runs on 3,000
+/// nodes several times as fast.
 #[derive(Clone)]
 pub(super) struct Cache {
     /// The latest problem that any node has reported.
     problem: u32,
     bids: Bids,
     tallies: Vec<Tally>,
-    /// Kinds that depend on no other jobs, and have found no node. They need no search until some node that changes has room for them.
+    /// Kinds that depend on no other jobs, and have found no node. They need no search until some
+    /// node that changes has room for them.
     without_room: BTreeSet<usize>,
 }
 
@@ -51,7 +53,8 @@ impl Cache {
 }
 
 impl Server {
-    /// Finds the best node for a job, and takes what it needs. The caller must order the job to start there.
+    /// Finds the best node for a job, and takes what it needs. The caller must order the job to
+    /// start there.
     pub(super) fn find(&mut self, net: &ControlPlane, job: u32) -> Option<(ContainerId, Held)> {
         let kind = net.job(job).kind as usize;
         let views = &*self.views;
@@ -98,7 +101,8 @@ impl Server {
         self.count_room(net, node);
     }
 
-    /// Counts anew what a node has free. A job that does not fit any more takes nothing; the node will say that it has stopped.
+    /// Counts anew what a node has free. A job that does not fit any more takes nothing; the node
+    /// will say that it has stopped.
     pub(super) fn count_room(&mut self, net: &ControlPlane, node: ContainerId) {
         let view = &mut self.views[node.index()];
         view.room = net.workload.room(net.container(view.problem), node);

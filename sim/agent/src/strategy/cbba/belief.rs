@@ -25,7 +25,8 @@ impl Win {
     }
 }
 
-/// The beliefs of one node, by request node; `None` if it knows of no bid. Messages share them until they change.
+/// The beliefs of one node, by request node; `None` if it knows of no bid. Messages share them
+/// until they change.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct Beliefs {
     wins: Arc<[Option<Win>]>,

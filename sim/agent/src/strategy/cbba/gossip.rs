@@ -1,53 +1,60 @@
-//! The agent: builds its bundle, sends its beliefs to its neighbours, and applies the table to theirs.
+//! The agent: builds its bundle, sends its beliefs to its neighbours, and applies the table to
+//! theirs.
 //!
 //! # Why it terminates
 //!
-//! **Claim.** Assume that the neighbours and bids of a connected component do not change, that every message is delivered
-//! once, at any later time and in any order, and that every timer runs out. Then a node changes its beliefs at most as
-//! often as there are bids in the component, and it sends each neighbour at most one message more than that. When all nodes
-//! are silent, all hold the sequential greedy assignment. The paper's synchronous agents renew their time stamps in
-//! every iteration; that is not needed here.
+//! **Claim.** Assume that the neighbours and bids of a connected component do not change, that
+//! every message is delivered once, at any later time and in any order, and that every timer runs
+//! out. Then a node changes its beliefs at most as often as there are bids in the component, and it
+//! sends each neighbour at most one message more than that. When all nodes are silent, all hold the
+//! sequential greedy assignment. The paper's synchronous agents renew their time stamps in every
+//! iteration; that is not needed here.
 //!
-//! If news takes at most t over a link (latency, processing and gossip interval), the greedy assignment has n winners,
-//! and two nodes are at most D hops apart, then all nodes hold it n · D · t after the last start or, under a Dutch
-//! clock, after the clock has stopped. This is the paper's bound (theorem 1) with t in place of an iteration.
+//! If news takes at most t over a link (latency, processing and gossip interval), the greedy
+//! assignment has n winners, and two nodes are at most D hops apart, then all nodes hold it n · D ·
+//! t after the last start or, under a Dutch clock, after the clock has stopped. This is the paper's
+//! bound (theorem 1) with t in place of an iteration.
 //!
-//! **Proof.** Bids on one request node are ordered by credits. Of equal bids, the lower node's is higher, and no bid is
-//! the lowest. A belief is about a *claim*: its winner once took the request node into its bundle, and said so. Points
-//! 1 to 4 are proven together, event by event.
+//! **Proof.** Bids on one request node are ordered by credits. Of equal bids, the lower node's is
+//! higher, and no bid is the lowest. A belief is about a *claim*: its winner once took the request
+//! node into its bundle, and said so. Points 1 to 4 are proven together, event by event.
 //!
 //! 1. *Beliefs only rise*, at every node and for every request node.
-//! 2. *Later news includes all earlier news.* Stamps rise too, and a message carries all stamps and beliefs of its
-//!    sender. So a node that knows stamp a of a bidder, or a later one, believes at least what message a of that bidder
-//!    said.
-//! 3. *The table takes the higher of two beliefs.* First, let the sender's be higher. If it names the sender, the table
-//!    says update. It cannot name the receiver, who by 1 believes at least its own highest claim. If it names a third
-//!    node, the sender has later news of that node than the receiver, who would otherwise, by 2, believe as much; then
-//!    every row says update. Second, let the receiver's be higher. If it names a third node, the sender has no later
-//!    news of that node, or by 2 it would believe as much; then every row says leave. If it names the receiver, nothing
-//!    lower replaces it. It cannot name the sender: the receiver knows of that claim, and by 2 the message would say as
-//!    much, unless it is older than the claim. Such messages are ignored ([`CbbaAgent::receive`]): by 2, a node
-//!    that knows a later stamp of the sender believes at least all that the message says.
-//! 4. *A bundle is in falling order of its bids, and a node believes that every request node it passed over is held by
-//!    a better bid than its own.* The bundle is built from the best bid down to the first one for which there is no room,
-//!    and by 1 what was passed over stays so.
-//!    When a node loses a request node, it also removes those taken later. But there is room for them, and nothing
-//!    better is free, so it takes them again in the same step ([`CbbaAgent::build_bundle`]). This proves 1 for a node's own
-//!    claims and, with 3, for all beliefs.
-//! 5. *It terminates.* By 1, a belief takes each bid on its request node at most once. A node sends only beliefs that
-//!    differ from those it last sent to the neighbour. It never needs to repeat them: a neighbour that has read them
-//!    believes at least as much, and the node believes at least what the neighbour answers, so neither is ahead of the
-//!    other.
-//! 6. *Silence is agreement.* Of two neighbours that have read each other's last message, each believes at least what
-//!    the other does.
-//! 7. *All agree on the greedy assignment.* It gives j₁ to i₁ for the highest bid of all, then j₂ to i₂, and so on.
-//!    A node for which the next best bid comes too late, as it has no room for it, is full from then on.
-//!    Suppose that all nodes believe in the first m − 1 winners. No node that is not full bids more on jₘ than iₘ. The
-//!    others have, by 4, won request nodes on which they bid more, and stopped. So no node has a higher claim on jₘ. And
-//!    iₘ does not pass over jₘ, for which it has room. News of each winner travels at most D hops.
+//! 2. *Later news includes all earlier news.* Stamps rise too, and a message carries all stamps and
+//!    beliefs of its sender. So a node that knows stamp a of a bidder, or a later one, believes at
+//!    least what message a of that bidder said.
+//! 3. *The table takes the higher of two beliefs.* First, let the sender's be higher. If it names
+//!    the sender, the table says update. It cannot name the receiver, who by 1 believes at least
+//!    its own highest claim. If it names a third node, the sender has later news of that node than
+//!    the receiver, who would otherwise, by 2, believe as much; then every row says update. Second,
+//!    let the receiver's be higher. If it names a third node, the sender has no later news of that
+//!    node, or by 2 it would believe as much; then every row says leave. If it names the receiver,
+//!    nothing lower replaces it. It cannot name the sender: the receiver knows of that claim, and
+//!    by 2 the message would say as much, unless it is older than the claim. Such messages are
+//!    ignored ([`CbbaAgent::receive`]): by 2, a node that knows a later stamp of the sender
+//!    believes at least all that the message says.
+//! 4. *A bundle is in falling order of its bids, and a node believes that every request node it
+//!    passed over is held by a better bid than its own.* The bundle is built from the best bid down
+//!    to the first one for which there is no room, and by 1 what was passed over stays so. When a
+//!    node loses a request node, it also removes those taken later. But there is room for them, and
+//!    nothing better is free, so it takes them again in the same step
+//!    ([`CbbaAgent::build_bundle`]). This proves 1 for a node's own claims and, with 3, for all
+//!    beliefs.
+//! 5. *It terminates.* By 1, a belief takes each bid on its request node at most once. A node sends
+//!    only beliefs that differ from those it last sent to the neighbour. It never needs to repeat
+//!    them: a neighbour that has read them believes at least as much, and the node believes at
+//!    least what the neighbour answers, so neither is ahead of the other.
+//! 6. *Silence is agreement.* Of two neighbours that have read each other's last message, each
+//!    believes at least what the other does.
+//! 7. *All agree on the greedy assignment.* It gives j₁ to i₁ for the highest bid of all, then j₂
+//!    to i₂, and so on. A node for which the next best bid comes too late, as it has no room for
+//!    it, is full from then on. Suppose that all nodes believe in the first m − 1 winners. No node
+//!    that is not full bids more on jₘ than iₘ. The others have, by 4, won request nodes on which
+//!    they bid more, and stopped. So no node has a higher claim on jₘ. And iₘ does not pass over
+//!    jₘ, for which it has room. News of each winner travels at most D hops.
 //!
-//! The proof needs that a bid on a request node does not depend on what else its node holds. With compositions it
-//! would, so they are not part of the model.
+//! The proof needs that a bid on a request node does not depend on what else its node holds. With
+//! compositions it would, so they are not part of the model.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -86,7 +93,8 @@ pub struct CbbaAgent {
     room: Room,
     bundle: Vec<RequestId>,
     beliefs: Beliefs,
-    /// By bidder, its latest known time stamp: how many times it had sent. The node's own stamp is among them.
+    /// By bidder, its latest known time stamp: how many times it had sent. The node's own stamp is
+    /// among them.
     stamps: Arc<[u32]>,
     links: Vec<Link>,
     /// By request node, how often the node's own bid changed.
@@ -171,8 +179,8 @@ impl Strategy for Cbba {
         Decision::of(view.clone())
     }
 
-    /// 16 bytes for a header of fingerprint, number and acknowledgement; 1 per request node, and 12 more if it has a winner
-    /// (winner, bid); 8 per known time stamp (bidder, stamp).
+    /// 16 bytes for a header of fingerprint, number and acknowledgement; 1 per request node, and 12
+    /// more if it has a winner (winner, bid); 8 per known time stamp (bidder, stamp).
     fn wire_bytes(
         &self,
         CbbaMessage {
@@ -205,7 +213,8 @@ impl CbbaAgent {
         &self.beliefs
     }
 
-    /// The node's bundle: the request nodes that it bids on, in the order in which it took them (section III-A).
+    /// The node's bundle: the request nodes that it bids on, in the order in which it took them
+    /// (section III-A).
     pub fn bundle(&self) -> &[RequestId] {
         &self.bundle
     }
@@ -218,9 +227,9 @@ impl CbbaAgent {
             .positions(move |link| link.is_restless(fingerprint))
     }
 
-    /// Applies the table to every request node of a message, and releases what is lost. Returns `false` instead if later news of
-    /// the sender has arrived by another way: then the node knows everything in the message, and what it says about the sender is
-    /// outdated.
+    /// Applies the table to every request node of a message, and releases what is lost. Returns
+    /// `false` instead if later news of the sender has arrived by another way: then the node knows
+    /// everything in the message, and what it says about the sender is outdated.
     fn receive(&mut self, strategy: &Cbba, sender: ContainerId, message: &CbbaMessage) -> bool {
         let freshness = |node: ContainerId| {
             strategy.stamp_of[node.index()].map_or(Ordering::Equal, |at| {
@@ -246,8 +255,8 @@ impl CbbaAgent {
         if stamps.clone().any(|(own, theirs)| theirs > own) {
             self.stamps = stamps.map(|(own, theirs)| *own.max(theirs)).collect();
         }
-        // With a request node that another node has won go all that were taken after it, because their scores were computed
-        // with it in the bundle (equation 7).
+        // With a request node that another node has won go all that were taken after it, because
+        // their scores were computed with it in the bundle (equation 7).
         let is_own = |win: Option<Win>| win.is_some_and(|win| win.node == self.node);
         let kept = self
             .bundle
@@ -263,8 +272,9 @@ impl CbbaAgent {
         true
     }
 
-    /// Takes the request nodes that it can win, best first, up to the first one for which there is no room (algorithm 3).
-    /// Under a Dutch clock it returns when the clock reaches the next such bid.
+    /// Takes the request nodes that it can win, best first, up to the first one for which there is
+    /// no room (algorithm 3). Under a Dutch clock it returns when the clock reaches the next such
+    /// bid.
     fn build_bundle(&mut self, strategy: &Cbba, now: Nanos) -> Option<Nanos> {
         for &(request, credits) in &self.scores {
             let bid = Win {

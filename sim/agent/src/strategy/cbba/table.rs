@@ -1,8 +1,8 @@
 //! Table I of the paper: how a receiver changes its belief about a request node after a message.
 //!
-//! Of equal bids, the lower node's wins everywhere. The paper compares two time stamps that may be equal and leaves
-//! that case open (both agents name other winners). Here the receiver follows the sender if the sender has later news
-//! of the receiver's winner and no older news of its own.
+//! Of equal bids, the lower node's wins everywhere. The paper compares two time stamps that may be
+//! equal and leaves that case open (both agents name other winners). Here the receiver follows the
+//! sender if the sender has later news of the receiver's winner and no older news of its own.
 
 use std::cmp::Ordering;
 
@@ -22,8 +22,8 @@ pub enum Action {
     Leave,
 }
 
-/// Decides what the receiver does. `said` is the sender's belief and `held` the receiver's. `freshness` compares their
-/// news of a node: `Greater` if the sender's is later (s_km > s_im).
+/// Decides what the receiver does. `said` is the sender's belief and `held` the receiver's.
+/// `freshness` compares their news of a node: `Greater` if the sender's is later (s_km > s_im).
 pub fn resolve(
     (sender, said): (ContainerId, Option<Win>),
     (receiver, held): (ContainerId, Option<Win>),

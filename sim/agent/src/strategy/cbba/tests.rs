@@ -28,7 +28,8 @@ impl World<CbbaMessage> for Mailbox {
     }
 }
 
-/// The path A - B - C. By their attributes A bids 7 on x; B 6 on x and 6 on y; C 5 on y. All have room for two.
+/// The path A - B - C. By their attributes A bids 7 on x; B 6 on x and 6 on y; C 5 on y. All have
+/// room for two.
 fn path() -> Instance {
     let mut container = ContainerBuilder::default();
     for (name, kind, bid) in [("A", "a", 7), ("B", "b", 6), ("C", "c", 5)] {
@@ -127,7 +128,8 @@ impl Table {
 fn three_nodes_on_a_path_agree_as_worked_out_by_hand() {
     let mut table = Table::new(path());
     let [from_a, from_b, from_c] = [table.start(0), table.start(1), table.start(2)];
-    // Each node takes what it can: B takes both, x first. A and C have only B as a neighbour; B sends to both.
+    // Each node takes what it can: B takes both, x first. A and C have only B as a neighbour; B
+    // sends to both.
     assert_eq!(table.states(), ["A7 - [x]", "B6 B6 [xy]", "- C5 [y]"]);
     assert_eq!((from_a.len(), from_b.len(), from_c.len()), (1, 2, 1));
 
@@ -140,16 +142,19 @@ fn three_nodes_on_a_path_agree_as_worked_out_by_hand() {
     table.deliver(2, 0, &from_b[1].1);
     assert_eq!(table.state(2), "B6 B6 []");
 
-    // C reads B's second message. Row 10: B names a third node instead of itself, and has later news of it than C.
+    // C reads B's second message. Row 10: B names a third node instead of itself, and has later
+    // news of it than C.
     let after_c = table.deliver(2, 0, &after_a[1].1);
     assert_eq!(table.state(2), "A7 B6 []");
     assert_eq!(after_c.len(), 0, "C believes what B sent last");
 
-    // B reads C's first message late. Row 1: B bids more on y and keeps it. Row 16: C knew of no bid on x.
+    // B reads C's first message late. Row 1: B bids more on y and keeps it. Row 16: C knew of no
+    // bid on x.
     table.deliver(1, 1, &from_c[0].1);
     assert_eq!(table.state(1), "A7 B6 [y]");
 
-    // A reads B's first message. Row 1: B bids less on x. Row 4: y is new. In the second (row 5), both name A.
+    // A reads B's first message. Row 1: B bids less on x. Row 4: y is new. In the second (row 5),
+    // both name A.
     table.deliver(0, 0, &from_b[0].1);
     table.deliver(0, 0, &after_a[0].1);
     assert_eq!(table.states(), ["A7 B6 [x]", "A7 B6 [y]", "A7 B6 []"]);
@@ -187,7 +192,8 @@ fn a_message_is_ignored_if_later_news_of_its_sender_came_another_way() {
     instance.container = container.build();
     let mut table = Table::new(instance);
     let [from_a, _, _] = [table.start(0), table.start(1), table.start(2)];
-    // A sent a message before it bid, which is still on its way to C. Then A bid, and B passes that on.
+    // A sent a message before it bid, which is still on its way to C. Then A bid, and B passes that
+    // on.
     let mut early = from_a[1].1.clone();
     let mut later = from_a[0].1.clone();
     early.beliefs = Beliefs::none(2);

@@ -44,8 +44,8 @@ impl Bidder {
         }
     }
 
-    /// Learns the bids and claims of a neighbour's message, if there is one. Then computes its bids again, and claims what
-    /// they win.
+    /// Learns the bids and claims of a neighbour's message, if there is one. Then computes its bids
+    /// again, and claims what they win.
     pub fn act<M>(
         &mut self,
         rules: &BiddingRules,

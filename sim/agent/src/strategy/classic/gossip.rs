@@ -1,4 +1,5 @@
-//! `classic` as an asynchronous agent. New bids are flooded; claims are exchanged until both ends of a link agree.
+//! `classic` as an asynchronous agent. New bids are flooded; claims are exchanged until both ends
+//! of a link agree.
 
 use std::sync::Arc;
 
@@ -45,8 +46,8 @@ pub(super) struct Exchange {
 impl Classic {
     /// Name, parameters and their limits.
     pub fn spec() -> StrategySpec {
-        let summary = "the published bidding rule in an asynchronous network; it may never settle, and its \
-                       memory grows with the container";
+        let summary = "the published bidding rule in an asynchronous network; it may never \
+                       settle, and its memory grows with the container";
         super::spec("classic", summary)
     }
 

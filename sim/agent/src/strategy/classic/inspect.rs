@@ -1,8 +1,9 @@
-//! Writes down states and messages so that exhaustive exploration can compare them, and messages in words.
+//! Writes down states and messages so that exhaustive exploration can compare them, and messages in
+//! words.
 //!
-//! The versions of a bid only rise. What refers to a version older than the one that a node knows can never matter to
-//! this node again, so such bids and claims are left out. A neighbour with such claims holds something that this node
-//! will never hold.
+//! The versions of a bid only rise. What refers to a version older than the one that a node knows
+//! can never matter to this node again, so such bids and claims are left out. A neighbour with such
+//! claims holds something that this node will never hold.
 
 use std::hash::{Hash, Hasher};
 
@@ -64,7 +65,8 @@ impl Inspect for Classic {
                 state.words([bid.node.0, bid.request.0]);
             }
             state.word(u64::MAX);
-            // The claims behind the fingerprints that the link remembers, if this node can still come to hold them.
+            // The claims behind the fingerprints that the link remembers, if this node can still
+            // come to hold them.
             for (fingerprint, claims) in [(link.heard(), heard_claims), (link.told(), told_claims)]
             {
                 let held = claims.iter().flatten().copied();
@@ -155,8 +157,8 @@ impl Inspect for Classic {
     }
 }
 
-/// A hash of a run's whole state: what nodes know and what messages say, each with whatever else matters about them. Of the
-/// versions of bids only the order counts.
+/// A hash of a run's whole state: what nodes know and what messages say, each with whatever else
+/// matters about them. Of the versions of bids only the order counts.
 pub fn recurrence(
     nodes: &[(&Knowledge, impl Hash)],
     messages: &[(&ClassicMessage, impl Hash)],
@@ -220,8 +222,9 @@ fn describe_bids(bids: impl Iterator<Item = ClassicBid>, state: &mut Description
     state.word(u64::MAX);
 }
 
-/// Versions of bids only rise, so they would make every state of an endless run a new one. To find cycles, each is replaced by its
-/// rank among the versions of the same bid that nodes or messages still hold.
+/// Versions of bids only rise, so they would make every state of an endless run a new one. To find
+/// cycles, each is replaced by its rank among the versions of the same bid that nodes or messages
+/// still hold.
 struct Ranks(FxHashMap<BidKey, Vec<u32>>);
 
 impl Ranks {

@@ -1,8 +1,8 @@
 //! The knowledge of a node: the newest bid of every bidder, and who claims which request node.
 //!
-//! The newest version of a bid replaces all older ones, so the order of messages does not matter. Of two claims, the
-//! one with more credits wins, then the lower node's. A claim is valid only while its bid is the newest one known of
-//! that bidder.
+//! The newest version of a bid replaces all older ones, so the order of messages does not matter.
+//! Of two claims, the one with more credits wins, then the lower node's. A claim is valid only
+//! while its bid is the newest one known of that bidder.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -20,7 +20,8 @@ use crate::strategy::Footprint;
 /// The bidder and the request node of a bid.
 pub type BidKey = (ContainerId, RequestId);
 
-/// A bid as it is gossiped. The newest version of a bidder's bid on a request node replaces all older ones.
+/// A bid as it is gossiped. The newest version of a bidder's bid on a request node replaces all
+/// older ones.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub struct ClassicBid {
     /// The bidder.
@@ -69,8 +70,9 @@ pub struct ClassicMessage {
 }
 
 impl ClassicMessage {
-    /// The wire size in bytes: 16 for a header of fingerprint, number and acknowledgement; 20 per bid (bidder, request node,
-    /// version, credits); 1 per request node, and 16 more if it is claimed (claimant, version, credits).
+    /// The wire size in bytes: 16 for a header of fingerprint, number and acknowledgement; 20 per
+    /// bid (bidder, request node, version, credits); 1 per request node, and 16 more if it is
+    /// claimed (claimant, version, credits).
     pub(super) fn wire_bytes(&self) -> u32 {
         let claimed = self.claims.iter().flatten().count();
         (16 + 20 * self.bids.len() + self.claims.len() + 16 * claimed) as u32

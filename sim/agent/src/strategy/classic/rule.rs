@@ -1,7 +1,9 @@
-//! The published rule: computes a node's bids from its base credits and the bids and claims that it knows.
+//! The published rule: computes a node's bids from its base credits and the bids and claims that it
+//! knows.
 //!
-//! Source: graph_stitcher, docs/algorithms.md, "Bidding". A bid rises by 25% if a bid of another node can help it, and
-//! by 50% if that node holds an assignment. A group whose members know of a better group drops its bids.
+//! Source: graph_stitcher, docs/algorithms.md, "Bidding". A bid rises by 25% if a bid of another
+//! node can help it, and by 50% if that node holds an assignment. A group whose members know of a
+//! better group drops its bids.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -132,7 +134,8 @@ impl DraftBids<'_> {
             .retain(|request, _| Some(request) == highest || !members.contains(request));
     }
 
-    /// A *group* is the best known bid on each member, the node's own included, by nodes with one value of the attribute.
+    /// A *group* is the best known bid on each member, the node's own included, by nodes with one
+    /// value of the attribute.
     fn share(&mut self, members: &[RequestId], attribute: &str, value: &Value) {
         let raise = |group: &mut OwnBids, request, credits: Credits| {
             group
@@ -191,9 +194,9 @@ impl DraftBids<'_> {
         }
     }
 
-    /// Limits the bids to the node's room. Of the bids that win as far as the node knows, it keeps the best that it has
-    /// room for; of equal ones, those on earlier request nodes. Of the other bids it keeps those for which there is room
-    /// beside all better ones of these.
+    /// Limits the bids to the node's room. Of the bids that win as far as the node knows, it keeps
+    /// the best that it has room for; of equal ones, those on earlier request nodes. Of the other
+    /// bids it keeps those for which there is room beside all better ones of these.
     fn limit_to_room(&mut self) {
         let instance = &self.rules.instance;
         let node = self.node;

@@ -1,8 +1,9 @@
 //! `classic_sync`: the original traversal, one synchronous depth-first walk over the container.
 //!
-//! A walker carries all knowledge from node to node. A visited node learns, bids and claims, sends the walker to each
-//! neighbour that may know less, and returns it to where it came from. In each component, one message is in flight at a
-//! time, so the outcome depends on the start node and nothing else.
+//! A walker carries all knowledge from node to node. A visited node learns, bids and claims, sends
+//! the walker to each neighbour that may know less, and returns it to where it came from. In each
+//! component, one message is in flight at a time, so the outcome depends on the start node and
+//! nothing else.
 
 use std::sync::Arc;
 
@@ -44,7 +45,8 @@ pub struct WalkMessage {
 pub struct Walker {
     bidder: Bidder,
     links: Vec<Link>,
-    /// The neighbours from which unfinished visits came, the latest last; `None` for the start of the walk.
+    /// The neighbours from which unfinished visits came, the latest last; `None` for the start of
+    /// the walk.
     visits: Vec<Option<usize>>,
 }
 
@@ -55,7 +57,8 @@ impl ClassicSync {
             "classic_sync",
             "the published bidding rule as one synchronous depth-first walk",
         );
-        let summary = "the start node of the walk; by default, and in other components, the first node of the component";
+        let summary = "the start node of the walk; by default, and in other components, the first \
+                       node of the component";
         spec.parameters.push(ParameterSpec::new(
             "start",
             ParameterKind::ContainerNode,
@@ -166,7 +169,8 @@ impl Strategy for ClassicSync {
                 agent.links[neighbour].hear(content.stamp, agent.bidder.knowledge.fingerprint());
                 agent.visits.extend((!returns).then_some(Some(neighbour)));
             }
-            // The clock reached a bid, so the node begins a walk of its own to spread it, unless the walker will return.
+            // The clock reached a bid, so the node begins a walk of its own to spread it, unless
+            // the walker will return.
             Input::Timer(CLOCK) => {
                 agent.bidder.clock.run_out(now);
                 agent.bidder.act(&self.rules, None, now, world);

@@ -1,6 +1,8 @@
-//! The ceiling of a bundle: the best total that is left after outside items have taken the worst they can.
+//! The ceiling of a bundle: the best total that is left after outside items have taken the worst
+//! they can.
 //!
-//! For example, let items `x` and `y` of a bundle share a zone, and let `z` outside exclude the nodes of both:
+//! For example, let items `x` and `y` of a bundle share a zone, and let `z` outside exclude the
+//! nodes of both:
 //!
 //! ```text
 //! zone 1: x bids 9 on A, y bids 8 on B   total 17
@@ -8,12 +10,14 @@
 //! zone 3: x bids 2 on E, y bids 3 on F   total  5
 //! ```
 //!
-//! `z` can take one node, say A. Then 13 is left, so 13 is the ceiling. A bid that stays below the ceiling even with
-//! the highest bids for the other items is in no best stitching: x on E has at most 2 + 8 = 10.
+//! `z` can take one node, say A. Then 13 is left, so 13 is the ceiling. A bid that stays below the
+//! ceiling even with the highest bids for the other items is in no best stitching: x on E has at
+//! most 2 + 8 = 10.
 //!
-//! Formally, the ceiling is the minimum, over all sets of nodes and values that outside ties can take (one per tie), of
-//! the best total that avoids them. If there are too many sets to search, `counted` gives a lower bound, with which
-//! more bids are kept and none is lost. `adversary` does the search.
+//! Formally, the ceiling is the minimum, over all sets of nodes and values that outside ties can
+//! take (one per tie), of the best total that avoids them. If there are too many sets to search,
+//! `counted` gives a lower bound, with which more bids are kept and none is lost. `adversary` does
+//! the search.
 
 mod adversary;
 mod counted;
@@ -46,8 +50,8 @@ pub struct Ceiling {
 /// How the ceiling of a bundle is computed.
 #[derive(Default, Debug)]
 pub enum CeilingRule {
-    /// Its items need one common value and nothing else. So the best bids of a key always go together, and the ceiling is
-    /// the total of the best key.
+    /// Its items need one common value and nothing else. So the best bids of a key always go
+    /// together, and the ceiling is the total of the best key.
     BestKey,
     /// By a search over everything that ties can take away.
     Searched,
@@ -85,8 +89,9 @@ impl CeilingRule {
     }
 }
 
-/// Computes the ceiling of a bundle from the bids of all items. `None` if ties may leave no total at all. `known` is the
-/// ceiling for some of these bids; with more bids it can only rise. If the steps run out, the result is meaningless.
+/// Computes the ceiling of a bundle from the bids of all items. `None` if ties may leave no total
+/// at all. `known` is the ceiling for some of these bids; with more bids it can only rise. If the
+/// steps run out, the result is meaningless.
 pub fn ceiling(
     problem: &Problem,
     bundle: &Bundle,

@@ -1,7 +1,8 @@
 //! Finds the best choice of compatible bids, at most one per item.
 //!
-//! This is the winner determination problem of a combinatorial auction, solved by branch and bound. Decisions choose
-//! among all bundles, which may stay out; totals choose within one bundle, which may not.
+//! This is the winner determination problem of a combinatorial auction, solved by branch and bound.
+//! Decisions choose among all bundles, which may stay out; totals choose within one bundle, which
+//! may not.
 //!
 //! A [`Contest`] arranges the bids:
 //!
@@ -11,8 +12,8 @@
 //! - a *clique* is a set of slots that all exclude each other's node, or value;
 //! - a *clash* is any other constraint between two slots.
 //!
-//! `relax` gives a bound by ignoring clashes: within each clique, `matching` assigns nodes or values to slots in the
-//! best way. `search` branches where the relaxed choice breaks a constraint.
+//! `relax` gives a bound by ignoring clashes: within each clique, `matching` assigns nodes or
+//! values to slots in the best way. `search` branches where the relaxed choice breaks a constraint.
 
 mod clique;
 mod matching;
@@ -31,11 +32,12 @@ use self::search::BranchAndBound;
 use self::state::{GroupStatus, Options};
 use super::problem::{Bid, Bundle, Constraint, ItemId, Problem, ShareClass};
 
-/// Equal choices are decided by the lowest nodes, slot by slot. One search compares as many slots as fit this range;
-/// the next ones follow when these are settled.
+/// Equal choices are decided by the lowest nodes, slot by slot. One search compares as many slots
+/// as fit this range; the next ones follow when these are settled.
 const TIE_BREAK_RANGE: i128 = 1 << 96;
 
-/// The merit of one more request node: more than twice the credits that 2¹⁶ items can have in total.
+/// The merit of one more request node: more than twice the credits that 2¹⁶ items can have in
+/// total.
 pub const STITCHED: i128 = 1 << 80;
 
 /// The *merit* of a bid: [`STITCHED`] for each request node, plus the credits in millionths.
@@ -43,8 +45,9 @@ pub fn merit(problem: &Problem, bid: &Bid) -> i128 {
     STITCHED * problem.items[bid.item].requests.len() as i128 + i128::from(bid.credits.micros())
 }
 
-/// The worth of a bid or a choice, or a difference of two. Worths are added by field and compared in that order, so they
-/// behave like numbers. One search finds the best choice and, of equally good ones, the one on the lowest nodes.
+/// The worth of a bid or a choice, or a difference of two. Worths are added by field and compared
+/// in that order, so they behave like numbers. One search finds the best choice and, of equally
+/// good ones, the one on the lowest nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
 struct Worth {
     merit: i128,
@@ -86,7 +89,8 @@ impl Sum for Worth {
     }
 }
 
-/// The step budget of a search. A step is one bid or placement looked at, so the budget bounds the time.
+/// The step budget of a search. A step is one bid or placement looked at, so the budget bounds the
+/// time.
 #[derive(Debug)]
 pub struct Steps {
     /// What is left of the budget.
@@ -147,7 +151,8 @@ struct CandidateBid {
     merit: i128,
     /// One plus the number of the slot's nodes that are higher than this one.
     above: usize,
-    /// The node or value that it takes from the other slots of its clique, and how many of them can take it.
+    /// The node or value that it takes from the other slots of its clique, and how many of them can
+    /// take it.
     target: (u32, usize),
 }
 
@@ -279,8 +284,8 @@ impl<'a> Contest<'a> {
         &self.candidates[candidate].bid
     }
 
-    /// The best choice with a bid that is free for every slot, in item order. `known` is such a choice, to start from.
-    /// When the steps run out, the result is the best one found.
+    /// The best choice with a bid that is free for every slot, in item order. `known` is such a
+    /// choice, to start from. When the steps run out, the result is the best one found.
     pub fn best_total(
         &self,
         is_free: impl Fn(&Bid) -> bool,
@@ -303,14 +308,15 @@ impl<'a> Contest<'a> {
         )
     }
 
-    /// The best choice in which groups may stay out. When the steps run out, it is the best one found.
+    /// The best choice in which groups may stay out. When the steps run out, it is the best one
+    /// found.
     pub fn best_stitching(&self, steps: &mut Steps) -> Vec<Bid> {
         self.best(Options::new(self, GroupStatus::Open), None, steps)
             .unwrap_or_default()
     }
 
-    /// Searches for the most merit and the lowest nodes of the first slots, fixes these slots, and repeats for the next
-    /// ones.
+    /// Searches for the most merit and the lowest nodes of the first slots, fixes these slots, and
+    /// repeats for the next ones.
     fn best(
         &self,
         mut options: Options<'_>,
@@ -344,7 +350,8 @@ impl<'a> Contest<'a> {
         )
     }
 
-    /// The worth of each candidate, with a tie-break for as many slots from `first` on as fit; and where these end.
+    /// The worth of each candidate, with a tie-break for as many slots from `first` on as fit; and
+    /// where these end.
     fn worths(&self, first: usize) -> (Vec<Worth>, usize) {
         let positions = |slot: usize| self.slots[slot].candidates.len() as i128 + 1;
         let mut end = first + 1;

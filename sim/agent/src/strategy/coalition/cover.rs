@@ -1,7 +1,8 @@
 //! Whether ties can take away all bids of a list.
 //!
-//! A tie of `diff` takes one node, a tie of `nshare` one value of its attribute. This is a vertex cover problem with a
-//! limit per attribute, solved by branch and bound. The values of the last attribute need no search, only counting.
+//! A tie of `diff` takes one node, a tie of `nshare` one value of its attribute. This is a vertex
+//! cover problem with a limit per attribute, solved by branch and bound. The values of the last
+//! attribute need no search, only counting.
 
 use std::cmp::Reverse;
 
@@ -47,7 +48,8 @@ pub struct Rivals<'a> {
     node_ties: usize,
     value_ties: &'a [ValueTies],
     bids: SmallVec<[&'a Bid; 16]>,
-    /// With ties over one attribute: how many bids have each of its values, the most frequent value first.
+    /// With ties over one attribute: how many bids have each of its values, the most frequent value
+    /// first.
     counts: SmallVec<[(usize, Symbol); 16]>,
 }
 
@@ -72,7 +74,8 @@ impl<'a> Rivals<'a> {
         let Some(position) = self.counts.iter().position(|(_, known)| *known == value) else {
             return self.counts.push((1, value));
         };
-        // The first of the values that were equally frequent so far can become more frequent without breaking the order.
+        // The first of the values that were equally frequent so far can become more frequent
+        // without breaking the order.
         let first = self
             .counts
             .partition_point(|(count, _)| *count > self.counts[position].0);
@@ -80,7 +83,8 @@ impl<'a> Rivals<'a> {
         self.counts[first].0 += 1;
     }
 
-    /// Whether ties can take away all these bids, but neither the node nor a value of the `spared` bid.
+    /// Whether ties can take away all these bids, but neither the node nor a value of the `spared`
+    /// bid.
     pub fn can_be_taken(&self, spared: Option<&Bid>) -> bool {
         if self.bids.len() <= self.node_ties {
             return true;
@@ -107,8 +111,9 @@ impl<'a> Rivals<'a> {
         self.cover(&left, self.value_ties, 0, spared, &mut Vec::new())
     }
 
-    /// Whether some ties and the node ties can take these bids. Of the ties over the first attribute, `spent` are spent, and
-    /// they must leave the values in `kept`. Counting the most frequent values gives a bound.
+    /// Whether some ties and the node ties can take these bids. Of the ties over the first
+    /// attribute, `spent` are spent, and they must leave the values in `kept`. Counting the most
+    /// frequent values gives a bound.
     fn cover(
         &self,
         bids: &[&Bid],

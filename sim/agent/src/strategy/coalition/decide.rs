@@ -1,7 +1,8 @@
 //! Turns a retained set into a stitching by an exact, deterministic search.
 //!
-//! A bundle is stitched as a whole or not at all. Bundles that no tie connects are decided separately. The best
-//! stitching has the most request nodes, then the most credits, then the lowest nodes in request order.
+//! A bundle is stitched as a whole or not at all. Bundles that no tie connects are decided
+//! separately. The best stitching has the most request nodes, then the most credits, then the
+//! lowest nodes in request order.
 
 use std::cmp::max_by_key;
 
@@ -16,15 +17,16 @@ use super::retain::Retained;
 use super::totals::{Cells, Lists, Totals};
 use crate::strategy::Decision;
 
-/// A decision that has found nothing yet may take this many times its budget in addition: the first stitching found is
-/// worth more than the time saved.
+/// A decision that has found nothing yet may take this many times its budget in addition: the first
+/// stitching found is worth more than the time saved.
 const RESERVE: u64 = 4;
 
-/// With further conditions, a decision takes this part of the budget. Their search mostly finds the best stitching soon or, where room is
-/// scarce, cannot prove it in any time.
+/// With further conditions, a decision takes this part of the budget. Their search mostly finds the
+/// best stitching soon or, where room is scarce, cannot prove it in any time.
 const FURTHER: u64 = 10;
 
-/// The best stitching of a retained set within `budget` search steps. If the steps run out, it is the best one found, or a greedy one.
+/// The best stitching of a retained set within `budget` search steps. If the steps run out, it is
+/// the best one found, or a greedy one.
 pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let budget = if problem.has_further_conditions {
         budget.div_ceil(FURTHER)
@@ -76,7 +78,8 @@ pub fn decide(problem: &Problem, retained: &Retained, budget: u64) -> Decision {
     let mut found = in_order(&listed);
     if found.budget_exhausted {
         let linked = Some(further::linked(problem)).filter(|linked| *linked != listed);
-        // The search by ties is much stronger, and much of what it finds may meet the further conditions anyway.
+        // The search by ties is much stronger, and much of what it finds may meet the further
+        // conditions anyway.
         for Decision {
             stitching: mut other,
             steps,
@@ -126,8 +129,9 @@ fn decide_component(
     best.unwrap_or_default().into_vec()
 }
 
-/// A choice that needs no search, in case the budget runs out. Bundle after bundle, each item takes its best bid that goes with those
-/// before it. A bundle whose items share a value tries each value.
+/// A choice that needs no search, in case the budget runs out. Bundle after bundle, each item takes
+/// its best bid that goes with those before it. A bundle whose items share a value tries each
+/// value.
 fn greedy(problem: &Problem, by_item: &[Vec<Bid>], component: &[usize]) -> Vec<Bid> {
     let mut chosen = Vec::new();
     for bundle in component
@@ -161,8 +165,8 @@ fn total_merit(problem: &Problem, bids: &[Bid]) -> i128 {
     bids.iter().map(|bid| merit(problem, bid)).sum()
 }
 
-/// The best bid of each item, if every bundle has one item and these bids are compatible. Then no search is needed:
-/// every other choice is worse.
+/// The best bid of each item, if every bundle has one item and these bids are compatible. Then no
+/// search is needed: every other choice is worse.
 fn undisputed<'a>(
     problem: &Problem,
     by_item: &[Vec<Bid>],

@@ -1,14 +1,21 @@
-//! Decides problems with conditions that are no ties: `spread`, `at_most`, `together`, latencies, and all soft ones.
+//! Decides problems with conditions that are no ties: `spread`, `at_most`, `together`, latencies,
+//! and all soft ones.
 //!
-//! Whether two bids go together then depends on the other bids. So the search takes item after item, tries its bids and leaving it
-//! out, and counts along. It gives up a branch once no completion can beat the best choice so far:
+//! Whether two bids go together then depends on the other bids. So the search takes item after
+//! item, tries its bids and leaving it out, and counts along. It gives up a branch once no
+//! completion can beat the best choice so far:
 //!
-//! - The bound of a branch is its merit, plus the best bid of each further item, less the breaches that nothing can avoid any more.
-//! - Where a condition has room for only some of the further request nodes, the bound leaves out the others.
-//! - No choice is worth more than what could flow through the places of conditions to the nodes with room.
-//! - Of items that are alike, such as copies of one request node, a later one takes no better bid: the other order was tried.
+//! - The bound of a branch is its merit, plus the best bid of each further item, less the breaches
+//!   that nothing can avoid any more.
+//! - Where a condition has room for only some of the further request nodes, the bound leaves out
+//!   the others.
+//! - No choice is worth more than what could flow through the places of conditions to the nodes
+//!   with room.
+//! - Of items that are alike, such as copies of one request node, a later one takes no better bid:
+//!   the other order was tried.
 //!
-//! Of equally good choices the first one found counts. All nodes search the same bids in the same order, so they agree.
+//! Of equally good choices the first one found counts. All nodes search the same bids in the same
+//! order, so they agree.
 
 mod flow;
 mod tally;
@@ -23,7 +30,8 @@ use self::tally::{Listing, Tally};
 use super::choice::{Steps, merit};
 use super::problem::{Bid, ItemId, Problem};
 
-/// The best choice of the bids of each item, or the best one found when the steps run out. Items are decided in this `order`.
+/// The best choice of the bids of each item, or the best one found when the steps run out. Items
+/// are decided in this `order`.
 pub fn decide(
     problem: &Problem,
     by_item: &[Vec<Bid>],
@@ -132,7 +140,8 @@ impl<'a> ItemSearch<'a> {
         // By depth, the branches that are left.
         let mut open =
             Vec::from_iter((!self.bids.is_empty()).then(|| self.branches(self.bound(), steps)));
-        // The first way down is a greedy choice. It is followed as far as it leads, whatever the budget.
+        // The first way down is a greedy choice. It is followed as far as it leads, whatever the
+        // budget.
         let mut is_first = true;
         while let Some(branches) = open
             .last_mut()
@@ -164,8 +173,9 @@ impl<'a> ItemSearch<'a> {
         }
     }
 
-    /// The picks for the next item with their bounds, the most promising first. `most` is the bound without a pick. Once one
-    /// reaches it, the others need no look yet, and have this bound as well.
+    /// The picks for the next item with their bounds, the most promising first. `most` is the bound
+    /// without a pick. Once one reaches it, the others need no look yet, and have this bound as
+    /// well.
     fn branches(&mut self, most: i128, steps: &mut Steps) -> std::vec::IntoIter<(i128, Pick)> {
         let depth = self.picks.len();
         let item = self.next();
@@ -206,7 +216,8 @@ impl<'a> ItemSearch<'a> {
         self.best.as_ref().is_none_or(|(best, _)| worth > *best)
     }
 
-    /// The bound with this pick for the next item; `None` if there is no room, or if it breaks a hard condition.
+    /// The bound with this pick for the next item; `None` if there is no room, or if it breaks a
+    /// hard condition.
     fn bound_with(&mut self, pick: Pick) -> Option<i128> {
         let item = self.next();
         if pick.is_some_and(|position| {

@@ -1,11 +1,11 @@
 //! The agent: merges retained sets and passes them on until all its neighbours hold the same one.
 //!
-//! Every message carries the sender's whole set with its fingerprint. If the receiver holds more, it answers. Sets are
-//! shared, not copied, so sending one costs a reference.
+//! Every message carries the sender's whole set with its fingerprint. If the receiver holds more,
+//! it answers. Sets are shared, not copied, so sending one costs a reference.
 //!
-//! Most messages need no look at either set: the agent and the message both carry the fingerprint of theirs. A set with
-//! news waits in `unread` until the gossip interval ends. A hub with a thousand neighbours would otherwise select a
-//! thousand times.
+//! Most messages need no look at either set: the agent and the message both carry the fingerprint
+//! of theirs. A set with news waits in `unread` until the gossip interval ends. A hub with a
+//! thousand neighbours would otherwise select a thousand times.
 
 use huddle_problem::event::EventKind;
 use huddle_problem::model::ContainerId;
@@ -46,17 +46,19 @@ pub struct CoalitionAgent {
     /// The fingerprint of `retained`, kept here so that comparing it does not read the set.
     fingerprint: u64,
     node: ContainerId,
-    /// How many of its own bids the node has made, in their order. The agent must remember this because a bid that is
-    /// not retained is known to its owner alone.
+    /// How many of its own bids the node has made, in their order. The agent must remember this
+    /// because a bid that is not retained is known to its owner alone.
     pub(super) announced: u32,
-    /// The next of its own bids that the node will make when the Dutch clock reaches it. Bids that the set does not
-    /// admit are skipped. Its position is added to the number of the timer `CLOCK`.
+    /// The next of its own bids that the node will make when the Dutch clock reaches it. Bids that
+    /// the set does not admit are skipped. Its position is added to the number of the timer
+    /// `CLOCK`.
     pub(super) awaited: u32,
     pub(super) started: bool,
     pub(super) has_gossiped: bool,
     pub(super) flush_pending: bool,
     pub(super) links: Box<[Link]>,
-    /// Messages that may have news, with the positions of their senders, until the gossip interval ends.
+    /// Messages that may have news, with the positions of their senders, until the gossip interval
+    /// ends.
     pub(super) unread: Vec<(u32, CoalitionMessage)>,
 }
 
@@ -187,8 +189,8 @@ impl CoalitionAgent {
         self.request_flush(strategy, now, world);
     }
 
-    /// Sets a timer for the next own bid that the set admits. Must be called again whenever the set changes, because
-    /// then other bids may be admitted.
+    /// Sets a timer for the next own bid that the set admits. Must be called again whenever the set
+    /// changes, because then other bids may be admitted.
     fn await_clock(
         &mut self,
         strategy: &Coalition,
@@ -245,9 +247,10 @@ impl CoalitionAgent {
         &problem.ids_of(self.node)[..self.announced as usize]
     }
 
-    /// Receives a message. If it has no news, only the link is updated. Otherwise it waits for the end of the gossip
-    /// interval, so that the news of many neighbours takes one selection. If that timer is already running, any other
-    /// set counts as possible news without a look at its bids. Returns whether a gossip interval must begin.
+    /// Receives a message. If it has no news, only the link is updated. Otherwise it waits for the
+    /// end of the gossip interval, so that the news of many neighbours takes one selection. If that
+    /// timer is already running, any other set counts as possible news without a look at its bids.
+    /// Returns whether a gossip interval must begin.
     fn receive(&mut self, problem: &Problem, neighbour: usize, message: CoalitionMessage) -> bool {
         let may_bring_news = message.stamp.fingerprint != self.fingerprint
             && (self.flush_pending || self.retained.admits_some_of(problem, &message.retained));
@@ -305,7 +308,8 @@ impl CoalitionAgent {
         }
     }
 
-    /// Ends a gossip interval: merges the unread messages, then sends the set to all neighbours that may not hold it.
+    /// Ends a gossip interval: merges the unread messages, then sends the set to all neighbours
+    /// that may not hold it.
     fn flush(
         &mut self,
         strategy: &Coalition,

@@ -1,14 +1,17 @@
-//! Writes down states and messages so that exhaustive exploration can compare them, and messages in words.
+//! Writes down states and messages so that exhaustive exploration can compare them, and messages in
+//! words.
 //!
-//! A node never returns to a set that it held before: the highest bids only rise; while they stay, ceilings only rise;
-//! while both stay, the set only grows. A link remembers two fingerprints, and both belong to sets that the node held
-//! or merged. So it only matters whether they are the node's present set.
+//! A node never returns to a set that it held before: the highest bids only rise; while they stay,
+//! ceilings only rise; while both stay, the set only grows. A link remembers two fingerprints, and
+//! both belong to sets that the node held or merged. So it only matters whether they are the node's
+//! present set.
 //!
-//! If no bundle has a ceiling, selection is a *join*, and more follows. Later messages of a node contain everything in
-//! its earlier ones. So a message without news will never have any. It has no effect, now or later, unless it tells a
-//! node that was about to gossip that its neighbour knows already. A message with news is described by the set that
-//! results from merging it, and by whether the sender held exactly this set. Message numbers do not matter, since they
-//! only tell a neighbour that fell behind from one whose message was overtaken.
+//! If no bundle has a ceiling, selection is a *join*, and more follows. Later messages of a node
+//! contain everything in its earlier ones. So a message without news will never have any. It has no
+//! effect, now or later, unless it tells a node that was about to gossip that its neighbour knows
+//! already. A message with news is described by the set that results from merging it, and by
+//! whether the sender held exactly this set. Message numbers do not matter, since they only tell a
+//! neighbour that fell behind from one whose message was overtaken.
 
 use huddle_problem::event::{MessageKind, Topic};
 use huddle_problem::model::ContainerId;
@@ -20,8 +23,8 @@ use super::{Coalition, CoalitionAgent, CoalitionMessage, Retained};
 use crate::{Description, DutchClock, Inspect};
 
 impl Inspect for Coalition {
-    /// Writes down everything except the node's own bids, which never change. This also works with a Dutch clock: whatever its
-    /// duration, any node may be the first that it reaches.
+    /// Writes down everything except the node's own bids, which never change. This also works with
+    /// a Dutch clock: whatever its duration, any node may be the first that it reaches.
     fn describe(&self, node: ContainerId, agent: &CoalitionAgent, state: &mut Description) -> bool {
         state.words([agent.has_gossiped, agent.started, agent.flush_pending]);
         state.words([agent.announced, agent.awaited]);

@@ -6,8 +6,9 @@
 //! diff:  {c, d}       →  tie between {c} and {d}     the node of one is taken from the other
 //! ```
 //!
-//! `compile` builds these, and numbers all bids that can be made. Agents gain nothing from the numbers that they could
-//! not tell from the bids; they only make sets cheaper to compare and merge.
+//! `compile` builds these, and numbers all bids that can be made. Agents gain nothing from the
+//! numbers that they could not tell from the bids; they only make sets cheaper to compare and
+//! merge.
 
 mod compile;
 mod rooms;
@@ -33,16 +34,18 @@ pub type AttributeId = usize;
 /// The number of an attribute's value, from 1; 0 if the node lacks the attribute.
 pub type Symbol = u32;
 
-/// The number of a bid among all that can be made in the problem, sorted by item, then best first. So the lower of two
-/// numbers for one item is the better bid, and a set of bids is a sorted list of numbers.
+/// The number of a bid among all that can be made in the problem, sorted by item, then best first.
+/// So the lower of two numbers for one item is the better bid, and a set of bids is a sorted list
+/// of numbers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct BidId(pub u32);
 
 /// The numbers of some bids: one list per item, best first.
 pub type ByItem<'a> = SmallVec<[&'a [BidId]; 8]>;
 
-/// A container node's bid for an item. It never changes. When the problem changes, or the bidder restarts without
-/// memory, all bids are made again, and a tag on the messages tells the two generations apart.
+/// A container node's bid for an item. It never changes. When the problem changes, or the bidder
+/// restarts without memory, all bids are made again, and a tag on the messages tells the two
+/// generations apart.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bid {
     /// Sum of base credits over the item's request nodes.
@@ -51,7 +54,8 @@ pub struct Bid {
     pub item: ItemId,
     /// The bidder.
     pub node: ContainerId,
-    /// The number of its *key*: the bidder's values of the attributes within which bids for the item are compared.
+    /// The number of its *key*: the bidder's values of the attributes within which bids for the
+    /// item are compared.
     pub key: u32,
 }
 
@@ -65,11 +69,13 @@ pub struct Item {
     pub constraints: Vec<(Constraint, ItemId)>,
     /// The attributes that a bidder must have, ascending.
     pub needs: Vec<AttributeId>,
-    /// The number of its `nshare` ties by attribute. The attribute with the most choices of values is last.
+    /// The number of its `nshare` ties by attribute. The attribute with the most choices of values
+    /// is last.
     pub nshare: Vec<(AttributeId, usize)>,
     /// How many other items can take a node from it but no value.
     pub node_ties: usize,
-    /// Those of `nshare` that count among the bids of one key. The other attributes are part of the key.
+    /// Those of `nshare` that count among the bids of one key. The other attributes are part of the
+    /// key.
     pub value_ties: Vec<(AttributeId, usize)>,
     /// The attributes that make the key of its bids.
     pub key: Vec<AttributeId>,
@@ -85,8 +91,8 @@ impl Item {
         self.constraints.binary_search(&(constraint, other)).is_ok()
     }
 
-    /// The wire size of a bid for it: bidder (4 bytes), item (2), incarnation (2), version (4), credits (8), and 8 bytes
-    /// per attribute value.
+    /// The wire size of a bid for it: bidder (4 bytes), item (2), incarnation (2), version (4),
+    /// credits (8), and 8 bytes per attribute value.
     pub fn bid_bytes(&self) -> usize {
         20 + 8 * self.needs.len()
     }
@@ -120,10 +126,12 @@ pub struct Bundle {
     pub items: Vec<ItemId>,
     /// The values that its items share; the class with the most items first.
     pub classes: Vec<ShareClass>,
-    /// If it has several items: its ties to items of other bundles, each with the number of such items.
+    /// If it has several items: its ties to items of other bundles, each with the number of such
+    /// items.
     pub outside: Vec<(OutsideTie, usize)>,
     pub rule: CeilingRule,
-    /// Whether its own conditions contradict each other, such as a `diff` inside a `same`. It gets no bids.
+    /// Whether its own conditions contradict each other, such as a `diff` inside a `same`. It gets
+    /// no bids.
     pub impossible: bool,
 }
 
@@ -247,8 +255,9 @@ impl Problem {
         (self.target(left, constraint) != self.target(right, constraint)) == constraint.is_tie()
     }
 
-    /// Whether another item can take a node from an item but no value: by a `diff` or, where room is limited, in any
-    /// case. An item that is tied by `nshare` takes a value and with it the node.
+    /// Whether another item can take a node from an item but no value: by a `diff` or, where room
+    /// is limited, in any case. An item that is tied by `nshare` takes a value and with it the
+    /// node.
     pub(super) fn takes_node(&self, other: ItemId, from: ItemId) -> bool {
         let item = &self.items[from];
         let takes_value = |(attribute, _): &(AttributeId, usize)| {
@@ -259,8 +268,8 @@ impl Problem {
             && !item.nshare.iter().any(takes_value)
     }
 
-    /// Whether a bid is lost when an outside item takes its target by this tie. Where only room is limited, a node with
-    /// room for the whole request is never lost.
+    /// Whether a bid is lost when an outside item takes its target by this tie. Where only room is
+    /// limited, a node with room for the whole request is never lost.
     pub(super) fn is_exposed(&self, bid: &Bid, tie: &OutsideTie) -> bool {
         tie.items.contains(&bid.item)
             || (tie.crowded.contains(&bid.item) && !self.rooms.hold_all(bid.node))
@@ -269,8 +278,9 @@ impl Problem {
     /// Whether a bid meets all constraints with the chosen ones, and its node has room for it.
     pub(super) fn may_join(&self, chosen: &[Bid], bid: &Bid) -> bool {
         let item = &self.items[bid.item];
-        // The list has each constraint once for every other item, which may be hundreds. With 200 items that must differ, looking at
-        // each constraint only once saves about a third of the run.
+        // The list has each constraint once for every other item, which may be hundreds. With 200
+        // items that must differ, looking at each constraint only once saves about a third of the
+        // run.
         let after = |(last, _): &&(Constraint, ItemId)| {
             item.constraints.get(
                 item.constraints

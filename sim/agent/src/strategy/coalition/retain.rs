@@ -2,20 +2,23 @@
 //!
 //! [`Retained::select`] is the definition. It takes three steps:
 //!
-//! 1. `best_of_key` drops a bid if enough better ones have equal shared values (its *key*). Enough means that ties
-//!    cannot take them all away.
-//! 2. The cap `retention_cap` limits the bids per item. It comes before the ceiling because better bids of an item pass
-//!    every test that a worse one passes, so all nodes at rest keep the same ones.
+//! 1. `best_of_key` drops a bid if enough better ones have equal shared values (its *key*). Enough
+//!    means that ties cannot take them all away.
+//! 2. The cap `retention_cap` limits the bids per item. It comes before the ceiling because better
+//!    bids of an item pass every test that a worse one passes, so all nodes at rest keep the same
+//!    ones.
 //! 3. A bid is dropped if it cannot reach the `ceiling` of its bundle.
 //!
 //! [`Retained::merge`] gives the same set faster. It reuses what is known about the sets to merge.
-//! [`Retained::admission`] tests single bids against a set, so that most messages need no new selection.
+//! [`Retained::admission`] tests single bids against a set, so that most messages need no new
+//! selection.
 //!
-//! The highest bid of each item is always in the set: with the highest bids of the other items it reaches every total.
-//! So the tests can read the highest bids off the set.
+//! The highest bid of each item is always in the set: with the highest bids of the other items it
+//! reaches every total. So the tests can read the highest bids off the set.
 //!
-//! If a ceiling takes too many steps, its bundle is *open* from then on: it has no ceiling, and more of its bids are
-//! kept. The open bundles are part of the set and merge by union, so that all nodes still agree on one set.
+//! If a ceiling takes too many steps, its bundle is *open* from then on: it has no ceiling, and
+//! more of its bids are kept. The open bundles are part of the set and merge by union, so that all
+//! nodes still agree on one set.
 
 mod best_of_key;
 mod portable;
@@ -48,7 +51,8 @@ const OPEN_SALT: u64 = 0x9216_d5d9_8979_fb1b;
 /// Bid numbers while a set is computed; most sets are small enough to stay off the heap.
 type Ids = SmallVec<[BidId; 64]>;
 
-/// A retained set. Cloning it copies a reference: near the end of a run, nearly all nodes share the same few sets.
+/// A retained set. Cloning it copies a reference: near the end of a run, nearly all nodes share the
+/// same few sets.
 #[derive(Clone, Debug)]
 pub struct Retained(ThinArc<Head, BidId>);
 
@@ -91,8 +95,8 @@ impl Retained {
         Self::select_with(problem, &ascending(bids), &[], BTreeSet::new(), false)
     }
 
-    /// Selects from all bids of some sets and from `news`, which may repeat. If the result equals one of the sets, it shares
-    /// that set's memory.
+    /// Selects from all bids of some sets and from `news`, which may repeat. If the result equals
+    /// one of the sets, it shares that set's memory.
     pub fn merge(problem: &Problem, sets: &[&Self], news: impl IntoIterator<Item = BidId>) -> Self {
         let news = ascending(news);
         let lists: SmallVec<[&[BidId]; 8]> =
@@ -119,8 +123,8 @@ impl Retained {
         }
     }
 
-    /// Selects from ascending bids, with the help of the `sets` that they come from. `ceilings_rise` says that no ceiling
-    /// can be lower than in one of these sets.
+    /// Selects from ascending bids, with the help of the `sets` that they come from.
+    /// `ceilings_rise` says that no ceiling can be lower than in one of these sets.
     fn select_with(
         problem: &Problem,
         ids: &[BidId],
@@ -190,7 +194,8 @@ impl Retained {
         Self::from_parts(problem, head, &by_item, sets)
     }
 
-    /// The set of these bids, with the ceilings and open bundles of `head`; one of `sets` if that is equal.
+    /// The set of these bids, with the ceilings and open bundles of `head`; one of `sets` if that
+    /// is equal.
     fn from_parts(problem: &Problem, mut head: Head, by_item: &[&[BidId]], sets: &[&Self]) -> Self {
         let mut ids = Ids::new();
         for of_item in by_item {
@@ -210,7 +215,8 @@ impl Retained {
         {
             return (*same).clone();
         }
-        // Bids may have been dropped in an earlier selection. That shows only in an item that is full.
+        // Bids may have been dropped in an earlier selection. That shows only in an item that is
+        // full.
         head.capped = by_item.iter().any(|ids| ids.len() >= problem.cap);
         let bytes = problem
             .items
@@ -307,8 +313,8 @@ impl Retained {
 
     /// A test of whether selecting from this set and one more bid would change the set.
     ///
-    /// If a set admits no bid of a list, it also stays the same with the whole list: a bid that raises the highest bid
-    /// of its item, or a ceiling, is always admitted itself.
+    /// If a set admits no bid of a list, it also stays the same with the whole list: a bid that
+    /// raises the highest bid of its item, or a ceiling, is always admitted itself.
     pub fn admission<'a>(&'a self, problem: &'a Problem) -> impl Fn(&BidId) -> bool + 'a {
         let by_item = problem.by_item(self.ids());
         move |id| {
@@ -323,7 +329,8 @@ impl Retained {
         }
     }
 
-    /// Whether another set has a bid that this one admits, or open bundles that this one does not have.
+    /// Whether another set has a bid that this one admits, or open bundles that this one does not
+    /// have.
     pub fn admits_some_of(&self, problem: &Problem, theirs: &Self) -> bool {
         // Both sets are walked side by side.
         let own = self.ids();
@@ -340,9 +347,9 @@ impl Retained {
     }
 }
 
-/// A total that the bids of a bundle must reach. A bid reaches it if, together with the highest bids for the bundle's
-/// other items, it has more credits, or equal credits and nodes at least as low. Otherwise a problem in which all
-/// credits are equal would retain every bid.
+/// A total that the bids of a bundle must reach. A bid reaches it if, together with the highest
+/// bids for the bundle's other items, it has more credits, or equal credits and nodes at least as
+/// low. Otherwise a problem in which all credits are equal would retain every bid.
 struct Threshold<'a> {
     total: &'a Total,
     /// By item of the bundle.
@@ -417,7 +424,8 @@ fn ascending(ids: impl IntoIterator<Item = BidId>) -> Ids {
 /// All bids of some ascending lists, ascending and each once.
 fn union(lists: &[&[BidId]]) -> Ids {
     let [left, right] = *lists else {
-        // The many short lists that meet at a hub are faster to sort. Long ones mostly overlap, and are faster to merge.
+        // The many short lists that meet at a hub are faster to sort. Long ones mostly overlap, and
+        // are faster to merge.
         if lists.len() > 4 && lists.iter().map(|list| list.len()).sum::<usize>() < 16 * lists.len()
         {
             return ascending(lists.concat());

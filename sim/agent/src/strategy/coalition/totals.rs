@@ -1,7 +1,7 @@
 //! Totals of a bundle: choices of one bid per item that are compatible with each other.
 //!
-//! Totals are compared like stitchings: more credits first, then lower nodes. To try only bids that can go together,
-//! bids are grouped by the value that most items of the bundle share.
+//! Totals are compared like stitchings: more credits first, then lower nodes. To try only bids that
+//! can go together, bids are grouped by the value that most items of the bundle share.
 
 use std::cell::OnceCell;
 use std::cmp::Reverse;
@@ -24,7 +24,8 @@ pub type Lists<'a> = SmallVec<[&'a [Bid]; 4]>;
 /// One bid for each item of a bundle.
 pub type Choice = SmallVec<[Bid; 4]>;
 
-/// The credits of a choice, and the node of each item in item order. The greater of two totals is the better one.
+/// The credits of a choice, and the node of each item in item order. The greater of two totals is
+/// the better one.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Total {
     pub credits: Credits,
@@ -64,8 +65,8 @@ pub struct Blocked {
     pub target: u32,
 }
 
-/// The bids of a bundle, split into one *cell* for each value of a class. Items outside the class have all their bids in
-/// every cell. Cells without a bid for every item are left out.
+/// The bids of a bundle, split into one *cell* for each value of a class. Items outside the class
+/// have all their bids in every cell. Cells without a bid for every item are left out.
 pub struct Cells {
     /// By item; sorted by value if the item is in the class.
     bids: SmallVec<[Vec<Bid>; 4]>,
@@ -145,11 +146,11 @@ impl<'a> Totals<'a> {
         }
     }
 
-    /// The bids of the best total that uses nothing of `blocked`, in item order. When the steps run out, it is the best
-    /// one found. `known` is a valid total to start from.
+    /// The bids of the best total that uses nothing of `blocked`, in item order. When the steps run
+    /// out, it is the best one found. `known` is a valid total to start from.
     ///
-    /// A depth-first search is fastest for small bundles. If it takes too long, the exact search of `choice` finds the
-    /// same total.
+    /// A depth-first search is fastest for small bundles. If it takes too long, the exact search of
+    /// `choice` finds the same total.
     pub fn best(
         &self,
         blocked: &[Blocked],
@@ -207,8 +208,8 @@ struct DepthFirst<'a, F> {
 }
 
 impl<F: Fn(&Bid) -> bool> DepthFirst<'_, F> {
-    /// Looks for better totals that begin with the chosen bids, which have these credits, and go on with one bid of each
-    /// list. `None` if the steps do not suffice.
+    /// Looks for better totals that begin with the chosen bids, which have these credits, and go on
+    /// with one bid of each list. `None` if the steps do not suffice.
     fn descend(&mut self, lists: &[&[Bid]], credits: Credits) -> Option<()> {
         let Some((bids, later)) = lists.split_first() else {
             let total = Total::of(&self.chosen);

@@ -1,10 +1,10 @@
 //! The operators and functions of expressions.
 //!
-//! Unless an operation says otherwise, a missing operand makes the result missing, and an operand that is not finite makes the
-//! result NaN. (`f64::min` and `f64::max` would ignore a NaN.)
+//! Unless an operation says otherwise, a missing operand makes the result missing, and an operand
+//! that is not finite makes the result NaN. (`f64::min` and `f64::max` would ignore a NaN.)
 //!
-//! Results do not depend on the machine: +, −, ×, ÷, %, square roots and rounding are exact in IEEE 754, and exponentials and
-//! logarithms come from `libm`.
+//! Results do not depend on the machine: +, −, ×, ÷, %, square roots and rounding are exact in IEEE
+//! 754, and exponentials and logarithms come from `libm`.
 
 use Operation::{If, Many, One, Or, Two};
 
@@ -19,8 +19,8 @@ pub(super) enum Operation {
     Many(fn(f64, f64) -> f64),
     /// The first of two or more that is not missing, even if it is NaN.
     Or,
-    /// The second of three, or the third if the first is 0. The one that is not chosen may be infinite, so that
-    /// `if(load > 0, 1 / load, 9)` works, but it must not be missing.
+    /// The second of three, or the third if the first is 0. The one that is not chosen may be
+    /// infinite, so that `if(load > 0, 1 / load, 9)` works, but it must not be missing.
     If,
 }
 
@@ -46,7 +46,8 @@ pub(super) const FUNCTIONS: &[(&str, Operation)] = &[
 /// The priority of comparisons, which is the lowest. They cannot be chained.
 pub(super) const COMPARISON: u8 = 1;
 
-/// All operators with their priorities; higher ones are applied first. `<=` must come before `<`, and so on.
+/// All operators with their priorities; higher ones are applied first. `<=` must come before `<`,
+/// and so on.
 pub(super) const OPERATORS: &[(&str, u8, Operation)] = &[
     ("<=", COMPARISON, Two(|a, b| f64::from(a <= b))),
     (">=", COMPARISON, Two(|a, b| f64::from(a >= b))),

@@ -85,7 +85,8 @@ impl<'s> Parser<'s> {
             .is_some()
     }
 
-    /// Operands with operators of at least this priority between them. A weaker operator, `,`, `)` or the end follows.
+    /// Operands with operators of at least this priority between them. A weaker operator, `,`, `)`
+    /// or the end follows.
     fn operations(&mut self, least: u8) -> Parsed<()> {
         self.operand()?;
         let mut has_compared = false;

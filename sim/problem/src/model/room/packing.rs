@@ -1,8 +1,10 @@
 //! Whether demands fit into units: a bin packing problem.
 //!
-//! Demands for whole units take free ones, which are all alike. Parts of a unit go, largest first, to the fullest unit that fits, or else
-//! to the emptiest one. If both fail, a search tries all other ways. It is long only where 20 or more parts of different sizes would fill
-//! their units almost completely. After [`MAX_TRIED`] dead ends, some tens of milliseconds, such parts count as too many.
+//! Demands for whole units take free ones, which are all alike. Parts of a unit go, largest first,
+//! to the fullest unit that fits, or else to the emptiest one. If both fail, a search tries all
+//! other ways. It is long only where 20 or more parts of different sizes would fill their units
+//! almost completely. After [`MAX_TRIED`] dead ends, some tens of milliseconds, such parts count as
+//! too many.
 
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
@@ -61,7 +63,8 @@ pub fn holds(units: &[u32], wanted: impl Iterator<Item = u64> + Clone) -> bool {
             .place(0, rests)
 }
 
-/// Units for demands that these units [hold](holds) together: for each demand, the positions of those that it takes.
+/// Units for demands that these units [hold](holds) together: for each demand, the positions of
+/// those that it takes.
 pub fn assigned(units: &[u32], wanted: &[u64]) -> Vec<SmallVec<[usize; 1]>> {
     let mut rests = Sizes::from_slice(units);
     let mut assigned = vec![SmallVec::new(); wanted.len()];
@@ -122,7 +125,8 @@ impl PackingSearch {
             return false;
         }
         let rests = &state.1;
-        // The fullest unit first. Of equal ones, one is tried; nothing is better than one that is filled exactly.
+        // The fullest unit first. Of equal ones, one is tried; nothing is better than one that is
+        // filled exactly.
         for unit in (0..fitting).rev() {
             if rests.get(unit + 1) == Some(&rests[unit]) {
                 continue;
@@ -141,8 +145,8 @@ impl PackingSearch {
     }
 }
 
-/// Whether parts are certainly too much for units, both given in descending order: in sum, or because there are more parts of some size
-/// than the units can take.
+/// Whether parts are certainly too much for units, both given in descending order: in sum, or
+/// because there are more parts of some size than the units can take.
 fn exceeds(parts: &[u32], rests: &[u32]) -> bool {
     let sum = |sizes: &[u32]| sizes.iter().map(|size| u64::from(*size)).sum::<u64>();
     let most_of = |size: u32| {

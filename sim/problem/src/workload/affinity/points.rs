@@ -1,8 +1,10 @@
-//! Points: what a node is worth to the scheduler of Kubernetes, of which it takes the one with the most.
+//! Points: what a node is worth to the scheduler of Kubernetes, of which it takes the one with the
+//! most.
 //!
-//! A node has up to 100 points for what it has free (`NodeResourcesFit`), and as many for an even use of its resources
-//! (`NodeResourcesBalancedAllocation`); that is its bid. Preferences come on top. Those of one sort are added up, scaled to 100 for the best of all
-//! nodes that may run the job, and multiplied by a factor:
+//! A node has up to 100 points for what it has free (`NodeResourcesFit`), and as many for an even
+//! use of its resources (`NodeResourcesBalancedAllocation`); that is its bid. Preferences come on
+//! top. Those of one sort are added up, scaled to 100 for the best of all nodes that may run the
+//! job, and multiplied by a factor:
 //!
 //! | soft conditions | factor | plugin of the scheduler |
 //! |---|---|---|
@@ -148,7 +150,8 @@ pub(super) fn points(
 
 /// The fewer jobs are in a place, the better. Places of which there are many weigh more.
 ///
-/// It goes through all nodes for one condition after the other, which saves a tenth of `huddle ask shrink`.
+/// It goes through all nodes for one condition after the other, which saves a tenth of
+/// `huddle ask shrink`.
 fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> Vec<i64> {
     let spread = spread
         .iter()
@@ -196,7 +199,8 @@ fn evenness(view: &View, spread: &[usize], open: &[(ContainerId, Credits)]) -> V
     crowds.into_iter().map(points).collect()
 }
 
-/// The more of the jobs are in a place that want each other nearby, and the fewer that do not, the better.
+/// The more of the jobs are in a place that want each other nearby, and the fewer that do not, the
+/// better.
 fn companions(view: &View, company: &[usize], open: &[(ContainerId, Credits)]) -> Vec<i64> {
     let sum = |node: ContainerId| -> i64 {
         let worth = |position: &usize| {

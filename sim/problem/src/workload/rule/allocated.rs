@@ -1,7 +1,8 @@
 //! The points that the Kubernetes scheduler gives a node for its `cpu` and `memory`.
 //!
-//! `NodeResourcesFit` gives up to 100 for what is left free, or in use, and `NodeResourcesBalancedAllocation` up to 100 if both are used to the same
-//! extent. Rounded as in kubernetes/pkg/scheduler/framework/plugins/noderesources, version 1.34.
+//! `NodeResourcesFit` gives up to 100 for what is left free, or in use, and
+//! `NodeResourcesBalancedAllocation` up to 100 if both are used to the same extent. Rounded as in
+//! kubernetes/pkg/scheduler/framework/plugins/noderesources, version 1.34.
 
 use crate::workload::{Demand, Room, Rule, Workload};
 

@@ -1,12 +1,14 @@
 //! Fragments: free units that popular jobs cannot use.
 //!
-//! After Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation Gradient Descent", USENIX ATC 2023.
-//! The fragments of a node are F = Σ p_k f_k over the kinds k of tasks that make up the most popular 95% of the workload, with shares
-//! p_k. If k cannot run on the node, or needs no unit, f_k is all that is idle of its units; otherwise it is the sum of those rests of
-//! units that are too small for k.
+//! After Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation
+//! Gradient Descent", USENIX ATC 2023. The fragments of a node are F = Σ p_k f_k over the kinds k
+//! of tasks that make up the most popular 95% of the workload, with shares p_k. If k cannot run on
+//! the node, or needs no unit, f_k is all that is idle of its units; otherwise it is the sum of
+//! those rests of units that are too small for k.
 //!
-//! The credits for a job are F before − F after taking it. Many nodes then tie. To fill some nodes before others are begun, a small
-//! share of what the node has free is subtracted, measured in units.
+//! The credits for a job are F before − F after taking it. Many nodes then tie. To fill some nodes
+//! before others are begun, a small share of what the node has free is subtracted, measured in
+//! units.
 
 use std::sync::Arc;
 
@@ -21,7 +23,8 @@ use crate::workload::{Demand, Room, WHOLE, Workload};
 /// The share of the workload whose kinds count.
 const POPULAR: f64 = 0.95;
 
-/// The weight of what a node has free. On the default trace of the study, 0 allocates 90.1% of all GPUs, 0.001 95.0%, and 0.003 95.5%.
+/// The weight of what a node has free. On the default trace of the study, 0 allocates 90.1% of all
+/// GPUs, 0.001 95.0%, and 0.003 95.5%.
 const FREE_WEIGHT: f64 = 0.003;
 
 pub(super) struct Fragments {
@@ -95,7 +98,8 @@ impl Fragments {
         (self.of(node, before) - after - FREE_WEIGHT * free) / WHOLE as f64
     }
 
-    /// The fewest fragments that a task can leave, and the unit from which it then takes a part of one. There must be room.
+    /// The fewest fragments that a task can leave, and the unit from which it then takes a part of
+    /// one. There must be room.
     pub fn after(
         &self,
         node: ContainerId,
@@ -178,7 +182,8 @@ impl Class {
     }
 }
 
-/// The tasks of the kinds with the largest shares, with their shares: positions of a kind and of one of its tasks.
+/// The tasks of the kinds with the largest shares, with their shares: positions of a kind and of
+/// one of its tasks.
 pub(super) fn popular_tasks(workload: &Workload, shares: &[f64]) -> Vec<((usize, usize), f64)> {
     let mut kinds: Vec<(usize, f64)> = shares.iter().copied().enumerate().collect();
     kinds.order_by(|(left, left_share), (right, right_share)| {
@@ -204,7 +209,8 @@ mod tests {
     use crate::model::ContainerBuilder;
     use crate::workload::{Kind, Resource};
 
-    /// One node with 10 cores and two units; `weights` and demands of cores and units, both in millionths.
+    /// One node with 10 cores and two units; `weights` and demands of cores and units, both in
+    /// millionths.
     fn fragments(kinds: &[(f64, u64, u64)]) -> (Fragments, Room) {
         let mut builder = ContainerBuilder::default();
         let node = builder.node("A");
@@ -239,7 +245,8 @@ mod tests {
         // The kind without units cannot use either unit: half of 2.
         assert_eq!(fragments.of(node, &room), 0.5 * 2e6);
         room.take(&[2 * WHOLE, half].into_iter().collect(), None);
-        // 1.5 units are idle: useless for half of all jobs; the rest of 0.5 is too small for a quarter; another quarter lacks cores.
+        // 1.5 units are idle: useless for half of all jobs; the rest of 0.5 is too small for a
+        // quarter; another quarter lacks cores.
         assert_eq!(
             fragments.of(node, &room),
             0.5 * 1.5e6 + 0.25 * 0.5e6 + 0.25 * 1.5e6

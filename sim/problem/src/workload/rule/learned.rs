@@ -1,12 +1,14 @@
 //! What free room is worth, as a table that was learned in episodes of a workload.
 //!
-//! A node with room for n more jobs of a kind has a worth of w · n^e for this kind: w stands in the table, and e is the same for all
-//! kinds. So room for the first job of a kind counts more than room for one more. A node with much free room is worth more than two
-//! nodes with half of it each, because only the first one can take large jobs; what that is worth stands in the table for each pair of
-//! resources. The worth of a node is the sum of all this.
+//! A node with room for n more jobs of a kind has a worth of w · n^e for this kind: w stands in the
+//! table, and e is the same for all kinds. So room for the first job of a kind counts more than
+//! room for one more. A node with much free room is worth more than two nodes with half of it each,
+//! because only the first one can take large jobs; what that is worth stands in the table for each
+//! pair of resources. The worth of a node is the sum of all this.
 //!
-//! The credits for a job are the drop in the worth of the node that takes it. They are negative: the highest bid comes from the node
-//! that loses least. If the table has a `price`, a node refuses a job that would cost more than the job is worth.
+//! The credits for a job are the drop in the worth of the node that takes it. They are negative:
+//! the highest bid comes from the node that loses least. If the table has a `price`, a node refuses
+//! a job that would cost more than the job is worth.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -30,10 +32,11 @@ pub struct Learned {
     pub rows: Vec<Row>,
     /// The exponent e of the number of jobs for which there is room. From 0 to 2.
     pub exponent: f64,
-    /// For each resource, what it is worth that much of it is free together with much of each resource up to it. Shares of the largest
-    /// amount on any node are multiplied.
+    /// For each resource, what it is worth that much of it is free together with much of each
+    /// resource up to it. Shares of the largest amount on any node are multiplied.
     pub together: Vec<Vec<f64>>,
-    /// A job is refused if the drop in worth is more than its own worth, as a multiple of the mean of all jobs, divided by this.
+    /// A job is refused if the drop in worth is more than its own worth, as a multiple of the mean
+    /// of all jobs, divided by this.
     pub price: Option<f64>,
 }
 
@@ -67,7 +70,8 @@ impl Learned {
         }
     }
 
-    /// The table with what only `other` has: rows for kinds that are new to it, and a price if it was learned without `worth`.
+    /// The table with what only `other` has: rows for kinds that are new to it, and a price if it
+    /// was learned without `worth`.
     #[must_use]
     pub fn completed_by(mut self, mut other: Self) -> Self {
         other.rows.retain(|new| {
@@ -254,12 +258,14 @@ impl Valuer {
         losses
     }
 
-    /// The credits for jobs of a kind by which a node's worth drops so much; `None` if that is more than the job is worth.
+    /// The credits for jobs of a kind by which a node's worth drops so much; `None` if that is more
+    /// than the job is worth.
     pub fn credits(&self, kind: usize, drop: f64) -> Option<f64> {
         (drop <= self.limits[kind]).then_some(-drop)
     }
 
-    /// What a node is worth after it has taken a task, and the unit that a part of one is best taken from. There must be room.
+    /// What a node is worth after it has taken a task, and the unit that a part of one is best
+    /// taken from. There must be room.
     pub fn after(
         &self,
         node: ContainerId,

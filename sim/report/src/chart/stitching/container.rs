@@ -74,14 +74,16 @@ pub struct Drawing<'a> {
     /// From the highest node to the lowest.
     pub height: f64,
     pub types: Types<'a>,
-    /// The attribute that colours nodes: `rank`, or the first one with numbers that are no coordinates.
+    /// The attribute that colours nodes: `rank`, or the first one with numbers that are no
+    /// coordinates.
     attribute: &'a str,
     /// Its least and greatest amount, if any node has one.
     amounts: Option<(f64, f64)>,
 }
 
 impl<'a> Drawing<'a> {
-    /// Chooses nodes and lays them out, left and right of x = 0 and below y = 0. `holders` are never left out.
+    /// Chooses nodes and lays them out, left and right of x = 0 and below y = 0. `holders` are
+    /// never left out.
     pub fn new(
         graph: &'a GraphRecord,
         holders: &BTreeSet<usize>,
@@ -420,7 +422,8 @@ fn amount_of(node: &GraphNode, attribute: &str) -> Option<f64> {
     amount.filter(|amount| amount.is_finite())
 }
 
-/// What a holder gives away of its resources, such as `cpu 14 of 16`; nothing if its request nodes have no demands.
+/// What a holder gives away of its resources, such as `cpu 14 of 16`; nothing if its request nodes
+/// have no demands.
 fn in_use<'a>(holder: &GraphNode, held: impl Iterator<Item = &'a GraphNode>) -> String {
     let mut taken: BTreeMap<&str, f64> = BTreeMap::new();
     for (resource, demand) in held.flat_map(|request| &request.attributes) {

@@ -1,5 +1,5 @@
-//! Selects the nodes of a container to draw: all, or, if it is large, the surroundings of the holders and a sample. An excerpt
-//! mostly stays connected.
+//! Selects the nodes of a container to draw: all, or, if it is large, the surroundings of the
+//! holders and a sample. An excerpt mostly stays connected.
 
 use std::collections::BTreeSet;
 use std::iter::successors;
@@ -23,7 +23,8 @@ pub fn choose(
     }
     let adjacency = Adjacency::of(count, &graph.container_edges);
     let mut reached = vec![false; count];
-    // The next node on the way from each node to a holder, or, in components without a holder, to the lowest node.
+    // The next node on the way from each node to a holder, or, in components without a holder, to
+    // the lowest node.
     let mut towards = vec![None; count];
     for (node, from) in holders
         .iter()

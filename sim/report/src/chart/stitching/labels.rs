@@ -1,4 +1,5 @@
-//! Places labels beside their nodes. A label should not cover nodes, labels or stitches, and few edges.
+//! Places labels beside their nodes. A label should not cover nodes, labels or stitches, and few
+//! edges.
 
 use crate::geometry::{Area, Point, point};
 
@@ -30,13 +31,14 @@ pub struct Labels {
     pub stitches: Vec<[Point; 2]>,
     /// Edges of the container.
     pub edges: Vec<[Point; 2]>,
-    /// Whether there are so many edges that labels cannot keep off them, and are hard to read on more than one.
+    /// Whether there are so many edges that labels cannot keep off them, and are hard to read on
+    /// more than one.
     pub is_crowded: bool,
 }
 
 impl Labels {
-    /// Finds the best place beside a node for a label of this width and height. One that is not needed only gets a place where it
-    /// covers nothing and crosses few edges.
+    /// Finds the best place beside a node for a label of this width and height. One that is not
+    /// needed only gets a place where it covers nothing and crosses few edges.
     pub fn find(&self, node: Point, radius: f64, size: Point, is_needed: bool) -> Option<Label> {
         let reaches = REACHES
             .iter()
@@ -101,7 +103,8 @@ impl Labels {
         (is_needed || edges <= most_edges).then_some(cost + edges * edge_cost)
     }
 
-    /// The cost of the line from a node to its label. If it crosses another node or label, it seems to name that one.
+    /// The cost of the line from a node to its label. If it crosses another node or label, it seems
+    /// to name that one.
     fn cost_of_lead(&self, node: Point, label: &Area) -> f64 {
         let end = label.nearest(node);
         let areas = others(&self.taken, node).chain(others(&self.nodes, node));
@@ -124,7 +127,8 @@ fn others(areas: &[Area], node: Point) -> impl Iterator<Item = &Area> {
     })
 }
 
-/// Areas of a size around a node: right, left, below, above, at the corners, and between, so that a label can avoid a neighbour.
+/// Areas of a size around a node: right, left, below, above, at the corners, and between, so that a
+/// label can avoid a neighbour.
 fn around(node: Point, reach: f64, size: Point) -> impl Iterator<Item = Area> {
     let across = size.x / 2.0;
     let down = size.y / 2.0;

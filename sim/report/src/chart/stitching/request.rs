@@ -1,4 +1,5 @@
-//! The request nodes in the `stitching` chart: in rows above the container, with their edges and stitches.
+//! The request nodes in the `stitching` chart: in rows above the container, with their edges and
+//! stitches.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +46,8 @@ pub struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    /// Adds room for the request nodes. If there are too many, those that are not stitched get their share of it.
+    /// Adds room for the request nodes. If there are too many, those that are not stitched get
+    /// their share of it.
     pub fn reserve(
         scene: &mut Scene,
         graph: &'a GraphRecord,
@@ -89,7 +91,8 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// Puts the request nodes into the order of their holders, so that few stitches cross. Those without one are on the right.
+    /// Puts the request nodes into the order of their holders, so that few stitches cross. Those
+    /// without one are on the right.
     pub fn arrange(&mut self, drawing: &Drawing<'_>) {
         let across = |holder: Option<usize>| {
             holder
@@ -115,7 +118,8 @@ impl<'a> Rows<'a> {
         )
     }
 
-    /// Draws request edges: as arcs above the names of the nodes in between if both ends are in one row, and else around other nodes.
+    /// Draws request edges: as arcs above the names of the nodes in between if both ends are in one
+    /// row, and else around other nodes.
     pub fn draw_edges(&self, scene: &mut Scene) {
         let position = |request: u32| {
             self.order

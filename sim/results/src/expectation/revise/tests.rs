@@ -5,7 +5,8 @@ use huddle_samples as samples;
 use super::*;
 use crate::summarise;
 
-const TEXT: &str = "name: x\nexpect: {complete: true, reassignments: 3, converged_at_ms: {at_most: 9}, stitching: {x: A}}\n";
+const TEXT: &str = "name: x\nexpect: {complete: true, reassignments: 3, converged_at_ms: \
+                    {at_most: 9}, stitching: {x: A}}\n";
 
 fn plan(expect: Expectations) -> Plan {
     Plan {
@@ -126,7 +127,8 @@ fn a_scenario_without_expectations_gets_those_that_do_not_depend_on_timing() {
     let blessed = bless("name: x\n", &plan, &tally(&[run(&plan, |_| {})]))
         .unwrap()
         .unwrap();
-    let section = "expect:\n  verdict: converged\n  complete: true\n  valid: true\n  stitching: {x: A, y: C}\n  welfare: 2\n";
+    let section = "expect:\n  verdict: converged\n  complete: true\n  valid: true\n  stitching: \
+                   {x: A, y: C}\n  welfare: 2\n";
     assert_eq!(blessed, format!("name: x\n{section}"));
     let oscillating = |outcome: &mut huddle_problem::outcome::Outcome| {
         outcome.verdict = huddle_problem::outcome::Verdict::Oscillating;

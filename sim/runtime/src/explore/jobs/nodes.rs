@@ -1,7 +1,9 @@
-//! The nodes and messages of a check of jobs. Each is stored once, and each step is taken once and then remembered.
+//! The nodes and messages of a check of jobs. Each is stored once, and each step is taken once and
+//! then remembered.
 //!
-//! The check mostly waits for memory. So short lists lie within their owners, fresh nodes are made once, and a state becomes its own last
-//! successor. Together, that saves about a sixth of the time of `benches/check-jobs.yaml`.
+//! The check mostly waits for memory. So short lists lie within their owners, fresh nodes are made
+//! once, and a state becomes its own last successor. Together, that saves about a sixth of the time
+//! of `benches/check-jobs.yaml`.
 
 use std::hash::{BuildHasher, Hash};
 use std::rc::Rc;
@@ -19,7 +21,8 @@ use crate::explore::store::{Store, Stored};
 /// Steps depend on the time, so old ones are of no use. All are forgotten when there are so many.
 const MAX_REMEMBERED_STEPS: usize = 1 << 13;
 
-/// A node, and a hash that leaves out what does not influence its behaviour. The node is boxed, since moving it would copy a kilobyte.
+/// A node, and a hash that leaves out what does not influence its behaviour. The node is boxed,
+/// since moving it would copy a kilobyte.
 pub type NodeRef = Rc<Stored<Box<Node>, u64>>;
 
 /// A message, and its hash.
@@ -50,7 +53,8 @@ impl Nodes {
         }
     }
 
-    /// From now on, nothing is shared or hashed. Random runs compare no states, and repeat too few steps.
+    /// From now on, nothing is shared or hashed. Random runs compare no states, and repeat too few
+    /// steps.
     pub fn stop_remembering(&mut self) {
         self.remembers = false;
         self.steps = FxHashMap::default();
@@ -122,7 +126,8 @@ impl Nodes {
     }
 }
 
-/// The hash of a node leaves out the numbers of hellos. But neighbours must agree on them, so nodes are shared only if these are equal, too.
+/// The hash of a node leaves out the numbers of hellos. But neighbours must agree on them, so nodes
+/// are shared only if these are equal, too.
 fn share(
     nodes: &mut Store<(u64, u64), Box<Node>, u64>,
     node: Box<Node>,

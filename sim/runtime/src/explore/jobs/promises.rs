@@ -1,14 +1,18 @@
-//! What must hold for jobs: no node gives more than it has, no task has room twice, and every job ends whole or not at all.
+//! What must hold for jobs: no node gives more than it has, no task has room twice, and every job
+//! ends whole or not at all.
 //!
-//! After two kinds of faults, nodes need time to *settle*, and a task may have room twice until then:
+//! After two kinds of faults, nodes need time to *settle*, and a task may have room twice until
+//! then:
 //!
-//! - A crash can split the network, and then each side may run the job. A restart that joins the sides gives them a lease.
-//! - If a job has lost one of its nodes, the others may keep their room until their leases end. That gives them two leases.
+//! - A crash can split the network, and then each side may run the job. A restart that joins the
+//!   sides gives them a lease.
+//! - If a job has lost one of its nodes, the others may keep their room until their leases end.
+//!   That gives them two leases.
 //!
 //! Jobs that may run at most once get no such time, and must not have room on two sides either.
 //!
-//! A single crash may lose a job only if its entry crashes before it has handed the job over, or if it ran from the start on a node
-//! without neighbours.
+//! A single crash may lose a job only if its entry crashes before it has handed the job over, or if
+//! it ran from the start on a node without neighbours.
 //!
 //! This is judged from outside, by what nodes report.
 
@@ -104,7 +108,8 @@ impl<'a> Promises<'a> {
         }
     }
 
-    /// Enters a job that runs from the start. The neighbours of its node know it, so it must not be lost.
+    /// Enters a job that runs from the start. The neighbours of its node know it, so it must not be
+    /// lost.
     pub fn begin_with(&mut self, job: u32, place: &Place) {
         self.held.insert(
             (job, place.node),
@@ -254,8 +259,8 @@ impl<'a> Promises<'a> {
         must_be_kept && self.keepers.iter().all(|(other, _)| *other != job)
     }
 
-    /// Whether a job may wait for ever: the workload lets jobs wait or it was preempted, and it is not plain that the node where it
-    /// waits or a neighbour of that would take it.
+    /// Whether a job may wait for ever: the workload lets jobs wait or it was preempted, and it is
+    /// not plain that the node where it waits or a neighbour of that would take it.
     fn may_wait(&self, job: u32) -> bool {
         let keeper = self
             .keepers
@@ -314,7 +319,8 @@ impl<'a> Promises<'a> {
             .sum()
     }
 
-    /// Which nodes can reach each other. A crash may split the network for ever, and then each side runs the job.
+    /// Which nodes can reach each other. A crash may split the network for ever, and then each side
+    /// runs the job.
     fn sides(&self) -> Components {
         Components::survivors(self.container, |node| !self.is_down(node), |_| true)
     }

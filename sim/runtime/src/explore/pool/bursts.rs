@@ -1,19 +1,22 @@
-//! What can happen next at a node is computed once per local state, however many system states share it. It is a set of *bursts*: the
-//! events at the node up to and including its next message.
+//! What can happen next at a node is computed once per local state, however many system states
+//! share it. It is a set of *bursts*: the events at the node up to and including its next message.
 //!
 //! ```text
 //! events of a node    receive, receive, timer + send │ receive + send │ receive, receive
 //!                     └─────────── burst ──────────┘   └─── burst ──┘   └──── rest ────┘
 //! ```
 //!
-//! An event that sends nothing is invisible to other nodes, so it commutes with everything that happens elsewhere. Every run can
-//! therefore be reordered into bursts, with what a node receives after its last message at the very end. Each node sees the same
-//! events in both orders, so both runs end alike, or neither ends. It is enough to explore runs made of bursts and, from each
-//! state, to bring every node to rest without a further message where that is possible. A node can also stay busy for ever without
-//! sending anything, so a timer on a cycle of silent events ends a burst, too.
+//! An event that sends nothing is invisible to other nodes, so it commutes with everything that
+//! happens elsewhere. Every run can therefore be reordered into bursts, with what a node receives
+//! after its last message at the very end. Each node sees the same events in both orders, so both
+//! runs end alike, or neither ends. It is enough to explore runs made of bursts and, from each
+//! state, to bring every node to rest without a further message where that is possible. A node can
+//! also stay busy for ever without sending anything, so a timer on a cycle of silent events ends a
+//! burst, too.
 //!
-//! A check with faults has millions of bursts. So they are kept as numbers, and of bursts that end alike only one is followed. The states
-//! in the middle of a burst are not stored, since working them out again is faster than waiting for memory.
+//! A check with faults has millions of bursts. So they are kept as numbers, and of bursts that end
+//! alike only one is followed. The states in the middle of a burst are not stored, since working
+//! them out again is faster than waiting for memory.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -30,13 +33,16 @@ use crate::explore::key::Key;
 use crate::explore::local::Local;
 use crate::schedule::{Step, StepKind};
 
-/// The most states that one node may reach without sending anything. A node that counts the ticks of a timer reaches ever more.
+/// The most states that one node may reach without sending anything. A node that counts the ticks
+/// of a timer reaches ever more.
 pub const MAX_SILENT: usize = 100_000;
 
-/// The memory of a [`Walk`] with more states is not reused: clearing its tables would slow down all later ones.
+/// The memory of a [`Walk`] with more states is not reused: clearing its tables would slow down all
+/// later ones.
 const MAX_REUSED: usize = 1_000;
 
-/// The time-out for a message of an action, and that action with the loss of the message and with the loss of its acknowledgement.
+/// The time-out for a message of an action, and that action with the loss of the message and with
+/// the loss of its acknowledgement.
 pub type Loss = (MessageId, [u32; 2]);
 
 /// Steps at one node that send nothing.
@@ -99,8 +105,9 @@ impl Pool<'_> {
         steps
     }
 
-    /// What can happen next in a local state, in a run that has had these faults. It may include bursts with too many. Of
-    /// those that send the same messages and end alike, it has only the first.
+    /// What can happen next in a local state, in a run that has had these faults. It may include
+    /// bursts with too many. Of those that send the same messages and end alike, it has only the
+    /// first.
     #[inline(always)]
     pub fn bursts(&mut self, id: LocalId, faults: FaultCount) -> Bursts {
         let spent = match &self.bursts[id as usize] {
@@ -134,7 +141,8 @@ impl Pool<'_> {
         let mut walk = self.walk.take().unwrap_or_default();
         walk.keeps_all = keeps_all;
         self.walk_from(from, &mut walk);
-        // Timers can keep a node busy for ever without a message. As bursts, they make a cycle in the graph.
+        // Timers can keep a node busy for ever without a message. As bursts, they make a cycle in
+        // the graph.
         for ((from, to), action) in on_cycles(std::mem::take(&mut walk.ticks), |tick| tick.0)
             .into_iter()
             .flatten()
@@ -156,7 +164,8 @@ impl Pool<'_> {
                 budget.losses - spent.losses,
             );
         }
-        // A node crashes before any event that would send nothing, because the crash would erase its effect.
+        // A node crashes before any event that would send nothing, because the crash would erase
+        // its effect.
         if budget.crashes > spent.crashes {
             walk.bursts.extend(
                 self.step(from, StepKind::Crash)
@@ -172,7 +181,8 @@ impl Pool<'_> {
         }
     }
 
-    /// Goes through all states that a node can reach silently. It goes breadth first, so that the shortest way to each end comes first.
+    /// Goes through all states that a node can reach silently. It goes breadth first, so that the
+    /// shortest way to each end comes first.
     fn walk_from(&mut self, from: LocalId, walk: &mut Walk) {
         let rules = self.agents.rules;
         let mut views = FxHashSet::default();
@@ -303,8 +313,8 @@ impl Pool<'_> {
         })
     }
 
-    /// Adds a burst, and the same with every choice of losses that a run can still afford. A message that will be lost is lost when it is
-    /// sent, because nobody can tell the difference.
+    /// Adds a burst, and the same with every choice of losses that a run can still afford. A
+    /// message that will be lost is lost when it is sent, because nobody can tell the difference.
     fn add_with_losses(&mut self, found: &mut Vec<Burst>, (silent, whole): Burst, losses: u8) {
         let first = found.len();
         found.push((silent, whole));

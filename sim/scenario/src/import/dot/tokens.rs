@@ -9,8 +9,8 @@ use crate::import::scanner::{Mistake, NO_CLOSING_QUOTE, Scanner};
 /// Words that have a meaning of their own without quotes, whatever their case.
 const KEYWORDS: [&str; 6] = ["strict", "graph", "digraph", "subgraph", "node", "edge"];
 
-/// What is written in quotes, and what it stands for. A backslash at the end of a line joins it to the next. Other backslashes stay, as
-/// their meaning depends on the attribute.
+/// What is written in quotes, and what it stands for. A backslash at the end of a line joins it to
+/// the next. Other backslashes stay, as their meaning depends on the attribute.
 const ESCAPES: [(&str, &str); 6] = [
     ("\\\"", "\""),
     ("\\\r\n", ""),
@@ -119,7 +119,8 @@ impl<'t> Tokens<'t> {
                 keyword.map_or(Token::Id(word.into()), Token::Symbol)
             }
             Some(other) => {
-                let hint = "write names with other characters than letters, digits and `_` in double quotes";
+                let hint = "write names with other characters than letters, digits and `_` in \
+                            double quotes";
                 let message = format!("found `{other}`, which has no meaning here");
                 return Err(Mistake::new(self.at, message).with_hint(hint));
             }

@@ -15,8 +15,9 @@ fn joined(container: &Container) -> Vec<String> {
 #[test]
 fn dot_of_networkx_keeps_names_numbers_and_order() {
     // As written by networkx.nx_pydot.write_dot of a directed graph.
-    let text = "strict digraph \"\" {\nA [type=host, rank=3, load=\"0.5\", up=True];\n\"B 1\" [type=\"gate way\"];\n3;\n\
-                A -> \"B 1\"  [weight=2];\n\"B 1\" -> 3  [key=0, label=\"a \\\"b\\\" \\\\n\"];\n}\n";
+    let text = "strict digraph \"\" {\nA [type=host, rank=3, load=\"0.5\", up=True];\n\"B 1\" \
+                [type=\"gate way\"];\n3;\nA -> \"B 1\"  [weight=2];\n\"B 1\" -> 3  [key=0, \
+                label=\"a \\\"b\\\" \\\\n\"];\n}\n";
     let container = imported(text, Format::Dot);
     assert_eq!(names(&container), ["A", "B 1", "3"]);
     assert!(matches!(
@@ -40,7 +41,8 @@ fn dot_of_networkx_keeps_names_numbers_and_order() {
 
 #[test]
 fn chains_groups_and_subgraphs_expand_to_edges() {
-    let text = "graph { a -- b -- {c d}; {a b} -- subgraph s {e; f -- e}; subgraph s { g } z -- subgraph s { h } }";
+    let text = "graph { a -- b -- {c d}; {a b} -- subgraph s {e; f -- e}; subgraph s { g } z -- \
+                subgraph s { h } }";
     let container = imported(text, Format::Dot);
     assert_eq!(
         joined(&container),
@@ -64,8 +66,8 @@ fn chains_groups_and_subgraphs_expand_to_edges() {
 
 #[test]
 fn defaults_hold_for_what_appears_below_and_inside_their_braces() {
-    let text =
-        "graph { early; node [zone=1, type=site]; edge [delay=5]; a; b [zone=2]; early [rank=1]
+    let text = "graph { early; node [zone=1, type=site]; edge [delay=5]; a; b [zone=2]; early \
+                [rank=1]
         subgraph cluster { node [zone=3]; edge [delay=7]; c; a; c -- a [delay=9]; c -- c }
         d; a -- d; e [zone=\"\"] }";
     let container = imported(text, Format::Dot);
@@ -94,8 +96,9 @@ fn defaults_hold_for_what_appears_below_and_inside_their_braces() {
 
 #[test]
 fn names_may_be_quoted_joined_numbered_or_html() {
-    let text = "/* head\n */ GRAPH \"g\" { // line\n# 1 \"preprocessor\"\n rankdir = LR; graph [bgcolor=white] \
-                \"a\" + \"b\"; ab [x=1]; -1.5; .5; <<b>bold</b> &amp; \"x\">; é_1; \"node\"; \"c\\\nd\" [y=2][z=3 w=4; v=5,]\n}";
+    let text = "/* head\n */ GRAPH \"g\" { // line\n# 1 \"preprocessor\"\n rankdir = LR; graph \
+                [bgcolor=white] \"a\" + \"b\"; ab [x=1]; -1.5; .5; <<b>bold</b> &amp; \"x\">; \
+                é_1; \"node\"; \"c\\\nd\" [y=2][z=3 w=4; v=5,]\n}";
     let container = imported(text, Format::Dot);
     assert_eq!(
         names(&container),

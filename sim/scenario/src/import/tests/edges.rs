@@ -58,7 +58,8 @@ fn a_column_says_which_edges_are_directed_and_source_goes_before_from() {
 
 #[test]
 fn tables_of_gephi_say_in_their_type_which_edges_are_directed() {
-    let text = "Source,Target,Type,Id,Label,Weight\nhub,a,Directed,0,,1.0\nhub,b,Undirected,1,,nan\nhub,c,fibre,2,,2\n";
+    let text = "Source,Target,Type,Id,Label,Weight\nhub,a,Directed,0,,1.0\nhub,b,Undirected,1,,\
+                nan\nhub,c,fibre,2,,2\n";
     let container = imported(text, Format::Csv);
     let [first, second, third] = container.edges() else {
         panic!("three edges")
@@ -132,7 +133,8 @@ fn edges_of_konect_and_snap_have_a_weight_a_time_and_a_direction() {
 
 #[test]
 fn everything_wrong_with_a_table_is_reported_at_once() {
-    let text = "source,target,weight,weight,,directed\nA,B,1,2,3,yes\n\n,B,1,2,3,\nA\nA,\"two\nlines\",1,2,3,4,5\nC,\"\",é,\"open\n1,2";
+    let text = "source,target,weight,weight,,directed\nA,B,1,2,3,yes\n\n,B,1,2,3,\nA\nA,\"two\\
+                nlines\",1,2,3,4,5\nC,\"\",é,\"open\n1,2";
     insta::assert_snapshot!(reported(text, Format::Csv));
     insta::assert_snapshot!(
         [
@@ -149,8 +151,8 @@ fn everything_wrong_with_a_table_is_reported_at_once() {
 
 #[test]
 fn lines_of_networkx_are_read_with_attributes_or_a_weight() {
-    let text = "# networkx 3.4\n#\nA B {'delay': 5, 'label': 'a # b', 'fibre': True, 'note': None, 'pos': (1, 2)}\n\n\
-                B 3 2.5 # weighted\r\n  3\tA   {}\nA A\n";
+    let text = "# networkx 3.4\n#\nA B {'delay': 5, 'label': 'a # b', 'fibre': True, 'note': \
+                None, 'pos': (1, 2)}\n\nB 3 2.5 # weighted\r\n  3\tA   {}\nA A\n";
     let read = parsed(text, Format::EdgeList).unwrap();
     assert_eq!(
         read.notices,
@@ -177,8 +179,8 @@ fn lines_of_networkx_are_read_with_attributes_or_a_weight() {
 
 #[test]
 fn everything_wrong_with_lines_is_reported_at_once() {
-    let text = "A B\nA\nA B C\nA B 1 2\nA {'x': 1}\nA B {'x': 1\nA B {'x': f(1)}\nA B {'x'}\nA B {1: 2}\nA B {'x': 1, 'x': 2}\n\
-                A,B\nsource target\nÅ B {'é': 1e999}\nA B {} C\n";
+    let text = "A B\nA\nA B C\nA B 1 2\nA {'x': 1}\nA B {'x': 1\nA B {'x': f(1)}\nA B {'x'}\nA B \
+                {1: 2}\nA B {'x': 1, 'x': 2}\nA,B\nsource target\nÅ B {'é': 1e999}\nA B {} C\n";
     insta::assert_snapshot!(reported(text, Format::EdgeList));
     let heading = "# people\nSource Target weight\nA B 1\n";
     assert!(

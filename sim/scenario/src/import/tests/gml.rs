@@ -23,8 +23,9 @@ fn gml_of_networkx_keeps_ids_types_entities_and_directions() {
     label "&#216;&quot;"
     "#
     .to_owned()
-        + "rank -4\n    load 1e+16\n  ]\n  edge [\n    source 0\n    target 1\n    key 0\n    weight 2.0\n  ]\n  \
-           edge [\n    source 0\n    target 1\n    key 1\n  ]\n  edge [ source 1 target 1 key 0 ]\n]\n";
+        + "rank -4\n    load 1e+16\n  ]\n  edge [\n    source 0\n    target 1\n    key 0\n    \
+           weight 2.0\n  ]\n  edge [\n    source 0\n    target 1\n    key 1\n  ]\n  edge [ source \
+           1 target 1 key 0 ]\n]\n";
     let read = parsed(&text, Format::Gml).unwrap();
     assert_eq!(
         read.notices,
@@ -55,25 +56,28 @@ fn gml_of_networkx_keeps_ids_types_entities_and_directions() {
 
 #[test]
 fn gml_of_the_zoo_and_of_igraph_and_yed_is_read() {
-    let zoo = "Creator \"Topology Zoo Toolset\"\ngraph [\n  DateObtained \"22/10/10\"\n  GeoLocation \"US\"\n  node [\n    \
-               id 0\n    label \"New York\"\n    Country \"United States\"\n    Longitude -74.00597\n    Internal 1\n    \
-               Latitude 40.71427\n  ]\n  node [ id 1 label \"Chicago\" Internal 1 ]\n  edge [\n    source 0\n    target 1\n    \
-               LinkLabel \"OC-192c\"\n  ]\n]\n";
+    let zoo = "Creator \"Topology Zoo Toolset\"\ngraph [\n  DateObtained \"22/10/10\"\n  \
+               GeoLocation \"US\"\n  node [\n    id 0\n    label \"New York\"\n    Country \
+               \"United States\"\n    Longitude -74.00597\n    Internal 1\n    Latitude \
+               40.71427\n  ]\n  node [ id 1 label \"Chicago\" Internal 1 ]\n  edge [\n    source \
+               0\n    target 1\n    LinkLabel \"OC-192c\"\n  ]\n]\n";
     let container = imported(zoo, Format::Gml);
     assert_eq!(
         attribute(&container, "0", "Longitude"),
         Some(&(-74.00597).into())
     );
     assert!(container.edges().iter().all(|edge| !edge.directed));
-    let igraph = "Creator \"igraph version 0.10\"\nVersion 1\n# a comment\ngraph\n[\n  directed 0\n  edge\n  [\n    source \
-                  1\n    target 0\n  ]\n  node\n  [\n    id 0\n    name \"x\"\n  ]\n  node\n  [\n    id 1\n  ]\n]\n";
+    let igraph = "Creator \"igraph version 0.10\"\nVersion 1\n# a comment\ngraph\n[\n  directed \
+                  0\n  edge\n  [\n    source 1\n    target 0\n  ]\n  node\n  [\n    id 0\n    \
+                  name \"x\"\n  ]\n  node\n  [\n    id 1\n  ]\n]\n";
     let container = imported(igraph, Format::Gml);
     assert_eq!(
         (container.edges()[0].from, container.edges()[0].to),
         (ContainerId(1), ContainerId(0))
     );
     assert_eq!(attribute(&container, "0", "name"), Some(&"x".into()));
-    let yed = "graph [ hierarchic 1 directed 1 node [ id 0 graphics [ x 1.5 Line [ point [ x 0 ] ] ] label \"[\" ] ]";
+    let yed = "graph [ hierarchic 1 directed 1 node [ id 0 graphics [ x 1.5 Line [ point [ x 0 ] \
+               ] ] label \"[\" ] ]";
     let read = parsed(yed, Format::Gml).unwrap();
     assert_eq!(
         read.notices,
@@ -87,7 +91,8 @@ fn gml_of_the_zoo_and_of_igraph_and_yed_is_read() {
 
 #[test]
 fn a_group_of_yed_is_an_attribute_of_its_members_and_a_node_only_if_an_edge_ends_at_it() {
-    let text = "graph [ node [ id 0 gid 2 ] node [ id 1 ] node [ id 2 label \"rack\" isGroup 1 ] node [ id 3 isGroup 1 ]
+    let text = "graph [ node [ id 0 gid 2 ] node [ id 1 ] node [ id 2 label \"rack\" isGroup 1 ] \
+                node [ id 3 isGroup 1 ]
         edge [ source 1 target 3 ] ]";
     let container = imported(text, Format::Gml);
     assert_eq!(names(&container), ["0", "1", "3"]);
@@ -100,8 +105,8 @@ fn a_group_of_yed_is_an_attribute_of_its_members_and_a_node_only_if_an_edge_ends
 
 #[test]
 fn gml_may_leave_out_quotes_and_numbers_and_give_edges_a_direction_of_their_own() {
-    let text =
-        "graph [ directed 1 node [ id n-1 kind core load NAN ] node [ id 10.0.0.1 load 2 label \"nan\" ]
+    let text = "graph [ directed 1 node [ id n-1 kind core load NAN ] node [ id 10.0.0.1 load 2 \
+                label \"nan\" ]
         edge [ source n-1 target 10.0.0.1 directed 0 ] edge [ source 10.0.0.1 target n-1 ] ]";
     let container = imported(text, Format::Gml);
     assert_eq!(names(&container), ["n-1", "10.0.0.1"]);

@@ -11,11 +11,12 @@ const GRAPHML: &str = r#"<?xml version="1.0"?><graphml xmlns="http://graphml.gra
     <graph edgedefault="undirected"><node id="a"><data key="d0">7</data></node><node id="é"/>
     <edge source="a" target="é" directed="true"><data key="d0">&lt;&#233;</data></edge></graph></graphml>"#;
 
-const GML: &str = "Creator \"é\"\ngraph [ directed 1 # x\n node [ id 0 label \"a &amp; b\" rank -3.5e2 pos 1 pos 2 ] \
-    node [ id \"é\" graphics [ x 1 ] ] edge [ source 0 target \"é\" w 2 ] ]";
+const GML: &str = "Creator \"é\"\ngraph [ directed 1 # x\n node [ id 0 label \"a &amp; b\" rank \
+                   -3.5e2 pos 1 pos 2 ] node [ id \"é\" graphics [ x 1 ] ] edge [ source 0 target \
+                   \"é\" w 2 ] ]";
 
-const DOT: &str = "strict digraph g { node [t=a]; /* é */ a [x=-1.5, y=\"q\\\"\"]; a:p -> {b; subgraph s {\"é\" + \"f\"}} \
-    -> <h<i>> [w=2]\n# c\n edge [l=\"\"] }";
+const DOT: &str = "strict digraph g { node [t=a]; /* é */ a [x=-1.5, y=\"q\\\"\"]; a:p -> {b; \
+                   subgraph s {\"é\" + \"f\"}} -> <h<i>> [w=2]\n# c\n edge [l=\"\"] }";
 
 const CSV: &str = "source,target,x;y,\"é\",directed\nA,B,\"1, \"\"2\"\"\",,true\n\nB,é,,0.5,\r\n";
 

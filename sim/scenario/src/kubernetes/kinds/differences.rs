@@ -1,6 +1,7 @@
 //! Notices on pods that fare otherwise here than in their cluster.
 //!
-//! Each says what is found, and what becomes of it: "web is a CronJob: one run of it takes its room".
+//! Each says what is found, and what becomes of it: "web is a CronJob: one run of it takes its
+//! room".
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +22,8 @@ const POD_NAMES: [&str; 2] = [
     "apps.kubernetes.io/pod-index",
 ];
 
-/// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise here.
+/// Notices on pods that have a node in the cluster, or are about to get one, and fare otherwise
+/// here.
 pub(super) fn displaced(
     objects: &Objects,
     cluster: &Cluster,
@@ -35,12 +37,18 @@ pub(super) fn displaced(
             .machines
             .contains_key(&identity("Node", "default", &pod.spec.node_name))
     };
-    let away =
-        bound.clone().find(is_away).map(|Object { place, spec: PodSpec { node_name, .. }, .. }| {
+    let away = bound.clone().find(is_away).map(
+        |Object {
+             place,
+             spec: PodSpec { node_name, .. },
+             ..
+         }| {
             format!(
-                "{place}: pods on nodes that are in no file, such as {node_name}, look for another node here, unless their Job fails"
+                "{place}: pods on nodes that are in no file, such as {node_name}, look for \
+                 another node here, unless their Job fails"
             )
-        });
+        },
+    );
     let foreign = bound.clone().find_map(
         |Object {
              place,
@@ -53,7 +61,8 @@ pub(super) fn displaced(
             let consequence =
                 "follow the rules of the default scheduler here, which knows no gangs or queues";
             Some(format!(
-                "{place}: pods that the scheduler {other} has placed, such as {name}, {consequence}"
+                "{place}: pods that the scheduler {other} has placed, such as {name}, \
+                 {consequence}"
             ))
         },
     );
@@ -61,10 +70,23 @@ pub(super) fn displaced(
         !pod.spec.affinity.pod_anti_affinity.required.is_empty()
             || pod.spec.claims().next().is_some()
     };
-    let stuck = bound.clone().filter(|pod| is_stuck(pod, objects, cluster)).find(keeps_others_away).map(|Object { place, metadata, .. }| {
-        let consequence = "may keep other pods waiting until that node is deleted, by their anti-affinity or their volumes; here, they do not";
-        format!("{place}: pods that are being deleted on a node that is not ready, such as {}, {consequence}", metadata.name)
-    });
+    let stuck = bound
+        .clone()
+        .filter(|pod| is_stuck(pod, objects, cluster))
+        .find(keeps_others_away)
+        .map(
+            |Object {
+                 place, metadata, ..
+             }| {
+                let consequence = "may keep other pods waiting until that node is deleted, by \
+                                   their anti-affinity or their volumes; here, they do not";
+                format!(
+                    "{place}: pods that are being deleted on a node that is not ready, such as \
+                     {}, {consequence}",
+                    metadata.name
+                )
+            },
+        );
     let leaving = bound
         .find(|pod| {
             pod.metadata.deletion_timestamp.is_some() && !is_on_silent_node(pod, objects, cluster)
@@ -98,7 +120,8 @@ pub(super) fn displaced(
     chain!(away, foreign, stuck, leaving, nominated)
 }
 
-/// If no pod is of the saved template, a container that only the pods have. A webhook may have added it, or the template has dropped it.
+/// If no pod is of the saved template, a container that only the pods have. A webhook may have
+/// added it, or the template has dropped it.
 fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
     let saved = family
         .saved
@@ -117,7 +140,8 @@ fn doubtful_container<'o>(family: &Family<'o>, kind: &str) -> Option<&'o str> {
         .map(|it| &*it.name)
 }
 
-/// What becomes of the pods that a manifest changes, and of needs that are not simulated. This also holds for DaemonSets.
+/// What becomes of the pods that a manifest changes, and of needs that are not simulated. This also
+/// holds for DaemonSets.
 pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item = String> + use<> {
     let specs = chain(family.pods.iter().copied(), [family.model()]).map(|pod| &pod.spec);
     let mut ports = specs
@@ -125,27 +149,77 @@ pub(super) fn about_template(family: &Family, name: &str) -> impl Iterator<Item 
         .flat_map(|spec| &spec.containers)
         .flat_map(|container| &container.ports);
     let notices = [
-        family.controller.is_some_and(|it| it.status.is_held_up && !family.pods.is_empty()).then(|| {
-            format!("the pods of {name} are not as its manifest says; here, they all stay, since it has `paused`, a `partition` or `OnDelete`")
+        family
+            .controller
+            .is_some_and(|it| it.status.is_held_up && !family.pods.is_empty())
+            .then(|| {
+                format!(
+                    "the pods of {name} are not as its manifest says; here, they all stay, since \
+                     it has `paused`, a `partition` or `OnDelete`"
+                )
+            }),
+        family
+            .controller
+            .is_some_and(|it| it.status.is_forbidden)
+            .then(|| {
+                format!(
+                    "the cluster refuses the manifest of {name}, since the template of a Job \
+                     cannot be changed; here, it is left out"
+                )
+            }),
+        (family.saved.is_some_and(is_refused) && !family.controller.is_some_and(is_refused)).then(
+            || {
+                format!(
+                    "the cluster has refused pods of {name} (ReplicaFailure); here, it accepts \
+                     those of the manifest"
+                )
+            },
+        ),
+        family.is_changed().then(|| {
+            if family.is_replaced {
+                format!(
+                    "the manifest changes the pods of {name}; here, they are all replaced at once"
+                )
+            } else {
+                format!(
+                    "the manifest changes the pods of {name}; here, the old ones stay. `ask \
+                     pending` says whether the new ones fit"
+                )
+            }
         }),
-        family.controller.is_some_and(|it| it.status.is_forbidden).then(|| {
-            format!("the cluster refuses the manifest of {name}, since the template of a Job cannot be changed; here, it is left out")
+        family
+            .controller
+            .is_some_and(|it| it.status.is_guessed && family.is_changed())
+            .then(|| {
+                format!(
+                    "what the manifest of {name} leaves out is removed here, as Helm does it; if \
+                     `kubectl create` has made {name}, `kubectl apply` keeps that"
+                )
+            }),
+        (specs.clone().any(|spec| spec.renewed.is_some())
+            && !family
+                .controller
+                .is_some_and(|it| it.status.has_new_defaults))
+        .then(|| {
+            format!(
+                "pods of {name} do not have the present defaults or overhead; here, new ones do, \
+                 although a webhook may change that"
+            )
         }),
-        (family.saved.is_some_and(is_refused) && !family.controller.is_some_and(is_refused)).then(|| {
-            format!("the cluster has refused pods of {name} (ReplicaFailure); here, it accepts those of the manifest")
-        }),
-        family.is_changed().then(|| if family.is_replaced { format!("the manifest changes the pods of {name}; here, they are all replaced at once") } else { format!("the manifest changes the pods of {name}; here, the old ones stay. `ask pending` says whether the new ones fit") }),
-        family.controller.is_some_and(|it| it.status.is_guessed && family.is_changed()).then(|| {
-            format!("what the manifest of {name} leaves out is removed here, as Helm does it; if `kubectl create` has made {name}, `kubectl apply` keeps that")
-        }),
-        (specs.clone().any(|spec| spec.renewed.is_some()) && !family.controller.is_some_and(|it| it.status.has_new_defaults)).then(|| {
-            format!("pods of {name} do not have the present defaults or overhead; here, new ones do, although a webhook may change that")
-        }),
-        specs.clone().any(|spec| !spec.resource_claims.is_empty())
-            .then(|| format!("{name} claims devices, which are not counted here: it may run on any node")),
-        ports.any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str())).then(|| {
-            format!("{name} needs ports of one address of its node; here, they are taken for all addresses")
-        }),
+        specs
+            .clone()
+            .any(|spec| !spec.resource_claims.is_empty())
+            .then(|| {
+                format!("{name} claims devices, which are not counted here: it may run on any node")
+            }),
+        ports
+            .any(|port| !["", "0.0.0.0", "::"].contains(&port.host_ip.as_str()))
+            .then(|| {
+                format!(
+                    "{name} needs ports of one address of its node; here, they are taken for all \
+                     addresses"
+                )
+            }),
     ];
     notices.into_iter().flatten()
 }
@@ -242,54 +316,117 @@ pub(super) fn differences(
             .any(|pod| exceeds(&pod.spec.requests(), &spec.requests()));
     let notices = [
         (is_sick && !outdated.is_empty()).then(|| {
-            format!("no pod of the new revision of {name} is ready; in the cluster, its other pods may start again with that revision, but here they are ready")
+            format!(
+                "no pod of the new revision of {name} is ready; in the cluster, its other pods \
+                 may start again with that revision, but here they are ready"
+            )
         }),
         has_shrunk.then(|| {
-            format!("old pods of {name} request more than its template; here, they keep their requests if they start again, and new pods follow the template whatever the `partition`")
+            format!(
+                "old pods of {name} request more than its template; here, they keep their \
+                 requests if they start again, and new pods follow the template whatever the \
+                 `partition`"
+            )
         }),
-        family.pods.iter().copied().chain(family.terminating()).any(holds_up).then(|| {
-            format!("a pod of {name} is not ready, so in the cluster none with a higher number is made again (OrderedReady); here, all are")
-        }),
+        family
+            .pods
+            .iter()
+            .copied()
+            .chain(family.terminating())
+            .any(holds_up)
+            .then(|| {
+                format!(
+                    "a pod of {name} is not ready, so in the cluster none with a higher number is \
+                     made again (OrderedReady); here, all are"
+                )
+            }),
         (is_rolled_out && !family.is_replaced).then(|| {
-            format!("{name} is being rolled out, and its template selects or tolerates other nodes than some of its pods; here, all follow the template if they start again")
+            format!(
+                "{name} is being rolled out, and its template selects or tolerates other nodes \
+                 than some of its pods; here, all follow the template if they start again"
+            )
         }),
         (!is_rolled_out && made.clone().any(|own| has_more(own, spec))).then(|| {
-            format!("only some pods of {name} have a node selector or a toleration that its template lacks, as if the cluster adds it; here, none has it when it starts again")
+            format!(
+                "only some pods of {name} have a node selector or a toleration that its template \
+                 lacks, as if the cluster adds it; here, none has it when it starts again"
+            )
         }),
-        made.clone().any(|own| own.priority.is_some_and(|own| own != spec.priority.unwrap_or(0))).then(|| {
-            format!("pods of {name} have another priority than new ones would get; here, all have that of new ones")
-        }),
-        doubtful_container(family, kind).filter(|_| makes_pods || family.is_replaced).map(|container| {
-            format!("the old pods of {name} have a container {container}, which its template lacks; here, new pods get it too, as if the cluster adds it")
-        }),
+        made.clone()
+            .any(|own| {
+                own.priority
+                    .is_some_and(|own| own != spec.priority.unwrap_or(0))
+            })
+            .then(|| {
+                format!(
+                    "pods of {name} have another priority than new ones would get; here, all have \
+                     that of new ones"
+                )
+            }),
+        doubtful_container(family, kind)
+            .filter(|_| makes_pods || family.is_replaced)
+            .map(|container| {
+                format!(
+                    "the old pods of {name} have a container {container}, which its template \
+                     lacks; here, new pods get it too, as if the cluster adds it"
+                )
+            }),
         is_lowered.then(|| {
-            format!("the template of {name} requests less than its pods, and so do new pods here; if a VPA raises their requests, fewer fit")
+            format!(
+                "the template of {name} requests less than its pods, and so do new pods here; if \
+                 a VPA raises their requests, fewer fit"
+            )
         }),
         gains_rules.then(|| {
-            format!("{name} is being rolled out, and its new pods have more affinities or spread constraints; the rollout may need more nodes than its pods do here")
+            format!(
+                "{name} is being rolled out, and its new pods have more affinities or spread \
+                 constraints; the rollout may need more nodes than its pods do here"
+            )
         }),
         has_more_rules.then(|| {
-            format!("pods of {name} have more affinities or spread constraints than its template, as if a webhook adds them; here, only those of the template hold")
+            format!(
+                "pods of {name} have more affinities or spread constraints than its template, as \
+                 if a webhook adds them; here, only those of the template hold"
+            )
         }),
         (kind == "StatefulSet" && wanted > pods && names_pods).then(|| {
-            format!("pods of {name} that are not made yet have no labels with their names or numbers here, so rules that select by these miss them")
+            format!(
+                "pods of {name} that are not made yet have no labels with their names or numbers \
+                 here, so rules that select by these miss them"
+            )
         }),
         (is_controlled && spec.label_keys().any(|key| POD_NAMES.contains(&key))).then(|| {
-            format!("the rules of {name} compare the names or numbers of pods; here, they hold for pods with any name or number, so other pods may wait")
+            format!(
+                "the rules of {name} compare the names or numbers of pods; here, they hold for \
+                 pods with any name or number, so other pods may wait"
+            )
         }),
         (family.has_outdated_pods(kind) && tells_revisions && !family.is_replaced).then(|| {
-            format!("{name} is being rolled out, and its rules tell revisions apart; here, all its pods count as one revision, so too many may wait")
+            format!(
+                "{name} is being rolled out, and its rules tell revisions apart; here, all its \
+                 pods count as one revision, so too many may wait"
+            )
         }),
         (family.asks_for_more() && !family.is_replaced).then(|| {
-            format!("pods of {name} request less than its template; here, they still do if they start again")
+            format!(
+                "pods of {name} request less than its template; here, they still do if they start \
+                 again"
+            )
         }),
         (is_raised && !is_lowered).then(|| {
-            format!("pods of {name} request more than its template, as after a resize; here, they still do if they start again")
+            format!(
+                "pods of {name} request more than its template, as after a resize; here, they \
+                 still do if they start again"
+            )
         }),
         (kind == "CronJob" && pods == 0 && family.jobs.is_empty())
             .then(|| format!("{name} is a CronJob: one run of it takes its room")),
-        (is_controlled && pods > wanted && !family.is_replaced)
-            .then(|| format!("{name} asks for {} and has {pods}: all are imported", counted(wanted as u64, "pod"))),
+        (is_controlled && pods > wanted && !family.is_replaced).then(|| {
+            format!(
+                "{name} asks for {} and has {pods}: all are imported",
+                counted(wanted as u64, "pod")
+            )
+        }),
         (kinds.len() > 1).then(|| format!("the pods of {name} {DIFFER}")),
         (is_controlled && kind.ends_with("Job")).then(|| format!("{name} {GOES_ON}")),
     ];

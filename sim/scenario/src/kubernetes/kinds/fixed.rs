@@ -37,8 +37,9 @@ pub(super) fn keep_running<'o>(
     running
 }
 
-/// Makes the pods that a DaemonSet lacks, and takes what they need off their nodes. Returns those nodes, and the pods that cannot start.
-/// `others` has an entry for each node with any pod, and in it those that could run elsewhere.
+/// Makes the pods that a DaemonSet lacks, and takes what they need off their nodes. Returns those
+/// nodes, and the pods that cannot start. `others` has an entry for each node with any pod, and in
+/// it those that could run elsewhere.
 pub(super) fn add_missing<'o>(
     ([kind, _, name], family): (&Identity, &Family<'o>),
     others: &HashMap<usize, Vec<&'o Pod>>,
@@ -130,20 +131,29 @@ pub(super) fn add_missing<'o>(
     let looks_at_pods = !pod_affinity.required.is_empty() || !pod_anti_affinity.required.is_empty();
     let remarks = [
         (looks_at_pods && (!open.is_empty() || family.is_restarted())).then(|| {
-            format!("new pods of {name} start here whatever their affinity to other pods says; in the cluster, some may wait")
+            format!(
+                "new pods of {name} start here whatever their affinity to other pods says; in the \
+                 cluster, some may wait"
+            )
         }),
-        reason.as_ref().map(|reason| format!("the pod of {name} {reason}")),
+        reason
+            .as_ref()
+            .map(|reason| format!("the pod of {name} {reason}")),
         preempted.first().map(|first| {
             let pods = counted(preempted.len() as u64, "pod");
-let first = &first.metadata.name;
-            format!("{name} preempts {pods} of a lower priority, such as {first}; here, preempted pods look for another node")
+            let first = &first.metadata.name;
+            format!(
+                "{name} preempts {pods} of a lower priority, such as {first}; here, preempted \
+                 pods look for another node"
+            )
         }),
         (is_unseen && !open.is_empty()).then(|| {
             let nodes = counted(open.len() as u64, "node");
             format!("{name} has no pods in these files; here, it takes room on {nodes}")
         }),
-        (family.asks_for_more() && !family.is_replaced)
-            .then(|| format!("pods of {name} request less than its template; here, they keep what they have")),
+        (family.asks_for_more() && !family.is_replaced).then(|| {
+            format!("pods of {name} request less than its template; here, they keep what they have")
+        }),
     ];
     let remarks = about_template(family, name).chain(remarks.into_iter().flatten());
     notices.extend(remarks.map(|remark| format!("{}: {remark}", template.place)));
@@ -163,7 +173,8 @@ let first = &first.metadata.name;
     (open, waiting.collect())
 }
 
-/// Whether a DaemonSet makes a pod for a node. Such pods tolerate what Kubernetes itself finds wrong with it, unless they need its network.
+/// Whether a DaemonSet makes a pod for a node. Such pods tolerate what Kubernetes itself finds
+/// wrong with it, unless they need its network.
 fn gets_one(node: &Node, pod: &PodSpec) -> bool {
     let bears = |taint: &Taint| {
         let is_borne = match (
@@ -183,8 +194,9 @@ fn gets_one(node: &Node, pod: &PodSpec) -> bool {
     node.is_ready && node.is_selected_by(pod) && node.taints.iter().all(bears)
 }
 
-/// The pods that leave a node so that another one has room, or why it has none even then. The more important and the older ones stay as
-/// long as they fit. The scheduler does the same in `SelectVictimsOnNode`, but also looks at budgets.
+/// The pods that leave a node so that another one has room, or why it has none even then. The more
+/// important and the older ones stay as long as they fit. The scheduler does the same in
+/// `SelectVictimsOnNode`, but also looks at budgets.
 fn victims<'o>(
     pod: &PodSpec,
     needs: &Amounts,

@@ -1,6 +1,8 @@
-//! A new release that needs the same as the old one: each new pod takes the place of an old one, if its node would still accept it.
+//! A new release that needs the same as the old one: each new pod takes the place of an old one, if
+//! its node would still accept it.
 //!
-//! Kubernetes checks the rules of a pod only when it places it. So a pod can run for months beside a cache that has long moved away.
+//! Kubernetes checks the rules of a pod only when it places it. So a pod can run for months beside
+//! a cache that has long moved away.
 
 use huddle_problem::wording::counted;
 use indexmap::IndexMap;
@@ -16,7 +18,8 @@ use crate::kubernetes::volumes::claims_allow;
 /// A pod, and the position of its node.
 type Placed<'o> = (&'o Pod, usize);
 
-/// Removes the restarted pods that cannot return to their nodes, and says so. New ones then look for a node.
+/// Removes the restarted pods that cannot return to their nodes, and says so. New ones then look
+/// for a node.
 pub(super) fn restart(
     families: &mut IndexMap<Identity, Family>,
     objects: &Objects,
@@ -77,15 +80,17 @@ fn alike<'p, 'o>(pods: &'p [Placed<'o>]) -> Vec<&'p [Placed<'o>]> {
 /// The pods that run now, in groups that are [`alike`].
 struct Neighbours<'p> {
     staying: Vec<&'p [Placed<'p>]>,
-    /// Those that a manifest replaces. They are still there for pods that need them, but keep nobody away.
+    /// Those that a manifest replaces. They are still there for pods that need them, but keep
+    /// nobody away.
     replaced: Vec<&'p [Placed<'p>]>,
     objects: &'p Objects,
     cluster: &'p Cluster<'p>,
 }
 
 impl<'p> Neighbours<'p> {
-    /// Whether the required affinities of a new pod, and those of the others against it, let it take the place of an old one. The rules are those
-    /// of the scheduler's plugin `InterPodAffinity`.
+    /// Whether the required affinities of a new pod, and those of the others against it, let it
+    /// take the place of an old one. The rules are those of the scheduler's plugin
+    /// `InterPodAffinity`.
     fn allow(&self, new: &'p Pod) -> impl Fn(Placed) -> bool {
         let Self {
             staying,

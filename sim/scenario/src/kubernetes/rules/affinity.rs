@@ -25,7 +25,10 @@ impl Writer<'_, '_> {
             };
             self.marked("beside", &nodes, None);
             if !kinds.is_empty() {
-                self.notice("pods of a DaemonSet count as those that it has to run near, and the others that do are left out");
+                self.notice(
+                    "pods of a DaemonSet count as those that it has to run near, and the others \
+                     that do are left out",
+                );
             }
         }
         for term in &apart.required {
@@ -80,8 +83,8 @@ impl Writer<'_, '_> {
         }
     }
 
-    /// The kinds that all of these terms select. If they also select pods that never leave their nodes: whether each node is near one of
-    /// those, by the topology of `term`.
+    /// The kinds that all of these terms select. If they also select pods that never leave their
+    /// nodes: whether each node is near one of those, by the topology of `term`.
     fn selected(&mut self, all: &[&PodTerm], term: &PodTerm) -> (Vec<usize>, Option<Vec<bool>>) {
         let own = &self.kind.owner.namespace;
         let is_selected = |namespace: &str, labels: &Labels| {
@@ -118,14 +121,16 @@ impl Writer<'_, '_> {
             .any(|(node, is_near)| *is_near && !own.contains(&node))
         {
             self.notice(&format!(
-                "its place depends on pods of a DaemonSet in the same {}; here, they still count after their nodes are lost",
+                "its place depends on pods of a DaemonSet in the same {}; here, they still count \
+                 after their nodes are lost",
                 short(label)
             ));
         }
         Some(near)
     }
 
-    /// A condition to run near these kinds, or apart from them: on the nodes themselves, or on an attribute.
+    /// A condition to run near these kinds, or apart from them: on the nodes themselves, or on an
+    /// attribute.
     fn relate(
         &mut self,
         is_near: bool,

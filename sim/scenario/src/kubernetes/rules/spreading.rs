@@ -8,7 +8,8 @@ use crate::kubernetes::kinds::Kind;
 use crate::kubernetes::object::{Labels, SOFT, Spread, has_all};
 use crate::writing::text;
 
-/// How the scheduler spreads the copies of a controller or service that says nothing about it: the topologies, and their skews.
+/// How the scheduler spreads the copies of a controller or service that says nothing about it: the
+/// topologies, and their skews.
 const SPREAD_BY_DEFAULT: [(&str, usize); 2] = [(ZONE, 5), (HOSTNAME, 3)];
 
 /// The controllers whose pods it spreads in this way.
@@ -48,7 +49,10 @@ impl Writer<'_, '_> {
                 });
                 let mut fixed = self.workload.fixed.iter().map(|(pod, _)| &pod.metadata);
                 if fixed.any(|pod| pod.namespace() == owner.namespace && selects(&pod.labels)) {
-                    self.notice("its topology spread constraint also counts pods of a DaemonSet; here, they are left out");
+                    self.notice(
+                        "its topology spread constraint also counts pods of a DaemonSet; here, \
+                         they are left out",
+                    );
                 }
                 self.spread(constraint, &kinds, &labels, false);
             }
@@ -81,7 +85,8 @@ impl Writer<'_, '_> {
             .map(|kind| self.workload.kinds[*kind].replicas)
             .sum();
         let lacks_zone = self.some_node_lacks(ZONE);
-        // A single copy goes anywhere, but for nodes without a zone, which the scheduler finds better.
+        // A single copy goes anywhere, but for nodes without a zone, which the scheduler finds
+        // better.
         if copies > 1 || (lacks_zone && self.cluster.attribute(ZONE).is_some()) {
             for (label, max_skew) in SPREAD_BY_DEFAULT {
                 let topology_key = label.to_owned();
@@ -101,8 +106,9 @@ impl Writer<'_, '_> {
         !self.common.contains(label)
     }
 
-    /// A condition on how many copies more than elsewhere a place has. Places are those of the nodes that count: by default, those that
-    /// selectors and affinity allow, whatever their taints. They also need all of these `labels`.
+    /// A condition on how many copies more than elsewhere a place has. Places are those of the
+    /// nodes that count: by default, those that selectors and affinity allow, whatever their
+    /// taints. They also need all of these `labels`.
     fn spread(&mut self, constraint: &Spread, kinds: &[usize], labels: &[&str], anywhere: bool) {
         let label = constraint.topology_key.as_str();
         let is_soft = !constraint.is_hard();
@@ -147,8 +153,9 @@ impl Writer<'_, '_> {
         }
     }
 
-    /// Whether it makes no difference if the nodes that count are those on which copies may run. For a rule that must hold, these
-    /// must be the same nodes, since a place can lose all of its open ones. Otherwise it is enough that no pod is where only one of the two holds.
+    /// Whether it makes no difference if the nodes that count are those on which copies may run.
+    /// For a rule that must hold, these must be the same nodes, since a place can lose all of its
+    /// open ones. Otherwise it is enough that no pod is where only one of the two holds.
     fn is_as_usual(&self, label: &str, kinds: &[usize], counted: &[bool], is_soft: bool) -> bool {
         let nodes = &self.cluster.nodes;
         let place = |node: usize| nodes[node].labels.get(label);

@@ -6,8 +6,8 @@ use crate::schema::request::NODE_NAME;
 
 /// A condition of a request.
 pub const OF_REQUEST: Form = declare! {
-    /// Attribute conditions judge the container node that one request node is stitched to; composition conditions judge
-    /// two or more request nodes together.
+    /// Attribute conditions judge the container node that one request node is stitched to;
+    /// composition conditions judge two or more request nodes together.
     ("condition") {
         /// the attribute equals the value
         "eq" = Section(&EQUAL).such_as(&["{node: x, attribute: zone, value: z1}"]),
@@ -41,9 +41,11 @@ pub const OF_REQUEST: Form = declare! {
         "share" = Section(&TOGETHER_BY_ATTRIBUTE).such_as(&["{nodes: [x, y], attribute: rack}"]),
         /// all that are stitched have the attribute, with pairwise different values
         "nshare" = Section(&TOGETHER_BY_ATTRIBUTE).such_as(&["{nodes: [x, y], attribute: rack}"]),
-        /// no value of the attribute, or no container node, has more than `count` of those that are stitched
+        /// no value of the attribute, or no container node, has more than `count` of those that are
+        /// stitched
         "at_most" = Section(&AT_MOST).such_as(&["{nodes: [x, y, z], attribute: rack, count: 2}"]),
-        /// no value of the attribute, or no container node, has over `skew` more of those that are stitched than another
+        /// no value of the attribute, or no container node, has over `skew` more of those that are
+        /// stitched than another
         "spread" = Section(&SPREAD).such_as(&["{nodes: [x, y, z], attribute: zone, skew: 1}"]),
     }
     Single;
@@ -85,7 +87,8 @@ pub const OF_JOB: Form = declare! {
         "nshare" = Section(&BESIDE_BY_ATTRIBUTE).such_as(&["{attribute: rack}"]),
         /// where at most `count` of the `jobs` run, with this one if it is among them
         "at_most" = Section(&FEW).such_as(&["{attribute: rack, count: 2}"]),
-        /// where at most `skew` more of the `jobs` run than in the place with the fewest, with this one if it is among them
+        /// where at most `skew` more of the `jobs` run than in the place with the fewest, with this
+        /// one if it is among them
         "spread" = Section(&EVENLY).such_as(&["{attribute: zone, skew: 1}"]),
     }
     Single;
@@ -118,9 +121,11 @@ shared_keys! {
     COUNT: "count" = POSITIVE.required().such_as(&["2"]),
     /// the largest difference
     SKEW: "skew" = POSITIVE.required().such_as(&["1"]),
-    /// the values that count; by default those of container nodes that one of the request nodes fits by type and conditions
+    /// the values that count; by default those of container nodes that one of the request nodes
+    /// fits by type and conditions
     COUNTED_VALUES: "values" = VALUES.such_as(&["[z1, z2]"]),
-    /// an attribute; places are those of the nodes that have it, in place of those that may run the job
+    /// an attribute; places are those of the nodes that have it, in place of those that may run the
+    /// job
     OVER: "over" = Form::Name("an attribute").such_as(&["has-disk"]),
     /// with fewer places than this, the fewest jobs in a place are 0
     PLACES: "places" = POSITIVE.or("1"),

@@ -22,8 +22,8 @@ pub struct Plane {
 }
 
 impl Plane {
-    /// The places of all nodes, by their attributes `x` and `y` in units of `scale` metres, or by `latitude` and `longitude` in degrees.
-    /// Adds a finding to `at` if no node has a place.
+    /// The places of all nodes, by their attributes `x` and `y` in units of `scale` metres, or by
+    /// `latitude` and `longitude` in degrees. Adds a finding to `at` if no node has a place.
     pub fn of(scale: f64, at: &At) -> Option<Self> {
         let container = at.container()?;
         let pairs = |[one, other]: [&str; 2]| {
@@ -71,7 +71,8 @@ impl Plane {
                     "is it swapped with `longitude`?",
                 );
             }
-            // The map is centred on Greenwich, unless nodes are closer together across the date line.
+            // The map is centred on Greenwich, unless nodes are closer together across the date
+            // line.
             let around = |middle| {
                 corners(
                     degrees
@@ -94,7 +95,8 @@ impl Plane {
             if stretch(low, high) > MAX_STRETCH {
                 let percent = MAX_STRETCH * 100.0;
                 at.findings.notice(format!(
-                    "the nodes are too far apart for the flat map on which entities move: some distances are wrong by more than {percent}%"
+                    "the nodes are too far apart for the flat map on which entities move: some \
+                     distances are wrong by more than {percent}%"
                 ));
             }
         } else {
@@ -136,7 +138,8 @@ impl Plane {
 
     /// The place at a latitude and a longitude; `None` if nodes have `x` and `y`.
     ///
-    /// An equirectangular projection around the middle of all nodes. In a city it is wrong by less than a metre per kilometre.
+    /// An equirectangular projection around the middle of all nodes. In a city it is wrong by less
+    /// than a metre per kilometre.
     pub fn project(&self, [latitude, longitude]: [f64; 2]) -> Option<Point> {
         let [north, east] = self.middle?;
         let metres = |degrees: f64| degrees.to_radians() * EARTH_RADIUS;

@@ -1,6 +1,8 @@
-//! Recorded ways: CSV tables, and the FCD export of SUMO (<https://sumo.dlr.de/docs/Simulation/Output/FCDOutput.html>).
+//! Recorded ways: CSV tables, and the FCD export of SUMO
+//! (<https://sumo.dlr.de/docs/Simulation/Output/FCDOutput.html>).
 //!
-//! Times count from the first one in the file. Files with dates keep their distance, and so do the files of SUMO.
+//! Times count from the first one in the file. Files with dates keep their distance, and so do the
+//! files of SUMO.
 
 use std::cell::LazyCell;
 use std::collections::HashMap;
@@ -21,14 +23,16 @@ use crate::schema::prelude::*;
 use crate::source;
 
 section! {
-    /// Recorded ways. A CSV table has a row for each point, in any order, with the columns `time` (seconds or a date), `entity`, and `x` and `y` or
-    /// `latitude` and `longitude`; without `entity` it is the way of one.
+    /// Recorded ways. A CSV table has a row for each point, in any order, with the columns `time`
+    /// (seconds or a date), `entity`, and `x` and `y` or `latitude` and `longitude`; without
+    /// `entity` it is the way of one.
     pub struct Trace("entities.trace") {
         /// the file, relative to the scenario
         file: String = Text.required().such_as(&["taxis.csv"]),
         /// the names of columns that are called otherwise
         columns: Columns = Columns::FORM.such_as(&["{time: timestamp, entity: cab}"]),
-        /// if there is no point for longer than this, the entity is away; by default it goes straight on
+        /// if there is no point for longer than this, the entity is away; by default it goes
+        /// straight on
         gap: Option<Nanos> = Duration.such_as(&["10min"]),
     }
 }
@@ -66,20 +70,24 @@ const MAX_NAMES: usize = 20_000;
 /// Seconds in a hundred years: no point may be farther from the first one in the file.
 const CENTURY: f64 = 3_155_760_000.0;
 
-/// A point is suspicious if its distance from the middle of all nodes exceeds their diagonal by this many metres.
+/// A point is suspicious if its distance from the middle of all nodes exceeds their diagonal by
+/// this many metres.
 const FAR: f64 = 100_000.0;
 
-/// What SUMO writes at the top of a file that has degrees. It keeps the user's spelling of the value.
+/// What SUMO writes at the top of a file that has degrees. It keeps the user's spelling of the
+/// value.
 static IN_DEGREES: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r#"<fcd-output\.geo value="(?i:1|yes|true|on|x|t)""#)
         .expect("the pattern is correct")
 });
 
-/// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not set out yet.
+/// What SUMO writes for both coordinates of something that is nowhere, such as a person who has not
+/// set out yet.
 const NOWHERE: f64 = -1_073_741_824.0;
 
 impl Trace {
-    /// The way of each entity in the file; one without a name has an empty one. Also the date at which they begin, if there is one.
+    /// The way of each entity in the file; one without a name has an empty one. Also the date at
+    /// which they begin, if there is one.
     pub fn ways(&self, at: &At, plane: &Plane) -> Option<(Vec<NamedWay>, Option<f64>)> {
         let path = at.findings.file(&self.file);
         let file = at.get("file")?;
@@ -114,25 +122,35 @@ impl Trace {
         };
         read.map_err(|finding| file.report(finding)).ok()?;
         drop(text);
-        let returning = stops.returning.take().filter(|_| self.gap.is_none()).map(|name| {
-            format!(
-                "{} is missing in some steps, and goes straight on meanwhile; with `gap`, it is away",
-                quoted(&name)
-            )
-        });
+        let returning = stops
+            .returning
+            .take()
+            .filter(|_| self.gap.is_none())
+            .map(|name| {
+                format!(
+                    "{} is missing in some steps, and goes straight on meanwhile; with `gap`, it \
+                     is away",
+                    quoted(&name)
+                )
+            });
         let start = stops.start();
         let column = stops.likely_column.take();
         let (ways, dropped) = stops.ways(start);
         let column = column.map(|column| {
             let name = quoted(&column);
-            format!("all points are taken for the way of one entity; if {name} tells several apart, write `columns: {{entity: {column}}}`")
+            format!(
+                "all points are taken for the way of one entity; if {name} tells several apart, \
+                 write `columns: {{entity: {column}}}`"
+            )
         });
         let dropped = (dropped > 0).then(|| {
-            let advice =
-                "; if they belong to several entities, name their column with `columns: {entity: NAME}`";
+            let advice = "; if they belong to several entities, name their column with `columns: \
+                          {entity: NAME}`";
             let points = counted(dropped, "point");
-let advice = if is_fcd { "" } else { advice };
-            format!("{points} left out, since the same entity is somewhere else at that time{advice}")
+            let advice = if is_fcd { "" } else { advice };
+            format!(
+                "{points} left out, since the same entity is somewhere else at that time{advice}"
+            )
         });
         let last = ways
             .iter()
@@ -181,7 +199,8 @@ let advice = if is_fcd { "" } else { advice };
     }
 }
 
-/// Says so if points are so far from all nodes that they are probably wrong, such as the `0,0` of a receiver without a signal.
+/// Says so if points are so far from all nodes that they are probably wrong, such as the `0,0` of a
+/// receiver without a signal.
 fn far_away(
     ways: &[NamedWay],
     Plane {
@@ -202,7 +221,8 @@ fn far_away(
     let points = counted(far.len() as u64, "point");
     let farthest = far.into_iter().reduce(f64::max)? / 1e3;
     Some(format!(
-        "the ways have {points} far from all nodes, up to {} km; look for rows without a real position, and for swapped columns",
+        "the ways have {points} far from all nodes, up to {} km; look for rows without a real \
+         position, and for swapped columns",
         count(farthest.round() as u64)
     ))
 }
@@ -218,7 +238,8 @@ fn parse(text: &str, (least, most): Range) -> Result<f64, String> {
     number.ok_or_else(|| format!("expected a number from {least} to {most}"))
 }
 
-/// The seconds of a time as SUMO writes it with `--human-readable-time`: `07:30:00.50`, or `1:07:30:00` on the second day.
+/// The seconds of a time as SUMO writes it with `--human-readable-time`: `07:30:00.50`, or
+/// `1:07:30:00` on the second day.
 fn by_the_clock(text: &str) -> Option<f64> {
     let parts = text.rsplit(':').collect_vec();
     let seconds = |(part, unit): (&&str, f64)| Some(parse(part, (0.0, 10_000.0)).ok()? * unit);
@@ -336,7 +357,8 @@ impl Stops<'_> {
         } else {
             [find(&columns.x)?, find(&columns.y)?]
         };
-        // The other columns that may have names. Each has its different names, and the position among them for each point.
+        // The other columns that may have names. Each has its different names, and the position
+        // among them for each point.
         let others = (0..heading.len())
             .filter(|column| !has_entities && ![time, one, other].contains(column));
         let mut others: Vec<(usize, IndexSet<String>, Vec<usize>)> = others
@@ -392,7 +414,8 @@ impl Stops<'_> {
         if self.by_entity.is_empty() {
             return Err(Mistake::new(0, "the table has no row with a position"));
         }
-        // A way that jumps between entities is much longer than their ways together. A column with a value for each point shortens any way.
+        // A way that jumps between entities is much longer than their ways together. A column with
+        // a value for each point shortens any way.
         let points = &self.by_entity[0];
         let others = others
             .iter()
@@ -439,7 +462,8 @@ impl Stops<'_> {
             && !self.plane.is_on_earth()
         {
             let place = document.text_pos_at(start);
-            let hint = "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and `longitude`";
+            let hint = "run SUMO without `--fcd-output.geo`, or give nodes only `latitude` and \
+                        `longitude`";
             let message =
                 "the places are in degrees, but the nodes have `x` and `y` in metres".to_owned();
             return Err(Finding {
@@ -491,7 +515,8 @@ impl Stops<'_> {
         Ok(())
     }
 
-    /// Orders the stops of each entity, with times from `first` on. Of several at one time, the first in the file counts. Also returns how many points were left out that had another place.
+    /// Orders the stops of each entity, with times from `first` on. Of several at one time, the
+    /// first in the file counts. Also returns how many points were left out that had another place.
     fn ways(self, first: f64) -> (Vec<NamedWay>, u64) {
         let mut dropped = 0;
         // A time is at most two centuries after the first one.

@@ -9,8 +9,8 @@ use crate::schema::prelude::*;
 const PARAMETERS: Form = Form::Map(&by("parameters", Form::Value, 0));
 
 impl<'a> At<'a> {
-    /// The entries of a mapping whose keys are names of the user's own, at least as many as are declared; nothing counts
-    /// as none.
+    /// The entries of a mapping whose keys are names of the user's own, at least as many as are
+    /// declared; nothing counts as none.
     pub fn entries(&self) -> Option<impl ExactSizeIterator<Item = At<'_>>> {
         let is_mapping = |form: &Form| {
             matches!(
@@ -54,7 +54,8 @@ impl<'a> At<'a> {
         others.filter_map(|entry| Some((entry.key().to_owned(), entry.value()?)))
     }
 
-    /// The value of a key, the first of that name; `None` without the key, or where this is not a mapping.
+    /// The value of a key, the first of that name; `None` without the key, or where this is not a
+    /// mapping.
     pub fn get(&self, key: &str) -> Option<At<'_>> {
         self.node
             .entries()
@@ -102,7 +103,8 @@ impl<'a> At<'a> {
         self.field_or(key, T::read, T::absent)
     }
 
-    /// The same, read by a function. For a field that is optional, the function need not return an `Option` of it.
+    /// The same, read by a function. For a field that is optional, the function need not return an
+    /// `Option` of it.
     pub fn field_by<T: Default + From<U>, U>(
         &self,
         key: &str,
@@ -126,7 +128,8 @@ impl<'a> At<'a> {
         if is_required {
             return self.required(key, read);
         }
-        // What does not fit has a finding. Reading goes on with what would be there without it, so that other findings follow.
+        // What does not fit has a finding. Reading goes on with what would be there without it, so
+        // that other findings follow.
         self.optional(key, &read).or_else(|| match default {
             Some(default) => read(&At {
                 node: &self.findings.default_value(default),
@@ -147,7 +150,8 @@ impl<'a> At<'a> {
             .unwrap_or_else(|| panic!("`{}` has no key `{key}`", self.path()))
     }
 
-    /// The same value as a mapping with the keys of a section; others are refused. Nothing counts as an empty one.
+    /// The same value as a mapping with the keys of a section; others are refused. Nothing counts
+    /// as an empty one.
     pub fn fields(&self, section: &'static Section) -> Option<Self> {
         if !self.is_mapping() && !self.is_null() {
             return self.unfit_for(&match self.parent {
@@ -178,7 +182,8 @@ impl<'a> At<'a> {
         self.fields(self.form.alternatives().find_map(Form::mapping)?)
     }
 
-    /// The single entry of a mapping that chooses one of several forms, such as `{uniform: [1ms, 2ms]}`.
+    /// The single entry of a mapping that chooses one of several forms, such as
+    /// `{uniform: [1ms, 2ms]}`.
     pub fn choice(&self, section: &'static Section) -> Option<(&'static str, At<'_>)> {
         let entry = match self.node.entries() {
             [entry] => self.entry(entry),

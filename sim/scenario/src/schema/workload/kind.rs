@@ -16,13 +16,16 @@ use crate::schema::request::{self, MAPPING, read_mapping};
 pub const KIND: Reader<Kind> = reader! {
     /// A kind of job: one task with a `demand`, or a `request` with several.
     Kind("workload.jobs") {
-        /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its first jobs come
+        /// how often it is drawn, relative to other kinds; with `running`, 0 means that only its
+        /// first jobs come
         weight = Number(0.0, MAX_WEIGHT).or("1"),
-        /// what it is worth that a job runs, relative to other kinds; nodes that have learned to can keep room for better jobs
+        /// what it is worth that a job runs, relative to other kinds; nodes that have learned to
+        /// can keep room for better jobs
         worth = Number(0.0, MAX_WORTH).or("1"),
         /// what a job needs of each resource
         "demand" = Demand::FORM.such_as(&["{cpu: 4, gpu: 0.5}"]),
-        /// the nodes that may run a job: attributes, each with the values that fit, or a list of conditions
+        /// the nodes that may run a job: attributes, each with the values that fit, or a list of
+        /// conditions
         "where" = Any(&[SELECTOR, condition::OF_JOB])
             .such_as(&["{model: [V100, A10]}", "[{spread: {attribute: zone, skew: 1}}]"]),
         /// the tasks of a job
@@ -35,21 +38,25 @@ pub const KIND: Reader<Kind> = reader! {
         replicas = Whole(1, request::MAX_REQUEST_NODES as i128).or("1"),
         /// whether the replicas are the tasks of one job: all start, or none
         "together" = Boolean.or("false"),
-        /// nodes that run one of the replicas each when the run starts; the kind arrives then, whatever `arrivals` says
+        /// nodes that run one of the replicas each when the run starts; the kind arrives then,
+        /// whatever `arrivals` says
         running = NODE_LIST => |at| at.list().and_then(|_| read_listed(at)),
-        /// whether a job may never run twice at the same time; while the network is cut, it may then stand still
+        /// whether a job may never run twice at the same time; while the network is cut, it may
+        /// then stand still
         at_most_once = Boolean.or("false"),
         /// how long a job runs
         lifetime = Distribution::FORM,
         /// why its jobs cannot be placed; those that do not run from the start are refused, or wait
         held = Text.such_as(&["\"waits for the gate example.com/quota\""]),
-        /// jobs of a higher priority take the room of others if there is none, unless they have several tasks; under `central` they are also placed first
+        /// jobs of a higher priority take the room of others if there is none, unless they have
+        /// several tasks; under `central` they are also placed first
         priority = Whole(-MAX_PRIORITY, MAX_PRIORITY).or("0"),
         /// whether its jobs may take the room of others
         preempts = Boolean.or("true"),
         /// so many of its jobs should keep running if others need their room
         available = Whole(0, request::MAX_REQUEST_NODES as i128).or("0"),
-        /// what a job counts as under `least_allocated` and `most_allocated`, if that is not its demand
+        /// what a job counts as under `least_allocated` and `most_allocated`, if that is not its
+        /// demand
         counts_as = Demand::FORM.such_as(&["{cpu: 0.1, memory: 200}"]),
         ..Kind::single("", [])
     }
@@ -97,7 +104,8 @@ pub const MAX_WEIGHT: f64 = 1e9;
 /// The most tasks of all kinds together. Each takes more than a hundred bytes.
 const MAX_TASKS: usize = 5_000_000;
 
-/// Adds the tasks of a kind to those of the kinds before it. The error says that there are too many.
+/// Adds the tasks of a kind to those of the kinds before it. The error says that there are too
+/// many.
 pub fn count_tasks(all: &mut usize, more: usize) -> Result<(), String> {
     *all += more;
     (*all <= MAX_TASKS)
@@ -241,7 +249,8 @@ fn join(at: &At, position: u32, kind: &mut Kind) -> Option<()> {
     Some(())
 }
 
-/// Gives a kind so many tasks like its first one, also in their conditions. Their names are numbers behind a prefix.
+/// Gives a kind so many tasks like its first one, also in their conditions. Their names are numbers
+/// behind a prefix.
 pub fn repeat(kind: &mut Kind, tasks: usize, prefix: &str) {
     let task = |number| RequestNode {
         name: format!("{prefix}{number}").into(),

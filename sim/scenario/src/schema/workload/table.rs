@@ -1,7 +1,9 @@
-//! Lists of jobs: CSV tables, tables as `sacct -P` of Slurm prints them, and logs in the Standard Workload Format.
+//! Lists of jobs: CSV tables, tables as `sacct -P` of Slurm prints them, and logs in the Standard
+//! Workload Format.
 //!
-//! The format of logs is that of the Parallel Workloads Archive (D. Feitelson, <https://www.cs.huji.ac.il/labs/parallel/workload/swf.html>).
-//! A job on p processors has p tasks that each need 1 of `cpu`. Times count from the first job.
+//! The format of logs is that of the Parallel Workloads Archive (D. Feitelson,
+//! <https://www.cs.huji.ac.il/labs/parallel/workload/swf.html>). A job on p processors has p tasks
+//! that each need 1 of `cpu`. Times count from the first job.
 
 use std::collections::{HashMap, HashSet};
 
@@ -21,12 +23,15 @@ use crate::schema::resources::{demand, find_resource};
 use crate::source;
 
 section! {
-    /// What the columns of a table mean. Formulas use the names of columns. Cells are numbers, or times and sizes as Slurm writes them, which count in seconds and bytes.
+    /// What the columns of a table mean. Formulas use the names of columns. Cells are numbers, or
+    /// times and sizes as Slurm writes them, which count in seconds and bytes.
     pub struct Columns("workload.columns") {
         /// what a job needs of each resource, each as a formula
         demand: Vec<(usize, Expression)> = Map(&by("resources", Text, 1)).required()
             .such_as(&["{cpu: millicores / 1000}"]) => read_demands,
-        /// attributes that a node must have, each with the column of the values that fit, separated by `|`; an empty cell allows all nodes, and so does `NA` or `NULL` unless a node has that value
+        /// attributes that a node must have, each with the column of the values that fit, separated
+        /// by `|`; an empty cell allows all nodes, and so does `NA` or `NULL` unless a node has
+        /// that value
         r#where: Vec<(String, usize)> = Map(&by("attributes", Text, 0))
             .such_as(&["{model: gpu_spec}"]) => read_restrictions,
         /// a formula: rows are kinds of jobs, drawn by this weight
@@ -37,7 +42,8 @@ section! {
         arrival: Option<Expression> = Text.such_as(&["start"]) => read_formula,
         /// a formula: how long a job runs, in seconds
         lifetime: Option<Expression> = Text.such_as(&["end - start"]) => read_formula,
-        /// a formula: how long its user expects a job to run, in seconds; `when_full: backfill` plans with it
+        /// a formula: how long its user expects a job to run, in seconds; `when_full: backfill`
+        /// plans with it
         estimate: Option<Expression> = Text.such_as(&["Timelimit"]) => read_formula,
         /// a formula: the number of equal tasks of a job, each with this demand
         parts: Option<Expression> = Text.such_as(&["NNodes"]) => read_formula,
@@ -74,7 +80,8 @@ pub struct JobList {
 }
 
 impl JobList {
-    /// Adds a kind with so many tasks like its only one, and returns its position, or else what is wrong.
+    /// Adds a kind with so many tasks like its only one, and returns its position, or else what is
+    /// wrong.
     fn add(&mut self, mut kind: Kind, tasks: usize) -> Result<u32, String> {
         kind::count_tasks(&mut self.tasks, tasks)?;
         kind::repeat(&mut kind, tasks, "");
@@ -148,7 +155,8 @@ pub fn read(workload: &At, name: &str) -> Option<JobList> {
 /// The numbers in a line of the Standard Workload Format.
 const LOG_FIELDS: usize = 18;
 
-/// Reads a log in the Standard Workload Format. Unless it `needs_times`, the scenario says when jobs arrive.
+/// Reads a log in the Standard Workload Format. Unless it `needs_times`, the scenario says when
+/// jobs arrive.
 fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     let resources = at.resources?;
     let needs: Demand = resources
@@ -190,7 +198,8 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
             let message = format!("line {number} is no job of a log: {}", quoted(line));
             return at.fail(message, "lines have 18 numbers; comments start with `;`");
         };
-        // A line that was cut off, or joined with the next, would give wrong numbers. Logs that are written by hand may leave out the last ones.
+        // A line that was cut off, or joined with the next, would give wrong numbers. Logs that are
+        // written by hand may leave out the last ones.
         let width = *first_width.get_or_insert(fields.len());
         if width >= LOG_FIELDS && fields.len() != width {
             let message = format!(
@@ -272,7 +281,10 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     for (job, submitted, number) in jobs {
         let Some(arrives) = seconds(submitted - first) else {
             return at.fail(
-                format!("line {number} of the log: the job arrives more than 100 years after the first one"),
+                format!(
+                    "line {number} of the log: the job arrives more than 100 years after the \
+                     first one"
+                ),
                 None,
             );
         };
@@ -281,7 +293,8 @@ fn read_log(at: &At, text: &str, needs_times: bool) -> Option<JobList> {
     finish(at, list, "log", &left_out)
 }
 
-/// Orders the jobs of a log or table, and says which are left out. `left_out` has the reason and the name of each.
+/// Orders the jobs of a log or table, and says which are left out. `left_out` has the reason and
+/// the name of each.
 fn finish(at: &At, mut list: JobList, what: &str, left_out: &[(&str, String)]) -> Option<JobList> {
     const MAX_NAMED: usize = 5;
     for reason in left_out.iter().map(|(reason, _)| reason).unique() {
@@ -335,11 +348,13 @@ enum Unfit {
     Wrong(String),
     /// Nobody knows how long the job ran.
     Unknown,
-    /// The job got nothing, for no time. Slurm lists jobs like this that were cancelled while they waited.
+    /// The job got nothing, for no time. Slurm lists jobs like this that were cancelled while they
+    /// waited.
     Idle,
 }
 
-/// What tells kinds apart: the demand, the cells that restrict nodes, the bits of the worth, and the number of tasks.
+/// What tells kinds apart: the demand, the cells that restrict nodes, the bits of the worth, and
+/// the number of tasks.
 type KindKey = (Demand, Vec<String>, Option<u64>, usize);
 
 impl Table<'_> {
@@ -397,7 +412,8 @@ impl Table<'_> {
             .collect_vec();
         let mut short_time = None;
         let mut size = None;
-        // Spreadsheets write `;` where the comma is the decimal mark. There, a point separates thousands.
+        // Spreadsheets write `;` where the comma is the decimal mark. There, a point separates
+        // thousands.
         let demands = self
             .columns
             .demand
@@ -502,7 +518,8 @@ impl Table<'_> {
             ));
         }
         if !is_of_slurm && let Some(time) = short_time {
-            let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as `08:30:00`";
+            let notice = "is read as minutes and seconds, as in Slurm; write hours and minutes as \
+                          `08:30:00`";
             self.at
                 .findings
                 .notice(format!("{}: {time} {notice}", self.at.path()));
@@ -733,14 +750,19 @@ impl Table<'_> {
         };
         value.ok_or_else(|| match unread.or_else(|| without().next()) {
             _ if names.iter().any(|name| UNKNOWN.contains(&cell(name))) => Unfit::Unknown,
-            Some(name) if cell(name).is_empty() => Unfit::Wrong(format!("{} is empty", quoted(name))),
-            Some(name) if cell(name).replace(',', "").parse::<f64>().is_ok() => Unfit::Wrong(format!(
-                "{} is {}, expected a number with a decimal point and without commas",
-                quoted(name),
-                quoted(cell(name))
-            )),
+            Some(name) if cell(name).is_empty() => {
+                Unfit::Wrong(format!("{} is empty", quoted(name)))
+            }
+            Some(name) if cell(name).replace(',', "").parse::<f64>().is_ok() => {
+                Unfit::Wrong(format!(
+                    "{} is {}, expected a number with a decimal point and without commas",
+                    quoted(name),
+                    quoted(cell(name))
+                ))
+            }
             Some(name) => Unfit::Wrong(format!(
-                "{} is {}, expected a number, a size, a duration or a valid date such as `2024-05-01`",
+                "{} is {}, expected a number, a size, a duration or a valid date such as \
+                 `2024-05-01`",
                 quoted(name),
                 quoted(cell(name))
             )),
@@ -779,7 +801,8 @@ pub fn is_missing(text: &str) -> bool {
 /// The most wrong rows that are reported.
 const MAX_REFUSED: usize = 20;
 
-/// The number that a cell stands for: itself, a time as `2024-05-01T12:00:00` or `1-02:30:00` in seconds, or a size as `16G` in bytes.
+/// The number that a cell stands for: itself, a time as `2024-05-01T12:00:00` or `1-02:30:00` in
+/// seconds, or a size as `16G` in bytes.
 fn cell_number(text: &str) -> Option<f64> {
     text.parse()
         .ok()
@@ -794,8 +817,8 @@ fn cell_size(text: &str) -> Option<f64> {
     Some(text[..text.len() - 1].parse::<f64>().ok()? * 1_024_f64.powi(power))
 }
 
-/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes, seconds. As in Slurm, `2:30` is minutes and
-/// seconds, but `1-2:30` is days, hours and minutes.
+/// Seconds in a time such as `1-02:30:00`, `1 days 02:30:00` or `1 day`: days, hours, minutes,
+/// seconds. As in Slurm, `2:30` is minutes and seconds, but `1-2:30` is days, hours and minutes.
 fn time_spent(text: &str) -> Option<f64> {
     let in_words = text.split_once(" day").map(|(days, rest)| {
         match rest.trim_start_matches(['s', ',', ' ']) {
@@ -882,7 +905,8 @@ fn read_restrictions(at: &At) -> Option<Vec<(String, usize)>> {
     })
 }
 
-/// The attribute values that a cell can stand for: a number or a boolean where it reads as one, and its text.
+/// The attribute values that a cell can stand for: a number or a boolean where it reads as one, and
+/// its text.
 fn cell_values(text: &str) -> impl Iterator<Item = Value> {
     let text = text.trim();
     let number = text

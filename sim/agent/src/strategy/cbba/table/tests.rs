@@ -1,4 +1,5 @@
-//! Every row of Table I in the paper's order. As in the paper, k is the sender, i the receiver, and m and n are others.
+//! Every row of Table I in the paper's order. As in the paper, k is the sender, i the receiver, and
+//! m and n are others.
 
 use huddle_problem::model::Credits;
 
@@ -16,8 +17,8 @@ fn win(node: u32, credits: i64) -> Option<Win> {
     })
 }
 
-/// What i does if k has later news of the nodes in `later`, older news of those in `earlier`, and equal news of all
-/// others.
+/// What i does if k has later news of the nodes in `later`, older news of those in `earlier`, and
+/// equal news of all others.
 fn act(said: Option<Win>, held: Option<Win>, later: &[u32], earlier: &[u32]) -> Action {
     let freshness = |node: ContainerId| match node {
         node if later.contains(&node.0) => Ordering::Greater,

@@ -1,7 +1,9 @@
-//! Searches for the ceiling: an adversary spends the outside ties to make the best total as bad as possible.
+//! Searches for the ceiling: an adversary spends the outside ties to make the best total as bad as
+//! possible.
 //!
-//! Two things keep the search short. It starts from the worst case for fewer bids, which is mostly still the worst. And
-//! it leaves a branch when more good totals than ties are left and no tie can hit two of them.
+//! Two things keep the search short. It starts from the worst case for fewer bids, which is mostly
+//! still the worst. And it leaves a branch when more good totals than ties are left and no tie can
+//! hit two of them.
 
 use huddle_problem::order::Order;
 use rustc_hash::FxHashSet;
@@ -61,8 +63,8 @@ struct Adversary<'a> {
 }
 
 impl Adversary<'_> {
-    /// Spends the remaining ties; `None` if they can leave no total. What does not hit the best total changes nothing,
-    /// so only targets in it are tried.
+    /// Spends the remaining ties; `None` if they can leave no total. What does not hit the best
+    /// total changes nothing, so only targets in it are tried.
     fn spend(&mut self) -> Option<()> {
         let worst = self.worst.as_ref().map(|worst| &worst.total);
         if self.steps.ran_out {
@@ -101,8 +103,8 @@ impl Adversary<'_> {
         Some(())
     }
 
-    /// Whether the ties left cannot get below the worst case found, because there are more totals at least that good
-    /// than ties, `best` included, and no tie can hit two of them.
+    /// Whether the ties left cannot get below the worst case found, because there are more totals
+    /// at least that good than ties, `best` included, and no tie can hit two of them.
     fn withstands(&mut self, mut best: Choice) -> bool {
         let Some(worst) = &self.worst else {
             return false;

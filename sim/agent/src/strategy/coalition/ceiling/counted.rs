@@ -1,14 +1,18 @@
-//! A lower bound of the ceiling, by counting. It is used where ties can be spent in too many ways to try them all.
+//! A lower bound of the ceiling, by counting. It is used where ties can be spent in too many ways
+//! to try them all.
 //!
-//! A *cell* is one value for each `share` class of the bundle. Suppose outside items take N nodes from a cell. Then
-//! each item still has its best bid after skipping N, plus those that the bundle's other items can take. These bids are
-//! a total, and the best total of the cell is at least as good.
+//! A *cell* is one value for each `share` class of the bundle. Suppose outside items take N nodes
+//! from a cell. Then each item still has its best bid after skipping N, plus those that the
+//! bundle's other items can take. These bids are a total, and the best total of the cell is at
+//! least as good.
 //!
-//! Cells with different values of a class over all items have no nodes in common, so a node taken from one is not taken
-//! from another. Bringing all cells below a total therefore takes the sum of the nodes that each cell needs. The bound
-//! is the best total for which that sum is more than outside items can take.
+//! Cells with different values of a class over all items have no nodes in common, so a node taken
+//! from one is not taken from another. Bringing all cells below a total therefore takes the sum of
+//! the nodes that each cell needs. The bound is the best total for which that sum is more than
+//! outside items can take.
 //!
-//! With more bids this bound only rises, like the ceiling itself, and all bids that it is made of reach it.
+//! With more bids this bound only rises, like the ceiling itself, and all bids that it is made of
+//! reach it.
 
 use huddle_problem::order::Ordered;
 use itertools::Itertools;
@@ -24,8 +28,8 @@ pub struct Counting {
     nodes: usize,
     /// By class, how many of its values outside items can take.
     blocked_values: Vec<usize>,
-    /// By item, how many nodes the other items of the bundle can take from it, and its ties over values that it does not
-    /// share.
+    /// By item, how many nodes the other items of the bundle can take from it, and its ties over
+    /// values that it does not share.
     items: Vec<(usize, Vec<ValueTies>)>,
 }
 
@@ -101,8 +105,8 @@ impl Counting {
             .cloned()
     }
 
-    /// The totals left after losing no node, one, two and so on, over all cells of the classes from this one on. Ties on
-    /// values of the classes take the best cells.
+    /// The totals left after losing no node, one, two and so on, over all cells of the classes from
+    /// this one on. Ties on values of the classes take the best cells.
     fn totals_left(
         &self,
         problem: &Problem,

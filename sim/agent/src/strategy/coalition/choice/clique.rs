@@ -1,8 +1,8 @@
 //! Cliques: slots that all need different nodes, or different values of one attribute.
 //!
-//! The slots of a clique together are worth at most the best assignment of nodes, or values, to them. Slots that
-//! exclude each other mostly want the same ones, so this is a far better bound than the sum of each slot's best
-//! candidate.
+//! The slots of a clique together are worth at most the best assignment of nodes, or values, to
+//! them. Slots that exclude each other mostly want the same ones, so this is a far better bound
+//! than the sum of each slot's best candidate.
 
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Ordered;
@@ -11,7 +11,8 @@ use itertools::Itertools;
 use super::super::problem::Constraint;
 use super::Contest;
 
-/// Slots of which any two have the same tie. Every slot is in exactly one clique, which may have no other slots.
+/// Slots of which any two have the same tie. Every slot is in exactly one clique, which may have no
+/// other slots.
 #[derive(Default)]
 pub struct Clique {
     /// `None` if the slots only compete for room.
@@ -32,8 +33,9 @@ impl Clique {
 }
 
 impl<'a> Contest<'a> {
-    /// Divides the slots into cliques, the largest first, and lists the ties that remain as clashes. If room is limited,
-    /// slots without ties compete for room; if most nodes have room for one item only, all slots do.
+    /// Divides the slots into cliques, the largest first, and lists the ties that remain as
+    /// clashes. If room is limited, slots without ties compete for room; if most nodes have room
+    /// for one item only, all slots do.
     pub(super) fn form_cliques(&mut self) {
         let mut free = (0..self.slots.len()).collect_vec();
         let capacity = self.capacity_for(&free);
@@ -84,8 +86,9 @@ impl<'a> Contest<'a> {
         }
     }
 
-    /// Grows a clique from each free slot with every later one that fits, and returns the largest; of several, the last. So
-    /// those over values are preferred: slots that differ in a value also differ in the node.
+    /// Grows a clique from each free slot with every later one that fits, and returns the largest;
+    /// of several, the last. So those over values are preferred: slots that differ in a value also
+    /// differ in the node.
     fn largest_clique(&self, ties: &[Constraint], free: &[usize]) -> Clique {
         let mut largest = Clique::default();
         for (tie, first) in ties.iter().cartesian_product(0..free.len()) {

@@ -1,10 +1,10 @@
-//! Assigns targets (nodes or values) to slots so that their total worth is highest. The capacity of a target is the
-//! number of slots that can take it.
+//! Assigns targets (nodes or values) to slots so that their total worth is highest. The capacity of
+//! a target is the number of slots that can take it.
 //!
-//! This is the Hungarian method with potentials and shortest augmenting paths, one slot at a time: O(slots² · targets).
-//! See J. Munkres, "Algorithms for the assignment and transportation problems", J. SIAM 5(1), 1957, in the form of E.
-//! Lawler, "Combinatorial Optimization", 1976, ch. 5. Crates that implement it need a complete table of numbers, which
-//! cliques do not have.
+//! This is the Hungarian method with potentials and shortest augmenting paths, one slot at a time:
+//! O(slots² · targets). See J. Munkres, "Algorithms for the assignment and transportation
+//! problems", J. SIAM 5(1), 1957, in the form of E. Lawler, "Combinatorial Optimization", 1976,
+//! ch. 5. Crates that implement it need a complete table of numbers, which cliques do not have.
 
 use std::iter::repeat_n;
 
@@ -18,13 +18,14 @@ pub struct Offers {
     pub worths: Vec<Option<Worth>>,
 }
 
-/// The best assignment: by slot, its target. `None` if there are too few targets for the slots that must have one.
+/// The best assignment: by slot, its target. `None` if there are too few targets for the slots that
+/// must have one.
 pub fn assign(slots: &[Offers], capacities: &[usize]) -> Option<Vec<Option<usize>>> {
     if let Some(taken) = all_their_best(slots, capacities) {
         return Some(taken);
     }
-    // Each target has one column per unit of its capacity. In addition, each slot has a column of its own, which means that
-    // it stays empty.
+    // Each target has one column per unit of its capacity. In addition, each slot has a column of
+    // its own, which means that it stays empty.
     let targets = capacities
         .iter()
         .enumerate()

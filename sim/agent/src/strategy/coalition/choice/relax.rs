@@ -1,8 +1,9 @@
 //! The bound of the search: the best choice if clashes between cliques are ignored.
 //!
-//! Slots of a class must agree in a value, but cliques treat slots one by one. So for each value, the best sum that the
-//! whole class can get is divided equally among its slots, and each slot's candidates are adjusted to their part. Then
-//! every slot prefers the value that is best for the class, unless its clique makes it lose more.
+//! Slots of a class must agree in a value, but cliques treat slots one by one. So for each value,
+//! the best sum that the whole class can get is divided equally among its slots, and each slot's
+//! candidates are adjusted to their part. Then every slot prefers the value that is best for the
+//! class, unless its clique makes it lose more.
 
 use std::cmp::Reverse;
 
@@ -27,8 +28,9 @@ pub struct Relaxer<'a> {
 }
 
 impl Relaxer<'_> {
-    /// Bounds some options; `None` if they allow no choice. First it excludes values that not all slots of a class can have
-    /// and, if there is only one group, values that cannot `beat` the best so far.
+    /// Bounds some options; `None` if they allow no choice. First it excludes values that not all
+    /// slots of a class can have and, if there is only one group, values that cannot `beat` the
+    /// best so far.
     pub fn bound(
         &self,
         options: &mut Options<'_>,
@@ -116,7 +118,8 @@ impl Relaxer<'_> {
         }
     }
 
-    /// Adjusts the worths of the candidates in the first class of a group that still has several values.
+    /// Adjusts the worths of the candidates in the first class of a group that still has several
+    /// values.
     fn adjust(&self, options: &Options<'_>, group: &SlotGroup, worths: &mut [Worth]) {
         let is_alive = |member: &&ClassMember| options.alive[member.candidate];
         let is_undecided = |class: &&SlotClass| {
@@ -154,8 +157,8 @@ impl Relaxer<'_> {
         }
     }
 
-    /// The best candidates for the slots of a clique that take different nodes or values. `None` if not all slots that must be
-    /// filled can be.
+    /// The best candidates for the slots of a clique that take different nodes or values. `None` if
+    /// not all slots that must be filled can be.
     fn assign(
         &self,
         options: &Options<'_>,
@@ -173,7 +176,8 @@ impl Relaxer<'_> {
                 return Vec::from_iter(candidates.into_iter().min_by_key(rank));
             }
             candidates.sort_unstable_by_key(rank);
-            // The best candidate for each target. The other slots take one target each, so a few targets are enough.
+            // The best candidate for each target. The other slots take one target each, so a few
+            // targets are enough.
             let mut best = Vec::new();
             let mut capacity = 0;
             for candidate in candidates {
@@ -228,8 +232,8 @@ impl Relaxer<'_> {
     }
 }
 
-/// Excludes candidates with a value that another slot of the class cannot have. Returns whether every slot of the group has
-/// a candidate left.
+/// Excludes candidates with a value that another slot of the class cannot have. Returns whether
+/// every slot of the group has a candidate left.
 fn exclude_unsupported(options: &mut Options<'_>, group: &SlotGroup) -> bool {
     let mut changed = true;
     while std::mem::take(&mut changed) {

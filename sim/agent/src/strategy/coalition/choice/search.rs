@@ -1,7 +1,8 @@
 //! Branch and bound over the options of a contest.
 //!
-//! Each step relaxes the options to a bound. If the relaxed choice is better than the best so far and breaks no
-//! constraint, it is the new best. If it breaks one, the search branches on that constraint.
+//! Each step relaxes the options to a bound. If the relaxed choice is better than the best so far
+//! and breaks no constraint, it is the new best. If it breaks one, the search branches on that
+//! constraint.
 
 use std::cmp::Reverse;
 
@@ -112,7 +113,8 @@ impl<'a> BranchAndBound<'a> {
         }
     }
 
-    /// Branches on the value of a class, and on leaving the group out; the most promising branch first.
+    /// Branches on the value of a class, and on leaving the group out; the most promising branch
+    /// first.
     fn try_values(&mut self, options: &Options<'_>, group: usize, class: &SlotClass) {
         let may_stay_out = options.status[group] == GroupStatus::Open;
         let mut branches = Vec::new();
@@ -183,7 +185,8 @@ impl<'a> BranchAndBound<'a> {
         self.most_contested(options, clashing.flatten())
     }
 
-    /// Of some candidates with a tie each, the one whose slot would lose most by giving up the node or value.
+    /// Of some candidates with a tie each, the one whose slot would lose most by giving up the node
+    /// or value.
     fn most_contested(
         &self,
         options: &Options<'_>,

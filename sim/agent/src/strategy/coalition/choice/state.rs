@@ -58,13 +58,14 @@ impl<'a> Options<'a> {
         }
     }
 
-    /// Chooses a candidate: fills its group and excludes all candidates that are incompatible with it.
+    /// Chooses a candidate: fills its group and excludes all candidates that are incompatible with
+    /// it.
     pub fn fix(&mut self, candidate: usize) {
         self.require(candidate, Constraint::DifferentNode);
     }
 
-    /// Gives the candidate's slot the node or value that a tie compares, fills its group, and excludes what is incompatible
-    /// with that.
+    /// Gives the candidate's slot the node or value that a tie compares, fills its group, and
+    /// excludes what is incompatible with that.
     pub fn require(&mut self, candidate: usize, tie: Constraint) {
         let contest = self.contest;
         let problem = self.contest.problem;

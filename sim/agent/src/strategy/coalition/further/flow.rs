@@ -1,7 +1,8 @@
-//! Bounds a choice by what can flow from items, through the places of conditions, to container nodes with room.
+//! Bounds a choice by what can flow from items, through the places of conditions, to container
+//! nodes with room.
 //!
-//! The cheapest flow is found by successive shortest paths: R. K. Ahuja, T. L. Magnanti, J. B. Orlin, "Network Flows", 1993,
-//! section 9.7. The solvers of `petgraph` know no costs.
+//! The cheapest flow is found by successive shortest paths: R. K. Ahuja, T. L. Magnanti, J. B.
+//! Orlin, "Network Flows", 1993, section 9.7. The solvers of `petgraph` know no costs.
 
 use std::collections::VecDeque;
 
@@ -15,16 +16,18 @@ use super::ItemSearch;
 const ANY: u32 = u16::MAX as u32;
 
 impl ItemSearch<'_> {
-    /// The most that any choice is worth: as many request nodes as can flow through the places of conditions to nodes with room, and the
-    /// most credits with which so many flow to nodes with room.
+    /// The most that any choice is worth: as many request nodes as can flow through the places of
+    /// conditions to nodes with room, and the most credits with which so many flow to nodes with
+    /// room.
     pub(super) fn most_worth(&self) -> i128 {
         let (stitched, _) = self.flow(true, u32::MAX);
         let (_, credits) = self.flow(false, stitched);
         STITCHED * i128::from(stitched) + credits
     }
 
-    /// How many request nodes, up to `most`, flow to nodes with room, and with how many credits. They pass the places of one condition that
-    /// counts values, or that counts nodes. Credits are those of single nodes, so they are meaningless `by_value`.
+    /// How many request nodes, up to `most`, flow to nodes with room, and with how many credits.
+    /// They pass the places of one condition that counts values, or that counts nodes. Credits are
+    /// those of single nodes, so they are meaningless `by_value`.
     fn flow(&self, by_value: bool, most: u32) -> (u32, i128) {
         let requests = self.problem.items.iter().flat_map(|item| &item.requests);
         let capacity = self
@@ -156,7 +159,8 @@ impl FlowNetwork {
         (sent, paid)
     }
 
-    /// The arcs of the cheapest path, the last first. This is the algorithm of Bellman and Ford, with a queue.
+    /// The arcs of the cheapest path, the last first. This is the algorithm of Bellman and Ford,
+    /// with a queue.
     fn cheapest_path(&self, from: usize, to: usize) -> Option<Vec<usize>> {
         let points = self.points.len();
         let mut costs = vec![i128::MAX; points];

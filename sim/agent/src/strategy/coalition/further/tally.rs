@@ -1,4 +1,5 @@
-//! Counts the request nodes of one condition while they are decided, and what follows for every completion.
+//! Counts the request nodes of one condition while they are decided, and what follows for every
+//! completion.
 //!
 //! A *place* is what the condition counts request nodes by: a container node or a value.
 
@@ -72,7 +73,8 @@ struct Sums {
 }
 
 impl<'a> Tally<'a> {
-    /// The tally with this number, before any item is decided. It adds itself to the listings of its items.
+    /// The tally with this number, before any item is decided. It adds itself to the listings of
+    /// its items.
     pub fn new(
         problem: &'a Problem,
         number: usize,
@@ -135,7 +137,8 @@ impl<'a> Tally<'a> {
                 *sum += count;
             }
         }
-        // A place takes no more request nodes than have a bid there, and than its nodes have room for.
+        // A place takes no more request nodes than have a bid there, and than its nodes have room
+        // for.
         let mut bidding = vec![0; places.len()];
         let mut fitting = vec![0_usize; places.len()];
         for (place, count) in wanted {
@@ -215,7 +218,8 @@ impl<'a> Tally<'a> {
             && (self.now.breaches > 0 || (is_partial && self.condition.composition.all_or_none()))
     }
 
-    /// What every completion pays for the condition, if it is soft and so many request nodes are left out.
+    /// What every completion pays for the condition, if it is soft and so many request nodes are
+    /// left out.
     pub fn cost(&self, excluded: u32) -> i128 {
         let Enforce::Soft(weight) = self.condition.enforce else {
             return 0;
@@ -293,7 +297,8 @@ impl<'a> Tally<'a> {
     }
 }
 
-/// How many request nodes of a condition any container node can hold at most by hard conditions on all of them.
+/// How many request nodes of a condition any container node can hold at most by hard conditions on
+/// all of them.
 fn most_on_a_node(instance: &Instance, condition: &CompositionCondition) -> usize {
     let limits = instance.composition_conditions().filter_map(|(_, other)| {
         let most = match (&other.composition, other.enforce) {

@@ -1,7 +1,7 @@
 //! Compiles an instance into items, bundles, ties and bids. See the parent module for an example.
 //!
-//! How bids are selected is decided here, from the problem alone and never from the bids known so far. So all nodes use
-//! the same rules.
+//! How bids are selected is decided here, from the problem alone and never from the bids known so
+//! far. So all nodes use the same rules.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -33,8 +33,8 @@ struct HardComposition {
 }
 
 impl Problem {
-    /// Compiles an instance. At most `cap` bids are retained per item, and the search for one ceiling takes at most
-    /// `ceiling_budget` steps.
+    /// Compiles an instance. At most `cap` bids are retained per item, and the search for one
+    /// ceiling takes at most `ceiling_budget` steps.
     pub fn new(instance: &Arc<Instance>, cap: usize, ceiling_budget: u64) -> Self {
         let conditions = || {
             instance
@@ -129,7 +129,8 @@ impl Problem {
         compositions.collect()
     }
 
-    /// Joins items by `share` into bundles. Conditions over one attribute that have an item in common form one class.
+    /// Joins items by `share` into bundles. Conditions over one attribute that have an item in
+    /// common form one class.
     fn bundle_items(&mut self, compositions: &[HardComposition]) {
         let mut classes = Vec::new();
         for attribute in 0..self.symbols.len() {
@@ -202,8 +203,9 @@ impl Problem {
         }
     }
 
-    /// Whether a bundle's own conditions rule out every stitching of it: a `diff` or `nshare` inside one item, an `nshare`
-    /// between items that `share` the same attribute, or more items that must differ than there are values.
+    /// Whether a bundle's own conditions rule out every stitching of it: a `diff` or `nshare`
+    /// inside one item, an `nshare` between items that `share` the same attribute, or more items
+    /// that must differ than there are values.
     fn is_impossible(&self, bundle: usize, compositions: &[HardComposition]) -> bool {
         let contradicts_itself = |position: &ItemId| {
             let item = &self.items[*position];
@@ -230,7 +232,8 @@ impl Problem {
             || compositions.iter().any(lacks_values)
     }
 
-    /// The ties of outside items to a bundle. Each outside item takes one node, and one value of each attribute.
+    /// The ties of outside items to a bundle. Each outside item takes one node, and one value of
+    /// each attribute.
     fn outside_ties(&self, bundle: usize) -> Vec<(OutsideTie, usize)> {
         let inside = || self.bundles[bundle].items.iter().copied();
         let mut ties = Vec::new();
@@ -268,9 +271,9 @@ impl Problem {
             .collect()
     }
 
-    /// Lets each item keep the bids that can be the best of their shared values, after ties have taken others away. If a
-    /// cover over all `nshare` attributes takes too long to search, bids are also compared only within equal values of all
-    /// these attributes but one.
+    /// Lets each item keep the bids that can be the best of their shared values, after ties have
+    /// taken others away. If a cover over all `nshare` attributes takes too long to search, bids
+    /// are also compared only within equal values of all these attributes but one.
     fn compare_within_shared_values(&mut self) {
         for position in 0..self.items.len() {
             let node_ties = (0..self.items.len())
@@ -297,9 +300,10 @@ impl Problem {
         }
     }
 
-    /// Lets each item keep as many of its best bids as there are items, among nodes that are equal in all attributes. If a
-    /// stitching has another bid, the other items leave one of these nodes free, and the item can move there: all values are
-    /// equal, and one node more is in use. Only where it matters which node that is, or how many, all bids are kept.
+    /// Lets each item keep as many of its best bids as there are items, among nodes that are equal
+    /// in all attributes. If a stitching has another bid, the other items leave one of these nodes
+    /// free, and the item can move there: all values are equal, and one node more is in use. Only
+    /// where it matters which node that is, or how many, all bids are kept.
     fn compare_within_equal_nodes(&mut self) {
         let depends_on_nodes = self
             .instance
@@ -333,8 +337,9 @@ impl Problem {
         join(self.bundles.len(), tied.chain(competing))
     }
 
-    /// Lists the bids of all nodes for all items that they can take. Attributes are looked up beforehand, and bids are sorted by
-    /// radix. Together, this saves a tenth of a large run on two threads.
+    /// Lists the bids of all nodes for all items that they can take. Attributes are looked up
+    /// beforehand, and bids are sorted by radix. Together, this saves a tenth of a large run on two
+    /// threads.
     fn number_bids(&mut self) {
         let instance = &self.instance;
         let mut keys = FxHashMap::default();
@@ -423,7 +428,8 @@ fn join_same(instance: &Instance) -> Vec<Item> {
         .collect()
 }
 
-/// Divides the numbers below `count` into the smallest sets that keep each of some lists together. Each set is ascending.
+/// Divides the numbers below `count` into the smallest sets that keep each of some lists together.
+/// Each set is ascending.
 fn join(count: usize, lists: impl Iterator<Item: AsRef<[usize]>>) -> Vec<Vec<usize>> {
     let mut union = UnionFind::new(count);
     for list in lists {

@@ -5,7 +5,8 @@ use huddle_problem::order::Ordered;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-/// What nodes have, and what request nodes take. Empty if every node has room for the whole request.
+/// What nodes have, and what request nodes take. Empty if every node has room for the whole
+/// request.
 #[derive(Debug, Default)]
 pub struct Rooms {
     /// By request node.
@@ -62,7 +63,8 @@ impl Rooms {
             .is_none_or(|(room, holds_all)| *holds_all || room.holds(demands))
     }
 
-    /// For any node, how many of these items it has room for at most; `usize::MAX` where room is unlimited.
+    /// For any node, how many of these items it has room for at most; `usize::MAX` where room is
+    /// unlimited.
     pub fn capacity_for(
         &self,
         items: Vec<&[RequestId]>,

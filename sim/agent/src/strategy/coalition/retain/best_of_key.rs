@@ -1,15 +1,18 @@
-//! Step 1 of the selection: within a key, keeps the bids that can be the best after ties have taken some away.
+//! Step 1 of the selection: within a key, keeps the bids that can be the best after ties have taken
+//! some away.
 //!
-//! Each node tie of an item can take one node, each `nshare` tie one value of its attribute. A bid is kept if and only
-//! if ties can take all better bids of its key and leave this one. Applying this to the union of two selections gives
-//! the selection from all bids, so the order of merging does not matter (the selection is a *join*).
+//! Each node tie of an item can take one node, each `nshare` tie one value of its attribute. A bid
+//! is kept if and only if ties can take all better bids of its key and leave this one. Applying
+//! this to the union of two selections gives the selection from all bids, so the order of merging
+//! does not matter (the selection is a *join*).
 //!
 //! - Without `nshare` ties, the first N bids are kept, where N is the number of node ties plus one.
-//! - With `nshare` ties over one attribute, the values that most of the better bids have are taken first, and node ties
-//!   must suffice for the rest. Counting decides.
-//! - With ties over several attributes this is a vertex cover with a limit per attribute. It is searched if all
-//!   attributes but the largest have few choices of values. Otherwise a bid is compared only with those that have equal
-//!   values of the other attributes. That keeps more bids and loses none.
+//! - With `nshare` ties over one attribute, the values that most of the better bids have are taken
+//!   first, and node ties must suffice for the rest. Counting decides.
+//! - With ties over several attributes this is a vertex cover with a limit per attribute. It is
+//!   searched if all attributes but the largest have few choices of values. Otherwise a bid is
+//!   compared only with those that have equal values of the other attributes. That keeps more bids
+//!   and loses none.
 //!
 //! Which case applies depends on the problem alone, so it is the same at all nodes.
 
@@ -42,8 +45,9 @@ impl KeySum {
     }
 }
 
-/// Runs `act` on a table by key, in which the sums for the keys of these bids are 0. Most sets have bids for few of many
-/// keys, so each thread keeps one table and does not clear the other sums. Calls must not be nested.
+/// Runs `act` on a table by key, in which the sums for the keys of these bids are 0. Most sets have
+/// bids for few of many keys, so each thread keeps one table and does not clear the other sums.
+/// Calls must not be nested.
 pub fn with_key_sums<'a, R>(
     problem: &Problem,
     bids: impl Iterator<Item = &'a Bid>,
@@ -59,8 +63,8 @@ pub fn with_key_sums<'a, R>(
     })
 }
 
-/// Adds those bids of an item to `kept` that pass step 1. `selected` are bids that passed it together before. All lists
-/// are ascending.
+/// Adds those bids of an item to `kept` that pass step 1. `selected` are bids that passed it
+/// together before. All lists are ascending.
 pub fn keep_best_of_keys(
     problem: &Problem,
     item: &Item,
@@ -93,17 +97,20 @@ pub fn keep_best_of_keys(
     kept[first..].sort_unstable();
 }
 
-/// Step 1 for an item without `nshare` ties: each key has a fixed number of places, and its first bids take them.
+/// Step 1 for an item without `nshare` ties: each key has a fixed number of places, and its first
+/// bids take them.
 fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut Ids) {
     let places = item.node_ties + 1;
     if item.key.is_empty() || ids.len() <= places {
         return kept.extend_from_slice(&ids[..ids.len().min(places)]);
     }
     if !problem.short_keys.is_empty() && places <= usize::from(u8::MAX) {
-        // A table of bytes stays in the cache, and at a hub the first bids fill all places. With the smaller changes that
-        // docs/design/runtimes.md lists under "Weak spots", this saves an eighth of a large run under `contract_net`.
+        // A table of bytes stays in the cache, and at a hub the first bids fill all places. With
+        // the smaller changes that docs/design/runtimes.md lists under "Weak spots", this saves an
+        // eighth of a large run under `contract_net`.
         let mut taken = [0_u8; 256];
-        // With millions of bids, even these keys can miss the cache. This prefetch and that of `in_groups` together save another 9%.
+        // With millions of bids, even these keys can miss the cache. This prefetch and that of
+        // `in_groups` together save another 9%.
         for id in ids.iter().take(BATCH) {
             prefetch(&problem.short_keys[id.0 as usize]);
         }

@@ -1,7 +1,7 @@
 //! Sets that are written down, for other processes and for checkpoints.
 //!
-//! Most messages carry a set that others carry, too. Within [`sets_once`] a set is written in full only the first time, and then by its
-//! number. Those who read it share its memory.
+//! Most messages carry a set that others carry, too. Within [`sets_once`] a set is written in full
+//! only the first time, and then by its number. Those who read it share its memory.
 
 use std::cell::RefCell;
 use std::hash::BuildHasher;
@@ -24,7 +24,8 @@ enum Written<Set> {
 /// The sets so far, in their order.
 #[derive(Default)]
 struct Seen {
-    /// Hashes of their heads. After a change of the request, sets with the same bids and the same fingerprint can differ in the rest.
+    /// Hashes of their heads. After a change of the request, sets with the same bids and the same
+    /// fingerprint can differ in the rest.
     written: IndexSet<u64, FxBuildHasher>,
     read: Vec<Retained>,
 }
@@ -33,8 +34,9 @@ thread_local! {
     static SEEN: RefCell<Seen> = RefCell::default();
 }
 
-/// Writes or reads something so that each set in it is written only once. What is written within one call must be read within one call,
-/// in the same order. A call within another one stands by itself.
+/// Writes or reads something so that each set in it is written only once. What is written within
+/// one call must be read within one call, in the same order. A call within another one stands by
+/// itself.
 pub fn sets_once<R>(work: impl FnOnce() -> R) -> R {
     let before = SEEN.take();
     let result = work();

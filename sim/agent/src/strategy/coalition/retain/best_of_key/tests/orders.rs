@@ -1,5 +1,5 @@
-//! Tries all orders in which ties can take an item's best bid: the definition that counting and covers are compared
-//! with.
+//! Tries all orders in which ties can take an item's best bid: the definition that counting and
+//! covers are compared with.
 
 use huddle_problem::model::ContainerId;
 use rustc_hash::FxHashSet;
@@ -13,7 +13,8 @@ enum Target {
     Value(AttributeId, Symbol),
 }
 
-/// Repeatedly takes the node or a value of the best bid that is left. Each set of targets is tried once.
+/// Repeatedly takes the node or a value of the best bid that is left. Each set of targets is tried
+/// once.
 pub struct Orders<'a> {
     problem: &'a Problem,
     bids: &'a [Bid],
