@@ -451,12 +451,6 @@ impl Node {
     pub fn id(&self) -> ContainerId {
         self.id
     }
-
-    /// See [`Hints::prefetch`](crate::Hints::prefetch).
-    #[inline]
-    pub fn prefetch(&self) {
-        self.auctions.prefetch();
-    }
 }
 
 /// What a timer is for.

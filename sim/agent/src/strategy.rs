@@ -78,22 +78,6 @@ pub enum Input<M> {
     Disturbed(Disturbance),
 }
 
-/// Something that is about to happen to an agent.
-#[derive(Clone, Copy, Debug)]
-pub enum NextInput<'a, M> {
-    /// It starts.
-    Start,
-    /// A message arrives.
-    Message {
-        /// Position of the sender among the node's neighbours.
-        neighbour: usize,
-        /// The message.
-        message: &'a M,
-    },
-    /// A timer expires.
-    Timer(Timer),
-}
-
 /// Identifies a timer of an agent; the strategy gives it its meaning.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Timer(pub u32);
@@ -366,19 +350,6 @@ pub trait Inspect: Strategy {
 
 /// Makes large runs faster. Outcomes do not depend on it.
 pub trait Hints: Inspect {
-    /// Asks for the memory that a step will need, with [`prefetch`](huddle_problem::prefetch). A
-    /// runtime that knows the next steps calls this a few steps before. The agent itself is loaded
-    /// by then, but not what it points to.
-    fn prefetch(&self, agent: &Self::Agent, coming: NextInput<'_, Self::Message>) {
-        let _ = (agent, coming);
-    }
-
-    /// The same for what the strategy itself knows about a node. This is called earlier, so that
-    /// `prefetch` can read it.
-    fn prefetch_early(&self, node: ContainerId) {
-        let _ = node;
-    }
-
     /// Whether [`Input::Start`] does nothing at a node, so that a runtime may leave it out. That
     /// saves one event for each node.
     fn ignores_start(&self, node: ContainerId) -> bool {

@@ -32,7 +32,6 @@ pub mod order;
 pub mod outcome;
 pub mod parameter;
 pub mod plan;
-pub mod prefetch;
 pub mod random;
 pub mod thinned;
 pub mod wording;

@@ -17,11 +17,6 @@
 use std::cmp::Ordering;
 use std::vec::IntoIter;
 
-use crate::prefetch::prefetch;
-
-/// So many values take about as long as a cache miss.
-const AHEAD: usize = 16;
-
 /// Lists up to this length are sorted by insertion, as in the standard library.
 const SHORT: usize = 20;
 
@@ -128,13 +123,7 @@ pub fn in_groups<T: Copy>(
     };
     let mut sorted = vec![first; starts[count] as usize];
     let mut next = starts.clone();
-    // Where a value is written depends on what is read just before. The module `prefetch` says why
-    // that is slow.
-    let mut ahead = values.clone().skip(AHEAD);
     for (group, value) in values {
-        if let Some((group, _)) = ahead.next() {
-            prefetch(&next[group as usize]);
-        }
         sorted[next[group as usize] as usize] = value;
         next[group as usize] += 1;
     }

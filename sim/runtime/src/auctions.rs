@@ -17,7 +17,6 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use huddle_agent::contract_net::{ContractNet, JobEvent, JobInput, JobWorld};
-use huddle_agent::strategy::NextInput;
 use huddle_agent::{
     Decision, Disturbance, Footprint, Hints, Input, Inspect, Strategy, Timer, World,
 };
@@ -419,15 +418,7 @@ impl Inspect for Auctions {
     }
 }
 
-impl Hints for Auctions {
-    fn prefetch(&self, (node, _): &(Node, Seat), _: NextInput<'_, Message>) {
-        if let Node::Bidding(node) = node {
-            node.prefetch();
-        }
-        self.links
-            .prefetch(self.instance.container.links(node.id()).start);
-    }
-}
+impl Hints for Auctions {}
 
 /// The world of a runtime, the tracker of jobs and the trace of auctions.
 struct Outside<'w, W> {

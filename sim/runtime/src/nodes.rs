@@ -15,12 +15,10 @@
 mod inbox;
 mod links;
 
-use huddle_agent::strategy::NextInput;
-use huddle_agent::{Disturbance, Hints, Input, Inspect, Timer, World};
+use huddle_agent::{Disturbance, Input, Inspect, Timer, World};
 use huddle_problem::event::{Event, EventKind};
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::prefetch;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -544,36 +542,6 @@ impl<S: Inspect> Nodes<S> {
         }
         if let Some(reason) = strategy.failure(agent) {
             report.failure.get_or_insert(((node, now), reason));
-        }
-    }
-}
-
-impl<S: Hints> Nodes<S> {
-    /// Asks for the memory of upcoming events: the nodes of those that are `far`, and what these
-    /// point to for those that are `near`.
-    pub fn prefetch<'e>(
-        &self,
-        strategy: &S,
-        [far, near]: [impl Iterator<Item = &'e Scheduled<S::Message>>; 2],
-    ) {
-        for Scheduled { key, .. } in far {
-            prefetch(&self.nodes[self.index(key.slot)]);
-            strategy.prefetch_early(key.receiver);
-        }
-        for Scheduled { key, event } in near {
-            let (agent, state) = &self.nodes[self.index(key.slot)];
-            self.links.prefetch(state.first_link);
-            let coming = match event {
-                Pending::Start | Pending::Processed(_) => NextInput::Start,
-                Pending::Timer(timer, _) => NextInput::Timer(*timer),
-                Pending::Delivery {
-                    neighbour, message, ..
-                } => NextInput::Message {
-                    neighbour: *neighbour as usize,
-                    message,
-                },
-            };
-            strategy.prefetch(agent, coming);
         }
     }
 }

@@ -21,13 +21,12 @@ use huddle_problem::model::{ContainerId, Instance};
 use huddle_problem::order::Order;
 use huddle_problem::parameter::ParameterSpec;
 use huddle_problem::plan::{Bidding, Nanos, Start};
-use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use crate::Description;
 use crate::strategy::coalition::{Coalition, Retained};
-use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, NextInput, Strategy, World};
+use crate::strategy::{Decision, Footprint, Hints, Input, Inspect, Strategy, World};
 
 /// `contract_net` for one request.
 #[derive(Debug)]
@@ -324,32 +323,6 @@ impl Inspect for AskAll {
 }
 
 impl Hints for AskAll {
-    #[inline]
-    fn prefetch(&self, agent: &Asked, coming: NextInput<'_, Message>) {
-        let NextInput::Message {
-            message: message @ (Message::Ask | Message::Bids(_)),
-            ..
-        } = coming
-        else {
-            return;
-        };
-        // The last messages that a node waits for make it merge its bids.
-        if agent.waiting <= 1 {
-            prefetch(self.rules.problem().ids_of(agent.node));
-            for next in agent.answers.iter().flat_map(|(_, bids)| bids) {
-                Retained::prefetch(next);
-            }
-            if let Message::Bids(bids) = message {
-                bids.prefetch();
-            }
-        }
-    }
-
-    #[inline]
-    fn prefetch_early(&self, node: ContainerId) {
-        self.rules.problem().prefetch_ids_of(node);
-    }
-
     fn ignores_start(&self, node: ContainerId) -> bool {
         !self.is_entry(node)
     }

@@ -94,12 +94,6 @@ impl Auctions {
     pub fn forget(&mut self, now: Nanos, memory: Nanos) {
         self.all.forget(now, memory, |auction| auction.waiting > 0);
     }
-
-    /// Loads what the node needs for its next message.
-    #[inline]
-    pub fn prefetch(&self) {
-        self.all.prefetch();
-    }
 }
 
 /// Whether another auction may find a place that this one has not.

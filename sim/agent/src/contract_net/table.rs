@@ -5,7 +5,6 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use huddle_problem::random::mix;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
@@ -142,19 +141,6 @@ impl<K: Hash + Eq + Copy, V> Ring<K, V> {
         };
         self.values[known] = value;
         false
-    }
-
-    /// Loads what it takes to forget the oldest entry, to find the newest, and to add one.
-    #[inline]
-    pub fn prefetch(&self) {
-        let (Some(oldest), Some(newest)) = (self.values.front(), self.values.back()) else {
-            return;
-        };
-        prefetch(oldest);
-        prefetch_bytes(newest, 2 * size_of::<V>());
-        for next in [self.keys.front(), self.keys.back()].into_iter().flatten() {
-            prefetch(next);
-        }
     }
 }
 

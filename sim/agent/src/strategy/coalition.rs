@@ -49,7 +49,7 @@ use huddle_problem::plan::{Auction, Bidding, Nanos};
 
 use crate::clock::DutchClock;
 use crate::strategy::common::GossipSettings;
-use crate::strategy::{Hints, NextInput, World};
+use crate::strategy::{Hints, World};
 
 pub use gossip::{CoalitionAgent, CoalitionMessage};
 pub use problem::{Bid, BidId, ItemId, Problem};
@@ -205,8 +205,4 @@ impl Coalition {
     }
 }
 
-impl Hints for Coalition {
-    fn prefetch(&self, agent: &CoalitionAgent, coming: NextInput<'_, CoalitionMessage>) {
-        agent.prefetch(coming);
-    }
-}
+impl Hints for Coalition {}

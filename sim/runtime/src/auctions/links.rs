@@ -5,7 +5,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use huddle_problem::model::{Container, LinkId};
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::prefetch_bytes;
 use huddle_problem::workload::outcome::LinkTraffic;
 
 /// What was sent.
@@ -31,11 +30,6 @@ impl LinkCounts {
         for (count, more) in self.counts[link as usize].iter().zip([1, u64::from(bytes)]) {
             count.store(count.load(Ordering::Relaxed) + more, Ordering::Relaxed);
         }
-    }
-
-    /// Loads the counts of a link, and of the next few.
-    pub fn prefetch(&self, link: LinkId) {
-        prefetch_bytes(self.counts.as_ptr().wrapping_add(link as usize), 64);
     }
 
     /// When the last message was sent.

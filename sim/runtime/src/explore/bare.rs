@@ -9,7 +9,6 @@ use std::ops::Range;
 
 use huddle_agent::Inspect;
 use huddle_problem::order::Order;
-use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use rustc_hash::FxHashMap;
 
 use super::agents::Rules;
@@ -68,9 +67,7 @@ pub enum MoveKind {
     Sent(u32),
 }
 
-/// A bare node, and what is known of it. Finding bursts mostly waits for this memory, so what every
-/// step reads is small, comes first, and is prefetched. That saves about a tenth of the time for a
-/// triangle with a loss and a crash.
+/// A bare node, and what is known of it.
 #[repr(C, align(64))]
 pub struct Bare {
     /// The key of its local state with an empty inbox.
@@ -120,13 +117,6 @@ impl Bare {
             failure,
             local,
         }
-    }
-
-    /// Starts to load what it takes to try the events.
-    #[inline]
-    pub fn prefetch(&self) {
-        prefetch(&self.positions);
-        prefetch_bytes(self.moves.as_ptr(), 128);
     }
 
     /// What becomes of a message; `None` if that is not known yet.

@@ -17,7 +17,6 @@ use std::sync::Arc;
 use std::sync::mpsc::sync_channel;
 use std::thread;
 
-use huddle_problem::prefetch::{BATCH, prefetch};
 use smallvec::SmallVec;
 
 use super::bare::MessageId;
@@ -85,19 +84,6 @@ pub enum Open {
 impl Open {
     /// These states in full.
     pub fn states(open: Vec<(StateId, Self)>, pool: &mut Pool<'_>) -> Vec<(StateId, State)> {
-        let shared = open.iter().filter_map(|(_, open)| {
-            if let Self::After(before, _) = open {
-                Some(&**before)
-            } else {
-                None
-            }
-        });
-        for next in shared.clone() {
-            prefetch(next);
-        }
-        for before in shared {
-            prefetch(&before.locals[..]);
-        }
         let state = |(id, open)| match open {
             Self::Whole(state) => (id, state),
             Self::After(before, burst) => (id, before.after(burst, pool)),
@@ -151,13 +137,10 @@ impl Batches {
         let mut batch = Batch::default();
         let mut batches = Vec::new();
         while let Some(((id, state), nodes)) = states.next() {
-            for node in states.peek().iter().flat_map(|(_, nodes)| *nodes) {
-                prefetch(&*node.bursts);
-            }
             batch.add(&state, nodes, pool);
             batch.states.push(state);
             batch.ends.push((id, batch.successors.len()));
-            if batch.successors.len() >= 2 * BATCH || states.peek().is_none() {
+            if batch.successors.len() >= 256 || states.peek().is_none() {
                 batches.push(batch.finish(pool));
             }
         }
@@ -227,7 +210,6 @@ impl Batch {
                     } else {
                         locals[to.index()]
                     };
-                    pool.prefetch_expected(old, message);
                     self.changes.push(Change {
                         successor,
                         node: to.0,
@@ -280,15 +262,6 @@ impl Batch {
     }
 
     fn enter(&self, keys: &mut Keys, graph: &mut Graph<Open>) {
-        for local in self.states.iter().flat_map(|state| &state.locals) {
-            keys.prefetch(*local);
-        }
-        for next in &self.successors {
-            keys.prefetch(next.burst.1.after);
-        }
-        for change in &self.changes {
-            keys.prefetch(change.new);
-        }
         let before = Vec::from_iter(
             self.states
                 .iter()
@@ -323,7 +296,6 @@ impl Batch {
                 self.states[*before as usize].locals[*node as usize],
                 last.after,
             );
-            keys.prefetch_key(*sum);
         }
         let reached = |(position, (next, sum)): (usize, (&Successor, &Signature))| {
             let key = keys

@@ -213,8 +213,6 @@ impl<'a> Convergence<'a> {
     /// Records the ends of these states, up to the first in which an agent cannot go on. Returns
     /// their bursts, by state and then by node.
     fn visit(&mut self, states: &[(StateId, State)]) -> Vec<Bursts> {
-        self.pool
-            .prefetch(states.iter().flat_map(|(_, state)| &state.locals));
         let mut bursts = Vec::with_capacity(states.len() * self.start.locals.len());
         for (id, state) in states {
             let first = bursts.len();

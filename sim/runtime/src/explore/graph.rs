@@ -7,8 +7,6 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 
-use huddle_problem::prefetch::prefetch;
-
 use super::Explored;
 use super::key::Key;
 use super::search::Model;
@@ -145,9 +143,6 @@ impl<T> Graph<T> {
             // The rest waits, since the strides before it may lead to more states of this distance.
             for _ in 0..(states.len() / length).clamp(1, MAX_STRIDES) {
                 let mut stride = Vec::from_iter(states.drain(..length.min(states.len())));
-                for (id, _) in &stride {
-                    prefetch(&self.vertices[*id as usize].distance);
-                }
                 // A state that was reached again on a shorter way is already expanded.
                 stride
                     .retain(|(id, _)| self.vertices[*id as usize].distance == self.stride_distance);
@@ -172,14 +167,11 @@ impl<T> Graph<T> {
         ends: &[(StateId, usize)],
         mut state: impl FnMut(usize) -> T,
     ) {
-        for next in successors {
-            self.ids.prefetch(bits(next.key));
-        }
-        let likely = Vec::from_iter(successors.iter().map(|next| {
-            let id = self.ids.get(bits(next.key)).unwrap_or(0);
-            prefetch(&self.vertices[id as usize].distance);
-            id
-        }));
+        let likely = Vec::from_iter(
+            successors
+                .iter()
+                .map(|next| self.ids.get(bits(next.key)).unwrap_or(0)),
+        );
         let mut start = 0;
         for &(source, end) in ends {
             let first = self.edges.len() as u32;

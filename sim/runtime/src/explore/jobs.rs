@@ -20,7 +20,6 @@ use huddle_agent::contract_net::{ContractNet, JobInput, Reliability};
 use huddle_agent::{Description, Timer};
 use huddle_problem::model::{Container, ContainerId};
 use huddle_problem::plan::{Nanos, Plan};
-use huddle_problem::prefetch::prefetch;
 use huddle_problem::random::mix;
 use huddle_problem::workload::{Job, Workload};
 use rand::RngExt;
@@ -431,27 +430,6 @@ impl<'a> Jobs<'a> {
     }
 }
 
-/// Starts to load what it takes to expand these states, which come next in this order. Each turn
-/// loads what the data of the last turn points to. That saves about a tenth of
-/// `benches/check-jobs.yaml`.
-fn prefetch_states(coming: &[(StateId, Box<State<'_>>)]) {
-    let [(_, first), (_, second), (_, third), ..] = coming else {
-        return;
-    };
-    prefetch(&**third);
-    prefetch(&*second.promises);
-    for node in &second.nodes {
-        prefetch(&**node);
-    }
-    for one in &second.in_flight {
-        prefetch(&*one.message);
-    }
-    // In most states, a timer expires.
-    if let Some((_, id, _)) = first.timers.first() {
-        prefetch(&*first.nodes[id.index()].value);
-    }
-}
-
 impl<'a> Model for Jobs<'a> {
     /// Boxed, since the graph moves a state several times.
     type State = Box<State<'a>>;
@@ -478,7 +456,6 @@ impl<'a> Model for Jobs<'a> {
         while violation.is_none()
             && let Some((id, state)) = states.next()
         {
-            prefetch_states(states.as_slice());
             let broken = self.successors(state, |next| {
                 reached.push(next.reached());
                 found.push(Some(next));

@@ -8,7 +8,6 @@ use std::num::Wrapping;
 
 use huddle_agent::description::{Description, Reading};
 use huddle_problem::model::ContainerId;
-use huddle_problem::prefetch::prefetch_bytes;
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
@@ -121,18 +120,6 @@ impl Keys {
         let new = &self.signatures[new as usize];
         sum.plain += new.plain - old.plain;
         sum.readings += new.readings - old.readings;
-    }
-
-    /// Starts to load the signature of a local state.
-    #[inline]
-    pub fn prefetch(&self, local: LocalId) {
-        prefetch_bytes(&self.signatures[local as usize], 1);
-    }
-
-    /// Starts to load what [`Self::known_key`] reads.
-    #[inline]
-    pub fn prefetch_key(&self, sum: Signature) {
-        self.orders.prefetch(sum.readings.0);
     }
 
     /// The key of a state with this signature, unless its readings have yet to be sorted.

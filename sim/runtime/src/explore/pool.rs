@@ -13,7 +13,6 @@ use std::rc::Rc;
 use huddle_agent::Description;
 use huddle_problem::model::ContainerId;
 use huddle_problem::order::Order;
-use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::{SmallVec, smallvec};
@@ -169,22 +168,6 @@ impl<'a> Pool<'a> {
             .as_deref()
     }
 
-    /// Starts to load what it takes to find the bursts of these local states.
-    pub fn prefetch<'l>(&self, locals: impl Iterator<Item = &'l LocalId> + Clone) {
-        for local in locals.clone() {
-            prefetch(&self.bursts[*local as usize]);
-        }
-        for local in locals.clone() {
-            match &self.bursts[*local as usize] {
-                Some(known) => known.prefetch(),
-                None => prefetch(&self.locals[*local as usize]),
-            }
-        }
-        for local in locals.filter(|local| self.bursts[**local as usize].is_none()) {
-            prefetch_bytes(&self.bare[self.locals[*local as usize].0 as usize], 128);
-        }
-    }
-
     /// The position of a local state, which is added if it is new.
     pub fn enter(&mut self, local: Local) -> LocalId {
         let first = self.inboxes.len();
@@ -331,12 +314,6 @@ impl<'a> Pool<'a> {
                 )
             })
             .collect()
-    }
-
-    /// Starts to load what [`Self::expect`] reads.
-    #[inline]
-    pub fn prefetch_expected(&self, id: LocalId, message: MessageId) {
-        self.expected.prefetch(pair(id, message));
     }
 
     /// The local state with one more message in flight to the node.

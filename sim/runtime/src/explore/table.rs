@@ -1,8 +1,4 @@
-//! A hash table that can prefetch, which a `HashMap` cannot. Large checks mostly wait for their
-//! tables, so they ask for many entries before they read the first. Waiting for a `HashMap` took a
-//! third of the check in `benches/check.yaml`.
-
-use huddle_problem::prefetch::prefetch;
+//! A hash table for keys that are hashes already.
 
 /// A table with linear probing that is at most half full. Its keys are hashes already, and never 0.
 pub struct Table<K, V> {
@@ -27,11 +23,6 @@ impl<K: Copy + Default, V: Copy + Default> Default for Table<K, V> {
 impl<K: Copy + Default + Eq + Into<u128>, V: Copy + Default> Table<K, V> {
     pub fn len(&self) -> usize {
         self.count
-    }
-
-    #[inline]
-    pub fn prefetch(&self, key: K) {
-        prefetch(&self.slots[self.wrap(key.into() as usize)]);
     }
 
     #[inline]

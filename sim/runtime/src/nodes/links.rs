@@ -3,7 +3,6 @@
 use huddle_problem::event::EventKind;
 use huddle_problem::model::{ContainerId, LinkId};
 use huddle_problem::plan::{Nanos, SECOND};
-use huddle_problem::prefetch::{prefetch, prefetch_bytes};
 use huddle_problem::random::{Purpose, draw, sample_distribution, unit};
 use serde::{Deserialize, Serialize};
 
@@ -229,15 +228,6 @@ impl Links {
         let limited = self.free_at.iter_mut().skip(first as usize).take(count);
         for free_at in limited {
             *free_at = at.min(*free_at);
-        }
-    }
-
-    /// Loads a link, and the next few.
-    #[inline]
-    pub fn prefetch(&self, position: u32) {
-        prefetch_bytes(self.links.as_ptr().wrapping_add(position as usize), 64);
-        if let Some(next) = self.moved.get(position as usize) {
-            prefetch(next);
         }
     }
 }

@@ -8,7 +8,6 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::prefetch_bytes;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
@@ -20,9 +19,6 @@ const NEAR: u64 = 64;
 
 /// Larger buckets are not reused: some windows have far more events than others.
 const SPARE_CAPACITY: usize = 1 << 10;
-
-/// A bucket prefetches the place for an event that comes so many events later.
-const WRITTEN_AHEAD: usize = 3;
 
 /// The order in which the events of a bucket leave the queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -96,10 +92,6 @@ impl<M> Queue<M> {
             None => self.new_bucket(number),
         };
         bucket.push(Some(scheduled));
-        prefetch_bytes(
-            bucket.as_ptr().wrapping_add(bucket.len() + WRITTEN_AHEAD),
-            1,
-        );
     }
 
     #[cold]
@@ -199,17 +191,6 @@ impl<M> Queue<M> {
         let is_other_node = |key: Key| self.order == Order::Node && key.receiver != late.receiver;
         self.next()
             .is_none_or(|next| *late < next.key || is_other_node(next.key))
-    }
-
-    /// The events of the open bucket that have just come among the next `count`: all of these if
-    /// none has left yet, and then the last one.
-    pub fn upcoming(&self, count: usize) -> impl Iterator<Item = &Scheduled<M>> {
-        let ranks = match self.sorted.len().checked_sub(count) {
-            first if self.is_whole => &self.sorted[first.unwrap_or(0)..],
-            Some(first) => &self.sorted[first..=first],
-            None => &[],
-        };
-        ranks.iter().filter_map(|rank| self.event(rank))
     }
 
     /// All events up to the `last` one, in no particular order. In node order, the open bucket must

@@ -22,9 +22,6 @@ use crate::faults::NodeStep;
 use crate::nodes::{Key, Nodes, Pending, Report, Scheduled};
 use crate::peers::{read, write};
 
-/// So many events take about as long as a cache miss.
-const AHEAD: usize = 4;
-
 /// Buckets of the queue within the typical latency, unless buckets are windows.
 const BUCKETS: Nanos = 2;
 
@@ -231,24 +228,13 @@ impl<'a, S: Hints> Shards<'a, S> {
         shard.route(position, self.division);
     }
 
-    /// Takes the next event of the open bucket, and asks for the memory of later ones. Large runs
-    /// mostly wait for memory.
-    #[inline(always)]
-    fn pop(&self, shard: &mut Shard<S>) -> Option<Scheduled<S::Message>> {
-        shard.nodes.prefetch(
-            self.strategy,
-            [shard.queue.upcoming(2 * AHEAD), shard.queue.upcoming(AHEAD)],
-        );
-        shard.queue.pop()
-    }
-
     fn advance_in_time_order(&self, position: usize, shard: &mut Shard<S>, turn: Turn) {
         for _ in 0..turn.events_max {
             shard.queue.open();
             let Some(key) = shard.queue.peek().filter(|key| *key <= turn.last) else {
                 return;
             };
-            let Some(scheduled) = self.pop(shard) else {
+            let Some(scheduled) = shard.queue.pop() else {
                 return;
             };
             self.handle(position, shard, scheduled);
@@ -263,7 +249,7 @@ impl<'a, S: Hints> Shards<'a, S> {
         shard.queue.open();
         let mut left_over = Vec::new();
         let mut finished_node = None;
-        while let Some(scheduled @ Scheduled { key, .. }) = self.pop(shard) {
+        while let Some(scheduled @ Scheduled { key, .. }) = shard.queue.pop() {
             if key > last || finished_node == Some(key.receiver) {
                 left_over.push(scheduled);
                 continue;

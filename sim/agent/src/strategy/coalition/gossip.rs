@@ -10,7 +10,6 @@
 use huddle_problem::event::EventKind;
 use huddle_problem::model::ContainerId;
 use huddle_problem::plan::Nanos;
-use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::{SmallVec, smallvec};
 
@@ -19,13 +18,10 @@ use super::problem::{BidId, Problem};
 use super::retain::Retained;
 use crate::link::{Link, Stamp};
 use crate::strategy::common::{CLOCK, FLUSH};
-use crate::strategy::{Decision, Footprint, Input, NextInput, Strategy, Timer, World};
+use crate::strategy::{Decision, Footprint, Input, Strategy, Timer, World};
 
 /// How many earlier messages to check for the same set before a set is merged.
 const REPETITIONS_SOUGHT: usize = 16;
-
-/// How many unread messages to prefetch.
-const PREFETCHED: usize = 8;
 
 /// The value of `awaited` while no timer of the clock is set.
 const NO_BID: u32 = u32::MAX;
@@ -137,30 +133,6 @@ impl CoalitionAgent {
     /// The set that the node holds.
     pub fn retained(&self) -> &Retained {
         &self.retained
-    }
-
-    /// Asks for the memory that a step will need.
-    pub(super) fn prefetch(&self, coming: NextInput<'_, CoalitionMessage>) {
-        match coming {
-            NextInput::Message { .. } if self.flush_pending => {
-                if let Some(last) = self.unread.last() {
-                    prefetch(last);
-                }
-                return;
-            }
-            NextInput::Message { neighbour, message } => {
-                message.retained.prefetch();
-                prefetch(&self.links[neighbour]);
-            }
-            NextInput::Timer(FLUSH) => {
-                prefetch(&self.links[..]);
-                for (_, message) in self.unread.iter().take(PREFETCHED) {
-                    message.retained.prefetch();
-                }
-            }
-            NextInput::Start | NextInput::Timer(_) => {}
-        }
-        self.retained.prefetch();
     }
 
     fn set_retained(&mut self, retained: Retained) {

@@ -17,7 +17,6 @@ use std::sync::Arc;
 
 use huddle_problem::model::{ContainerId, Credits, Instance, RequestId};
 use huddle_problem::order::Order;
-use huddle_problem::prefetch::prefetch;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -202,12 +201,6 @@ impl Problem {
     pub fn ids_of(&self, node: ContainerId) -> &[BidId] {
         &self.by_node
             [self.node_starts[node.index()] as usize..self.node_starts[node.index() + 1] as usize]
-    }
-
-    /// Loads what [`ids_of`](Self::ids_of) needs to find the bids of a node.
-    #[inline]
-    pub fn prefetch_ids_of(&self, node: ContainerId) {
-        prefetch(&self.node_starts[node.index()]);
     }
 
     /// Sorts each node's bids by a key computed from their credits; equal ones stay in item order.

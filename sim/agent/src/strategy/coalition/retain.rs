@@ -25,7 +25,6 @@ mod portable;
 
 use std::collections::BTreeSet;
 
-use huddle_problem::prefetch::prefetch_bytes;
 use huddle_problem::random::mix;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -229,12 +228,6 @@ impl Retained {
 
     fn head(&self) -> &Head {
         &self.0.header.header
-    }
-
-    /// Loads the head of the set and its first bids.
-    #[inline]
-    pub fn prefetch(&self) {
-        prefetch_bytes(self.0.heap_ptr(), size_of::<Head>() + 128);
     }
 
     /// The numbers of the bids, ascending: by item, best first.

@@ -22,7 +22,6 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use huddle_agent::Strategy;
-use huddle_problem::prefetch::prefetch_bytes;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Draft, LocalId, Move, Pool};
@@ -64,14 +63,6 @@ pub struct Bursts {
     pub rests: Range<u32>,
     /// Bursts that a run cannot afford after so many faults are left out.
     spent: FaultCount,
-}
-
-impl Bursts {
-    /// Starts to load the first few.
-    #[inline]
-    pub fn prefetch(&self) {
-        prefetch_bytes(self.bursts.as_ptr(), 64);
-    }
 }
 
 /// The search for the bursts of one local state. The next one reuses its memory.
@@ -220,13 +211,6 @@ impl Pool<'_> {
             self.inboxes
                 .extend(walk.arrivals.iter().map(|(_, message)| *message));
         }
-        // Start to load the nodes that the events lead to.
-        let node = &self.bare[bare];
-        let events =
-            (0..node.arrivals.start).chain(walk.arrivals.iter().map(|(event, _)| *event as usize));
-        for known in events.filter_map(|event| node.moves[event].as_ref()) {
-            prefetch_bytes(&self.bare[known.after as usize], 1);
-        }
         for own in 0..self.bare[bare].arrivals.start {
             self.try_event(from, own, first..first + count, walk);
         }
@@ -261,13 +245,11 @@ impl Pool<'_> {
         if let MoveKind::Sent(output) = kind {
             // More than half of all bursts end like a shorter one.
             if walk.keeps_all || walk.end_keys.insert(after.key ^ Key::from(output)) {
-                self.ids.prefetch(after.key);
                 walk.ends.push((silent, action, after));
             }
             return;
         }
         let to = *walk.positions.entry(after.key).or_insert_with(|| {
-            self.bare[after.bare as usize].prefetch();
             walk.states.push((
                 Silent {
                     length: silent.length + 1,

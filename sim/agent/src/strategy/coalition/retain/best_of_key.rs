@@ -22,7 +22,6 @@ mod tests;
 use std::cell::RefCell;
 
 use huddle_problem::model::Credits;
-use huddle_problem::prefetch::{BATCH, prefetch};
 
 use super::super::cover::Rivals;
 use super::super::problem::{Bid, BidId, Item, Problem};
@@ -109,11 +108,6 @@ fn keep_first_of_keys(problem: &Problem, item: &Item, ids: &[BidId], kept: &mut 
         // the smaller changes that docs/design/runtimes.md lists under "Weak spots", this saves an
         // eighth of a large run under `contract_net`.
         let mut taken = [0_u8; 256];
-        // With millions of bids, even these keys can miss the cache. This prefetch and that of
-        // `in_groups` together save another 9%.
-        for id in ids.iter().take(BATCH) {
-            prefetch(&problem.short_keys[id.0 as usize]);
-        }
         let finds_place = |id: &&BidId| {
             let taken = &mut taken[usize::from(problem.short_keys[id.0 as usize])];
             usize::from(std::mem::replace(taken, taken.saturating_add(1))) < places
